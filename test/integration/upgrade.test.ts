@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { REPO_ROOT } from '../control-plane/paths.ts';
@@ -26,23 +26,23 @@ import { restore, withoutWords, type Saved } from '../support/previous-version/s
 import { Scenario } from '../support/scenario.ts';
 
 /**
- * The previous version is release 0.1.0. test/fixtures/previous-version.json has the objects that its program left after the same history.
+ * test/fixtures/released/state has the objects that the program of each release left after the same history.
  * The current program must leave the same objects, and must find nothing to do in the old ones. The next version is the current source,
  * built with another version number.
  */
 
+const RELEASES = globSync(join(REPO_ROOT, 'test/fixtures/released/state/*.json'))
+  .sort()
+  .map((file) => JSON.parse(readFileSync(file, 'utf8')) as Saved);
+
 let controlPlane: ControlPlane;
 let api: Api;
 let kubeconfig: string;
-let previous: Saved;
 let present: BuiltProgram;
 let next: BuiltProgram;
 beforeAll(async () => {
   present = buildProgram();
   next = buildProgram(NEXT_BUNDLE);
-  previous = JSON.parse(
-    await readFile(join(REPO_ROOT, 'test/fixtures/previous-version.json'), 'utf8'),
-  ) as Saved;
   controlPlane = await startControlPlane();
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
   await installCrds(api);
@@ -62,39 +62,43 @@ test('F13: the same history leaves the same ConfigMaps and values as the previou
   const operator = new OperatorProcess(present, kubeconfig, namespace, HISTORY_OPTIONS);
   try {
     const history = await playHistory(api, namespace);
-    const expected = withoutWords(previous.end, history);
     await eventually(async () => {
-      expect(withoutWords(await endState(api, namespace), history)).toEqual(expected);
+      const left = withoutWords(await endState(api, namespace), history);
+      for (const { version, end } of RELEASES)
+        expect([version, left]).toEqual([version, withoutWords(end, history)]);
     });
   } finally {
     await operator.stop();
   }
 });
 
-test('F13: an upgrade during an edit writes each status once at most, and nothing else', async () => {
-  const namespace = await createNamespace(api, 'upgrade');
-  await restore(api, namespace, previous.objects);
-  const own = await apiFromKubeconfig(controlPlane.kubeconfig);
-  const settings = { maxConcurrentChanges: 1, configMapRetentionMs: 24 * 3_600_000 };
-  const s = Scenario.adopt(own, namespace, { kubeconfig, settings });
-  try {
-    const clusters = previous.objects.filter(({ kind }) => kind === 'ClusterDeployment').length;
-    await eventually(() => {
-      expect(new Set(s.operator.outcomes.map(({ key }) => key)).size).toBe(clusters);
-    });
-    await s.settledWrites(1_000);
-    const writes = s.writesSince(0);
-    expect(
-      writes.filter((write) => !/^apply Cluster(Deployment|AuditPolicy)\/\S+ status$/.test(write)),
-    ).toEqual([]);
-    expect(new Set(writes).size).toBe(writes.length);
-    // The operator works, and continues where the previous version stopped.
-    s.resumeFlux();
-    await s.waitForHash('queued-waits', '61d03756');
-  } finally {
-    await s.stop();
-  }
-});
+test.each(RELEASES)(
+  'F13: an upgrade from $version during an edit writes each status once at most, and nothing else',
+  async (previous) => {
+    const namespace = await createNamespace(api, 'upgrade');
+    await restore(api, namespace, previous.objects);
+    const own = await apiFromKubeconfig(controlPlane.kubeconfig);
+    const settings = { maxConcurrentChanges: 1, configMapRetentionMs: 24 * 3_600_000 };
+    const s = Scenario.adopt(own, namespace, { kubeconfig, settings });
+    try {
+      const clusters = previous.objects.filter(({ kind }) => kind === 'ClusterDeployment').length;
+      await eventually(() => {
+        expect(new Set(s.operator.outcomes.map(({ key }) => key)).size).toBe(clusters);
+      });
+      await s.settledWrites(1_000);
+      const writes = s.writesSince(0);
+      expect(
+        writes.filter((write) => !/^apply Cluster(Deployment|AuditPolicy)\/\S+ status$/.test(write)),
+      ).toEqual([]);
+      expect(new Set(writes).size).toBe(writes.length);
+      // The operator works, and continues where the previous version stopped.
+      s.resumeFlux();
+      await s.waitForHash('queued-waits', '61d03756');
+    } finally {
+      await s.stop();
+    }
+  },
+);
 
 test('F13: an upgrade and a downgrade during an edit write no HelmRelease and no ConfigMap', async () => {
   const namespace = await createNamespace(api, 'switch');

@@ -10,10 +10,10 @@ import {
 } from '../kinds.ts';
 import { QUEUED, type History } from './history.ts';
 
-/** The state of a namespace that an earlier version of the operator has left, in the file test/fixtures/previous-version.json. */
+/** The state of a namespace that an earlier version of the operator has left, in test/fixtures/released/state. */
 export interface Saved {
-  /** The commit of the program that wrote it. */
-  commit: string;
+  /** The version of the program that wrote it. */
+  version: string;
   /** The end state, for comparisons. */
   end: EndState;
   /** The objects to restore, with placeholders for uids, the namespace and times. */
