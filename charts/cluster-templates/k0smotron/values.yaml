@@ -1,10 +1,20 @@
-# The version of the control plane, as its provider writes it: v1.36.3+k0s.0, v1.36.3-k0s.0 (k0smotron), v1.36.3 (kubeadm), v1.36.3+rke2r1.
+# The version of the control plane, such as v1.36.3-k0s.0.
 version: ''
 replicas: 3
 
-# The infrastructure that the cluster and its control-plane machines use: {apiVersion, kind, name}. Hosted control planes have no machines.
+# The infrastructure of the cluster, as {apiVersion, kind, name}.
 infrastructureRef: {}
-machineTemplateRef: {}
+
+# Additions to the Cluster and to its control plane: metadata.labels, metadata.annotations and any field of spec.
+# Maps are merged, and lists are appended to those of the chart.
+cluster: {}
+#  spec:
+#    clusterNetwork:
+#      pods: {cidrBlocks: [192.168.0.0/16]}
+controlPlane: {}
+#  spec:
+#    service: {type: NodePort} # A new cluster gets LoadBalancer, unless it has an externalAddress or an ingress.
+#    externalAddress: edge-1.example.com
 
 audit:
   # "-" is the standard output of kube-apiserver, a path is a file on the node, and '' is no log (then a webhook is needed).

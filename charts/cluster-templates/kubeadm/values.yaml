@@ -1,10 +1,30 @@
-# The version of the control plane, as its provider writes it: v1.36.3+k0s.0, v1.36.3-k0s.0 (k0smotron), v1.36.3 (kubeadm), v1.36.3+rke2r1.
+# The version of the control plane, such as v1.36.3.
 version: ''
 replicas: 3
 
-# The infrastructure that the cluster and its control-plane machines use: {apiVersion, kind, name}. Hosted control planes have no machines.
+# The infrastructure of the cluster and of its control-plane machines, each as {apiVersion, kind, name}.
 infrastructureRef: {}
 machineTemplateRef: {}
+
+# Additions to the Cluster and to its control plane: metadata.labels, metadata.annotations and any field of spec.
+# Maps are merged, and lists are appended to those of the chart.
+cluster: {}
+#  spec:
+#    clusterNetwork:
+#      pods: {cidrBlocks: [192.168.0.0/16]}
+controlPlane: {}
+#  spec:
+#    kubeadmConfigSpec:
+#      preKubeadmCommands: [swapoff -a]
+#      clusterConfiguration:
+#        apiServer: {certSANs: [edge-1.example.com]}
+
+# Replaces a control-plane Machine that gets no Node in time, such as one whose API server refuses its policy.
+# Without this, the provider waits for that Machine for ever, and a corrected policy does not arrive.
+machineHealthCheck:
+  enabled: false
+  # Longer than your slowest machine needs to start and join.
+  nodeStartupTimeoutSeconds: 600
 
 audit:
   # "-" is the standard output of kube-apiserver, a path is a file on the node, and '' is no log (then a webhook is needed).

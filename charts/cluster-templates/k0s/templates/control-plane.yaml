@@ -1,28 +1,38 @@
+{{- define "controlPlane" -}}
 apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: K0sControlPlane
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ .Release.Name | quote }}
 spec:
   replicas: {{ .Values.replicas }}
   version: {{ .Values.version | quote }}
   machineTemplate:
     infrastructureRef: {{- toYaml .Values.machineTemplateRef | nindent 6 }}
   k0sConfigSpec:
+    {{- /* Without a kubelet a Machine has no Node, and never becomes Ready. A change of args replaces the Machines. */}}
+    {{- $live := include "live.spec" . | fromJson }}
+    {{- $isWorker := or (empty $live) (has "--enable-worker" (dig "k0sConfigSpec" "args" list $live)) }}
+    {{- if kindIs "bool" .Values.enableWorker }}{{ $isWorker = .Values.enableWorker }}{{ end }}
+    {{- $ownArgs := (((.Values.controlPlane).spec).k0sConfigSpec).args | toJson }}
+    {{- if and $isWorker (not (regexMatch `"--(enable-worker|single)["=]` $ownArgs)) }}
+    args:
+      - --enable-worker
+    {{- end }}
     {{- if include "audit.enabled" . }}
     files:
       - path: {{ include "audit.policyDir" . }}/{{ include "audit.policyFile" . }}
         permissions: "0644"
         contentFrom:
           configMapRef:
-            name: {{ .Values.audit.policyRef.name }}
-            key: {{ .Values.audit.policyRef.key }}
+            name: {{ .Values.audit.policyRef.name | quote }}
+            key: {{ .Values.audit.policyRef.key | quote }}
       {{- with .Values.audit.webhook }}
       - path: {{ include "audit.webhookDir" $ }}/{{ include "audit.webhookFile" $ }}
         permissions: "0600"
         contentFrom:
           secretRef:
-            name: {{ .secretName }}
-            key: {{ .secretKey }}
+            name: {{ .secretName | quote }}
+            key: {{ .secretKey | quote }}
       {{- end }}
     {{- if or (include "audit.logDir" .) .Values.audit.webhook }}
     # The user kube-apiserver exists only once k0s is installed. Until these commands have run, k0s starts kube-apiserver again and again.
@@ -41,8 +51,14 @@ spec:
       metadata:
         name: k0s
       spec:
+        {{- if include "audit.enabled" . }}
         api:
-          {{- if include "audit.enabled" . }}
           extraArgs:
             {{- include "audit.flags" . | nindent 12 }}
-          {{- end }}
+        {{- else }}
+        # k0smotron writes the endpoint into this map, and makes no Machine if it is null.
+        api: {}
+        {{- end }}
+{{- end -}}
+
+{{ include "merge.controlPlane" . }}

@@ -1,7 +1,8 @@
+{{- define "controlPlane" -}}
 apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: KubeadmControlPlane
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ .Release.Name | quote }}
 spec:
   replicas: {{ .Values.replicas }}
   version: {{ .Values.version | quote }}
@@ -11,7 +12,7 @@ spec:
         {{- with .Values.machineTemplateRef }}
         apiGroup: {{ splitList "/" .apiVersion | first }}
         kind: {{ .kind }}
-        name: {{ .name }}
+        name: {{ .name | quote }}
         {{- end }}
   {{- if include "audit.enabled" . }}
   kubeadmConfigSpec:
@@ -24,8 +25,8 @@ spec:
         permissions: "0600"
         contentFrom:
           secret:
-            name: {{ .secretName }}
-            key: {{ .secretKey }}
+            name: {{ .secretName | quote }}
+            key: {{ .secretKey | quote }}
       {{- end }}
     clusterConfiguration:
       apiServer:
@@ -47,4 +48,18 @@ spec:
             readOnly: false
             pathType: DirectoryOrCreate
           {{- end }}
+  {{- else }}
+  {{- /*
+  The provider's webhook refuses to remove clusterConfiguration. When the policy is cleared, a field with kubeadm's default value
+  takes the place of the flags, and stays. A cluster that never had a policy does not get it, because it would replace the Machines.
+  */}}
+  {{- $live := include "live.spec" . | fromJson | dig "kubeadmConfigSpec" "clusterConfiguration" dict }}
+  {{- if or $live.certificateValidityPeriodDays (regexMatch `/policy-[0-9a-f]{8}\.yaml` (toJson $live.apiServer)) }}
+  kubeadmConfigSpec:
+    clusterConfiguration:
+      certificateValidityPeriodDays: {{ $live.certificateValidityPeriodDays | default 365 }}
   {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{ include "merge.controlPlane" . }}

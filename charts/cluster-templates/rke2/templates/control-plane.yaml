@@ -1,7 +1,8 @@
+{{- define "controlPlane" -}}
 apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: RKE2ControlPlane
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ .Release.Name | quote }}
 spec:
   replicas: {{ .Values.replicas }}
   version: {{ .Values.version | quote }}
@@ -15,7 +16,7 @@ spec:
         {{- with .Values.machineTemplateRef }}
         apiGroup: {{ splitList "/" .apiVersion | first }}
         kind: {{ .kind }}
-        name: {{ .name }}
+        name: {{ .name | quote }}
         {{- end }}
   {{- if include "audit.enabled" . }}
   files:
@@ -23,15 +24,15 @@ spec:
       permissions: "0600"
       contentFrom:
         configMap:
-          name: {{ .Values.audit.policyRef.name }}
-          key: {{ .Values.audit.policyRef.key }}
+          name: {{ .Values.audit.policyRef.name | quote }}
+          key: {{ .Values.audit.policyRef.key | quote }}
     {{- with .Values.audit.webhook }}
     - path: {{ include "audit.webhookDir" $ }}/{{ include "audit.webhookFile" $ }}
       permissions: "0600"
       contentFrom:
         secret:
-          name: {{ .secretName }}
-          key: {{ .secretKey }}
+          name: {{ .secretName | quote }}
+          key: {{ .secretKey | quote }}
     {{- end }}
   serverConfig:
     kubeAPIServer:
@@ -41,3 +42,6 @@ spec:
         - {{ printf "%s=%s" $name $value | quote }}
         {{- end }}
   {{- end }}
+{{- end -}}
+
+{{ include "merge.controlPlane" . }}

@@ -1,0 +1,13 @@
+{{- if (.Values.machineHealthCheck).enabled }}
+apiVersion: cluster.x-k8s.io/v1beta2
+kind: MachineHealthCheck
+metadata:
+  name: {{ .Release.Name }}-control-plane
+spec:
+  clusterName: {{ .Release.Name | quote }}
+  selector:
+    matchLabels:
+      cluster.x-k8s.io/control-plane: ""
+  checks:
+    nodeStartupTimeoutSeconds: {{ .Values.machineHealthCheck.nodeStartupTimeoutSeconds | default 600 | int64 }}
+{{- end }}
