@@ -51,14 +51,14 @@ spec:
       metadata:
         name: k0s
       spec:
-        {{- if include "audit.enabled" . }}
         api:
+          {{- if include "audit.enabled" . }}
           extraArgs:
             {{- include "audit.flags" . | nindent 12 }}
-        {{- else }}
-        # k0smotron writes the endpoint into this map, and makes no Machine if it is null.
-        api: {}
-        {{- end }}
+          {{- else }}
+          # k0smotron makes no Machine if api is null, and server-side apply turns a map that it empties into null. This is k0s' default.
+          port: 6443
+          {{- end }}
 {{- end -}}
 
 {{ include "merge.controlPlane" . }}
