@@ -1,0 +1,258 @@
+import { join } from 'node:path';
+import { REPO_ROOT } from '../control-plane/paths.ts';
+import type { KubeObject } from '../support/api.ts';
+import { type Manifest, only } from '../support/chart.ts';
+import { type ChartBench, startChartBench } from '../support/cluster-chart.ts';
+import { dig } from '../support/json.ts';
+import { readDocuments } from '../support/read-documents.ts';
+
+/** The values of a cluster, and the objects that a released chart rendered from them. */
+interface Recording {
+  chart: string;
+  name: string;
+  policy?: string;
+  values: object;
+  objects: Manifest[];
+}
+
+const RECORDINGS = (await readDocuments(
+  join(REPO_ROOT, 'test/fixtures/cluster-templates/0.2.0.yaml'),
+)) as unknown as Recording[];
+const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n  - level: Metadata\n';
+const INFRASTRUCTURE = { apiVersion: 'infrastructure.cluster.x-k8s.io/v1beta2', kind: 'Infra', name: 'i' };
+const REQUIRED = { infrastructureRef: INFRASTRUCTURE, machineTemplateRef: INFRASTRUCTURE };
+
+let bench: ChartBench;
+beforeAll(async () => {
+  bench = await startChartBench();
+});
+afterAll(() => bench.stop());
+
+const render = (chart: string, name: string, values: object = {}): Promise<Manifest[]> => {
+  const version = chart === 'rke2' ? 'v1.36.3+rke2r1' : 'v1.36.3';
+  return bench.render(join(REPO_ROOT, 'charts/cluster-templates', chart), name, {
+    ...REQUIRED,
+    version,
+    ...values,
+  });
+};
+
+/** Installs or upgrades a cluster, and returns its control plane. */
+async function deploy(chart: string, name: string, values: object = {}): Promise<KubeObject> {
+  const objects = await bench.apply(await render(chart, name, values));
+  const controlPlane = objects.find(({ kind }) => kind.endsWith('ControlPlane'));
+  if (controlPlane === undefined) throw new Error(`${chart} has rendered no control plane`);
+  return controlPlane;
+}
+
+const withPolicy = async (name: string, policy = POLICY) => ({
+  audit: { policyRef: await bench.deliver(name, policy) },
+});
+const own = (spec: object) => ({ controlPlane: { spec } });
+
+describe('an upgrade from chart 0.2.0', () => {
+  // The API server raises the generation at every change of a spec.
+  test.each(RECORDINGS.filter(({ name }) => name !== 'k0s-none'))(
+    'changes no spec of $name',
+    async ({ chart, name, policy, values, objects }) => {
+      if (policy !== undefined) await bench.deliver(name, policy);
+      const before = await bench.apply(objects);
+      const after = await bench.apply(await render(chart, name, values));
+      const state = ({ kind, spec, metadata }: KubeObject) => ({
+        kind,
+        spec,
+        generation: metadata.generation,
+      });
+      expect(after.map(state)).toEqual(before.map(state));
+    },
+  );
+
+  test('repairs a k0s cluster without a policy, which had no Machine', async () => {
+    const { objects = [], values } = RECORDINGS.find(({ name }) => name === 'k0s-none') ?? {};
+    const api = ['spec', 'k0sConfigSpec', 'k0s', 'spec', 'api'];
+    expect(dig((await bench.apply(objects))[1], ...api)).toBeNull();
+    expect(dig(await deploy('k0s', 'k0s-none', values), ...api)).toEqual({ port: 6443 });
+  });
+});
+
+const FILE = { path: '/etc/motd', content: 'hello' };
+const K0S_FLAGS = { spec: { api: { extraArgs: { profiling: 'false' } } } };
+
+describe.each([
+  {
+    chart: 'k0s',
+    spec: { k0sConfigSpec: { files: [FILE], postK0sCommands: ['date'], k0s: K0S_FLAGS } },
+    kept: ['/etc/motd', '"date"', 'profiling'],
+  },
+  {
+    chart: 'k0smotron',
+    spec: { mounts: [{ path: '/etc/oidc', secret: { secretName: 'oidc' } }], k0sConfig: K0S_FLAGS },
+    kept: ['/etc/oidc', 'profiling'],
+  },
+  {
+    chart: 'kubeadm',
+    spec: {
+      kubeadmConfigSpec: {
+        files: [FILE],
+        clusterConfiguration: {
+          apiServer: {
+            extraArgs: [{ name: 'profiling', value: 'false' }],
+            extraVolumes: [{ name: 'oidc', hostPath: '/etc/oidc', mountPath: '/etc/oidc' }],
+          },
+        },
+      },
+    },
+    kept: ['/etc/motd', '/etc/oidc', 'profiling'],
+  },
+  {
+    chart: 'rke2',
+    spec: {
+      files: [FILE],
+      serverConfig: { cni: 'cilium', kubeAPIServer: { extraArgs: ['profiling=false'] } },
+    },
+    kept: ['/etc/motd', 'cilium', 'profiling'],
+  },
+])('$chart', ({ chart, spec, kept }) => {
+  test("the user's files and flags stay while a policy is set and cleared", async () => {
+    const name = `${chart}-own`;
+    const first = await deploy(chart, name, own(spec));
+    const audited = JSON.stringify(
+      (await deploy(chart, name, { ...own(spec), ...(await withPolicy(name)) })).spec,
+    );
+    for (const text of [...kept, 'audit-policy-file']) expect(audited).toContain(text);
+    expect(audited.match(/policy-[0-9a-f]{8}\.yaml/g)).toHaveLength(2);
+    const cleared = await deploy(chart, name, own(spec));
+    expect(cleared.spec).toMatchObject(first.spec ?? {});
+    expect(JSON.stringify(cleared.spec)).not.toContain('audit');
+  });
+
+  test('clearing the policy leaves nothing of it, and the next upgrade changes nothing', async () => {
+    const name = `${chart}-cleared`;
+    await deploy(chart, name, await withPolicy(name));
+    const cleared = await deploy(chart, name);
+    expect(JSON.stringify(cleared.spec)).not.toContain('audit');
+    expect((await deploy(chart, name)).metadata.generation).toBe(cleared.metadata.generation);
+  });
+});
+
+describe('kubeadm', () => {
+  test("clearing keeps a clusterConfiguration, because the provider's webhook refuses its removal", async () => {
+    await deploy('kubeadm', 'webhook', await withPolicy('webhook'));
+    expect(dig(await deploy('kubeadm', 'webhook'), 'spec', 'kubeadmConfigSpec')).toEqual({
+      clusterConfiguration: { certificateValidityPeriodDays: 365 },
+    });
+  });
+
+  test('the MachineHealthCheck gives control-plane Machines a node startup timeout', async () => {
+    const machineHealthCheck = { enabled: true, nodeStartupTimeoutSeconds: 900 };
+    const objects = await render('kubeadm', 'checked', { machineHealthCheck });
+    const [stored] = await bench.apply([only(objects, 'MachineHealthCheck')]);
+    expect(stored?.spec).toEqual({
+      clusterName: 'checked',
+      selector: { matchLabels: { 'cluster.x-k8s.io/control-plane': '' } },
+      checks: { nodeStartupTimeoutSeconds: 900 },
+    });
+  });
+
+  test.each([
+    ['quotes and templates', `${POLICY}    users: ["{{ .Values }}", 'a: "b" # é']  \n\n`],
+    ['a document separator and CRLF', `---\r\n${POLICY.replaceAll('\n', '\r\n')}`],
+    ['text that Helm deletes from its output', `${POLICY}    users: [<no value>]\n`],
+  ])('a policy with %s keeps its bytes', async (_, policy) => {
+    const controlPlane = await deploy('kubeadm', 'bytes', await withPolicy('bytes', policy));
+    expect(dig(controlPlane, 'spec', 'kubeadmConfigSpec', 'files', 0, 'content')).toBe(policy);
+  });
+});
+
+describe('k0s', () => {
+  const args = async (name: string, values?: object) =>
+    dig(await deploy('k0s', name, values), 'spec', 'k0sConfigSpec', 'args');
+
+  test('spec.api is a map before the first policy and after clearing, because k0smotron makes no Machine otherwise', async () => {
+    const api = async () => dig(await deploy('k0s', 'map'), 'spec', 'k0sConfigSpec', 'k0s', 'spec', 'api');
+    const installed = await api();
+    await deploy('k0s', 'map', await withPolicy('map'));
+    expect([installed, await api()]).toEqual([{ port: 6443 }, { port: 6443 }]);
+  });
+
+  test('a new cluster runs a kubelet on its controllers, so that its Machines become Ready', async () => {
+    expect(await args('worker')).toEqual(['--enable-worker']);
+    const more = ['--enable-worker', '--no-taints'];
+    expect(await args('worker', own({ k0sConfigSpec: { args: more } }))).toEqual(more);
+  });
+
+  test('only enableWorker changes that for an existing cluster', async () => {
+    expect(await args('isolated', { enableWorker: false })).toBeUndefined();
+    expect(await args('isolated')).toBeUndefined();
+    expect(await args('isolated', { enableWorker: true })).toEqual(['--enable-worker']);
+  });
+});
+
+describe('k0smotron', () => {
+  const externalAddress = 'edge-1.example.com';
+
+  test('a new cluster gets a load balancer, and keeps it when it is given a DNS name', async () => {
+    const service = { type: 'LoadBalancer' };
+    expect((await deploy('k0smotron', 'balanced')).spec).toMatchObject({ service });
+    const named = await deploy('k0smotron', 'balanced', own({ externalAddress }));
+    expect(named.spec).toMatchObject({ service, externalAddress });
+  });
+
+  test('values choose another service, or an address without a load balancer', async () => {
+    const service = { type: 'NodePort', apiPort: 30444 };
+    expect((await deploy('k0smotron', 'port', own({ service }))).spec).toMatchObject({ service });
+    const named = await deploy('k0smotron', 'named', own({ externalAddress }));
+    expect(named.spec).toMatchObject({ service: { type: 'ClusterIP' }, externalAddress });
+  });
+});
+
+describe('additions', () => {
+  test('reach the Cluster, and a name that looks like a number stays a name', async () => {
+    const cluster = {
+      metadata: { labels: { cni: 'calico' } },
+      spec: { clusterNetwork: { pods: { cidrBlocks: ['192.168.0.0/16'] } } },
+    };
+    const [stored] = await bench.apply(await render('rke2', '123', { cluster }));
+    expect(stored).toMatchObject(cluster);
+    expect(dig(stored, 'spec', 'controlPlaneRef', 'name')).toBe('123');
+  });
+
+  test('replace a default of the chart, also with 0, while null removes nothing', async () => {
+    const rolloutStrategy = { rollingUpdate: { maxSurge: 0 } };
+    const values = { ...own({ rolloutStrategy, files: null }), ...(await withPolicy('surge')) };
+    const { spec } = await deploy('rke2', 'surge', values);
+    expect(spec?.rolloutStrategy).toEqual({ type: 'RollingUpdate', ...rolloutStrategy });
+    expect(spec?.files).toHaveLength(1);
+  });
+
+  const apiServer = (extraArgs: object) => ({
+    kubeadmConfigSpec: { clusterConfiguration: { apiServer: { extraArgs } } },
+  });
+  const TAKEN = 'the chart sets the flag audit-log-path';
+
+  test.each<[string, string, object, string]>([
+    ['an audit flag as a name', 'kubeadm', apiServer([{ name: 'audit-log-path', value: '/a' }]), TAKEN],
+    [
+      'an audit flag as a key',
+      'k0smotron',
+      { k0sConfig: { spec: { api: { extraArgs: { 'audit-log-path': '/a' } } } } },
+      TAKEN,
+    ],
+    [
+      'an audit flag with its value',
+      'rke2',
+      { serverConfig: { kubeAPIServer: { extraArgs: ['--audit-log-path=/a'] } } },
+      TAKEN,
+    ],
+    [
+      'flags in the form of v1beta1',
+      'kubeadm',
+      apiServer({ profiling: 'false' }),
+      'apiServer.extraArgs: must be a list',
+    ],
+    ['a second number of replicas', 'k0s', { replicas: 5 }, 'the value replicas sets it'],
+  ])('are refused with %s', async (_, chart, spec, message) => {
+    const values = { ...own(spec), ...(await withPolicy('refused')) };
+    await expect(render(chart, 'refused', values)).rejects.toThrow(message);
+  });
+});
