@@ -1,0 +1,257 @@
+// The chart clusterclass and its patches, with the real Helm and the real CRDs. No controller of Cluster API runs here.
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { upstreamCrds } from '../control-plane/crds.ts';
+import { REPO_ROOT } from '../control-plane/paths.ts';
+import { type Api, sharedApi, sharedKubeconfig } from '../support/api.ts';
+import { type Manifest, manifests, only } from '../support/chart.ts';
+import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { installCrdFiles } from '../support/install-crds.ts';
+import { asArray, asRecord, dig } from '../support/json.ts';
+import { capiClusters, configMaps } from '../support/kinds.ts';
+import { createNamespace } from '../support/namespace.ts';
+import { runHelm } from '../support/run-helm.ts';
+
+interface Patch {
+  name: string;
+  definitions: { selector: object; jsonPatches: { op: string; path: string; value?: unknown }[] }[];
+}
+
+const CHART = join(REPO_ROOT, 'charts/cluster-templates/clusterclass');
+const { spec: ADDITIONS } = parse(readFileSync(join(CHART, 'class/kubeadm.yaml'), 'utf8')) as {
+  spec: { variables: object[]; patches: Patch[] };
+};
+const CONTROL_PLANE = 'controlplane.cluster.x-k8s.io/v1beta2';
+const TEMPLATE = { apiVersion: CONTROL_PLANE, kind: 'KubeadmControlPlaneTemplate' };
+const STRICT = { fieldValidation: 'Strict' } as const;
+
+const POLICY = `apiVersion: audit.k8s.io/v1
+kind: Policy
+rules:
+  - { level: Metadata, users: ['zoë "$x": #1 {{ .builtin }}'] }
+`;
+const LARGE_POLICY = '#'.repeat(7681);
+const policyRef = (key: string, content: string) => ({
+  name: 'policies',
+  key,
+  hash: createHash('sha256').update(content).digest('hex').slice(0, 8),
+});
+const AUDIT = { policyRef: policyRef('small', POLICY) };
+const WEBHOOK = { secretName: 'collector', secretKey: 'kubeconfig' };
+
+const OWN_FILE = { path: '/etc/motd', content: 'hello' };
+const OWN_FLAG = { name: 'profiling', value: 'false' };
+const OWN_VOLUME = { name: 'own', hostPath: '/own', mountPath: '/own' };
+const BARE = { rollout: { strategy: { type: 'RollingUpdate' } } };
+const WITH_FLAG = { kubeadmConfigSpec: { clusterConfiguration: { apiServer: { extraArgs: [OWN_FLAG] } } } };
+const WITH_ALL = {
+  kubeadmConfigSpec: {
+    files: [OWN_FILE],
+    clusterConfiguration: { apiServer: { extraArgs: [OWN_FLAG], extraVolumes: [OWN_VOLUME] } },
+  },
+};
+/** A patch of the user that creates the list of files, as classes do whose template has none. */
+const OWN_PATCH: Patch = {
+  name: 'motd',
+  definitions: [
+    {
+      selector: { ...TEMPLATE, matchResources: { controlPlane: true } },
+      jsonPatches: [{ op: 'add', path: '/spec/template/spec/kubeadmConfigSpec/files', value: [OWN_FILE] }],
+    },
+  ],
+};
+
+/** Follows the docs: removes the operations for the fields that the template has, and puts own patches in the middle. */
+function patchesFor(templateSpec: object, ...own: Patch[]): Patch[] {
+  const isMissing = ({ path }: { path: string }) => !dig(templateSpec, ...path.split('/').slice(4));
+  return ADDITIONS.patches.toSpliced(2, 0, ...own).flatMap((patch) => {
+    const definitions = patch.definitions
+      .map((definition) => ({ ...definition, jsonPatches: definition.jsonPatches.filter(isMissing) }))
+      .filter(({ jsonPatches }) => jsonPatches.length > 0);
+    return definitions.length > 0 ? [{ ...patch, definitions }] : [];
+  });
+}
+
+const CLASSES = {
+  bare: { spec: BARE, patches: ADDITIONS.patches },
+  flag: { spec: WITH_FLAG, patches: patchesFor(WITH_FLAG, OWN_PATCH) },
+  all: { spec: WITH_ALL, patches: patchesFor(WITH_ALL) },
+  unedited: { spec: WITH_FLAG, patches: ADDITIONS.patches },
+  misordered: { spec: BARE, patches: [OWN_PATCH, ...ADDITIONS.patches] },
+};
+type ClassName = keyof typeof CLASSES;
+
+let api: Api;
+let namespace: string;
+let classNamespace: string;
+const templates = () => `/apis/${CONTROL_PLANE}/namespaces/${classNamespace}/kubeadmcontrolplanetemplates`;
+
+beforeAll(async () => {
+  api = await sharedApi();
+  await installControlPlaneCrds(api);
+  await installCrdFiles(api, await upstreamCrds(join(REPO_ROOT, 'test/crds-cluster-class.lock')));
+  namespace = await createNamespace(api, 'clusters');
+  classNamespace = await createNamespace(api, 'classes');
+  const data = { small: POLICY, large: LARGE_POLICY };
+  await api.create(configMaps(namespace), { metadata: { name: 'policies' }, data });
+  for (const [name, { spec, patches }] of Object.entries(CLASSES)) {
+    await api.create(templates(), { ...TEMPLATE, metadata: { name }, spec: { template: { spec } } }, STRICT);
+    const clusterClass = {
+      apiVersion: 'cluster.x-k8s.io/v1beta2',
+      kind: 'ClusterClass',
+      metadata: { name },
+      spec: {
+        infrastructure: { templateRef: { apiVersion: 'example.com/v1', kind: 'InfraTemplate', name } },
+        controlPlane: { templateRef: { ...TEMPLATE, name } },
+        variables: ADDITIONS.variables,
+        patches,
+      },
+    };
+    const classes = `/apis/${clusterClass.apiVersion}/namespaces/${classNamespace}/clusterclasses`;
+    await api.create(classes, clusterClass, STRICT);
+  }
+});
+afterAll(() => {
+  api.close();
+});
+
+const setJson = (values: object): string[] =>
+  Object.entries(values).flatMap(([key, value]) => ['--set-json', `${key}=${JSON.stringify(value)}`]);
+
+const topologyOf = (name: string) => ({ classRef: { name, namespace: classNamespace }, version: 'v1.36.3' });
+
+/** Renders the Cluster, and checks that its CRD accepts it. */
+async function render(className: string, values: object, release = 'new'): Promise<Manifest> {
+  const args = ['template', release, CHART, '--namespace', namespace, '--dry-run=server'];
+  const flags = setJson({ topology: topologyOf(className), ...values });
+  const cluster = only(manifests(await runHelm([...args, ...flags], sharedKubeconfig())), 'Cluster');
+  const options = { ...STRICT, fieldManager: 'helm', dryRun: true };
+  await api.apply(capiClusters(namespace, release), cluster, options);
+  return cluster;
+}
+
+/** Returns the template's spec after the patches of the class. The API server applies them, and validates the result. */
+async function patched(className: ClassName, cluster: Manifest): Promise<unknown> {
+  const audit = dig(cluster, 'spec', 'topology', 'variables', 0, 'value');
+  const values = { patches: CLASSES[className].patches, variables: { builtin: {}, audit } };
+  const chart = join(REPO_ROOT, 'test/charts/class-patches');
+  const [result] = manifests(await runHelm(['template', chart, ...setJson(values)]));
+  const operations = asArray(result?.operations, 'operations').map((each) => asRecord(each, 'operation'));
+  const template = await api.jsonPatch(`${templates()}/${className}`, operations, {
+    ...STRICT,
+    dryRun: true,
+  });
+  return dig(template, 'spec', 'template', 'spec');
+}
+
+const policyPath: unknown = expect.stringMatching(
+  `^/etc/kubernetes/audit/.*/policy-${AUDIT.policyRef.hash}.yaml$`,
+);
+const POLICY_FILE = { path: policyPath, encoding: 'base64', content: Buffer.from(POLICY).toString('base64') };
+const POLICY_FLAG = { name: 'audit-policy-file', value: policyPath };
+const POLICY_VOLUME = {
+  hostPath: '/etc/kubernetes/audit',
+  mountPath: '/etc/kubernetes/audit',
+  readOnly: true,
+};
+
+test("the user's topology, network and labels reach the Cluster, with the variable after their own", async () => {
+  const own = { name: 'disk', value: { bytes: 10485760, zone: '01', encrypted: false } };
+  const topology = {
+    ...topologyOf('bare'),
+    controlPlane: { replicas: 3 },
+    workers: { machineDeployments: [{ class: 'worker', name: 'a', replicas: 0 }] },
+    variables: [own],
+  };
+  const clusterNetwork = { pods: { cidrBlocks: ['192.168.0.0/16'] } };
+  const values = { topology, clusterNetwork, clusterLabels: { cni: 'true' } };
+  const cluster = await render('bare', values);
+  expect(cluster.metadata).toEqual({ name: 'new', labels: { cni: 'true' } });
+  expect(cluster.spec).toEqual({ topology, clusterNetwork });
+  expect(await render('bare', { ...values, audit: AUDIT })).toMatchObject({
+    spec: { topology: { ...topology, variables: [own, { name: 'audit' }] } },
+  });
+});
+
+test('without a policy, the patches change nothing', async () => {
+  expect(await patched('bare', await render('bare', {}))).toEqual(BARE);
+});
+
+test.each<[string, ClassName, object[], object[], object[]]>([
+  ['a template without kubeadmConfigSpec gets the policy', 'bare', [], [], []],
+  ['a flag of the template and a file of another patch stay', 'flag', [OWN_FILE], [OWN_FLAG], []],
+  ['files, flags and volumes of the template stay', 'all', [OWN_FILE], [OWN_FLAG], [OWN_VOLUME]],
+])('%s', async (_, className, files, flags, volumes) => {
+  const apiServer = {
+    extraArgs: [...flags, POLICY_FLAG, { name: 'audit-log-path', value: '-' }],
+    extraVolumes: [...volumes, POLICY_VOLUME],
+  };
+  expect(await patched(className, await render(className, { audit: AUDIT }))).toMatchObject({
+    kubeadmConfigSpec: { files: [...files, POLICY_FILE], clusterConfiguration: { apiServer } },
+  });
+});
+
+test('a log file and a webhook get their flags, volume and file', async () => {
+  const audit = { ...AUDIT, logPath: '/var/log/audit/a.log', logMaxAge: 30, webhook: WEBHOOK };
+  const config = dig(await patched('bare', await render('bare', { audit })), 'kubeadmConfigSpec');
+  const secret = { name: 'collector', key: 'kubeconfig' };
+  const apiServer = {
+    extraArgs: [
+      POLICY_FLAG,
+      { name: 'audit-log-path', value: '/var/log/audit/a.log' },
+      { name: 'audit-log-maxage', value: '30' },
+      { name: 'audit-log-maxbackup', value: '7' },
+      { name: 'audit-log-maxsize', value: '50' },
+      { name: 'audit-webhook-config-file', value: dig(config, 'files', 1, 'path') },
+    ],
+    extraVolumes: [POLICY_VOLUME, { hostPath: '/var/log/audit', mountPath: '/var/log/audit' }],
+  };
+  expect(config).toMatchObject({
+    files: [POLICY_FILE, { contentFrom: { secret } }],
+    clusterConfiguration: { apiServer },
+  });
+});
+
+describe('the webhook of KubeadmControlPlane refuses to remove clusterConfiguration', () => {
+  beforeAll(async () => {
+    const planes = new ControlPlanes(api, namespace);
+    await planes.create('audited', 'KubeadmControlPlane', 3, AUDIT.policyRef.hash);
+    await planes.create('never-audited', 'KubeadmControlPlane');
+  });
+
+  test('so it stays after clearing, if the patch created it', async () => {
+    expect(await patched('bare', await render('bare', {}, 'audited'))).toEqual({
+      ...BARE,
+      kubeadmConfigSpec: { clusterConfiguration: { certificateValidityPeriodDays: 365 } },
+    });
+  });
+
+  test.each([
+    ['the template has it', 'all', 'audited'],
+    ['the control plane never had it', 'bare', 'never-audited'],
+  ])('but the Cluster gets no variable if %s', async (_, className, release) => {
+    expect((await render(className, {}, release)).spec).toEqual({ topology: topologyOf(className) });
+  });
+});
+
+test.each<[string, string, object, string]>([
+  [
+    'patches that would drop fields of the template',
+    'unedited',
+    {},
+    'Remove their operations for kubeadmConfigSpec, clusterConfiguration, apiServer, extraArgs.',
+  ],
+  ['patches that would drop the files of an earlier patch', 'misordered', {}, 'the changes of motd'],
+  ['a class that does not exist', 'missing', {}, 'correct topology.classRef'],
+  ['a setting without a patch', 'bare', { logMode: 'batch' }, 'cannot set audit-log-mode'],
+  ['a policy that is too large', 'bare', { policyRef: policyRef('large', LARGE_POLICY) }, 'has 7681 bytes'],
+])('the chart refuses %s', async (_, className, audit, message) => {
+  await expect(render(className, { audit: { ...AUDIT, ...audit } })).rejects.toThrow(message);
+});
+
+test('the chart refuses a variable of the user with the name audit', async () => {
+  const topology = { ...topologyOf('bare'), variables: [{ name: 'audit', value: 1 }] };
+  await expect(render('bare', { topology })).rejects.toThrow('the chart sets the variable audit');
+});
