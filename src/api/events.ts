@@ -38,11 +38,15 @@ const table = {
   },
   ChangeHalted: {
     type: 'Warning',
-    meaning: 'The same content has broken another cluster, so it is not delivered to this one.',
+    meaning: 'The same revision has broken another cluster, so it is not delivered to this one.',
   },
   RolloutFailed: {
     type: 'Warning',
     meaning: 'The rollout of a policy has failed on this cluster.',
+  },
+  RolloutReverted: {
+    type: 'Warning',
+    meaning: 'A revision has reached no node of this cluster, so the values name the previous one again.',
   },
   PolicyNotConsumed: {
     type: 'Warning',

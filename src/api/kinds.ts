@@ -33,6 +33,11 @@ export const CAPI_CLUSTER_VERSIONS: readonly [Resource, ...Resource[]] = [
   namespaced(`${CAPI_GROUP}/v1beta2`, 'clusters', 'Cluster'),
   namespaced(`${CAPI_GROUP}/v1beta1`, 'clusters', 'Cluster'),
 ];
+/** Newest first. */
+export const MACHINE_VERSIONS: readonly [Resource, ...Resource[]] = [
+  namespaced(`${CAPI_GROUP}/v1beta2`, 'machines', 'Machine'),
+  namespaced(`${CAPI_GROUP}/v1beta1`, 'machines', 'Machine'),
+];
 /** The hosted control planes of k0smotron. Newest first. */
 export const K0SMOTRON_CLUSTER_VERSIONS: readonly [Resource, ...Resource[]] = [
   namespaced('k0smotron.io/v1beta2', 'clusters', 'Cluster'),
@@ -46,6 +51,7 @@ export const PODS = namespaced('v1', 'pods', 'Pod');
 export const SECRETS = namespaced('v1', 'secrets', 'Secret');
 export const CONTROLLER_REVISIONS = namespaced('apps/v1', 'controllerrevisions', 'ControllerRevision');
 export const DEPLOYMENTS = namespaced('apps/v1', 'deployments', 'Deployment');
+export const STATEFUL_SETS = namespaced('apps/v1', 'statefulsets', 'StatefulSet');
 export const LEASES = namespaced('coordination.k8s.io/v1', 'leases', 'Lease');
 export const CUSTOM_RESOURCE_DEFINITIONS = clusterWide(
   'apiextensions.k8s.io/v1',

@@ -17,6 +17,11 @@ export const LABEL_HASH = 'auditpolicy.dev/hash';
 export const LABEL_FLUX_NAME = 'helm.toolkit.fluxcd.io/name';
 /** The namespace of that release. A Cluster from another namespace is ignored. */
 export const LABEL_FLUX_NAMESPACE = 'helm.toolkit.fluxcd.io/namespace';
+/** Cluster API sets both on the Machines of a control plane. The value of the second differs between providers. */
+export const LABEL_CAPI_CLUSTER = `${CAPI_GROUP}/cluster-name`;
+export const LABEL_CAPI_CONTROL_PLANE = `${CAPI_GROUP}/control-plane`;
+/** On a Cluster or a control plane, with any value: Cluster API does not reconcile the object. */
+export const ANNOTATION_CAPI_PAUSED = `${CAPI_GROUP}/paused`;
 export const LABEL_KCM_MANAGED = 'k0rdent.mirantis.com/managed';
 
 /** "true" on a ClusterAuditPolicy or a ClusterDeployment: the operator writes only the condition of its clusters. */
@@ -63,12 +68,21 @@ export const ANNOTATION_CHANGES = 'auditpolicy.dev/changes';
  * rollback; later ones read the list of changes.
  */
 export const ANNOTATION_DONE = 'auditpolicy.dev/done';
+/** On our ConfigMap: the hash that the provider has confirmed on all control-plane nodes. */
+export const ANNOTATION_VERIFIED = 'auditpolicy.dev/verified';
+/**
+ * On our ConfigMap: Flux' release before the values were written (`<HelmRelease generation>/<version>/<configDigest>`). A later release
+ * with the same digest is a rollback.
+ */
+export const ANNOTATION_RELEASE = 'auditpolicy.dev/release';
 /** On our ConfigMap: the chart whose values schema refuses the reference (`<chart>@<version>`). */
 export const ANNOTATION_REFUSED_BY = 'auditpolicy.dev/refused-by';
 /** On a kept revision: the cluster that its content broke, with the error (a JSON object). */
 export const ANNOTATION_BROKE = 'auditpolicy.dev/broke';
-/** On a kept revision: when that was noted (RFC 3339). */
+/** On a kept revision: when its halt began or, without the annotation above, when it ended (RFC 3339). */
 export const ANNOTATION_BROKE_AT = 'auditpolicy.dev/broke-at';
+/** On a kept revision: the cluster that gets it first (`<namespace>/<name>/<HelmRelease uid>`). */
+export const ANNOTATION_CANARY = 'auditpolicy.dev/canary';
 
 /** On a ClusterDeployment or a ClusterAuditPolicy: change to this hash now, despite the rollout rules. `none` clears the policy. */
 export const ANNOTATION_CHANGE_NOW = 'auditpolicy.dev/change-now';

@@ -39,8 +39,10 @@ const table = {
     stage: 'delivered',
     waitsFor: 'nothing',
     keepsPolicy: false,
-    meaning: 'The policy is delivered. Not all control-plane nodes use it yet.',
-    remedy: 'Usually nothing. On a new cluster, this lasts as long as the installation.',
+    meaning:
+      'The policy is delivered or removed, and the provider has not confirmed that for all control-plane nodes yet. After a minute, the message names what the rollout waits for.',
+    remedy:
+      'Nothing, unless the message names an action. On a new cluster, this lasts as long as the installation.',
   },
   NotConsumed: {
     status: 'False',
@@ -68,9 +70,9 @@ const table = {
     waitsFor: 'nothing',
     keepsPolicy: false,
     meaning:
-      'The API server is gone, the nodes missed the roll deadline, or Flux could not roll the policy out. In the first two cases, no other cluster gets this content if the cluster was healthy before.',
+      'The API server is down, the nodes missed the roll deadline, Flux rolled the release back, or Flux could not apply it. The first three halt the revision if the cluster was healthy before. A removal of the policy can fail in the same ways.',
     remedy:
-      'Repair the cluster, or change the policy: a broken cluster gets other content at once. `kubectl audit-policy docs operations` lists faults of other programs that look like this.',
+      'Correct the policy: the failed cluster gets the correction at once. Then follow its message, which may name a Machine or pod to delete. `kubectl audit-policy docs operations` lists faults of other programs that look like this.',
   },
   ValuesRefused: {
     status: 'False',
@@ -163,10 +165,28 @@ const table = {
     status: 'False',
     stage: 'delayed',
     waitsFor: 'end',
-    keepsPolicy: false,
+    keepsPolicy: true,
     meaning:
-      'A change waits for the rollout in progress. It starts when that rollout has finished or failed, at the latest after the roll deadline.',
-    remedy: 'Usually nothing. If it lasts, check the HelmRelease and the control plane.',
+      'A change waits until the rollout in progress has finished or failed, or until the operator can read the control plane.',
+    remedy: 'Nothing, unless the message names an action.',
+  },
+  HelmReleasePending: {
+    status: 'False',
+    stage: 'delayed',
+    waitsFor: 'nothing',
+    keepsPolicy: true,
+    meaning:
+      'A change waits, because Flux has not tried the present values of the HelmRelease, as after a restore. Other clusters go first.',
+    remedy: 'If it lasts, check helm-controller, and the source and dependencies of the HelmRelease.',
+  },
+  ControlPlanePaused: {
+    status: 'False',
+    stage: 'delayed',
+    waitsFor: 'nothing',
+    keepsPolicy: true,
+    meaning:
+      'A change waits, because the Cluster or its control plane is paused in Cluster API. Other clusters go first.',
+    remedy: 'End the pause when its reason is gone. The change is delivered automatically then.',
   },
   ChangeHeld: {
     status: 'False',
@@ -183,25 +203,25 @@ const table = {
     waitsFor: 'turn',
     keepsPolicy: true,
     meaning:
-      'A change waits for its turn: `--max-concurrent-changes` clusters are changing already, or a lower wave is not done. The deployed policy stays until then.',
+      'A change waits for its turn: the canary has not promoted the revision, a lower wave is not done, or `--max-concurrent-changes` clusters are changing. The deployed policy stays until then.',
     remedy:
-      'Usually nothing. To change all clusters of the policy at once, set its annotation `auditpolicy.dev/propagation: Immediate`.',
+      'Nothing, unless the canary was deleted. Then choose another one with annotation `auditpolicy.dev/change-now`.',
   },
   ChangeHalted: {
     status: 'False',
     stage: 'delayed',
-    waitsFor: 'nothing',
+    waitsFor: 'end',
     keepsPolicy: true,
     meaning:
-      'This content broke a cluster that was healthy before, so no other cluster gets it. The message names that cluster and its error.',
+      'This revision broke a cluster that was healthy before, so no other cluster gets it. The message names that cluster and its error, unless it is in another namespace.',
     remedy:
-      'Change the policy, or repair the broken cluster. If the content is not to blame, set annotation `auditpolicy.dev/change-now` to its hash.',
+      'Correct the policy. If it was not the cause, repair the broken cluster; if that one is gone, set annotation `auditpolicy.dev/change-now` on one other cluster.',
   },
   ControlPlaneUnwell: {
     status: 'False',
     stage: 'delayed',
     waitsFor: 'nothing',
-    keepsPolicy: false,
+    keepsPolicy: true,
     meaning: 'A change waits, because the control plane is unhealthy. A rollout could break it.',
     remedy:
       'Repair the control plane. To change it anyway, set annotation `auditpolicy.dev/change-now` to the hash.',

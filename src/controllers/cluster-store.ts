@@ -9,7 +9,7 @@ import type { CapiCluster } from '../plan/observed/capi-cluster.ts';
 import type { ClusterDeployment } from '../plan/observed/cluster-deployment.ts';
 import type { PolicyConfigMap } from '../plan/observed/config-map.ts';
 import type { HelmRelease } from '../plan/observed/helm-release.ts';
-import type { KeptRevision } from '../plan/observed/revision.ts';
+import { isMarked, type KeptRevision } from '../plan/observed/revision.ts';
 import type { AcceptedPolicy } from '../policy/content.ts';
 import { summarizeProblems } from '../policy/problem.ts';
 import { LruMap } from '../runtime/lru-map.ts';
@@ -42,10 +42,17 @@ export class ClusterStore {
     policy: ({ namespace, auditPolicy }) =>
       auditPolicy === undefined ? [] : [`${namespace}/${auditPolicy}`],
   });
-  readonly policies = new Store<ClusterAuditPolicy>({ namespace: byNamespace });
+  readonly policies = new Store<ClusterAuditPolicy>({
+    namespace: byNamespace,
+    hash: ({ content }) => (content.accepted ? [content.accepted.hash] : []),
+  });
   readonly helmReleases = new Store<HelmRelease>({ namespace: byNamespace });
   readonly configMaps = new ConfigMapStore({ namespace: byNamespace });
-  readonly revisions = new Store<KeptRevision>({ namespace: byNamespace });
+  readonly revisions = new Store<KeptRevision>({
+    namespace: byNamespace,
+    markedInNamespace: (revision) => (isMarked(revision) ? [revision.namespace] : []),
+    markedWithHash: (revision) => (isMarked(revision) ? [revision.sha256.slice(0, 8)] : []),
+  });
   readonly clusters = new Store<CapiCluster>({
     deployment: ({ deploymentKey }) => (deploymentKey ? [deploymentKey] : []),
   });
@@ -183,6 +190,8 @@ export interface Crd {
   conditionsAreMap: boolean;
   /** `spec.auditPolicy` is known or unknown fields are kept; otherwise the API server drops the reference. */
   keepsAuditPolicy: boolean;
+  /** A validation rule forbids every change of `spec`. */
+  isSpecImmutable?: boolean;
 }
 
 /** Reads a CRD as far as it concerns one version of one kind. */
@@ -201,5 +210,8 @@ export function readCrd(raw: unknown, { version }: Resource): Crd {
     keepsAuditPolicy:
       isObject(at(spec, 'properties', 'auditPolicy')) ||
       at(spec, 'x-kubernetes-preserve-unknown-fields') === true,
+    isSpecImmutable: listAt(spec, 'x-kubernetes-validations').some(
+      (validation) => stringAt(validation, 'rule') === 'self == oldSelf',
+    ),
   };
 }

@@ -137,13 +137,24 @@ export class ControllerSet {
         },
       });
     const wake = (key: string) => queues.clusters.add(key);
-    const evidence = new EvidenceReader({ client, cache, settings, until });
-    const observeCluster = (key: string) => observe(cache, key, clock.now());
-    const limiter = new RolloutLimiter({ cache, observe: observeCluster, clock, settings, wake, until });
+    const evidence = new EvidenceReader({ client, cache, until });
+    const observeCluster = (key: string) => {
+      const observed = observe(cache, key, clock.now());
+      return observed && evidence.lastKnown(observed);
+    };
+    const limiter = new RolloutLimiter({
+      cache,
+      observe: observeCluster,
+      clock,
+      logger,
+      settings,
+      wake,
+      until,
+    });
     const common = { client, cache, recorder, settings, clock, logger };
     const clusters = new ClusterReconciler({ ...common, evidence, limiter, metrics, until });
     const policies = new PolicyReconciler({ ...options, recorder });
-    const reports = new ReportReconciler({ client, cache, evidence, settings, clock, random, logger });
+    const reports = new ReportReconciler({ client, cache, evidence, settings, clock, random, logger, until });
     const revisions = { client, cache, limit: options.revisionHistoryLimit };
     this.#controllers = [
       controller('clusters', options.workers, (key, stop) => clusters.reconcile(key, stop)),

@@ -62,13 +62,6 @@ export function enqueueOnChange(
   }, until);
   cache.revisions.follow(({ before, after }) => {
     if (before === undefined && after !== undefined) revisions.addAfter(after.namespace, FORGET_AFTER_MS);
-    if (after !== undefined && before !== undefined && !isDeepStrictEqual(before.halt, after.halt)) {
-      // The clusters that this content may reach now, or no longer.
-      for (const { key, content } of cache.policies.byIndex('namespace', after.namespace)) {
-        if (content.accepted?.sha256 !== after.sha256) continue;
-        for (const deployment of cache.deployments.byIndex('policy', key)) clusters.add(deployment.key);
-      }
-    }
     if (after === undefined && before !== undefined) {
       for (const { key, policyRef } of cache.helmReleases.byIndex('namespace', before.namespace)) {
         if (policyRef?.hash === before.sha256.slice(0, 8)) clusters.add(key);

@@ -14,13 +14,11 @@ import {
   type DeployedPolicyRef,
   type Ownership,
 } from './deployed-state.ts';
-import { troubleOf } from './evidence.ts';
 import { quorumWarning } from './messages.ts';
-import { isFinished, NO_POLICY } from './observed/changes.ts';
 import type { Owner, Reverts } from './observed/config-map.ts';
 import type { PolicyRefOwner } from './observed/managed-fields.ts';
-import { rolloutOf, type Rollout } from './rollout.ts';
-import type { Begun, Observed, PlanSettings } from './types.ts';
+import { rolloutOf, type Rollout } from './rollout/phase.ts';
+import type { Observed, PlanSettings } from './types.ts';
 import { targetVersion, type TargetVersion } from './version.ts';
 
 /** One cluster as it was observed, with every fact that follows from that: derived once, read by all steps of the plan. */
@@ -102,16 +100,6 @@ export function assess(observed: Observed, settings: PlanSettings): Assessment {
     replaced,
     reverted,
     desiredReverts: replaced !== undefined && replaced === desired?.sha256 ? reverted?.reverts : undefined,
-  };
-}
-
-/** Notes a change that begins now. Only the failure of a healthy cluster is blamed on the content. */
-export function begin(cluster: Assessment, hash: string = NO_POLICY): Begun {
-  const { helmRelease, now, rollout } = cluster;
-  const isWell = isFinished(rollout.state) && troubleOf(cluster) === undefined;
-  return {
-    changes: [{ hash, state: 'rolling', sinceMs: now }, ...rollout.changes],
-    stateBefore: helmRelease?.installed !== true ? 'new' : isWell ? 'well' : 'unwell',
   };
 }
 

@@ -7,6 +7,7 @@ import type { Assessment } from './assess.ts';
 import { missingBackend, readingOf, whyUnread } from './evidence.ts';
 import { notAnObjectName, sentences } from './messages.ts';
 import { refusalText } from '../policy/problem.ts';
+import { whyNotConsumed } from './rollout/report.ts';
 import { unsupportedMessage, versionSentence } from './version.ts';
 
 /** The condition of a report, and whether KCM should deploy the named policy at all. */
@@ -116,8 +117,8 @@ function compare(cluster: Assessment, { hash, sha256 }: AcceptedPolicy, unreadab
       configMap.sha256 === undefined ? 'has no key "policy"' : `has other bytes (sha256 ${configMap.sha256})`;
     return { reason: 'ConfigMapDiffers', message: `${ours}: ${problem}. ${named}` };
   }
-  const { problem = '', state } = cluster.rollout;
-  if (state === 'notConsumed') return { reason: 'NotConsumed', message: `${problem} ${named}` };
+  if (cluster.rollout.phase === 'notConsumed')
+    return { reason: 'NotConsumed', message: `${whyNotConsumed(cluster)} ${named}` };
   // Until Flux has changed the control plane, it may have no flags at all.
   const nowhere = readingOf(cluster, hash) === 'reads' ? missingBackend(cluster) : undefined;
   if (nowhere !== undefined) return { reason: 'NothingRecorded', message: `${nowhere} ${named}` };

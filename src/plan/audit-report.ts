@@ -53,7 +53,7 @@ export function planReport({ observed, settings, before, unreadable }: ReportInp
   const { condition, isDesired } = judgeReport(cluster, unreadable);
   // One look alone does not contradict what is reported.
   const isKnownDeaf = conditionOf(before)?.reason === ('NotConsumed' satisfies ReportReason);
-  if (isKnownDeaf && cluster.rollout.isUnclear) return KEEP;
+  if (isKnownDeaf && cluster.rollout.isInconclusive) return KEEP;
   const facts = factsOf(cluster, isDesired);
   if (before !== undefined && isUpToDate(before, deployment, facts, condition)) return KEEP;
   const next = transition(conditionOf(before), condition, now);

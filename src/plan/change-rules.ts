@@ -1,10 +1,24 @@
 import type { Assessment } from './assess.ts';
-import { canBeSeen, isManaged, kindOf, readingOf, troubleOf } from './evidence.ts';
-import { sentences, stuckSentence, unreadableWave } from './messages.ts';
+import {
+  canBeSeen,
+  healthProblem,
+  isInstalled,
+  isManaged,
+  kindOf,
+  nodesOf,
+  pausedObject,
+  readingOf,
+  whyUnread,
+} from './evidence.ts';
+import { controlPlaneNumber, sentences, unreadableWave } from './messages.ts';
 import { durationText } from '../text/format.ts';
 import type { ClusterAuditPolicy } from './observed/audit-policy.ts';
 import { isOpen, NO_POLICY } from './observed/changes.ts';
+import { ELSEWHERE } from './observed/revision.ts';
 import { propagationOf } from './policy-status.ts';
+import { isUntouched } from './rollout/observation.ts';
+import { correctionAdvice, obstacleOf, whyNotConsumed } from './rollout/report.ts';
+import { isBrokenBy } from './rollout/revision-writes.ts';
 import type { FailedCheck, PlanSettings } from './types.ts';
 
 /** A write of the values that rolls a running control plane: an edit, another reference, a first delivery or a clearing. */
@@ -23,17 +37,19 @@ type Rule = (cluster: Assessment, change: Change) => FailedCheck | 'passes' | un
 const RULES: readonly Rule[] = [
   forced, // A person knows better.
   managed, // No change reaches it.
-  halted, // The content is known to break clusters, also new ones.
+  halted, // The revision is known to break clusters, also new ones.
   notInstalled, // No control plane could roll yet.
-  mending, // A broken cluster needs other content.
-  rolling, // Two changes at once cannot be told apart.
-  restored, // Another writer has removed this very content.
+  broken, // A broken cluster needs the correction.
+  reapplied, // Another writer has removed this very revision.
+  superseding, // A node that does not start must not delay the correction.
+  inProgress, // Two changes at once cannot be told apart.
+  unread, // Nothing is known about its health.
   notConsumed, // New machines would not read it.
-  unwell, // A rollout could break the rest.
+  unhealthy, // A rollout could break the rest.
   singleNode, // A rollout can destroy etcd.
+  idle, // The values would wait there, and start at a time that nobody chose.
   immediate, // A person has chosen speed.
-  behindLowerWave, // Earlier waves are there to find faults.
-  first, // One cluster must prove a new content.
+  behindOthers, // Lower waves and the canary are there to find faults.
   queued, // A fault that shows late must not reach the whole fleet.
 ];
 
@@ -62,83 +78,141 @@ function managed(cluster: Assessment, { hash }: Change): FailedCheck | 'passes' 
   return hash === NO_POLICY ? 'passes' : { reason: 'NotConsumed', message: reading.missing };
 }
 
-function notInstalled({ helmRelease, rollout }: Assessment): 'passes' | undefined {
-  return helmRelease?.installed === false && rollout.state !== 'rolling' ? 'passes' : undefined;
+function notInstalled(cluster: Assessment): 'passes' | undefined {
+  return !isInstalled(cluster) && cluster.rollout.phase !== 'rolling' ? 'passes' : undefined;
 }
 
-/** A halt outlives the broken cluster, which may have other content by now, and then try this one again. A new one of its name may not. */
-function halted({ deployment, fleet, rollout }: Assessment, change: Change): FailedCheck | undefined {
-  const { halt } = fleet ?? {};
-  const hadIt = rollout.changes.some(({ hash }) => hash === change.hash);
-  if (halt === undefined || (halt.cluster === deployment.name && hadIt)) return undefined;
+/** A halt outlives the broken cluster, which may have another revision by now, and then try this one again. */
+function halted(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { deployment, fleet, rollout } = cluster;
+  const { halt } = fleet?.desired ?? {};
+  if (halt === undefined) return undefined;
+  if (isBrokenBy(cluster, halt) && rollout.changes.some(({ hash }) => hash === change.hash)) return undefined;
+  // Tenants must not learn names or texts of other namespaces.
+  const isOwn = halt.namespace === deployment.namespace && halt.cluster !== ELSEWHERE;
   return {
     reason: 'ChangeHalted',
     message: sentences(
-      `${named(change)} is halted, because it broke cluster "${halt.cluster}" (${halt.error}).`,
-      'Change the policy, or repair that cluster.',
-      wayOut(change),
+      `${named(change)} is halted, because it broke ${isOwn ? `cluster "${halt.cluster}" (${halt.error})` : `a cluster ${ELSEWHERE}`}.`,
+      correctionAdvice(cluster),
+      'If it was not the cause, see "kubectl audit-policy docs rollouts" for how a halt ends.',
     ),
     event: 'ChangeHalted',
   };
 }
 
-/** A broken cluster takes any content that has not broken another one. */
-function mending(cluster: Assessment): 'passes' | undefined {
-  const { configMap, helmRelease, rollout } = cluster;
+/** A broken cluster takes any revision that has not broken another one. Once it is healthy again, the other rules apply. */
+function broken(cluster: Assessment): 'passes' | undefined {
+  const { fleet, helmRelease, rollout } = cluster;
+  const { nodes, phase, record } = rollout;
+  const isUnhealthy = healthProblem(cluster) !== undefined || nodes === 'down';
   const isBroken =
-    (rollout.state === 'failed' && !rollout.isUnclear) ||
+    (phase === 'failed' && (isUnhealthy || nodes === 'unreported' || !canBeSeen(cluster))) ||
+    (isUnhealthy && fleet?.recorded?.halt !== undefined && !isOpen(phase)) ||
+    nodes === 'blocked' ||
     // The policy itself may keep a new cluster from starting.
-    (rollout.state === 'stuck' && configMap?.stateBefore === 'new') ||
+    (phase === 'stuck' && record?.stateBefore === 'new') ||
     // Where nothing else can be seen, the word of Flux is all there is.
-    (isOpen(rollout.state) && helmRelease?.failure !== undefined && !canBeSeen(cluster));
+    (isOpen(phase) && helmRelease?.failure !== undefined && !canBeSeen(cluster));
   return isBroken ? 'passes' : undefined;
 }
 
-function rolling({ evidence, helmRelease, rollout }: Assessment, change: Change): FailedCheck | undefined {
-  // After a start, a cluster that had failed may have recovered.
-  const mayHaveRecovered = rollout.isUnclear && rollout.state === 'failed';
-  if (mayHaveRecovered || (evidence?.isUnread && rollout.state !== 'rolling'))
-    return {
-      reason: 'RollInProgress',
-      message: `${named(change)} waits until the control plane can be read.`,
-      keepsReport: true,
-    };
-  if (!isOpen(rollout.state)) return undefined;
-  const hash = rollout.changes[0]?.hash ?? NO_POLICY;
-  const last = hash === NO_POLICY ? 'without an audit policy' : `of hash ${hash}`;
+function reapplied({ reverted, rollout }: Assessment, { hash }: Change): 'passes' | undefined {
+  const last = rollout.changes.find((entry) => entry.hash === hash);
+  const isFree = rollout.record?.hash === hash || !isOpen(rollout.phase);
+  return reverted?.sha256.startsWith(hash) && last && last.state !== 'failed' && isFree
+    ? 'passes'
+    : undefined;
+}
+
+/** A single node is never ready while it is replaced, so there the rollout in progress ends first. */
+function superseding(cluster: Assessment): 'passes' | undefined {
+  const { capiCluster, fleet, rollout } = cluster;
+  const { halt, isPromoted } = fleet?.recorded ?? {};
+  if (rollout.phase !== 'rolling' || rollout.nodes !== 'changing' || controlPlaneNumber(cluster) === 1)
+    return undefined;
+  if (rollout.spec === 'other' || (isPromoted && halt === undefined)) return undefined;
+  const nodes = nodesOf(cluster);
+  const isUnready = nodes
+    ? nodes.waitsFor?.state === 'new'
+    : capiCluster?.conditions.ControlPlaneMachinesReady === false;
+  return isUnready ? 'passes' : undefined;
+}
+
+function inProgress(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { helmRelease, rollout } = cluster;
+  const { nodes, phase, record } = rollout;
+  if (record === undefined || !isOpen(phase)) return undefined;
+  // A rollout that has not begun, and will not begin by itself, can be replaced.
+  const isAbandoned = phase === 'stuck' || helmRelease?.failure !== undefined;
+  if (isAbandoned && (nodes === 'unchanged' || isUntouched(cluster, rollout))) return undefined;
+  const last = record.hash === NO_POLICY ? 'without an audit policy' : `of hash ${record.hash}`;
   return {
     reason: 'RollInProgress',
     message: sentences(
       `${named(change)} waits until the rollout ${last} is finished.`,
-      rollout.state === 'stuck' ? stuckSentence(helmRelease) : undefined,
+      obstacleOf(cluster),
       wayOut(change),
     ),
   };
 }
 
-/** Another writer has removed this very content: that is repaired at once. */
-function restored({ reverted }: Assessment, { hash }: Change): 'passes' | undefined {
-  return reverted?.sha256.startsWith(hash) ? 'passes' : undefined;
-}
-
-/** A control plane that does not read the policy would get new machines for a file that nobody opens. */
-function notConsumed({ rollout }: Assessment, change: Change): FailedCheck | 'passes' | undefined {
-  const { problem, state } = rollout;
-  if (state !== 'notConsumed' || problem === undefined) return undefined;
-  if (change.hash === NO_POLICY) return 'passes';
+function unread(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { isUnanswered, missingPermission, nodes } = cluster.evidence ?? {};
+  if (!isUnanswered && (missingPermission === undefined || nodes !== undefined)) return undefined;
   return {
-    reason: 'NotConsumed',
-    message: sentences(problem, `${named(change)} waits until this is corrected.`, wayOut(change)),
+    reason: 'RollInProgress',
+    message: sentences(`${named(change)} waits until the control plane can be read.`, whyUnread(cluster)),
+    ...(isUnanswered ? { keepsReport: true } : {}),
+    requeueAfterMs: cluster.settings.lookAgainMs,
   };
 }
 
-function unwell(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const trouble = troubleOf(cluster);
-  if (trouble === undefined) return undefined;
+/** A control plane that does not read the policy would get new machines for a file that nobody opens. */
+function notConsumed(cluster: Assessment, change: Change): FailedCheck | 'passes' | undefined {
+  const { flux, phase, record } = cluster.rollout;
+  if (phase !== 'notConsumed' || flux === 'rolledBack' || record?.hash === NO_POLICY) return undefined;
+  if (change.hash === NO_POLICY) return 'passes';
+  return {
+    reason: 'NotConsumed',
+    message: sentences(
+      whyNotConsumed(cluster),
+      `${named(change)} waits until this is corrected.`,
+      wayOut(change),
+    ),
+  };
+}
+
+function unhealthy(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const isSilent = cluster.evidence?.nodes === 'silent';
+  const problem =
+    healthProblem(cluster) ??
+    (isSilent
+      ? `Cluster "${cluster.capiCluster?.name ?? ''}": its provider reports no nodes, so its health is unknown.`
+      : undefined);
+  if (problem === undefined) return undefined;
   return {
     reason: 'ControlPlaneUnwell',
-    message: sentences(trouble, `${named(change)} waits until the control plane is healthy.`, wayOut(change)),
+    message: sentences(problem, `${named(change)} waits until the control plane is healthy.`, wayOut(change)),
     requeueAfterMs: cluster.settings.lookAgainMs,
+  };
+}
+
+function idle(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { helmRelease, settings } = cluster;
+  const paused = pausedObject(cluster);
+  if (paused !== undefined)
+    return {
+      reason: 'ControlPlanePaused',
+      message: `${paused}: paused in Cluster API. ${named(change)} waits until the pause ends.`,
+      requeueAfterMs: settings.lookAgainMs,
+    };
+  if (helmRelease === undefined || helmRelease.attemptedGeneration === helmRelease.generation)
+    return undefined;
+  const { name, waitsFor } = helmRelease;
+  return {
+    reason: 'HelmReleasePending',
+    message: `HelmRelease "${name}": Flux has not tried its present values${waitsFor ? ` (${waitsFor})` : ''}. ${named(change)} waits until it has.`,
   };
 }
 
@@ -161,28 +235,31 @@ function immediate(_: Assessment, { policy }: Change): 'passes' | undefined {
   return policy !== undefined && propagationOf(policy) === 'Immediate' ? 'passes' : undefined;
 }
 
-/** Names no cluster, because the message is not updated when that one is done and another one is not. */
-function behindLowerWave({ deployment, fleet }: Assessment, change: Change): FailedCheck | undefined {
-  if (!fleet?.isBehindLowerWave) return undefined;
+/** Names no cluster: it may be in another namespace, and the message is not updated when another one takes its place. */
+function behindOthers(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { deployment, fleet } = cluster;
   const soakMs = change.policy?.soakMs ?? 0;
   const done = soakMs === 0 ? 'are done' : `have run this policy for ${durationText(soakMs)}`;
-  const wave = unreadableWave(deployment) ?? `Wave ${deployment.wave} waits until all lower waves ${done}.`;
-  return {
-    reason: 'ChangeQueued',
-    message: sentences(`${named(change)} waits for its turn.`, wave, wayOut(change)),
-  };
+  switch (fleet?.gate) {
+    case 'wave':
+      return waitsForTurn(
+        change,
+        unreadableWave(deployment) ?? `Wave ${deployment.wave} waits until all lower waves ${done}.`,
+      );
+    case 'canary':
+      return waitsForTurn(change, 'Another cluster gets this policy first, as the canary (--canary).');
+    case 'lostCanary':
+      return waitsForTurn(
+        change,
+        `Its canary was deleted before the result was known, and the policy may have broken it. If it has not, choose one new canary: set annotation auditpolicy.dev/change-now: ${change.hash} on its ClusterDeployment.`,
+      );
+    case undefined:
+      return undefined;
+  }
 }
 
-function first({ fleet }: Assessment, change: Change): FailedCheck | undefined {
-  if (!fleet?.isTried) return undefined;
-  return {
-    reason: 'ChangeQueued',
-    message: sentences(
-      `${named(change)} waits for its turn.`,
-      'Another cluster gets this policy first, to prove it (--canary).',
-      wayOut(change),
-    ),
-  };
+function waitsForTurn(change: Change, ...why: string[]): FailedCheck {
+  return { reason: 'ChangeQueued', message: sentences(`${named(change)} waits for its turn.`, ...why) };
 }
 
 function queued({ fleet, settings }: Assessment, change: Change): FailedCheck | undefined {
@@ -190,10 +267,7 @@ function queued({ fleet, settings }: Assessment, change: Change): FailedCheck | 
   const most = maxChanges(settings, fleet.clusters);
   if (fleet.changing < most) return undefined;
   const limit = `At most ${most} ${most === 1 ? 'cluster changes' : 'clusters change'} at a time (--max-concurrent-changes).`;
-  return {
-    reason: 'ChangeQueued',
-    message: sentences(`${named(change)} waits for its turn.`, limit, wayOut(change)),
-  };
+  return waitsForTurn(change, limit, wayOut(change));
 }
 
 /** Returns how many clusters may change at a time: by default 10, or 1 % of them if that is more. */

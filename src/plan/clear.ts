@@ -1,22 +1,24 @@
 import { configMapName } from '../api/names.ts';
 import type { Reason } from '../api/reasons.ts';
-import { areLeftovers, begin, type Assessment } from './assess.ts';
+import { areLeftovers, type Assessment } from './assess.ts';
 import { changeMustWait } from './change-rules.ts';
-import { appliesPolicyRef } from './deployed-state.ts';
-import { hasEvidence, readingOf } from './evidence.ts';
-import { clusterCondition, nameOwners, sentences } from './messages.ts';
-import { NO_POLICY } from './observed/changes.ts';
+import { appliesPolicyRef, awaitsValues } from './deployed-state.ts';
+import { canBeSeen } from './evidence.ts';
+import { clusterCondition, nameOwners, problemEvents, sentences } from './messages.ts';
+import { isFinished, NO_POLICY } from './observed/changes.ts';
 import type { PolicyConfigMap } from './observed/config-map.ts';
 import type { HelmRelease, PolicyRef } from './observed/helm-release.ts';
 import { repairInPlace } from './repair.ts';
-import { countedFrom, releasedMs } from './sight.ts';
-import type { Action, Plan } from './types.ts';
+import { begin, keptRecord } from './rollout/record-writes.ts';
+import { releasedMs } from './rollout/record.ts';
+import { rolloutReport } from './rollout/report.ts';
+import type { Action, Plan, RecordWrite } from './types.ts';
 
 const NOTHING: Plan = { actions: [], condition: 'remove', events: [] };
 
 /**
- * Plans a cluster whose deployment names no policy. The values are cleared first. The ConfigMap is deleted once Flux has settled without
- * it and the retention has passed, so nothing is removed that may still be in use.
+ * Plans a cluster whose deployment names no policy. The values are cleared first. The ConfigMap is deleted once that rollout has ended
+ * well and the retention has passed, so nothing is removed that may still be in use.
  */
 export function planClear(cluster: Assessment): Plan {
   const { configMap, deployment, helmRelease, otherOwners, ownership } = cluster;
@@ -29,7 +31,11 @@ export function planClear(cluster: Assessment): Plan {
     return isKnown ? clearValues(cluster, helmRelease, policyRef) : NOTHING;
   }
   if (configMap === undefined || ownership !== 'ours') return NOTHING;
-  return retireConfigMap(cluster, helmRelease, configMap);
+  const plan = retireConfigMap(cluster, helmRelease, configMap);
+  const problem = cluster.rollout.record?.hash === NO_POLICY ? rolloutReport(cluster) : undefined;
+  if (problem === undefined) return plan;
+  const condition = clusterCondition(cluster, problem.status, problem.reason, problem.message);
+  return { ...plan, condition, events: problemEvents(cluster, condition) };
 }
 
 function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: PolicyRef): Plan {
@@ -63,8 +69,9 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
   const actions: Action[] = [];
   // Written first, so that the next plan knows of the rollout even if this process ends here. An old mark would count as expired.
   const markedMs = (configMap && releasedMs(configMap, now)) ?? 0;
-  if (configMap !== undefined && ownership === 'ours' && now - markedMs >= cluster.settings.lookAgainMs)
-    actions.push(markReleased(cluster, configMap));
+  const isMarked = awaitsValues(cluster) && now - markedMs < cluster.settings.lookAgainMs;
+  if (configMap !== undefined && ownership === 'ours' && !isMarked)
+    actions.push(markReleased(cluster, configMap, begin(cluster, NO_POLICY)));
   actions.push(
     isOnlyOurs
       ? { type: 'ReleasePolicyRef', helmRelease }
@@ -91,21 +98,22 @@ function wait(cluster: Assessment, reason: Reason, message: string): Plan {
 }
 
 function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMap: PolicyConfigMap): Plan {
-  const { now, settings } = cluster;
+  const { now, rollout, settings } = cluster;
   if (configMap.deleting) return NOTHING;
   const releasedAt = releasedMs(configMap, now);
   if (releasedAt === undefined) {
-    const actions = [markReleased(cluster, configMap)];
+    // Another writer has removed the reference, so the rollout has begun already.
+    const isRecorded = rollout.changes[0]?.hash === NO_POLICY;
+    const changes = [{ hash: NO_POLICY, state: 'rolling', sinceMs: now } as const, ...rollout.changes];
+    const actions = [markReleased(cluster, configMap, isRecorded ? keptRecord(cluster) : { changes })];
     return { ...NOTHING, actions, requeueAfterMs: settings.configMapRetentionMs };
   }
-  const due = countedFrom(releasedAt, cluster) + settings.configMapRetentionMs;
+  // No rollout can finish during an outage of the API server, so the retention begins again after it.
+  const due = Math.max(releasedAt, cluster.unreachableUntil ?? 0) + settings.configMapRetentionMs;
   if (now < due) return { ...NOTHING, requeueAfterMs: due - now };
-  // Until then a node may still run with values that name it. A change of the HelmRelease brings us back.
-  if (!helmRelease.settled) return NOTHING;
-  // Only a control plane that cannot be seen is believed to be as Flux says.
-  const hash = configMap.sha256?.slice(0, 8) ?? '';
-  if (hasEvidence(cluster) && readingOf(cluster, hash) === 'reads')
-    return { ...NOTHING, requeueAfterMs: settings.lookAgainMs };
+  // Until then a node may still start with values that name it.
+  if (!helmRelease.settled || !isFinished(rollout.phase)) return NOTHING;
+  if (canBeSeen(cluster) && (rollout.spec === 'other' || rollout.isInconclusive)) return NOTHING;
   const message = `ConfigMap "${configMap.name}": deleted. The cluster no longer uses it, and its retention has passed.`;
   return {
     actions: [{ type: 'DeleteConfigMap', configMap }],
@@ -114,7 +122,6 @@ function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMa
   };
 }
 
-function markReleased(cluster: Assessment, configMap: PolicyConfigMap): Action {
-  const releasedAt = new Date(cluster.now).toISOString();
-  return { type: 'MarkReleased', configMap, releasedAt, ...begin(cluster) };
+function markReleased({ now }: Assessment, configMap: PolicyConfigMap, record: RecordWrite): Action {
+  return { type: 'MarkReleased', configMap, releasedAt: new Date(now).toISOString(), ...record };
 }

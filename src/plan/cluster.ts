@@ -9,7 +9,9 @@ import { readingOf } from './evidence.ts';
 import { clusterCondition, eventOnChange, notAnObjectName, sentences } from './messages.ts';
 import { refusedText, type Problem } from '../policy/problem.ts';
 import { putBackReverted, repairInPlace } from './repair.ts';
-import { rolloutNotes } from './rollout-notes.ts';
+import { recordWrites } from './rollout/record-writes.ts';
+import { planRevert } from './rollout/revert.ts';
+import { haltWrites, releaseCanary } from './rollout/revision-writes.ts';
 import {
   changesValues,
   type Action,
@@ -24,11 +26,13 @@ const NOTHING: Plan = { actions: [], condition: 'keep', events: [] };
 /** Plans one cluster. Pure: the same observation gives the same plan. */
 export function planCluster(observed: Observed, settings: PlanSettings): Plan {
   const cluster = assess(observed, settings);
+  if (cluster.isObserver || cluster.deployment.deleting) return NOTHING;
   const plan = decide(cluster);
-  const actions = [...rolloutNotes(cluster, plan.actions), ...plan.actions];
-  // A new change wakes the cluster by itself.
-  const nextMs = plan.actions.some(changesValues) ? Infinity : cluster.rollout.nextMs;
-  const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, nextMs - observed.now);
+  const records = [...haltWrites(cluster), ...recordWrites(cluster, plan.actions), ...releaseCanary(cluster)];
+  const actions = [...records, ...plan.actions];
+  // New values wake the cluster by themselves.
+  const pollMs = plan.actions.some(changesValues) ? Infinity : cluster.rollout.requeueAfterMs;
+  const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, pollMs);
   return { ...plan, actions, ...(requeueAfterMs === Infinity ? {} : { requeueAfterMs }) };
 }
 
@@ -37,8 +41,9 @@ function decide(cluster: Assessment): Plan {
   const { deployment, policy, desired, helmRelease } = cluster;
   const { auditPolicy, name, namespace } = deployment;
 
-  if (cluster.isObserver || deployment.deleting) return NOTHING;
   if (deployment.paused || policy?.paused) return paused(cluster);
+  const revert = planRevert(cluster);
+  if (revert !== undefined) return revert;
   if (auditPolicy === undefined) return planClear(cluster);
   if (deployment.dryRun) return dryRun(cluster);
 
@@ -129,12 +134,12 @@ function hold(cluster: Assessment, failed: FailedCheck): Plan {
 }
 
 /**
- * Takes the reference out of values that the chart refuses, because every later upgrade of the cluster would fail with it. The note comes
+ * Takes the reference out of values that the chart refuses, because every later upgrade of the cluster would fail with it. The annotation comes
  * first, so that nobody writes the values again. A control plane that runs a policy already keeps it.
  */
 function takeBackRefused(delivery: Delivery, { chart, words }: { chart: string; words: string }): Plan {
   const { configMap, deployed, helmRelease, otherOwners, ownership, rollout } = delivery;
-  const isInUse = rollout.state === 'done' || readingOf(delivery, deployed?.hash ?? '') === 'reads';
+  const isInUse = rollout.phase === 'done' || readingOf(delivery, deployed?.hash ?? '') === 'reads';
   const plan = stop({ ...delivery, deployed: isInUse ? deployed : undefined }, valuesRefused(chart, words));
   const isOnlyOurs = appliesPolicyRef(helmRelease) && otherOwners.length === 0;
   if (isInUse || !isOnlyOurs || configMap === undefined || ownership !== 'ours') return plan;

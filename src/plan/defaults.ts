@@ -9,6 +9,7 @@ export const DEFAULT_SETTINGS: PlanSettings = {
   rollDeadlineMs: 30 * MINUTE_MS,
   configMapRetentionMs: 60 * MINUTE_MS,
   canary: true,
+  rolloutScope: 'fleet',
   singleControlPlane: 'consent',
   lookAgainMs: MINUTE_MS,
 };
@@ -16,6 +17,6 @@ export const DEFAULT_SETTINGS: PlanSettings = {
 /** How often the operator writes again what another writer has replaced: every write of the values rolls a control plane (ADR 5). */
 export const MAX_REWRITES = 2;
 
-/** How long an API server may be away during a change before it counts as lost. An only node is away while it is replaced. */
+/** How long an API server may be unreachable during a rollout before it counts as down. A single node is unreachable while it is replaced. */
 export const DOWN_MS = 4 * MINUTE_MS;
 export const LONE_NODE_DOWN_MS = 15 * MINUTE_MS;

@@ -1,6 +1,6 @@
 import { quoted } from '../text/escape.ts';
-import { NODE_CONDITIONS, type CapiCluster } from './observed/capi-cluster.ts';
 import { controlPlaneKind, type ControlPlaneKind } from './observed/control-plane-kinds.ts';
+import type { Nodes } from './observed/nodes.ts';
 import type { Observed } from './types.ts';
 
 type Seen = Pick<Observed, 'capiCluster' | 'evidence'>;
@@ -23,21 +23,45 @@ export function hasEvidence(seen: Seen): boolean {
   return kindOf(seen)?.audit !== undefined;
 }
 
+/** How much the management cluster can see of a rollout: only Flux' result, also the health of the nodes, or also their policy. */
+export const VISIBILITY = { flux: 0, health: 1, policy: 2 } as const;
+export type Visibility = (typeof VISIBILITY)[keyof typeof VISIBILITY];
+
+export function visibilityOf(seen: Seen): Visibility {
+  const { controlPlane, nodes } = seen.evidence ?? {};
+  const isHidden = nodes === 'unknown' || controlPlane?.isWithoutKubelet;
+  if (kindOf(seen)?.audit?.nodes !== undefined && !isHidden) return VISIBILITY.policy;
+  const showsHealth = !isManaged(seen) && (hasEvidence(seen) || seen.capiCluster?.reportsNodes);
+  return showsHealth ? VISIBILITY.health : VISIBILITY.flux;
+}
+
 /** Reports whether the management cluster can see anything of the control plane. */
 export function canBeSeen(seen: Seen): boolean {
-  return !isManaged(seen) && (hasEvidence(seen) || hasNodeReport(seen));
+  return visibilityOf(seen) > VISIBILITY.flux;
 }
 
-/** Reports whether Cluster API reports on the nodes. Once an API server is gone, it no longer knows how they are. */
-function hasNodeReport({ capiCluster }: Seen): boolean {
-  const reported = { ...capiCluster?.conditions, ...capiCluster?.notTrueSince };
-  return NODE_CONDITIONS.every((type) => type in reported);
+/** Whether the cluster exists. After a restore Flux knows no release, so a Cluster of Cluster API counts, too. */
+export function isInstalled({
+  capiCluster,
+  helmRelease,
+}: Pick<Observed, 'capiCluster' | 'helmRelease'>): boolean {
+  return helmRelease?.installed === true || capiCluster !== undefined;
 }
 
-/** Reports whether the management cluster can see that nodes are broken. */
-export function showsNodes(seen: Seen): boolean {
-  if (isHosted(seen)) return kindOf(seen)?.audit?.pods !== undefined;
-  return !isManaged(seen) && hasNodeReport(seen);
+/** Returns the provider's report on its nodes, if it has made one. */
+export function nodesOf({ evidence }: Seen): Nodes | undefined {
+  return typeof evidence?.nodes === 'object' ? evidence.nodes : undefined;
+}
+
+/** Names the object that is paused in Cluster API; undefined if none is. */
+export function pausedObject(seen: Seen): string | undefined {
+  if (seen.evidence?.controlPlane?.isPaused) return controlPlaneName(seen);
+  return seen.capiCluster?.pausedBy && `Cluster "${seen.capiCluster.name}"`;
+}
+
+export function controlPlaneName({ capiCluster }: Seen): string {
+  const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
+  return `${kind} "${name}"`;
 }
 
 const GUIDE = 'See "kubectl audit-policy docs control-planes".';
@@ -47,8 +71,7 @@ export type PolicyReading = 'reads' | 'unknown' | { missing: string };
 
 /** Looks in the control-plane object for the policy with this hash: a flag must name it, and a file or mount must provide it. */
 export function readingOf(seen: Seen, hash: string): PolicyReading {
-  const { kind = '', name = '' } = seen.capiCluster?.controlPlane ?? {};
-  const missing = (what: string) => ({ missing: `${kind} "${name}": ${what} ${GUIDE}` });
+  const missing = (what: string) => ({ missing: `${controlPlaneName(seen)}: ${what} ${GUIDE}` });
   if (isManaged(seen))
     return missing(
       "its provider configures the API servers, so no policy of yours reaches them. Clear spec.auditPolicy, and switch on the provider's audit log.",
@@ -66,45 +89,38 @@ export function readingOf(seen: Seen, hash: string): PolicyReading {
 
 /** Explains why the operator cannot read the control-plane object; undefined if it can, or if the cluster names none. */
 export function whyUnread(seen: Seen): string | undefined {
-  const { controlPlane } = seen.capiCluster ?? {};
-  if (controlPlane === undefined || isManaged(seen)) return undefined;
-  const subject = `${controlPlane.kind} "${controlPlane.name}"`;
+  if (seen.capiCluster?.controlPlane === undefined || isManaged(seen)) return undefined;
+  const subject = controlPlaneName(seen);
   const { audit } = kindOf(seen) ?? {};
+  const { isVersionUnknown, missingPermission } = seen.evidence ?? {};
   if (audit === undefined)
     return `${subject}: a kind that the operator does not read. Run kubectl audit-policy verify to ask its API servers.`;
-  if (seen.evidence?.isVersionUnknown !== true) return undefined;
+  if (missingPermission !== undefined)
+    return `${subject}: the operator lacks the permission to ${missingPermission}. Add it to the operator's role.`;
+  if (!isVersionUnknown) return undefined;
   return `${subject}: not served in a version that the operator reads (${audit.versions.join(', ')}). Upgrade the operator or the provider.`;
 }
 
 /** Explains why a control plane that reads its policy records nothing; undefined if it does, or if that is unknown. */
-export function missingBackend({ capiCluster, evidence }: Seen): string | undefined {
-  if (evidence?.controlPlane?.hasBackend !== false) return undefined;
-  const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
-  return `${kind} "${name}": kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster's chart, for example to "-". ${GUIDE}`;
-}
-
-/** Reports whether all nodes or pods are new and healthy; undefined if Cluster API does not report it. */
-export function isRolledOut(seen: Seen): boolean | undefined {
-  if (isHosted(seen)) return seen.evidence?.areHostedPodsNew;
-  const all = NODE_CONDITIONS.map((type) => seen.capiCluster?.conditions[type]);
-  if (all.includes(false)) return false;
-  return all.includes(undefined) ? undefined : true;
+export function missingBackend(seen: Seen): string | undefined {
+  if (seen.evidence?.controlPlane?.hasBackend !== false) return undefined;
+  return `${controlPlaneName(seen)}: kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster's chart, for example to "-". ${GUIDE}`;
 }
 
 /** Explains why the control plane is unhealthy; undefined if it is healthy or its state is unknown. */
-export function troubleOf(seen: Seen): string | undefined {
-  const { capiCluster } = seen;
+export function healthProblem(seen: Seen): string | undefined {
+  const { capiCluster, evidence } = seen;
   if (capiCluster === undefined) return undefined;
   const name = `Cluster "${capiCluster.name}"`;
-  const failed = Object.entries(capiCluster.conditions).find(([, isTrue]) => !isTrue)?.[0];
+  const canBeReady = evidence?.controlPlane?.isWithoutKubelet !== true;
+  const [failed] =
+    Object.entries(capiCluster.conditions).find(
+      ([type, isTrue]) => !isTrue && (canBeReady || type !== 'ControlPlaneMachinesReady'),
+    ) ?? [];
   if (failed !== undefined) return `${name}: ${failed} is False.`;
-  if (isHosted(seen) && seen.evidence?.areHostedPodsNew === false)
-    return `${name}: not all control-plane pods are new and ready.`;
-  return countTrouble(name, capiCluster);
-}
-
-function countTrouble(name: string, { nodes }: CapiCluster): string | undefined {
-  const { desired, present = desired, ready = desired } = nodes;
-  if (desired === undefined || (present === desired && ready === desired)) return undefined;
+  if (nodesOf(seen)?.isSteady === false)
+    return `${name}: not all control-plane ${isHosted(seen) ? 'pods' : 'Machines'} are new and ready.`;
+  const { desired, present = desired, ready = desired } = capiCluster.nodes;
+  if (desired === undefined || (present === desired && (ready === desired || !canBeReady))) return undefined;
   return `${name}: ${ready ?? 0} of ${desired} control-plane nodes are ready, and ${present ?? 0} exist.`;
 }

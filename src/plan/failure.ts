@@ -34,13 +34,16 @@ export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
   };
 }
 
-/** Whether a write only keeps a note. It says nothing about the cluster, and no other write depends on it. */
-export function isNote({ type }: Action): boolean {
-  return type === 'MarkChange' || type === 'MarkBroken';
+/** Whether a write only records a result. It says nothing about the cluster, and no other write depends on it. */
+export function isRecord(action: Action): boolean {
+  const { type } = action;
+  return (
+    type === 'MarkChange' || type === 'MarkBroken' || (type === 'MarkCanary' && action.canary === undefined)
+  );
 }
 
-/** Adds a refused note to the report of a cluster, whose own state stays the reason. */
-export function withRefusedNote(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
+/** Adds a refused record to the report of a cluster, whose own state stays the reason. */
+export function withRefusedRecord(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REFUSED_RETRY_MS);
   if (typeof plan.condition === 'string') return { ...plan, requeueAfterMs };
   const { message } = plan.condition;

@@ -2,14 +2,17 @@ import {
   ANNOTATION_BEFORE,
   ANNOTATION_BROKE,
   ANNOTATION_BROKE_AT,
+  ANNOTATION_CANARY,
   ANNOTATION_CHANGES,
   ANNOTATION_DEPLOYMENT_UID,
   ANNOTATION_DONE,
   ANNOTATION_POLICY,
   ANNOTATION_REFUSED_BY,
+  ANNOTATION_RELEASE,
   ANNOTATION_RELEASED_AT,
   ANNOTATION_REVERTED,
   ANNOTATION_SHA256,
+  ANNOTATION_VERIFIED,
   ANNOTATION_WELL,
   FIELD_MANAGER,
   HELM_RELEASE_API_VERSION,
@@ -21,12 +24,12 @@ import {
 } from '../api/names.ts';
 import type { ClusterDeployment } from './observed/cluster-deployment.ts';
 import { foreignOwners } from './deployed-state.ts';
-import { changesText, type NotedChange } from './observed/changes.ts';
+import { changesText } from './observed/changes.ts';
 import { WELL, type PolicyConfigMap, type Reverts } from './observed/config-map.ts';
 import type { HelmRelease } from './observed/helm-release.ts';
 import type { ObjectMeta } from './observed/object-meta.ts';
-import type { Halt, KeptRevision } from './observed/revision.ts';
-import type { Begun, ConfigMapWrite } from './types.ts';
+import type { Canary, Halt, KeptRevision } from './observed/revision.ts';
+import type { ConfigMapWrite, RecordWrite } from './types.ts';
 
 /** The bodies of all writes, as plain JSON. Objects from files have no uid, and the fields that need one are left out. */
 
@@ -71,7 +74,7 @@ export function configMapPatch(
         [ANNOTATION_REVERTED]: null,
         // A new change begins.
         ...(desired.stateBefore === undefined ? {} : { [ANNOTATION_REFUSED_BY]: null }),
-        [ANNOTATION_DONE]: null,
+        ...outdatedAnnotations(configMap),
         ...annotations,
       },
       ownerReferences: [...foreignOwners(configMap).map(({ raw }) => raw), owner],
@@ -112,16 +115,14 @@ export function unfinalizedPatch({ uid }: PolicyConfigMap): object {
 }
 
 function ours(deployment: ClusterDeployment, desired: DesiredConfigMap) {
-  const { sha256, owner, policy, before, changes, delivered, reverts, stateBefore } = desired;
+  const { sha256, owner, policy, delivered, reverts } = desired;
   return {
     labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER },
     annotations: {
       ...(deployment.uid ? { [ANNOTATION_DEPLOYMENT_UID]: deployment.uid } : {}),
-      ...(before === undefined ? {} : { [ANNOTATION_BEFORE]: `${before.uid}/${before.generation}` }),
-      ...(stateBefore === undefined ? {} : { [ANNOTATION_WELL]: WELL[stateBefore] }),
       ...(policy === undefined ? {} : { [ANNOTATION_POLICY]: policy }),
       ...(reverts === undefined ? {} : { [ANNOTATION_REVERTED]: countOf(reverts) }),
-      ...changeNotes(changes),
+      ...recordAnnotations(desired),
       [ANNOTATION_SHA256]: delivered ?? sha256,
     },
     ...(owner.uid ? { ownerReferences: [owner] } : {}),
@@ -136,20 +137,32 @@ function nulls(keys: readonly string[]): Record<string, null> {
   return Object.fromEntries(keys.map((key) => [key, null]));
 }
 
-/** Notes the changes, and the last one also as version 0.1.0 reads it. */
-function changeNotes(changes: readonly NotedChange[]): Record<string, string> {
+/** Returns the annotations of a rollout record. A finished rollout is also written as version 0.1.0 reads it. */
+function recordAnnotations(record: RecordWrite): Record<string, string> {
+  const { before, changes, isVerified, release, stateBefore } = record;
   const [last] = changes;
   if (last === undefined) return {};
-  const done = `${last.hash}/${new Date(last.sinceMs).toISOString()}`;
   return {
     [ANNOTATION_CHANGES]: changesText(changes),
-    ...(last.state === 'done' ? { [ANNOTATION_DONE]: done } : {}),
+    ...(last.state === 'done' && {
+      [ANNOTATION_DONE]: `${last.hash}/${new Date(last.sinceMs).toISOString()}`,
+    }),
+    ...(isVerified && { [ANNOTATION_VERIFIED]: last.hash }),
+    ...(stateBefore && { [ANNOTATION_WELL]: WELL[stateBefore] }),
+    ...(before && { [ANNOTATION_BEFORE]: `${before.uid}/${before.generation}` }),
+    ...(before &&
+      release && { [ANNOTATION_RELEASE]: `${before.generation}/${release.version}/${release.digest}` }),
   };
 }
 
-/** Notes how far the last change is, in the very version of the ConfigMap that was read. */
-export function changePatch(configMap: PolicyConfigMap, changes: readonly NotedChange[]): object {
-  return notePatch(configMap, { [ANNOTATION_DONE]: null, ...changeNotes(changes) });
+/** Removes the annotations of an earlier record, unless the new record writes them again. */
+function outdatedAnnotations({ release }: PolicyConfigMap): Record<string, null> {
+  return nulls([ANNOTATION_DONE, ANNOTATION_VERIFIED, ...(release ? [] : [ANNOTATION_RELEASE])]);
+}
+
+/** Writes the rollout record into the very version of the ConfigMap that was read. */
+export function changePatch(configMap: PolicyConfigMap, record: RecordWrite): object {
+  return annotationPatch(configMap, { ...outdatedAnnotations(configMap), ...recordAnnotations(record) });
 }
 
 /**
@@ -159,7 +172,7 @@ export function changePatch(configMap: PolicyConfigMap, changes: readonly NotedC
 export function releasedPatch(
   configMap: PolicyConfigMap,
   deployment: ClusterDeployment,
-  { changes, releasedAt, stateBefore }: Begun & { releasedAt: string },
+  { releasedAt, ...record }: RecordWrite & { releasedAt: string },
 ): object {
   return {
     metadata: {
@@ -168,37 +181,41 @@ export function releasedPatch(
       annotations: {
         [ANNOTATION_DEPLOYMENT_UID]: deployment.uid,
         [ANNOTATION_RELEASED_AT]: releasedAt,
-        [ANNOTATION_WELL]: WELL[stateBefore],
-        [ANNOTATION_DONE]: null,
-        ...changeNotes(changes),
+        ...outdatedAnnotations(configMap),
+        ...recordAnnotations(record),
       },
     },
   };
 }
 
 /** Changes annotations of the very version that was read. */
-export function notePatch(
+export function annotationPatch(
   { resourceVersion, uid }: ObjectMeta,
   annotations: Record<string, string | null>,
 ): object {
   return { metadata: { uid, resourceVersion, annotations } };
 }
 
-/** Version 0.1.0 reads no longer note, so a rollback would end the halt. */
-const MAX_NOTE_LENGTH = 256;
+/** Version 0.1.0 ignores a longer annotation, so a downgrade would end the halt. */
+const MAX_HALT_LENGTH = 256;
 
-/** Notes on a kept revision that its content has broken a cluster or, without a halt, that it may go on. */
-export function haltPatch(revision: KeptRevision, halt?: Required<Halt>, provedMs?: number): object {
+/** Records on a kept revision that it has broken a cluster or, without a halt, when the halt ended. */
+export function haltPatch(revision: KeptRevision, halt?: Required<Halt>, endedMs?: number): object {
   const text = ({ cluster, error }: Halt) => JSON.stringify({ [cluster]: error });
   const cut = halt && {
     ...halt,
-    error: halt.error.slice(0, MAX_NOTE_LENGTH - text({ ...halt, error: '' }).length),
+    error: halt.error.slice(0, MAX_HALT_LENGTH - text({ ...halt, error: '' }).length),
   };
-  const atMs = halt?.sinceMs ?? provedMs;
-  return notePatch(revision, {
+  const atMs = halt?.sinceMs ?? endedMs;
+  return annotationPatch(revision, {
     [ANNOTATION_BROKE]: cut ? text(cut) : null,
     [ANNOTATION_BROKE_AT]: atMs === undefined ? null : new Date(atMs).toISOString(),
   });
+}
+
+/** Names the canary on a kept revision, or removes the name. */
+export function canaryPatch(revision: KeptRevision, canary?: Canary): object {
+  return annotationPatch(revision, { [ANNOTATION_CANARY]: canary ? `${canary.key}/${canary.uid}` : null });
 }
 
 /**

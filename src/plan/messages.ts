@@ -37,6 +37,16 @@ export function eventOnChange(
   return isNew ? [{ reason, message: condition.message }] : [];
 }
 
+/** Returns the event for a rollout that has just failed, or that the control plane does not use. */
+export function problemEvents(
+  cluster: Pick<Observed, 'deployment'>,
+  condition: ClusterCondition | 'keep',
+): PlannedEvent[] {
+  if (condition === 'keep' || condition.status !== 'False') return [];
+  const reason = condition.reason === 'RolloutFailed' ? 'RolloutFailed' : 'PolicyNotConsumed';
+  return eventOnChange(cluster, condition, reason);
+}
+
 /** Joins sentences, and omits undefined ones. */
 export function sentences(...parts: readonly (string | undefined)[]): string {
   return parts.filter((part) => part !== undefined).join(' ');
@@ -57,11 +67,6 @@ export function misspelledReference({ misspelled, name }: Observed['deployment']
 export function unreadableWave({ wave }: Observed['deployment']): string | undefined {
   if (wave !== LAST_WAVE) return undefined;
   return `Annotation ${ANNOTATION_WAVE} is not a whole number, so this cluster changes after all others. Write it like "1".`;
-}
-
-/** Explains a change that Flux has not brought to the control plane in time. */
-export function stuckSentence(helmRelease: Observed['helmRelease']): string {
-  return `Flux has not brought it to the control plane. Repair HelmRelease "${helmRelease?.name ?? ''}", and force it.`;
 }
 
 /** Names field managers, each once. */

@@ -1,8 +1,10 @@
 import { configMapName } from '../api/names.ts';
-import { begin, type Assessment } from './assess.ts';
+import type { Assessment } from './assess.ts';
 import { MAX_REWRITES } from './defaults.ts';
 import { holdsExactly } from './deployed-state.ts';
+import { isFinished } from './observed/changes.ts';
 import type { PolicyConfigMap } from './observed/config-map.ts';
+import { begin, keptRecord } from './rollout/record-writes.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from './types.ts';
 
 /** How to restore the content that the values name. */
@@ -44,30 +46,11 @@ export function repairInPlace(cluster: Assessment): Repair {
     actions: writeConfigMap(configMap, hasContent, {
       content,
       owner,
-      ...keptNotes(cluster),
+      ...keptRecord(cluster),
       ...(delivered === undefined ? {} : { delivered }),
       ...(configMap?.reverts ? { reverts: configMap.reverts } : {}),
     }),
     events: [{ reason: 'AuditPolicyConfigMapRepaired', message }],
-  };
-}
-
-/**
- * Keeps the notes of a ConfigMap. If it was deleted during a change, the state before the change is lost, so a failure is blamed on the
- * content. It is noted only after the ConfigMap is back, and after the halt: others would take the place of this cluster.
- */
-export function keptNotes({
-  configMap,
-  helmRelease,
-  rollout,
-}: Assessment): Pick<ConfigMapWrite, 'changes' | 'stateBefore'> {
-  const { changes, noted, state } = rollout;
-  const [last, ...earlier] = changes;
-  const isLost = configMap === undefined && noted === 'rolling' && (state === noted || state === 'failed');
-  if (last === undefined || !isLost) return { changes };
-  return {
-    changes: [{ ...last, state: noted }, ...earlier],
-    stateBefore: helmRelease?.installed ? 'well' : 'new',
   };
 }
 
@@ -96,14 +79,14 @@ export function putBackReverted(cluster: Assessment): Action[] {
   const hash = reverted.sha256.slice(0, 8);
   const content = contentOf(hash, cluster);
   if (content?.sha256 !== reverted.sha256) return [];
-  const { uid, generation } = helmRelease;
+  const { phase, record } = cluster.rollout;
+  const isHalted = cluster.fleet?.recorded?.halt !== undefined && !isFinished(phase);
+  if (record?.hash === hash && (record.state === 'failed' || phase === 'failed' || isHalted)) return [];
   const write: ConfigMapWrite = {
     content,
     owner,
     ...(configMap.policy === undefined ? {} : { policy: configMap.policy }),
-    before: { uid, generation },
     ...begin(cluster, hash),
-    stateBefore: 'unwell',
     reverts: reverted.reverts,
   };
   return [

@@ -5,11 +5,12 @@ import type { Reason } from '../api/reasons.ts';
 import type { ClusterAuditPolicy } from './observed/audit-policy.ts';
 import type { CapiCluster } from './observed/capi-cluster.ts';
 import type { ClusterDeployment } from './observed/cluster-deployment.ts';
-import type { NotedChange } from './observed/changes.ts';
+import type { RecordEntry } from './observed/changes.ts';
 import type { HelmReleaseVersion, Owner, PolicyConfigMap, Reverts } from './observed/config-map.ts';
 import type { ControlPlane } from './observed/control-plane.ts';
-import type { HelmRelease, PolicyRef } from './observed/helm-release.ts';
-import type { Halt, KeptRevision } from './observed/revision.ts';
+import type { HelmRelease, PolicyRef, Release } from './observed/helm-release.ts';
+import type { NodeReport } from './observed/nodes.ts';
+import type { Canary, Halt, KeptRevision } from './observed/revision.ts';
 
 /** Everything that decides about one cluster, as one value. */
 export interface Observed {
@@ -23,45 +24,54 @@ export interface Observed {
   /** KCM >= 1.10 runs here and knows `spec.auditPolicy`. */
   kcmPresent: boolean;
   deployment: ClusterDeployment;
+  /** The CRD forbids edits of a policy's spec, as KCM's does. */
+  arePoliciesImmutable?: boolean;
   /** The policy that the deployment names, when it exists. */
   policy?: ClusterAuditPolicy;
   helmRelease?: HelmRelease;
   /** The ConfigMap of our name, of any writer. */
   configMap?: PolicyConfigMap;
   capiCluster?: CapiCluster;
-  /** Its control-plane object, when it was read. */
+  /** Its control plane, when it was read. */
   evidence?: Evidence;
+  /** Absent when no time was measured: then nothing is late. */
+  elapsed?: Elapsed;
   /** The other clusters; absent when they do not matter. */
   fleet?: OtherClusters;
   /** This process has sent values of this cluster without a confirmation that they were written. */
   isValuesWriteUnfinished?: boolean;
   /** The sha256 of each revision that is kept in the namespace. */
   keptRevisions: readonly string[];
-  /** The one of them with the deployed content, and its notes. */
-  deployedRevision?: Pick<KeptRevision, 'sha256' | 'halt' | 'provedMs'>;
+  /** Those of them that have a halt or a canary. */
+  markedRevisions?: readonly KeptRevision[];
 }
 
-/** The control-plane object of a cluster as it was last read. */
+/** The control plane of a cluster as it was last read. */
 export interface Evidence {
-  /** Absent when it cannot be read: no such kind, or no right to it. */
+  /** Absent when the object does not exist or cannot be read. */
   controlPlane?: ControlPlane;
-  /** For hosted control planes: whether all pods are new and ready; absent when unknown. */
-  areHostedPodsNew?: boolean;
-  /** The API server did not answer, so nothing is known yet. */
-  isUnread?: boolean;
+  /** Absent when the nodes were not read. */
+  nodes?: NodeReport;
+  /** The API server did not answer. */
+  isUnanswered?: true;
+  /** The permission that a read lacked, such as `list machines.cluster.x-k8s.io`. */
+  missingPermission?: string;
   /** The API server serves the kind only in versions that the operator does not know. */
-  isVersionUnknown?: boolean;
-  /** When this process first saw what the object shows of the present values, epoch milliseconds. */
-  firstMs: number;
-  lastMs: number;
-  /** The last try to read it again, if that got no answer. */
-  failedMs?: number;
-  /** Flux had rolled out the present values at the last read. */
-  wasSettled: boolean;
-  /** Why Flux had failed then. */
-  failure?: string | undefined;
-  /** The control plane has read the policy of the present values at some time. */
-  hasRead?: boolean;
+  isVersionUnknown?: true;
+}
+
+/** Durations by the monotonic clock of this process. They begin again after a restart. */
+export interface Elapsed {
+  /** Since the present values were seen, or since the control plane began to act on them. */
+  rolloutMs: number;
+  /** Since Cluster API lost the API server; 0 while it answers. */
+  apiServerLostMs: number;
+  /** Since Flux reported success; 0 until then. */
+  settledMs: number;
+  /** The most nodes that were ready with the revision at one time. Each of them extends the deadline. */
+  updatedNodes: number;
+  /** When the node that the rollout waits for was first seen, epoch milliseconds. */
+  waitingSinceMs?: number;
 }
 
 /** The other clusters, as far as they decide whether a cluster may change now. */
@@ -70,12 +80,27 @@ export interface OtherClusters {
   clusters: number;
   /** Those of the others that are changing. */
   changing: number;
-  /** Clusters of a lower wave must be done with the same content first. */
-  isBehindLowerWave?: boolean;
-  /** Another cluster is the first to get the same content, and has not proved it yet. */
-  isTried?: boolean;
-  /** The desired content is known to break clusters. */
-  halt?: Halt;
+  gate?: Gate | undefined;
+  /** The revision that the cluster should run, and the one in its record. */
+  desired?: RevisionState;
+  recorded?: RevisionState;
+}
+
+/**
+ * The clusters that must go first with the desired revision.
+ * - `wave`: those of a lower wave
+ * - `canary`: the one that has to promote it
+ * - `lostCanary`: that one was deleted, so a person must choose another
+ */
+export type Gate = 'wave' | 'canary' | 'lostCanary';
+
+/** A policy revision in the whole fleet. */
+export interface RevisionState {
+  isPromoted: boolean;
+  /** The halt that is in effect. */
+  halt?: Halt | undefined;
+  /** When the last halt ended, epoch milliseconds. */
+  haltEndedMs?: number | undefined;
 }
 
 /** The settings of the administrator. */
@@ -85,8 +110,10 @@ export interface PlanSettings {
   configMapRetentionMs: number;
   /** Limits the clusters that change at the same time; 0 means no limit. By default 10, or 1 % of the clusters if that is more. */
   maxConcurrentChanges?: number;
-  /** One cluster must finish a new content before others get it. */
+  /** One cluster must finish a new revision before others get it. */
   canary: boolean;
+  /** The clusters that share a canary, waves and halts: all that want a revision, or those of one namespace. */
+  rolloutScope: 'fleet' | 'namespace';
   /** `consent`: a k0s control plane of one node or an even number changes only when a user says so. */
   singleControlPlane: 'consent' | 'warn';
   /** When to check again for causes that no watch reports. */
@@ -101,13 +128,15 @@ export type Action =
   | { type: 'KeepRevision'; sha256: string; yaml: string }
   | ({ type: 'CreateConfigMap' } & ConfigMapWrite)
   | ({ type: 'PatchConfigMap'; configMap: PolicyConfigMap } & ConfigMapWrite)
-  | ({ type: 'MarkReleased'; configMap: PolicyConfigMap; releasedAt: string } & Begun)
-  /** Notes how far the last change is. */
-  | { type: 'MarkChange'; configMap: PolicyConfigMap; changes: readonly NotedChange[] }
-  /** Notes the chart whose schema refuses the reference. */
+  | ({ type: 'MarkReleased'; configMap: PolicyConfigMap; releasedAt: string } & RecordWrite)
+  /** Records the phase of the last rollout. */
+  | ({ type: 'MarkChange'; configMap: PolicyConfigMap } & RecordWrite)
+  /** Records the chart whose schema refuses the reference. */
   | { type: 'MarkRefused'; configMap: PolicyConfigMap; chart: string }
-  /** Notes on the kept revision that its content has broken a cluster or, without a halt, that it may go on. */
-  | { type: 'MarkBroken'; sha256: string; halt?: Required<Halt>; provedMs?: number }
+  /** Records a halt on a kept revision, or its end. With `yaml`, the revision is kept first. */
+  | { type: 'MarkBroken'; sha256: string; yaml?: string; halt?: Required<Halt>; endedMs?: number }
+  /** Names the canary on a kept revision, or removes the name. */
+  | { type: 'MarkCanary'; sha256: string; canary?: Canary }
   /** `toMakeRoom`: a new one replaces it at once, so its finalizers are removed. */
   | { type: 'DeleteConfigMap'; configMap: PolicyConfigMap; toMakeRoom?: true }
   /** `overLeftBehind`: overwrites keys that another manager has left behind, if they are unchanged since they were read. */
@@ -123,26 +152,27 @@ export function changesValues({ type }: Action): boolean {
 }
 
 /** The desired state of a ConfigMap. */
-export interface ConfigMapWrite {
+export interface ConfigMapWrite extends RecordWrite {
   content: ConfigMapContent;
   owner: Owner;
   /** The ClusterAuditPolicy that the content comes from, if it is known. */
   policy?: string;
-  /** The HelmRelease, if its values are written next. */
-  before?: HelmReleaseVersion;
-  /** The changes of the cluster, the newest first. */
-  changes: readonly NotedChange[];
-  stateBefore?: Begun['stateBefore'];
   /** The sha256 of the delivered content, if another writer has replaced it: it stays known, so that replacements are counted. */
   delivered?: string;
   /** How often another writer has replaced the content. */
   reverts?: Reverts;
 }
 
-/** A change that begins now: the list with it, and how the cluster was before. */
-export interface Begun {
-  changes: readonly NotedChange[];
-  stateBefore: NonNullable<PolicyConfigMap['stateBefore']>;
+/** The rollout record in a write of the ConfigMap. Without `stateBefore` or `before`, the stored ones stay. */
+export interface RecordWrite {
+  /** The rollouts of the cluster, the newest first. */
+  changes: readonly RecordEntry[];
+  /** The provider has confirmed the newest one. */
+  isVerified?: boolean;
+  stateBefore?: NonNullable<PolicyConfigMap['stateBefore']>;
+  /** The HelmRelease and its release, if its values are written next. */
+  before?: HelmReleaseVersion;
+  release?: Release;
 }
 
 /** The bytes of a policy: known already, or to be read from the kept revision. */

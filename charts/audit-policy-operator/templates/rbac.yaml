@@ -26,8 +26,12 @@
     - rke2controlplanes
     - kamajicontrolplanes
   verbs: [get]
-- apiGroups: [k0smotron.io]
-  resources: [clusters]
+# To see which policy the nodes run. The operator reads them only for clusters in a rollout, and keeps only names, readiness and the hash.
+- apiGroups: [cluster.x-k8s.io]
+  resources: [machines]
+  verbs: [list]
+- apiGroups: [apps]
+  resources: [statefulsets]
   verbs: [get]
 - apiGroups: ['']
   resources: [configmaps]

@@ -33,7 +33,7 @@ import { parseDuration } from '../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';
 import { Table } from '../output/table.ts';
 import { CROSS, MARKER, printableLine, TICK } from '../output/terminal.ts';
-import type { ChangeState } from '../../plan/observed/changes.ts';
+import type { Phase } from '../../plan/observed/changes.ts';
 
 const help = (name: string) => `
 Examples:
@@ -245,7 +245,7 @@ export function clusterTree(cluster: ClusterState): string {
   return `${lines.map((line) => `${printableLine(line)}\n`).join('')}${reason}${historyOf(cluster)}`;
 }
 
-const CHANGES: Readonly<Record<ChangeState, string>> = {
+const CHANGES: Readonly<Record<Phase, string>> = {
   rolling: 'on its way',
   done: 'on all nodes',
   applied: 'applied by Flux',

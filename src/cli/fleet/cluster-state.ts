@@ -4,17 +4,11 @@ import type { Reason } from '../../api/reasons.ts';
 import { judgeReport } from '../../plan/audit-report-verdict.ts';
 import { assess, type Assessment } from '../../plan/assess.ts';
 import { planCluster } from '../../plan/cluster.ts';
-import {
-  acceptedPolicy,
-  deployedPolicyRef,
-  isDelivered,
-  ownership,
-  isObserver,
-} from '../../plan/deployed-state.ts';
-import { canBeSeen } from '../../plan/evidence.ts';
+import { acceptedPolicy, isDelivered, ownership, isObserver } from '../../plan/deployed-state.ts';
 import { misspelledReference } from '../../plan/messages.ts';
-import { isOpen } from '../../plan/observed/changes.ts';
+import { isFinished } from '../../plan/observed/changes.ts';
 import type { HelmRelease } from '../../plan/observed/helm-release.ts';
+import { rolloutReport } from '../../plan/rollout/report.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../../plan/types.ts';
 import { targetVersion } from '../../plan/version.ts';
 import { formatVersion } from '../../policy/kubernetes-version.ts';
@@ -71,7 +65,8 @@ export function clusterState(
   referenceIsPruned: boolean,
 ): ClusterState {
   const { deployment, helmRelease, configMap } = observed;
-  const judgement = judge(observed, settings, referenceIsPruned);
+  const cluster = assess(observed, settings);
+  const judgement = judge(cluster, referenceIsPruned);
   const { auditPolicy, name, namespace } = deployment;
   const { version } = targetVersion({ deployment, helmRelease }, settings.assumedVersion);
   return {
@@ -93,7 +88,7 @@ export function clusterState(
             hash: helmRelease.policyRef?.hash ?? null,
             rollOut: rollOutOf(observed),
           },
-    ...controlPlaneFacts(assess(observed, settings)),
+    ...controlPlaneFacts(cluster),
   };
 }
 
@@ -130,88 +125,79 @@ export function modeOf(
   return isObserver(observed) ? 'observer' : 'writer';
 }
 
-function judge(observed: Observed, settings: PlanSettings, referenceIsPruned: boolean): Judgement {
-  if (observed.deployment.auditPolicy === undefined) return judgeCleared(observed, settings);
+function judge(cluster: Assessment, referenceIsPruned: boolean): Judgement {
+  if (cluster.deployment.auditPolicy === undefined) return judgeCleared(cluster);
   if (referenceIsPruned) {
     const message = 'The ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM.';
     return { ok: false, state: 'Impossible', message };
   }
-  if (observed.deployment.deleting) {
+  if (cluster.deployment.deleting) {
     const message = 'The ClusterDeployment is being deleted.';
-    return { ok: isDelivered(observed), state: 'Deleting', message };
+    return { ok: cluster.isDelivered, state: 'Deleting', message };
   }
-  return isObserver(observed) ? judgeObserved(observed, settings) : judgeWritten(observed, settings);
-}
-
-function judgeObserved(observed: Observed, settings: PlanSettings): Judgement {
-  const { condition } = judgeReport(assess(observed, settings));
-  return condition.status === 'True' ? judgeRollOut(assess(observed, settings)) : problem(condition);
+  if (!cluster.isObserver) return reportedProblem(cluster) ?? judgeWritten(cluster);
+  const { condition } = judgeReport(cluster);
+  if (condition.status !== 'True') return problem(condition);
+  const report = rolloutReport(cluster);
+  return report === undefined ? judgeByFlux(cluster) : problem(report);
 }
 
 function problem({ reason, message }: Pick<ConditionContent, 'reason' | 'message'>): Judgement {
   return { ok: false, state: WORDS[reason] ?? reason, message };
 }
 
-function judgeWritten(observed: Observed, settings: PlanSettings): Judgement {
-  const { condition: said, generation } = observed.deployment;
-  const isCurrent = said?.observedGeneration === generation;
-  // The operator knows more than this command can see, so nothing here contradicts it.
-  if (isCurrent && said.status !== 'True') return problem(said);
-  const isDone = isDelivered(observed);
-  // It notes the end of each rollout that it can see. Without the right to read the control plane, the user may see more.
-  const { noted, state } = assess(observed, settings).rollout;
-  const hasEnded = canBeSeen(observed) && !isOpen(noted) && state !== 'notConsumed';
-  if (isCurrent && isDone && hasEnded) return IN_PLACE;
-  const plan = planCluster(observed, settings);
-  const { condition } = plan;
-  // The plan reports what will be after its writes: of a policy that is not delivered yet, that it is rolling out.
-  const isReport = typeof condition !== 'string' && (isDone || condition.reason !== 'RollingOut');
-  if (isReport && condition.status !== 'True') return problem(condition);
-  if (isDone) return judgeRollOut(assess(observed, settings));
-  return { ok: false, state: 'Pending', message: pending(plan) };
+/** Repeats a problem that the operator has found. It knows more than this command can see, so nothing here contradicts it. */
+function reportedProblem({ deployment: { condition, generation } }: Assessment): Judgement | undefined {
+  return condition?.observedGeneration === generation && condition.status !== 'True'
+    ? problem(condition)
+    : undefined;
 }
 
-/** Judges a delivered policy: the rest is the work of Flux and of the control plane. */
-function judgeRollOut(cluster: Assessment): Judgement {
-  const { helmRelease, rollout } = cluster;
-  if (rollout.state === 'done') return IN_PLACE;
-  const { failure, name = '' } = helmRelease ?? {};
-  if (failure !== undefined) {
-    const message = `HelmRelease "${name}": the rollout has failed: ${failure}.`;
-    return { ok: false, state: 'RollOutFailed', message };
-  }
+/** Plans the cluster as the operator does, because it may not have seen the last change yet, or may not run. */
+function judgeWritten(cluster: Assessment): Judgement {
+  const plan = planCluster(cluster, cluster.settings);
+  const { condition } = plan;
+  // The plan reports what will be after its writes: of a policy that is not delivered yet, that it is rolling out.
+  const isReport =
+    typeof condition !== 'string' && (cluster.isDelivered || condition.reason !== 'RollingOut');
+  if (isReport && condition.status !== 'True') return problem(condition);
+  return cluster.isDelivered ? judgeByFlux(cluster) : { ok: false, state: 'Pending', message: pending(plan) };
+}
+
+/** Judges a delivered policy of which no problem is known. The condition is True at once where only Flux can be seen. */
+function judgeByFlux({ helmRelease, rollout }: Assessment): Judgement {
+  if (rollout.phase === 'done') return IN_PLACE;
   if (helmRelease?.suspended) {
-    const message = `HelmRelease "${name}": suspended, so its rollout is unknown. Resume it.`;
+    const message = `HelmRelease "${helmRelease.name}": suspended, so its rollout is unknown. Resume it.`;
     return { ok: false, state: 'HelmReleaseSuspended', message };
   }
-  if (helmRelease?.settled !== true) {
-    return { ok: false, state: 'RollingOut', message: 'Flux has not finished the rollout.' };
-  }
-  if (rollout.state === 'notConsumed')
-    return problem({ reason: 'NotConsumed', message: rollout.problem ?? '' });
-  const message = 'Not all control-plane nodes use the policy yet.';
-  return rollout.state === 'applied' ? IN_PLACE : { ok: false, state: 'RollingOut', message };
+  if (rollout.phase === 'applied') return IN_PLACE;
+  return { ok: false, state: 'RollingOut', message: 'Flux has not finished the rollout.' };
 }
 
 const IN_PLACE: Judgement = { ok: true, state: 'InPlace', message: '' };
 
 /** Judges a cluster that names no policy: the operator's objects are being removed, or there are none. */
-function judgeCleared(observed: Observed, settings: PlanSettings): Judgement {
-  const { configMap, deployment } = observed;
+function judgeCleared(cluster: Assessment): Judgement {
+  const { deployed, deployment, ownership, rollout } = cluster;
   const misspelled = misspelledReference(deployment);
   if (misspelled !== undefined) return problem({ reason: 'InvalidReference', message: misspelled });
-  const inPlace = deployedPolicyRef(observed);
-  const isOurs = configMap !== undefined && ownership(configMap, observed) === 'ours';
-  if (inPlace === undefined && !isOurs) return NO_POLICY;
-  if (inPlace === undefined) {
-    const message = `The cluster names no policy. ConfigMap "${configMapName(deployment.name)}" is deleted later.`;
-    return { ok: true, state: 'Cleared', message };
+  if (deployed === undefined && ownership !== 'ours') return NO_POLICY;
+  const { condition, actions } = planCluster(cluster, cluster.settings);
+  const found = reportedProblem(cluster) ?? (typeof condition === 'string' ? undefined : problem(condition));
+  if (found !== undefined) return found.state === 'RollingOut' ? { ...found, state: 'Clearing' } : found;
+  if (deployed !== undefined) {
+    const message = `The cluster names no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
+    return actions.length === 0 ? NO_POLICY : { ok: false, state: 'Clearing', message };
   }
-  const { condition, actions } = planCluster(observed, settings);
-  if (typeof condition !== 'string') return problem(condition);
-  if (actions.length === 0) return NO_POLICY;
-  const message = `The cluster names no policy, but hash ${inPlace.hash} is still in the HelmRelease values.`;
-  return { ok: false, state: 'Clearing', message };
+  if (!isFinished(rollout.phase))
+    return {
+      ok: false,
+      state: 'Clearing',
+      message: 'The cluster names no policy. Flux has not finished its removal.',
+    };
+  const message = `The cluster names no policy. ConfigMap "${configMapName(deployment.name)}" is deleted later.`;
+  return { ok: true, state: 'Cleared', message };
 }
 
 function pending({ actions }: Plan): string {
@@ -250,11 +236,13 @@ function describeAction(action: Action): string {
     case 'MarkReleased':
       return 'mark the ConfigMap as released';
     case 'MarkChange':
-      return `note how far hash ${action.changes[0]?.hash ?? ''} is`;
+      return `record the phase of hash ${action.changes[0]?.hash ?? ''}`;
     case 'MarkRefused':
-      return `note that chart ${action.chart} refuses the values`;
+      return `record that chart ${action.chart} refuses the values`;
     case 'MarkBroken':
-      return `note the result of hash ${action.sha256.slice(0, 8)}`;
+      return `record the result of hash ${action.sha256.slice(0, 8)}`;
+    case 'MarkCanary':
+      return `record the canary of hash ${action.sha256.slice(0, 8)}`;
     case 'DeleteConfigMap':
       return 'delete the ConfigMap';
     case 'SetPolicyRef':

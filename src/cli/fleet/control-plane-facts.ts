@@ -1,8 +1,8 @@
 import type { Reason } from '../../api/reasons.ts';
 import type { Assessment } from '../../plan/assess.ts';
-import type { ChangeState } from '../../plan/observed/changes.ts';
+import type { Phase } from '../../plan/observed/changes.ts';
 import { readingOf } from '../../plan/evidence.ts';
-import { standingOf } from '../../plan/standing.ts';
+import { soakEnd } from '../../plan/rollout/fleet.ts';
 
 /** A fact about a control plane; `unknown` when neither the user nor the operator has seen it. */
 export type Seen = 'yes' | 'no' | 'unknown';
@@ -20,14 +20,14 @@ export interface ControlPlaneFacts {
   wave: number;
   /** Higher waves wait until then, although this cluster is done (RFC 3339). */
   soaksUntil: string | null;
-  /** The last changes of its policy, the newest first, as the operator has noted them. */
+  /** The last changes of its policy, the newest first, as the operator has recorded them. */
   changes: readonly PastChange[];
 }
 
 /** A content, and how far it has come since a time (RFC 3339); `none` when the policy was removed. */
 export interface PastChange {
   hash: string;
-  state: ChangeState;
+  state: Phase;
   since: string;
 }
 
@@ -41,7 +41,7 @@ export const NO_FACTS: ControlPlaneFacts = {
   changes: [],
 };
 
-/** Derives the facts from what was read here, and from what the operator has noted. Pure. */
+/** Derives the facts from what was read here, and from what the operator has recorded. Pure. */
 export function controlPlaneFacts(cluster: Assessment): ControlPlaneFacts {
   const { deployed, deployment, helmRelease } = cluster;
   const writtenMs = Math.max(0, ...(helmRelease?.policyRefOwners ?? []).map(({ timeMs }) => timeMs));
@@ -58,13 +58,12 @@ export function controlPlaneFacts(cluster: Assessment): ControlPlaneFacts {
     })),
   };
   if (deployed === undefined) return facts;
-  const { soaksUntilMs = 0 } = standingOf(cluster) ?? {};
   const isConsumed = consumed(cluster, deployed.hash);
   return {
     ...facts,
     consumed: isConsumed,
     rolledOut: isConsumed === 'no' ? 'no' : rolledOut(state, cluster),
-    soaksUntil: timeOf(soaksUntilMs),
+    soaksUntil: timeOf(cluster.areValuesRight ? (soakEnd(cluster, cluster.rollout.record) ?? 0) : 0),
   };
 }
 
@@ -75,20 +74,20 @@ function timeOf(ms: number): string | null {
 function consumed(cluster: Assessment, hash: string): Seen {
   const reading = readingOf(cluster, hash);
   if (reading !== 'unknown') return reading === 'reads' ? 'yes' : 'no';
-  const { state } = cluster.rollout;
-  return state === 'done' ? 'yes' : state === 'notConsumed' ? 'no' : 'unknown';
+  const { phase } = cluster.rollout;
+  return phase === 'done' ? 'yes' : phase === 'notConsumed' ? 'no' : 'unknown';
 }
 
-/** The operator sees nodes that the user may not see, and its deadline can be another one. */
-function stateOf({ deployment, rollout }: Assessment): ChangeState {
-  const isReportedOpen = OPEN.has(deployment.condition?.reason ?? '');
-  if (!isReportedOpen) return rollout.state;
-  return rollout.noted === 'stuck' ? 'stuck' : 'rolling';
+/** Repeats the recorded phase while the operator reports a rollout: it may see more than the user, and measures the deadline. */
+function stateOf({ deployment, rollout }: Assessment): Phase {
+  const { observedGeneration, reason = '' } = deployment.condition ?? {};
+  const isReported = observedGeneration === deployment.generation && REPORTED.has(reason);
+  return (isReported ? rollout.record?.state : undefined) ?? rollout.phase;
 }
 
-const OPEN: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RollInProgress']);
+const REPORTED: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RollInProgress', 'RolloutFailed']);
 
-function rolledOut(state: ChangeState, { helmRelease }: Assessment): Seen {
+function rolledOut(state: Phase, { helmRelease }: Assessment): Seen {
   if (state === 'done') return 'yes';
   return state === 'applied' || helmRelease?.suspended ? 'unknown' : 'no';
 }

@@ -10,10 +10,10 @@ import { isKubeError } from '../../kube/errors.ts';
 import { listAll } from '../../kube/list-all.ts';
 import type { ListScope } from '../../kube/list-page.ts';
 import { apiVersionOf } from '../../kube/resources.ts';
-import { DEFAULT_SETTINGS } from '../../plan/defaults.ts';
 import { deployedPolicyRef } from '../../plan/deployed-state.ts';
 import type { PolicyConfigMap } from '../../plan/observed/config-map.ts';
 import { readObjectMeta } from '../../plan/observed/object-meta.ts';
+import { elapsedByRecord } from '../../plan/rollout/elapsed.ts';
 import type { Observed } from '../../plan/types.ts';
 import type { Store, StoreItem } from '../../runtime/store.ts';
 import { UsageError } from '../io.ts';
@@ -48,7 +48,7 @@ export class Fleet {
     this.session = session;
     this.namespace = namespace;
     const { client } = session;
-    this.#evidence = new EvidenceReader({ client, cache: this.cache, settings: DEFAULT_SETTINGS });
+    this.#evidence = new EvidenceReader({ client, cache: this.cache });
   }
 
   /** Returns everything known of one cluster, as the controllers see it. */
@@ -59,15 +59,18 @@ export class Fleet {
     return { ...observed, configMap: unlabelled };
   }
 
-  /** Returns the same with the control-plane object, which is read when it may have changed. */
+  /** Returns the same with the control plane, which is read when it may have changed. */
   async observeControlPlane(key: string): Promise<Observed | undefined> {
     const observed = this.observe(key);
     if (observed === undefined) return undefined;
-    const { evidence, ...rest } = await this.#evidence.complete(observed, false, NEVER);
-    // The operator waits for a second look. A command has only one, so it reports the finding at once.
-    return evidence === undefined || evidence.isUnread
-      ? rest
-      : { ...rest, evidence: { ...evidence, firstMs: 0 } };
+    const read = await this.#evidence.complete(observed, false, NEVER);
+    // A permission that the user lacks says nothing about the operator. For this user, the nodes cannot be seen.
+    const { missingPermission, ...evidence } = read.evidence ?? {};
+    const seen =
+      missingPermission === undefined
+        ? read
+        : { ...read, evidence: { nodes: 'unknown' as const, ...evidence } };
+    return { ...seen, elapsed: elapsedByRecord(seen) };
   }
 
   /** Reads the ConfigMaps that have the operator's name but not its label, such as KCM's. */

@@ -5,13 +5,14 @@ import type { KubeClient, WriteResult } from '../../kube/client.ts';
 import { isKubeError } from '../../kube/errors.ts';
 import { holdsExactly } from '../../plan/deployed-state.ts';
 import {
+  annotationPatch,
+  canaryPatch,
   changePatch,
   configMapBody,
   configMapPatch,
   configMapReset,
   haltPatch,
   labelPatch,
-  notePatch,
   policyRefApply,
   policyRefRelease,
   policyRefRemoval,
@@ -28,7 +29,7 @@ import {
   type Reverts,
 } from '../../plan/observed/config-map.ts';
 import { readHelmRelease } from '../../plan/observed/helm-release.ts';
-import { readKeptRevision } from '../../plan/observed/revision.ts';
+import { readKeptRevision, type KeptRevision } from '../../plan/observed/revision.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite } from '../../plan/types.ts';
 import { sha256Hex } from '../../policy/hash.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -133,15 +134,23 @@ export class Applier {
         return;
       }
       case 'MarkReleased':
-        return this.#note(action.configMap, releasedPatch(action.configMap, deployment, action), signal);
+        return this.#annotate(action.configMap, releasedPatch(action.configMap, deployment, action), signal);
       case 'MarkChange':
-        return this.#note(action.configMap, changePatch(action.configMap, action.changes), signal);
+        return this.#annotate(action.configMap, changePatch(action.configMap, action), signal);
       case 'MarkRefused': {
-        const patch = notePatch(action.configMap, { [ANNOTATION_REFUSED_BY]: action.chart });
-        return this.#note(action.configMap, patch, signal);
+        const patch = annotationPatch(action.configMap, { [ANNOTATION_REFUSED_BY]: action.chart });
+        return this.#annotate(action.configMap, patch, signal);
       }
       case 'MarkBroken':
-        return this.#markBroken(action, deployment, signal);
+        if (action.yaml !== undefined) await this.#keepRevision(namespace, action.sha256, action.yaml);
+        return this.#markRevision(
+          namespace,
+          action,
+          (kept) => haltPatch(kept, action.halt, action.endedMs),
+          signal,
+        );
+      case 'MarkCanary':
+        return this.#markRevision(namespace, action, (kept) => canaryPatch(kept, action.canary), signal);
       case 'DeleteConfigMap':
         return this.#deleteConfigMap(action, signal);
       case 'SetPolicyRef':
@@ -161,19 +170,20 @@ export class Applier {
     }
   }
 
-  async #note(configMap: PolicyConfigMap, patch: object, signal: AbortSignal) {
+  async #annotate(configMap: PolicyConfigMap, patch: object, signal: AbortSignal) {
     this.#cacheConfigMap(await this.#client.mergePatch(CONFIG_MAPS, configMap, patch, { signal }));
   }
 
-  /** A revision that is deleted has no note to change. */
-  async #markBroken(
-    { sha256, halt, provedMs }: Extract<Action, { type: 'MarkBroken' }>,
-    { namespace }: ClusterDeployment,
+  /** Skips a revision that is deleted. */
+  async #markRevision(
+    namespace: string,
+    { sha256 }: { sha256: string },
+    patchOf: (revision: KeptRevision) => object,
     signal: AbortSignal,
   ): Promise<void> {
     const revision = this.#cache.revisions.get(`${namespace}/${revisionName(sha256)}`);
     if (revision === undefined) return;
-    const patch = haltPatch(revision, halt, provedMs);
+    const patch = patchOf(revision);
     const { sent, object } = await this.#client.mergePatch(CONTROLLER_REVISIONS, revision, patch, { signal });
     if (sent) this.#cache.revisions.upsert(readKeptRevision(object));
   }

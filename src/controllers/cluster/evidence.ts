@@ -1,99 +1,174 @@
-import type { Resource } from '../../api/kinds.ts';
+import { crdName, MACHINE_VERSIONS, STATEFUL_SETS, type Resource } from '../../api/kinds.ts';
+import { LABEL_CAPI_CLUSTER, LABEL_CAPI_CONTROL_PLANE } from '../../api/names.ts';
 import type { KubeClient } from '../../kube/client.ts';
 import { isKubeError } from '../../kube/errors.ts';
-import { deployedPolicyRef } from '../../plan/deployed-state.ts';
-import { hasEvidence, kindOf, readingOf } from '../../plan/evidence.ts';
+import { listAll } from '../../kube/list-all.ts';
+import { isObserver } from '../../plan/deployed-state.ts';
+import { hasEvidence, kindOf, nodesOf, readingOf } from '../../plan/evidence.ts';
+import type { CapiCluster } from '../../plan/observed/capi-cluster.ts';
+import { isFinished, NO_POLICY } from '../../plan/observed/changes.ts';
 import { controlPlaneVersions } from '../../plan/observed/control-plane-kinds.ts';
-import { areHostedPodsNew, readControlPlane } from '../../plan/observed/control-plane.ts';
-import { rolloutOf } from '../../plan/rollout.ts';
-import type { Evidence, Observed, PlanSettings } from '../../plan/types.ts';
+import { readControlPlane, type ControlPlane } from '../../plan/observed/control-plane.ts';
+import {
+  nodesByConditions,
+  nodesByMachines,
+  nodesByStatefulSet,
+  readMachine,
+  statefulSetName,
+  type Machine,
+} from '../../plan/observed/nodes.ts';
+import { recordOf } from '../../plan/rollout/record.ts';
+import type { Evidence, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-
-/** No version that the operator knows is served. */
-const NOT_SERVED = Symbol('not served');
 
 export interface EvidenceReaderOptions {
   client: KubeClient;
   cache: ClusterStore;
-  settings: PlanSettings;
   /** When it is aborted, the reader stops listening to the cache. */
   until?: AbortSignal | undefined;
 }
 
 /**
- * Reads control-plane objects: once for each new state of a HelmRelease, again while a cluster waits for its control plane, and right
- * before a write. They are not watched, because an idle fleet needs none of them, and their specs are large and can hold passwords.
+ * Reads control planes: once for each new state of a HelmRelease, in every reconcile of a rollout, and right before a write. They are not
+ * watched, because an idle fleet needs none of them, and their specs are large and can hold passwords. Machines and StatefulSets are read
+ * only for clusters that are in a rollout or not verified yet.
  */
 export class EvidenceReader {
-  readonly #options: EvidenceReaderOptions;
+  readonly #client: KubeClient;
   readonly #known = new Map<string, { subject: string; evidence: Evidence }>();
 
-  constructor(options: EvidenceReaderOptions) {
-    this.#options = options;
-    options.cache.deployments.follow(({ key, after }) => {
+  constructor({ cache, client, until }: EvidenceReaderOptions) {
+    this.#client = client;
+    cache.deployments.follow(({ key, after }) => {
       if (after === undefined) this.#known.delete(key);
-    }, options.until);
+    }, until);
   }
 
-  /** Adds what is known of the control plane, and reads it if that is due. */
-  async complete(observed: Observed, isWanted: boolean, signal: AbortSignal): Promise<Observed> {
-    const { capiCluster, configMap, deployment, helmRelease, now } = observed;
+  /** Adds the last evidence, however old it is. It tells how much of the cluster can be seen at all. */
+  lastKnown(observed: Observed): Observed {
+    const { evidence } = this.#known.get(observed.deployment.key) ?? {};
+    return evidence ? { ...observed, evidence } : observed;
+  }
+
+  /** Adds the evidence of the control plane, and reads it unless the last one still holds. */
+  async complete(observed: Observed, isBeforeWrite: boolean, signal: AbortSignal): Promise<Observed> {
+    const { capiCluster, configMap, deployment, helmRelease } = observed;
     const trace = deployment.auditPolicy ?? configMap ?? helmRelease?.policyRef;
-    if (trace === undefined || helmRelease === undefined || capiCluster?.controlPlane === undefined)
+    if (
+      trace === undefined ||
+      helmRelease === undefined ||
+      capiCluster === undefined ||
+      !hasEvidence(observed)
+    )
       return observed;
-    const subject = `${helmRelease.uid}/${helmRelease.generation}`;
+    const { failure, generation, newest, settled, uid } = helmRelease;
+    const subject = [
+      uid,
+      generation,
+      newest?.version,
+      settled,
+      failure !== undefined,
+      capiCluster.generation,
+    ].join();
     const known = this.#known.get(deployment.key);
-    const before = known?.subject === subject ? known.evidence : undefined;
-    const complete = before ? { ...observed, evidence: before } : observed;
-    const { readMs } = rolloutOf(complete, this.#options.settings);
-    const isDue = isWanted || now >= readMs || (before === undefined && !hasEvidence(observed));
-    if (!isDue) return complete;
-    const found = await this.#read(observed, signal);
-    const { failure, settled } = helmRelease;
-    const times = { firstMs: now, lastMs: now, wasSettled: settled, failure };
-    const isSame =
-      before !== undefined && before.controlPlane?.policyFile === found?.controlPlane?.policyFile;
-    const evidence: Evidence =
-      found === undefined
-        ? { ...(before ?? { isUnread: true, ...times }), failedMs: now }
-        : { ...found, ...times, ...(isSame ? { firstMs: before.firstMs } : {}) };
-    const hash = deployedPolicyRef(observed)?.hash;
-    const isRead = hash !== undefined && readingOf({ ...observed, evidence }, hash) === 'reads';
-    evidence.hasRead = isRead || before?.hasRead === true;
+    const last = known?.subject === subject ? { ...observed, evidence: known.evidence } : undefined;
+    if (last !== undefined && !isBeforeWrite && isAtRest(last)) return last;
+    const record = recordOf(observed);
+    const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
+    // A problem of the nodes is followed until it is over, because a change may wait for that.
+    const withNodes = isBeforeWrite || !isVerified || (known !== undefined && hasNodeProblem(known.evidence));
+    const evidence = await new ControlPlaneRead(this.#client, capiCluster, signal).all(withNodes);
     this.#known.set(deployment.key, { subject, evidence });
     return { ...observed, evidence };
   }
+}
 
-  /** Returns undefined when the API server does not answer now, and an empty object when it never will. */
-  async #read({ capiCluster }: Observed, signal: AbortSignal): Promise<Partial<Evidence> | undefined> {
-    const { name = '', kind = '' } = capiCluster?.controlPlane ?? {};
-    const { namespace = '', name: cluster = '' } = capiCluster ?? {};
-    if (capiCluster === undefined || !hasEvidence({ capiCluster })) return {};
+/** Whether the evidence of a cluster can become outdated only by a change of its HelmRelease. */
+function isAtRest(observed: Observed & { evidence: Evidence }): boolean {
+  const { evidence } = observed;
+  const record = recordOf(observed);
+  if (hasNodeProblem(evidence) || evidence.controlPlane?.isPaused) return false;
+  if (record === undefined) return true;
+  if (record.hash !== NO_POLICY && typeof readingOf(observed, record.hash) === 'object') return false;
+  // Beside KCM nobody records the end of a rollout.
+  return (
+    (isFinished(record.state) && (record.isVerified || evidence.nodes !== undefined)) || isObserver(observed)
+  );
+}
+
+function hasNodeProblem(evidence: Evidence): boolean {
+  const { hasOutdated = false, isSteady = true } = nodesOf({ evidence }) ?? {};
+  const { isUnanswered, missingPermission, nodes } = evidence;
+  return !isSteady || hasOutdated || nodes === 'silent' || (isUnanswered ?? missingPermission) !== undefined;
+}
+
+/** No version that the operator knows is served. */
+const NOT_SERVED = Symbol('not served');
+
+/** One read of a control plane. If a request fails, the evidence has the results of those before it. */
+class ControlPlaneRead {
+  readonly #client: KubeClient;
+  readonly #cluster: CapiCluster;
+  readonly #signal: AbortSignal;
+  readonly #evidence: Evidence = {};
+  /** The permission that the present request needs. */
+  #permission = '';
+
+  constructor(client: KubeClient, cluster: CapiCluster, signal: AbortSignal) {
+    this.#client = client;
+    this.#cluster = cluster;
+    this.#signal = signal;
+  }
+
+  async all(withNodes: boolean): Promise<Evidence> {
+    const { kind = '', name = '' } = this.#cluster.controlPlane ?? {};
     try {
-      const raw = await this.#find(controlPlaneVersions(kind), { namespace, name }, signal);
-      if (raw === NOT_SERVED) return { isVersionUnknown: true };
-      if (raw === undefined) return {};
+      const raw = await this.#get(controlPlaneVersions(kind), name);
+      if (raw === NOT_SERVED) return { isVersionUnknown: true, nodes: 'unknown' };
+      if (raw === undefined) return { nodes: 'silent' };
       const controlPlane = readControlPlane(raw);
-      const { pods } = kindOf({ capiCluster })?.audit ?? {};
-      if (pods === undefined) return { controlPlane };
-      const hosted = await this.#find(pods, { namespace, name: cluster }, signal);
-      const areNew = areHostedPodsNew(hosted);
-      return { controlPlane, ...(areNew === undefined ? {} : { areHostedPodsNew: areNew }) };
+      this.#evidence.controlPlane = controlPlane;
+      if (withNodes) await this.#readNodes(raw, controlPlane);
+      return this.#evidence;
     } catch (error) {
-      if (signal.aborted || !isKubeError(error)) throw error;
-      return error.code === 'Forbidden' ? {} : undefined;
+      if (this.#signal.aborted || !isKubeError(error)) throw error;
+      const failure =
+        error.code === 'Forbidden'
+          ? { missingPermission: this.#permission }
+          : { isUnanswered: true as const };
+      return { ...this.#evidence, ...failure };
+    }
+  }
+
+  async #readNodes(raw: unknown, controlPlane: ControlPlane): Promise<void> {
+    const evidence = this.#evidence;
+    switch (controlPlane.isRemote ? undefined : kindOf({ capiCluster: this.#cluster })?.audit?.nodes) {
+      case 'conditions':
+        evidence.nodes = nodesByConditions(raw);
+        if (nodesOf({ evidence })?.isSteady === false)
+          evidence.nodes = nodesByConditions(raw, await this.#machines());
+        break;
+      case 'machines':
+        evidence.nodes = nodesByMachines(controlPlane, await this.#machines());
+        break;
+      case 'statefulSet':
+        evidence.nodes = nodesByStatefulSet(
+          controlPlane,
+          await this.#get([STATEFUL_SETS], statefulSetName(this.#cluster.name)),
+        );
+        break;
+      case undefined:
+        evidence.nodes = 'unknown';
     }
   }
 
   /** Reads an object in the first of its API versions that is served; undefined if it does not exist. */
-  async #find(
-    versions: readonly Resource[],
-    name: { namespace: string; name: string },
-    signal: AbortSignal,
-  ): Promise<unknown> {
+  async #get(versions: readonly Resource[], name: string): Promise<unknown> {
+    const { namespace } = this.#cluster;
     for (const version of versions) {
+      this.#permission = `get ${crdName(version)}`;
       try {
-        return await this.#options.client.get(version, name, { signal });
+        return await this.#client.get(version, { namespace, name }, { signal: this.#signal });
       } catch (error) {
         if (!isKubeError(error, 'NotFound')) throw error;
         // The API server gives a reason only for kinds that it serves.
@@ -101,5 +176,15 @@ export class EvidenceReader {
       }
     }
     return NOT_SERVED;
+  }
+
+  /** Lists the control-plane Machines in the API version of their Cluster. */
+  async #machines(): Promise<Machine[]> {
+    const { apiVersion, name, namespace } = this.#cluster;
+    const kind =
+      MACHINE_VERSIONS.find(({ version }) => apiVersion.endsWith(`/${version}`)) ?? MACHINE_VERSIONS[0];
+    this.#permission = `list ${crdName(kind)}`;
+    const labelSelector = `${LABEL_CAPI_CLUSTER}=${name},${LABEL_CAPI_CONTROL_PLANE}`;
+    return listAll(this.#client, kind, { namespace, labelSelector }, readMachine, { signal: this.#signal });
   }
 }

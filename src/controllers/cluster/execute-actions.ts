@@ -99,6 +99,7 @@ function targetOf(action: Action, deployment: string): Pick<WriteFailure, 'targe
   switch (action.type) {
     case 'KeepRevision':
     case 'MarkBroken':
+    case 'MarkCanary':
       return { target: 'revision', name: `ControllerRevision "${revisionName(action.sha256)}"` };
     case 'SetPolicyRef':
     case 'ReleasePolicyRef':

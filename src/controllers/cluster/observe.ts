@@ -1,4 +1,4 @@
-import { configMapName, isObjectName, revisionName } from '../../api/names.ts';
+import { configMapName, isObjectName } from '../../api/names.ts';
 import type { Reason } from '../../api/reasons.ts';
 import type { KubeClient } from '../../kube/client.ts';
 import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../plan/observed/audit-policy.ts';
@@ -19,21 +19,18 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
   // If several match, pick the first by name: the choice must be stable.
   const [capiCluster] = cache.clusters.byIndex('deployment', key).sort((a, b) => (a.name < b.name ? -1 : 1));
   const { unreachableUntil } = cache;
-  const deployed = deployedPolicyRef({ deployment, ...(helmRelease ? { helmRelease } : {}) })?.hash;
-  const keptRevisions = cache.keptRevisions(namespace);
-  const sha256 = deployed && keptRevisions.find((each) => each.startsWith(deployed));
-  const deployedRevision = sha256 && cache.revisions.get(`${namespace}/${revisionName(sha256)}`);
   return {
     now,
     ...(unreachableUntil === undefined ? {} : { unreachableUntil }),
     kcmPresent: cache.kcmPresent,
+    arePoliciesImmutable: cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true,
     deployment,
     ...(policy ? { policy } : {}),
     ...(helmRelease ? { helmRelease } : {}),
     ...(configMap ? { configMap } : {}),
     ...(capiCluster ? { capiCluster } : {}),
-    keptRevisions,
-    ...(deployedRevision ? { deployedRevision } : {}),
+    keptRevisions: cache.keptRevisions(namespace),
+    markedRevisions: cache.revisions.byIndex('markedInNamespace', namespace),
   };
 }
 

@@ -9,11 +9,12 @@ import { assess } from '../../plan/assess.ts';
 import { planCluster } from '../../plan/cluster.ts';
 import { isObserver } from '../../plan/deployed-state.ts';
 import { hasEvidence } from '../../plan/evidence.ts';
-import { isNote, planFailure, withRefusedNote } from '../../plan/failure.ts';
+import { isRecord, planFailure, withRefusedRecord } from '../../plan/failure.ts';
 import type { ClusterDeployment } from '../../plan/observed/cluster-deployment.ts';
 import type { PolicyConfigMap } from '../../plan/observed/config-map.ts';
 import { repairInPlace } from '../../plan/repair.ts';
-import type { Planned } from '../../plan/standing.ts';
+import { NO_POLICY } from '../../plan/observed/changes.ts';
+import type { Planned } from '../../plan/rollout/fleet.ts';
 import { changesValues, type Observed, type Plan, type PlanSettings } from '../../plan/types.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { ReconcileResult } from '../../runtime/controller.ts';
@@ -28,6 +29,7 @@ import { lookUpConfigMap, lookUpPolicy, mustLookUpConfigMap, mustLookUpPolicy, o
 import { refresh } from './refresh.ts';
 import type { RolloutLimiter } from './rollout-limiter.ts';
 import { StaleCacheGuard } from './stale-cache-guard.ts';
+import { RolloutTimers } from './timers.ts';
 import { writeCondition } from './write-status.ts';
 
 export interface ClusterReconcilerOptions {
@@ -51,6 +53,7 @@ export class ClusterReconciler {
   readonly #guard: StaleCacheGuard;
   readonly #conflict: ConditionConflict;
   readonly #evidence: EvidenceReader;
+  readonly #timers: RolloutTimers;
   /** Conflicts in a row, by cluster. */
   readonly #conflicts = new Map<string, number>();
   /** Clusters that the operator must read again from the API server, because a user has asked for it. */
@@ -60,6 +63,7 @@ export class ClusterReconciler {
     const { cache, client, evidence, logger, until } = options;
     this.#options = options;
     this.#evidence = evidence;
+    this.#timers = new RolloutTimers(options);
     this.#applier = new Applier(client, cache, until);
     this.#guard = new StaleCacheGuard(client, cache);
     this.#conflict = new ConditionConflict(({ key }, losses, retryInMs) => {
@@ -98,7 +102,7 @@ export class ClusterReconciler {
         if (found === undefined) return undefined;
         const observed = isObserver(found)
           ? found
-          : await this.#evidence.complete(found, mustReadEvidence, signal);
+          : this.#timers.measure(await this.#evidence.complete(found, mustReadEvidence, signal));
 
         // No await from the count to the start: another cluster could take the same slot.
         const plan = planCluster({ ...observed, fleet: limiter.fleet(observed) }, settings);
@@ -107,13 +111,14 @@ export class ClusterReconciler {
           mustConfirm = false;
           continue;
         }
-        if (plan.actions.some(changesValues)) {
-          const { lastMs, failedMs = lastMs } = observed.evidence ?? {};
-          if (hasEvidence(observed) && failedMs !== observed.now) {
+        const values = plan.actions.find(changesValues);
+        if (values !== undefined) {
+          // The control plane is read once more, with its nodes, right before it is changed.
+          if (hasEvidence(observed) && !mustReadEvidence) {
             mustReadEvidence = true;
             continue;
           }
-          if (observed.helmRelease?.installed) limiter.start(key);
+          limiter.start(key, values.type === 'SetPolicyRef' ? values.hash : NO_POLICY);
         }
 
         try {
@@ -178,8 +183,8 @@ export class ClusterReconciler {
       executeActions({ applier: this.#applier, logger, deployment, writes }, actions, signal);
     try {
       let reported = plan;
-      const refusedNote = await send(plan.actions.filter(isNote));
-      const failure = await send(plan.actions.filter((action) => !isNote(action)));
+      const refusedRecord = await send(plan.actions.filter(isRecord));
+      const failure = await send(plan.actions.filter((action) => !isRecord(action)));
       if (failure !== undefined) {
         // No watch shows a ConfigMap without our label: then the one that was read by name counts.
         const { configMap, evidence } = observed;
@@ -191,7 +196,7 @@ export class ClusterReconciler {
         reported = planFailure(assess(now, settings), failure);
         await send(reported.actions);
       }
-      if (refusedNote !== undefined) reported = withRefusedNote(observed, reported, refusedNote);
+      if (refusedRecord !== undefined) reported = withRefusedRecord(observed, reported, refusedRecord);
       // Before the condition: if that write failed, the events would be lost, because the writes are not repeated.
       this.#recordEvents(deployment, reported);
       writes.push(...(await this.#writeCondition(deployment, reported, signal)));

@@ -1,18 +1,21 @@
-import { deploymentOf, revisionName } from '../../api/names.ts';
-import { assess } from '../../plan/assess.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { deploymentOf } from '../../api/names.ts';
+import type { Logger } from '../../observability/logger.ts';
 import { maxChanges } from '../../plan/change-rules.ts';
-import { acceptedPolicy } from '../../plan/deployed-state.ts';
-import { NO_POLICY } from '../../plan/observed/changes.ts';
-import { groupOf, markOf, standingOf, type Mark, type Planned, type Standing } from '../../plan/standing.ts';
-import type { OtherClusters, Observed, PlanSettings } from '../../plan/types.ts';
+import type { KeptRevision } from '../../plan/observed/revision.ts';
+import { desiredHash, gateOf, memberOf, type Planned } from '../../plan/rollout/fleet.ts';
+import { recordOf } from '../../plan/rollout/record.ts';
+import type { Gate, Observed, OtherClusters, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Timer } from '../../runtime/clock.ts';
 import type { ClusterStore } from '../cluster-store.ts';
+import { RevisionIndex } from './revision-index.ts';
 
 export interface RolloutLimiterOptions {
   cache: ClusterStore;
   /** Gathers what is known of a cluster, without asking the API server. */
   observe: (key: string) => Observed | undefined;
   clock: Clock;
+  logger: Logger;
   settings: PlanSettings;
   /** Queues a cluster whose turn may have come. */
   wake: (key: string) => void;
@@ -23,83 +26,82 @@ export interface RolloutLimiterOptions {
 const MIN_WAIT_MS = 1000;
 
 /**
- * Knows how far every cluster is, so that a change reaches only a few at a time and wave after wave, and wakes the waiting ones (ADR 7).
- * All of it is derived from objects of the API server, so another process that takes over comes to the same result.
+ * Tells each plan about the other clusters, and wakes the waiting ones when their turn may have come (ADR 7). It decides by the records in
+ * the API server, so another process that takes over comes to the same result.
  */
 export class RolloutLimiter {
   readonly #options: RolloutLimiterOptions;
-  readonly #standings = new Map<string, Standing>();
-  /** Clusters that others with the same content must wait for, by group and wave. */
-  readonly #ahead = new Map<string, Map<number, Set<string>>>();
-  /** Clusters that are changing. */
-  readonly #changing = new Set<string>();
-  /** Clusters whose values are being written. */
-  readonly #starting = new Set<string>();
-  /** Those of them whose write has ended without an answer. */
-  readonly #unknown = new Set<string>();
-  /** Clusters that wait for their turn, in the order of their arrival. */
-  readonly #waiting = new Set<string>();
+  readonly #index: RevisionIndex;
+  /** The revisions whose values are being written, by cluster. */
+  readonly #starting = new Map<string, string>();
+  /** The clusters whose write of the values has ended without an answer. */
+  readonly #unanswered = new Set<string>();
+  /** The clusters that wait for their turn in the order of their arrival, with the gate that their condition names. */
+  readonly #waiting = new Map<string, Gate | undefined>();
   /** Those of them that were queued and not reconciled since. */
   readonly #woken = new Set<string>();
+  /** The input of the plans in progress. Their policies may be edited meanwhile. */
+  readonly #planning = new Map<string, { desired: string | undefined; gate: Gate | undefined }>();
   readonly #planned = new Map<string, Planned>();
-  /** The contents that the clusters being reconciled should run. Their policies may be edited meanwhile. */
-  readonly #planning = new Map<string, string>();
-  /** The clusters that say something about a content, by mark. */
-  readonly #marked = new Map<string, Set<string>>();
-  #timer: { atMs: number; timer: Timer } | undefined;
+  readonly #soaks = new Map<string, Timer>();
 
   constructor(options: RolloutLimiterOptions) {
-    const { cache, until } = options;
+    const { cache, settings, until } = options;
     this.#options = options;
-    const derive = ({ key }: { key: string }) => this.#deriveAll([key]);
-    cache.deployments.follow(derive, until);
-    cache.helmReleases.follow(derive, until);
+    this.#index = new RevisionIndex(cache.revisions, settings);
+    const update = ({ key }: { key: string }) => this.#update([key]);
+    cache.deployments.follow(update, until);
+    cache.helmReleases.follow(update, until);
     cache.configMaps.follow(({ key, after }) => {
       const cluster = deploymentOf(key);
-      // The notes of a deleted ConfigMap count until the cluster is reconciled, which restores it.
-      if (cluster !== undefined && after !== undefined) this.#deriveAll([cluster]);
+      // The record on a deleted ConfigMap counts until the cluster is reconciled, which restores it.
+      if (cluster !== undefined && after !== undefined) this.#update([cluster]);
     }, until);
     cache.clusters.follow(({ before, after }) => {
-      this.#deriveAll([before, after].flatMap((item) => (item?.deploymentKey ? [item.deploymentKey] : [])));
+      this.#update([before, after].flatMap((item) => (item?.deploymentKey ? [item.deploymentKey] : [])));
     }, until);
     cache.policies.follow(({ key }) => {
-      this.#deriveAll(cache.deployments.byIndex('policy', key).map((deployment) => deployment.key));
+      this.#update(cache.deployments.byIndex('policy', key).map((deployment) => deployment.key));
     }, until);
-    until?.addEventListener('abort', () => this.#timer?.timer.cancel(), { once: true });
+    cache.revisions.follow(({ before, after }) => this.#revisionChanged(before, after), until);
     let kcmWasPresent = cache.kcmPresent;
     cache.crds.follow(() => {
       if (cache.kcmPresent === kcmWasPresent) return;
       kcmWasPresent = cache.kcmPresent;
-      this.#deriveAll(cache.deployments.keys());
+      this.#update(cache.deployments.keys());
     }, until);
+    until?.addEventListener('abort', () => this.#soaks.forEach((timer) => timer.cancel()), { once: true });
   }
 
   /** Describes the other clusters, for the plan of this one. */
   fleet(observed: Observed): OtherClusters {
-    const { cache } = this.#options;
+    const { cache, settings } = this.#options;
     const { key, namespace } = observed.deployment;
-    this.#planning.set(key, groupOf(observed));
-    const own = this.#standings.get(key);
-    const { sha256 } = acceptedPolicy(observed) ?? {};
-    const halt = sha256 && cache.revisions.get(`${namespace}/${revisionName(sha256)}`)?.halt;
+    const own = this.#index.member(key);
+    const desired = desiredHash(observed);
+    const recorded = recordOf(observed)?.hash;
+    // The watch of the policies may not have the policy that this plan has read by name.
+    const gate = own && gateOf({ ...own, desired }, this.#index, settings);
+    this.#planning.set(key, { desired, gate });
     return {
       clusters: cache.deployments.size,
-      changing: this.#changes() - (this.#changing.has(key) || this.#starting.has(key) ? 1 : 0),
-      isBehindLowerWave: own !== undefined && this.#isBehindLowerWave(own),
-      isTried: own !== undefined && this.#isTried(own.group, key),
-      ...(halt ? { halt } : {}),
+      changing: this.#index.changing - (own?.takesSlot ? 1 : 0),
+      gate,
+      ...(desired === undefined ? {} : { desired: this.#index.summary(namespace, desired) }),
+      ...(recorded === undefined ? {} : { recorded: this.#index.summary(namespace, recorded) }),
     };
   }
 
-  /** Takes a place, before the values of a cluster are written. */
-  start(key: string): void {
-    this.#unknown.delete(key);
-    this.#starting.add(key);
+  /** Takes a slot, before the values of a cluster are written. */
+  start(key: string, hash: string): void {
+    this.#unanswered.delete(key);
+    this.#starting.set(key, hash);
+    this.#updateMember(key);
   }
 
-  /** Keeps the place until the next reconcile, because it is unknown whether the values were written. */
+  /** Keeps the slot until the next reconcile, because it is unknown whether the values were written. */
   keep(key: string): void {
-    this.#unknown.add(key);
+    this.#unanswered.add(key);
   }
 
   /**
@@ -107,136 +109,76 @@ export class RolloutLimiter {
    * @param waitsFor undefined when the reconcile has failed, so that the last plan of the cluster counts
    */
   done(key: string, waitsFor: Planned['waitsFor'] | undefined): void {
-    const hasStarted = !this.#unknown.delete(key) && this.#starting.delete(key);
+    if (!this.#unanswered.delete(key)) this.#starting.delete(key);
     const wasWoken = this.#woken.delete(key);
-    const isWaiting = waitsFor === 'turn';
-    if (isWaiting) this.#waiting.add(key);
-    else this.#waiting.delete(key);
-    const group = this.#planning.get(key) ?? this.#standings.get(key)?.group;
+    const planning = this.#planning.get(key);
     this.#planning.delete(key);
-    if (group !== undefined && waitsFor !== undefined) this.#planned.set(key, { group, waitsFor });
-    this.#deriveAll([key]);
-    // The others may start only if it frees a place. To check all of them each time would take minutes for a large fleet.
-    this.#wakeNext(hasStarted || wasWoken ? this.#waiting : isWaiting ? [key] : []);
-  }
-
-  /** Counts the clusters that are changing or about to. */
-  #changes(): number {
-    let both = 0;
-    for (const key of this.#starting) if (this.#changing.has(key)) both += 1;
-    return this.#changing.size + this.#starting.size - both;
+    if (waitsFor === 'turn') this.#waiting.set(key, planning?.gate);
+    else this.#waiting.delete(key);
+    if (planning !== undefined && waitsFor !== undefined)
+      this.#planned.set(key, { desired: planning.desired, waitsFor });
+    // To check all waiting clusters after every reconcile would take minutes for a large fleet.
+    const hasChanged = this.#updateMember(key);
+    this.#wakeNext(hasChanged || wasWoken ? this.#waiting.keys() : waitsFor === 'turn' ? [key] : []);
   }
 
   /** One event can concern the whole fleet, so the waiting clusters are woken once, at its end. */
-  #deriveAll(keys: readonly string[]): void {
-    const mayOthersStart = keys.map((key) => this.#derive(key)).includes(true);
-    if (mayOthersStart) this.#wakeNext(this.#waiting);
+  #update(keys: readonly string[]): void {
+    if (keys.map((key) => this.#updateMember(key)).includes(true)) this.#wakeNext(this.#waiting.keys());
   }
 
-  /** @returns whether others may start because of it */
-  #derive(key: string): boolean {
-    const { observe, settings } = this.#options;
-    const before = this.#standings.get(key);
+  /** @returns whether the others see the cluster differently now */
+  #updateMember(key: string): boolean {
+    const { clock, observe } = this.#options;
     const observed = observe(key);
-    const after = observed && standingOf(assess(observed, settings), this.#planned.get(key));
-    const stays = after?.isAhead === true && before?.group === after.group && before.wave === after.wave;
-    const hasLeft = before?.isAhead === true && !stays;
-    if (hasLeft) this.#leave(before, key);
-    if (after === undefined) {
-      this.#standings.delete(key);
-      this.#planned.delete(key);
-    } else {
-      this.#standings.set(key, after);
-      if (after.isAhead) this.#holders(after).add(key);
+    const found = observed && memberOf(observed, this.#planned.get(key));
+    const starting = this.#starting.get(key);
+    const member = found && starting !== undefined ? { ...found, starting, takesSlot: true } : found;
+    if (member === undefined) this.#planned.delete(key);
+    // A soak ends without an event.
+    this.#soaks.get(key)?.cancel();
+    this.#soaks.delete(key);
+    if (member?.soaksUntilMs !== undefined) {
+      const delayMs = Math.max(MIN_WAIT_MS, member.soaksUntilMs - clock.now());
+      this.#soaks.set(
+        key,
+        clock.setTimeout(() => this.#update([key]), delayMs),
+      );
     }
-    if (after?.isChanging) this.#changing.add(key);
-    else this.#changing.delete(key);
-    const hasNews = this.#mark(key, before, after);
-    if (after?.soaksUntilMs !== undefined) this.#deriveAgain(after.soaksUntilMs);
-    const isFree = before?.isChanging === true && after?.isChanging !== true;
-    return isFree || hasNews || hasLeft;
+    return this.#index.set(key, member);
   }
 
-  /** @returns whether others may start: a mark that no cluster had can prove a content, and one that is gone has held them back */
-  #mark(key: string, before: Standing | undefined, after: Standing | undefined): boolean {
-    const isNew = after?.marks.some((mark) => !this.#marked.has(mark)) ?? false;
-    const isGone = before?.marks.some((mark) => after?.marks.includes(mark) !== true) ?? false;
-    for (const mark of before?.marks ?? []) {
-      const marked = this.#marked.get(mark);
-      marked?.delete(key);
-      if (marked?.size === 0) this.#marked.delete(mark);
-    }
-    for (const mark of after?.marks ?? [])
-      this.#marked.set(mark, (this.#marked.get(mark) ?? new Set()).add(key));
-    return isNew || isGone;
-  }
-
-  /**
-   * Reports whether another cluster changes to a content that nobody has proved yet. The word of Flux is proof enough while no cluster
-   * that may change now could ever show more. Clearing a policy needs no proof.
-   */
-  #isTried(group: string, own: string): boolean {
-    const { canary, maxConcurrentChanges } = this.#options.settings;
-    if (!canary || maxConcurrentChanges === 0 || group.endsWith(`/${NO_POLICY}`)) return false;
-    const marked = (mark: Mark) => this.#marked.get(markOf(mark, group));
-    if (marked('proves') || (marked('applied') && !marked('can prove'))) return false;
-    const others = [...(marked('tries') ?? []), ...this.#starting].filter((key) => key !== own);
-    return others.some((key) => !this.#starting.has(key) || this.#standings.get(key)?.group === group);
-  }
-
-  #holders({ group, wave }: Standing): Set<string> {
-    const waves = this.#ahead.get(group) ?? new Map<number, Set<string>>();
-    const holders = waves.get(wave) ?? new Set<string>();
-    this.#ahead.set(group, waves.set(wave, holders));
-    return holders;
-  }
-
-  #leave({ group, wave }: Standing, key: string): void {
-    const waves = this.#ahead.get(group);
-    const holders = waves?.get(wave);
-    holders?.delete(key);
-    if (holders?.size === 0) waves?.delete(wave);
-    if (waves?.size === 0) this.#ahead.delete(group);
-  }
-
-  #isBehindLowerWave({ group, wave }: Standing): boolean {
-    for (const lower of this.#ahead.get(group)?.keys() ?? []) if (lower < wave) return true;
-    return false;
+  #revisionChanged(before: KeptRevision | undefined, after: KeptRevision | undefined): void {
+    const { cache, logger, wake } = this.#options;
+    const haltOf = (revision?: KeptRevision) => revision?.halt ?? revision?.haltEndedMs;
+    const isOnlyCanary = isDeepStrictEqual(haltOf(before), haltOf(after));
+    if (isOnlyCanary && isDeepStrictEqual(before?.canary, after?.canary)) return;
+    const { namespace = '', sha256 = '' } = after ?? before ?? {};
+    const hash = sha256.slice(0, 8);
+    const last = this.#index.forget(namespace, hash);
+    const { halt } = this.#index.summary(namespace, hash);
+    this.#wakeNext(this.#waiting.keys());
+    if (isOnlyCanary || (last !== undefined && isDeepStrictEqual(last.halt, halt))) return;
+    if (halt) logger.warn({ hash, cluster: `${halt.namespace}/${halt.cluster}` }, 'revision halted');
+    // The clusters that this revision may reach now, or no longer.
+    for (const policy of cache.policies.byIndex('hash', hash))
+      for (const { key } of cache.deployments.byIndex('policy', policy.key)) wake(key);
   }
 
   #wakeNext(candidates: Iterable<string>): void {
     const { cache, settings, wake } = this.#options;
-    let free = maxChanges(settings, cache.deployments.size) - this.#changes() - this.#woken.size;
+    let free = maxChanges(settings, cache.deployments.size) - this.#index.changing - this.#woken.size;
     for (const key of candidates) {
       if (free <= 0) break;
-      const own = this.#standings.get(key);
-      if (this.#woken.has(key) || (own && (this.#isBehindLowerWave(own) || this.#isTried(own.group, key))))
-        continue;
+      if (this.#woken.has(key)) continue;
+      const own = this.#index.member(key);
+      const gate = own && gateOf(own, this.#index, settings);
+      // A lost canary needs a person, so the condition must say when it is lost and when it is replaced.
+      const hasNews = (gate === 'lostCanary') !== (this.#waiting.get(key) === 'lostCanary');
+      if (gate !== undefined && !hasNews) continue;
       this.#woken.add(key);
       wake(key);
       free -= 1;
     }
-  }
-
-  /** Soaks end without an event. */
-  #deriveAgain(atMs: number): void {
-    const { clock } = this.#options;
-    if (this.#timer !== undefined && this.#timer.atMs <= atMs) return;
-    this.#timer?.timer.cancel();
-    const timer = clock.setTimeout(
-      () => {
-        this.#timer = undefined;
-        const now = clock.now();
-        const isDue: string[] = [];
-        for (const [key, { soaksUntilMs }] of this.#standings) {
-          if (soaksUntilMs === undefined) continue;
-          if (soaksUntilMs <= now) isDue.push(key);
-          else this.#deriveAgain(soaksUntilMs);
-        }
-        this.#deriveAll(isDue);
-      },
-      Math.max(MIN_WAIT_MS, atMs - clock.now()),
-    );
-    this.#timer = { atMs, timer };
   }
 }

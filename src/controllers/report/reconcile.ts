@@ -3,15 +3,17 @@ import type { KubeClient } from '../../kube/client.ts';
 import { isKubeError } from '../../kube/errors.ts';
 import type { Logger } from '../../observability/logger.ts';
 import { mustSeeConfigMap, planReport, reasonToLook, type ReportPlan } from '../../plan/audit-report.ts';
+import { isObserver } from '../../plan/deployed-state.ts';
 import { readClusterAuditReport, type ClusterAuditReport } from '../../plan/observed/audit-report.ts';
 import type { PolicyConfigMap } from '../../plan/observed/config-map.ts';
-import { rolloutOf } from '../../plan/rollout.ts';
+import { rolloutOf } from '../../plan/rollout/phase.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Random } from '../../runtime/clock.ts';
 import type { ReconcileResult } from '../../runtime/controller.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import type { EvidenceReader } from '../cluster/evidence.ts';
 import { lookUpConfigMap, observe } from '../cluster/observe.ts';
+import { RolloutTimers } from '../cluster/timers.ts';
 
 /** KCM's ConfigMap is read again after this time, even if nothing else has changed. */
 export const REFRESH_MS = 10 * 60_000;
@@ -24,6 +26,8 @@ export interface ReportReconcilerOptions {
   clock: Clock;
   random: Random;
   logger: Logger;
+  /** When it is aborted, the reconciler stops listening to the cache. */
+  until?: AbortSignal;
 }
 
 /** A ConfigMap as it was last read. */
@@ -40,8 +44,11 @@ export class ReportReconciler {
   /** The known ConfigMaps: KCM causes many reconciles, and not each of them reads the ConfigMap again. */
   readonly #readings = new Map<string, Reading>();
 
+  readonly #timers: RolloutTimers;
+
   constructor(options: ReportReconcilerOptions) {
     this.#options = options;
+    this.#timers = new RolloutTimers(options);
   }
 
   /** @param key `namespace/name` of the ClusterDeployment */
@@ -54,11 +61,11 @@ export class ReportReconciler {
     if (cache.crd(CLUSTER_AUDIT_REPORTS)?.served !== true) return undefined;
     const before = cache.reports.get(key);
     const reading = await this.#readConfigMap(key, observed, before, signal);
-    const complete = await evidence.complete(
-      reading?.configMap === undefined ? observed : { ...observed, configMap: reading.configMap },
-      false,
-      signal,
-    );
+    const found = reading?.configMap === undefined ? observed : { ...observed, configMap: reading.configMap };
+    // The report of a cluster that the operator writes itself is only deleted.
+    const complete = isObserver(found)
+      ? this.#timers.measure(await evidence.complete(found, false, signal))
+      : found;
     const plan = planReport({
       observed: complete,
       settings,
@@ -66,8 +73,9 @@ export class ReportReconciler {
       ...(reading?.unreadable === undefined ? {} : { unreadable: reading.unreadable }),
     });
     await this.#execute(observed, plan, signal);
-    const nextMs = Math.min(reading?.untilMs ?? Infinity, rolloutOf(complete, settings).nextMs);
-    return nextMs === Infinity ? undefined : { requeueAfterMs: Math.max(1000, nextMs - clock.now()) };
+    const pollMs = isObserver(complete) ? rolloutOf(complete, settings).requeueAfterMs : Infinity;
+    const delayMs = Math.min((reading?.untilMs ?? Infinity) - clock.now(), pollMs);
+    return delayMs === Infinity ? undefined : { requeueAfterMs: Math.max(1000, delayMs) };
   }
 
   /** Reads a ConfigMap that is not watched; undefined when the report does not need it, or when it is watched after all. */

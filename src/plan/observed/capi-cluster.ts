@@ -1,5 +1,5 @@
 import { at, keptTextAt, listAt, numberAt, stringAt } from '../../api/json.ts';
-import { LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../api/names.ts';
+import { ANNOTATION_CAPI_PAUSED, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../api/names.ts';
 import { label, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** A Cluster API Cluster: the best owner of the ConfigMap, since its control plane mounts it. */
@@ -13,8 +13,14 @@ export interface CapiCluster extends ObjectMeta {
   nodes: NodeCounts;
   /** The conditions of its control plane that are True or False; Unknown ones are absent. */
   conditions: ControlPlaneConditions;
-  /** Since when each of them is not True, epoch milliseconds. Unknown counts, because nobody hears of a dead API server. */
-  notTrueSince: Readonly<Partial<Record<ControlPlaneCondition, number>>>;
+  /** It has all of `NODE_CONDITIONS`, with any status. */
+  reportsNodes: boolean;
+  /** Present while Cluster API does not reach the API server. The time is only shown, never compared. */
+  apiServerLost?: { sinceMs?: number };
+  /** `spec` stops all controllers of the cluster. Its provider ignores the `annotation`, and keeps replacing nodes. */
+  pausedBy?: 'spec' | 'annotation';
+  /** The Cluster comes from a ClusterClass, and Cluster API has not passed its present spec on to the control plane. */
+  isTopologyPending?: true;
 }
 
 export interface NodeCounts {
@@ -26,12 +32,14 @@ export interface NodeCounts {
 }
 
 /** The conditions by which Cluster API reports on the nodes. */
-export const NODE_CONDITIONS = [
+const NODE_CONDITIONS = [
   'ControlPlaneAvailable',
   'ControlPlaneMachinesReady',
   'ControlPlaneMachinesUpToDate',
 ] as const;
-type ControlPlaneCondition = (typeof NODE_CONDITIONS)[number];
+/** K0sControlPlane stays available without an API server. Only this probe of Cluster API shows the loss. */
+const PROBE = 'RemoteConnectionProbe';
+type ControlPlaneCondition = (typeof NODE_CONDITIONS)[number] | typeof PROBE;
 export type ControlPlaneConditions = Readonly<Partial<Record<ControlPlaneCondition, boolean>>>;
 
 export function readCapiCluster(raw: unknown): CapiCluster {
@@ -40,13 +48,16 @@ export function readCapiCluster(raw: unknown): CapiCluster {
   const isOfThisNamespace = (label(raw, LABEL_FLUX_NAMESPACE) ?? meta.namespace) === meta.namespace;
   const kind = keptTextAt(raw, 'spec', 'controlPlaneRef', 'kind');
   const name = keptTextAt(raw, 'spec', 'controlPlaneRef', 'name');
+  const pausedBy = at(raw, 'spec', 'paused') === true ? 'spec' : hasPauseAnnotation(raw) && 'annotation';
   return {
     ...meta,
     apiVersion: stringAt(raw, 'apiVersion') ?? '',
     deploymentKey: release && isOfThisNamespace ? `${meta.namespace}/${release}` : '',
     ...(kind && name ? { controlPlane: { kind, name } } : {}),
     nodes: readNodes(raw),
-    ...readConditions(raw),
+    ...readHealth(raw),
+    ...(pausedBy ? { pausedBy } : {}),
+    ...(isTopologyPending(raw) ? { isTopologyPending: true } : {}),
   };
 }
 
@@ -62,19 +73,47 @@ function readNodes(raw: unknown): NodeCounts {
   return Object.fromEntries(Object.entries(counts).filter(([, number]) => number !== undefined));
 }
 
-function readConditions(raw: unknown): Pick<CapiCluster, 'conditions' | 'notTrueSince'> {
+function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNodes' | 'apiServerLost'> {
   const conditions: Partial<Record<ControlPlaneCondition, boolean>> = {};
-  const notTrueSince: Partial<Record<ControlPlaneCondition, number>> = {};
-  for (const entry of [
-    ...listAt(raw, 'status', 'conditions'),
-    ...listAt(raw, 'status', 'v1beta2', 'conditions'),
-  ]) {
-    const type = NODE_CONDITIONS.find((each) => each === stringAt(entry, 'type'));
-    const status = stringAt(entry, 'status');
-    if (type === undefined) continue;
+  for (const type of [...NODE_CONDITIONS, PROBE] as const) {
+    const status = stringAt(capiCondition(raw, type), 'status');
     if (status === 'True' || status === 'False') conditions[type] = status === 'True';
-    const sinceMs = Date.parse(stringAt(entry, 'lastTransitionTime') ?? '');
-    if (status !== 'True' && !Number.isNaN(sinceMs)) notTrueSince[type] = sinceMs;
   }
-  return { conditions, notTrueSince };
+  const reportsNodes = NODE_CONDITIONS.every((type) => capiCondition(raw, type) !== undefined);
+  // Unknown counts as lost: Cluster API cannot ask an API server that does not answer.
+  const lost =
+    (conditions.ControlPlaneAvailable ? undefined : capiCondition(raw, 'ControlPlaneAvailable')) ??
+    (conditions[PROBE] === false ? capiCondition(raw, PROBE) : undefined);
+  if (lost === undefined) return { conditions, reportsNodes };
+  const sinceMs = Date.parse(stringAt(lost, 'lastTransitionTime') ?? '');
+  return { conditions, reportsNodes, apiServerLost: Number.isNaN(sinceMs) ? {} : { sinceMs } };
+}
+
+function isTopologyPending(raw: unknown): boolean {
+  return (
+    at(raw, 'spec', 'topology') !== undefined && !isTrueNow(raw, capiCondition(raw, 'TopologyReconciled'))
+  );
+}
+
+/** Finds a condition of an object of Cluster API. The API version v1beta1 keeps those of v1beta2 in a field of their own. */
+export function capiCondition(raw: unknown, type: string): unknown {
+  const hasType = (entry: unknown) => stringAt(entry, 'type') === type;
+  return (
+    listAt(raw, 'status', 'v1beta2', 'conditions').find(hasType) ??
+    listAt(raw, 'status', 'conditions').find(hasType)
+  );
+}
+
+/** Whether a status or a condition describes the present spec of its object. Without a generation of its own, it does. */
+export function isObserved(raw: unknown, report: unknown): boolean {
+  const generation = numberAt(raw, 'metadata', 'generation');
+  return (numberAt(report, 'observedGeneration') ?? generation) === generation;
+}
+
+function isTrueNow(raw: unknown, condition: unknown): boolean {
+  return stringAt(condition, 'status') === 'True' && isObserved(raw, condition);
+}
+
+export function hasPauseAnnotation(raw: unknown): boolean {
+  return at(raw, 'metadata', 'annotations', ANNOTATION_CAPI_PAUSED) !== undefined;
 }

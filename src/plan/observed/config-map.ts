@@ -7,16 +7,19 @@ import {
   ANNOTATION_DONE,
   ANNOTATION_POLICY,
   ANNOTATION_REFUSED_BY,
+  ANNOTATION_RELEASE,
   ANNOTATION_RELEASED_AT,
   ANNOTATION_REVERTED,
   ANNOTATION_SHA256,
+  ANNOTATION_VERIFIED,
   ANNOTATION_WELL,
   FIELD_MANAGER,
   LABEL_KCM_MANAGED,
   LABEL_MANAGED_BY,
   POLICY_KEY,
 } from '../../api/names.ts';
-import { readChanges, type NotedChange } from './changes.ts';
+import { readChanges, type RecordEntry } from './changes.ts';
+import type { Release } from './helm-release.ts';
 import { annotation, label, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 export interface Owner {
@@ -68,7 +71,11 @@ export interface PolicyConfigMap extends ObjectMeta {
   /** How the cluster was before its last change: `new` when its chart was not installed yet. Absent for changes of older versions. */
   stateBefore?: keyof typeof WELL;
   /** The changes of the cluster, the newest first. Version 0.1.0 has noted only the last one, and only when it was done. */
-  changes: readonly NotedChange[];
+  changes: readonly RecordEntry[];
+  /** The hash that the provider has confirmed on all nodes. */
+  verified?: string;
+  /** Flux' release before the last write of the values. Absent if an older operator wrote them. */
+  release?: Release;
   /** The chart whose values schema refuses the reference: `<chart>@<version>`. */
   refusedBy?: string;
   /** None when somebody has added very many. */
@@ -107,6 +114,7 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
     ...(before ? { before } : {}),
     ...(stateBefore ? { stateBefore } : {}),
     changes: changes.length > 0 ? changes : readDone(annotation(raw, ANNOTATION_DONE)),
+    ...readProofs(raw, before),
     ...(refusedBy ? { refusedBy } : {}),
     owners: (ifSmall(listAt(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject).map(readOwner),
     ...(content !== undefined ? { sha256: createHash('sha256').update(content).digest('hex') } : {}),
@@ -139,7 +147,25 @@ function readVersion(text: string | undefined): HelmReleaseVersion | undefined {
   return generation === undefined ? undefined : { uid, generation: Number(generation) };
 }
 
-function readDone(text: string | undefined): NotedChange[] {
+/**
+ * Reads the annotations that operators before 0.3.0 leave unchanged. If such an operator has written the values since, they describe
+ * an earlier rollout, and are ignored.
+ */
+function readProofs(
+  raw: unknown,
+  before: HelmReleaseVersion | undefined,
+): Pick<PolicyConfigMap, 'release' | 'verified'> {
+  const verified = annotation(raw, ANNOTATION_VERIFIED);
+  const [, generation, version, digest = ''] =
+    /^(\d{1,15})\/(\d{1,15})\/(.*)$/.exec(annotation(raw, ANNOTATION_RELEASE) ?? '') ?? [];
+  if (generation !== undefined && Number(generation) !== before?.generation) return {};
+  return {
+    ...(verified ? { verified } : {}),
+    ...(version === undefined ? {} : { release: { version: Number(version), digest } }),
+  };
+}
+
+function readDone(text: string | undefined): RecordEntry[] {
   const [, hash = '', time = ''] = /^([0-9a-f]{8})\/(.{1,40})$/.exec(text ?? '') ?? [];
   const sinceMs = Date.parse(time);
   return Number.isNaN(sinceMs) ? [] : [{ hash, state: 'done', sinceMs }];

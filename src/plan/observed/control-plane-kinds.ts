@@ -1,4 +1,4 @@
-import { K0SMOTRON_CLUSTER_VERSIONS, namespaced, type Resource } from '../../api/kinds.ts';
+import { namespaced, type Resource } from '../../api/kinds.ts';
 import { listAt, stringAt } from '../../api/json.ts';
 import { CONTROL_PLANE_GROUP } from '../../api/names.ts';
 
@@ -26,8 +26,8 @@ interface AuditLayout {
   flags: readonly string[];
   /** Whether a file or a mount of the spec provides this path. */
   files: (spec: unknown, path: string) => boolean;
-  /** The object that counts the pods of a hosted control plane, newest version first. It has the name of the Cluster. */
-  pods?: readonly Resource[];
+  /** Where the provider shows which policy its nodes run (nodes.ts); absent if it does not. */
+  nodes?: 'conditions' | 'machines' | 'statefulSet';
 }
 
 const K0S_FLAGS = ['spec', 'api', 'extraArgs'];
@@ -45,6 +45,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1beta2', 'v1beta1'],
       flags: ['k0sConfigSpec', 'k0s', ...K0S_FLAGS],
       files: (spec, path) => hasFile(listAt(spec, 'k0sConfigSpec', 'files'), path),
+      nodes: 'machines',
     },
   },
   K0smotronControlPlane: {
@@ -55,7 +56,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       flags: ['k0sConfig', ...K0S_FLAGS],
       files: (spec, path) =>
         listAt(spec, 'mounts').some((mount) => mountsFile(stringAt(mount, 'path'), mount, path)),
-      pods: K0SMOTRON_CLUSTER_VERSIONS,
+      nodes: 'statefulSet',
     },
   },
   KubeadmControlPlane: {
@@ -81,6 +82,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
         });
         return onHost.some((each) => hasFile(listAt(spec, 'kubeadmConfigSpec', 'files'), each));
       },
+      nodes: 'conditions',
     },
   },
   RKE2ControlPlane: {
@@ -91,6 +93,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       flags: ['serverConfig', 'kubeAPIServer', 'extraArgs'],
       // RKE2 itself mounts every file that a flag names.
       files: (spec, path) => hasFile(listAt(spec, 'files'), path),
+      nodes: 'conditions',
     },
   },
   KamajiControlPlane: {
@@ -146,7 +149,7 @@ function hasFile(files: readonly unknown[], path: string): boolean {
 }
 
 /** Reports whether a volume that is mounted at `directory` has the file: the keys of its items name the files. */
-function mountsFile(directory: string | undefined, volume: unknown, path: string): boolean {
+export function mountsFile(directory: string | undefined, volume: unknown, path: string): boolean {
   if (directory === undefined || !isBelow(path, directory)) return false;
   const file = path.slice(directory.length).replace(/^\/+/, '');
   return ['configMap', 'secret'].some((source) =>

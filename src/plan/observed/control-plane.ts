@@ -1,5 +1,6 @@
 import { at, isObject, keptTextAt, listAt, numberAt, stringAt } from '../../api/json.ts';
 import { cutText } from '../../text/escape.ts';
+import { hasPauseAnnotation } from './capi-cluster.ts';
 import { controlPlaneKind } from './control-plane-kinds.ts';
 
 /**
@@ -17,6 +18,12 @@ export interface ControlPlane {
   nodes?: number;
   /** The Kubernetes version of the oldest node. */
   version?: string;
+  /** It has Cluster API's pause annotation. */
+  isPaused?: true;
+  /** Its Machines run no kubelet (k0s without `--enable-worker`), so they never become ready. */
+  isWithoutKubelet?: true;
+  /** Its pods run in another cluster, where the operator cannot see them. */
+  isRemote?: true;
 }
 
 /** Reads a control-plane object; of an unknown kind, only the size and the version. */
@@ -36,7 +43,16 @@ export function readControlPlane(raw: unknown): ControlPlane {
     hasBackend: secret !== undefined || BACKENDS.some((name) => Boolean(flagOf(name))),
     ...(nodes === undefined ? {} : { nodes }),
     ...(version === undefined ? {} : { version }),
+    ...(hasPauseAnnotation(raw) ? { isPaused: true } : {}),
+    ...(isWithoutKubelet(spec) ? { isWithoutKubelet: true } : {}),
+    ...((at(spec, 'remoteHostCluster') ?? at(spec, 'kubeconfigRef')) ? { isRemote: true } : {}),
   };
+}
+
+function isWithoutKubelet(spec: unknown): boolean {
+  const args = listAt(spec, 'k0sConfigSpec', 'args');
+  const hasKubelet = ['--enable-worker', '--enable-worker=true'].some((flag) => args.includes(flag));
+  return at(spec, 'k0sConfigSpec') !== undefined && !hasKubelet;
 }
 
 const BACKENDS = ['audit-log-path', 'audit-webhook-config-file'];
@@ -51,15 +67,4 @@ function lastFlag(flags: unknown, name: string): string | undefined {
     return found === name ? value.join('=') : [];
   });
   return values.at(-1);
-}
-
-/** Reports whether all pods of a hosted control plane (`Cluster.k0smotron.io`) are new and ready; undefined if unknown. */
-export function areHostedPodsNew(raw: unknown): boolean | undefined {
-  const condition = listAt(raw, 'status', 'conditions').find(
-    (entry) => stringAt(entry, 'type') === 'ControlPlaneUpToDate',
-  );
-  const status = stringAt(condition, 'status');
-  if (status !== 'True' && status !== 'False') return undefined;
-  const ready = numberAt(raw, 'status', 'readyReplicas') ?? 0;
-  return status === 'True' && ready >= (numberAt(raw, 'spec', 'replicas') ?? 1);
 }

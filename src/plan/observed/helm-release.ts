@@ -13,6 +13,13 @@ export interface PolicyRef {
   isComplete: boolean;
 }
 
+/** A Helm release in Flux' history. */
+export interface Release {
+  version: number;
+  /** The digest of its values. */
+  digest: string;
+}
+
 /** The fields of a Flux HelmRelease that this program reads. */
 export interface HelmRelease extends ObjectMeta {
   managedByKcm: boolean;
@@ -35,12 +42,22 @@ export interface HelmRelease extends ObjectMeta {
   isRetried?: true;
   /** Why Flux has not tried this generation yet, in its words: a dependency or a source may not be ready. */
   waitsFor?: string;
-  /** Flux has deployed it at least once. */
+  /** The failure was Helm's wait for the objects of the release, which `spec.timeout` limits. */
+  isTimeout?: true;
+  /** Flux reports that it has rolled the failed attempt back. */
+  isRemediated?: true;
+  /** The last value of annotation `reconcile.fluxcd.io/resetAt` that Flux has acted on. */
+  lastReset?: string;
+  /** An attempt with the present values has failed, even if another one runs now. */
+  hasFailedBefore?: true;
+  /** The last generation that Flux has tried; 0 for none. */
+  attemptedGeneration: number;
+  /** Flux knows of a release. After a restore from a backup it knows of none, although the cluster runs. */
   installed: boolean;
-  /** When Flux last finished a release, epoch milliseconds. */
-  deployedMs?: number;
-  /** When Flux first finished one with the same values, epoch milliseconds. After a failure, it may deploy older values again. */
-  firstDeployedMs?: number;
+  /** The newest release, also a failed one, and whether it has the values of the last attempt. */
+  newest?: Release & { isAttempt: boolean };
+  /** The newest release that succeeded, and its time in epoch milliseconds. The time is only shown, never compared. */
+  deployed?: Release & { timeMs?: number };
   /** The chart of the last attempt, as `<chart>@<version>`, and why its schema refuses `audit` in the values. */
   refusal?: { chart: string; words: string };
   /** The version of the chart that Flux tried last. */
@@ -72,28 +89,36 @@ export function readHelmRelease(raw: unknown): HelmRelease {
     ...(valuesWriter === undefined ? {} : { valuesWriter }),
     ...(controlPlaneNumber !== undefined ? { controlPlaneNumber } : {}),
     settled: isSettled(raw, meta.generation),
-    ...(failure ? { failure } : {}),
-    ...(failure && isRetried(raw) ? { isRetried: true } : {}),
+    ...(failure ? describeFailure(raw, failure) : {}),
+    ...(hasFailedBefore(raw) ? { hasFailedBefore: true } : {}),
+    attemptedGeneration: numberAt(raw, 'status', 'lastAttemptedGeneration') ?? 0,
     installed: listAt(raw, 'status', 'history').length > 0,
     ...(waitsFor ? { waitsFor } : {}),
-    ...readDeployed(raw),
+    ...readHistory(raw),
     ...(refusal ? { refusal } : {}),
     ...(chartVersion ? { chartVersion } : {}),
   };
 }
 
-function readDeployed(raw: unknown): Pick<HelmRelease, 'deployedMs' | 'firstDeployedMs'> {
-  const deployed = listAt(raw, 'status', 'history')
-    .filter((entry) => ['deployed', 'superseded'].includes(stringAt(entry, 'status') ?? ''))
-    .map((entry) => ({
-      timeMs: Date.parse(stringAt(entry, 'lastDeployed') ?? ''),
-      digest: stringAt(entry, 'configDigest'),
-    }))
-    .filter(({ timeMs }) => !Number.isNaN(timeMs));
-  const [newest] = deployed;
-  if (newest === undefined) return {};
-  const first = deployed.findLast(({ digest }) => digest === newest.digest) ?? newest;
-  return { deployedMs: newest.timeMs, firstDeployedMs: first.timeMs };
+function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
+  const history = listAt(raw, 'status', 'history');
+  if (history.length === 0) return {};
+  const releaseOf = (entry: unknown): Release => ({
+    version: numberAt(entry, 'version') ?? 0,
+    digest: keptTextAt(entry, 'configDigest') ?? '',
+  });
+  const newest = releaseOf(history[0]);
+  const isAttempt = newest.digest === stringAt(raw, 'status', 'lastAttemptedConfigDigest');
+  const deployed = history.find((entry) =>
+    ['deployed', 'superseded'].includes(stringAt(entry, 'status') ?? ''),
+  );
+  const timeMs = Date.parse(stringAt(deployed, 'lastDeployed') ?? '');
+  return {
+    newest: { ...newest, isAttempt },
+    ...(deployed
+      ? { deployed: { ...releaseOf(deployed), ...(Number.isNaN(timeMs) ? {} : { timeMs }) } }
+      : {}),
+  };
 }
 
 /** Helm's message for values that the schema of a chart refuses (helm.sh/helm pkg/chartutil/jsonschema.go). Flux repeats it. */
@@ -164,8 +189,26 @@ const FAILED_REASONS = new Set([
   'ArtifactFailed',
 ]);
 
-function isRetried(raw: unknown): boolean {
-  return stringAt(condition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
+/** Flux resets these counts when the values, the chart or the generation change. */
+function hasFailedBefore(raw: unknown): boolean {
+  return ['failures', 'installFailures', 'upgradeFailures'].some((count) => numberAt(raw, 'status', count));
+}
+
+/** Helm's words when its wait ends. A webhook that does not answer has the same words, and another cause. */
+const TIMEOUT = /context deadline exceeded|timed out waiting|timeout waiting/;
+
+function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
+  const isRetried = stringAt(condition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
+  const isTimeout = TIMEOUT.test(failure) && !failure.includes('calling webhook');
+  const isRemediated = stringAt(condition(raw, 'Remediated'), 'reason') === 'RollbackSucceeded';
+  const lastReset = keptTextAt(raw, 'status', 'lastHandledResetAt');
+  return {
+    failure,
+    ...(isRetried ? { isRetried } : {}),
+    ...(isTimeout ? { isTimeout } : {}),
+    ...(isRemediated ? { isRemediated } : {}),
+    ...(lastReset ? { lastReset } : {}),
+  };
 }
 
 /**
@@ -197,8 +240,15 @@ function readWaitsFor(raw: unknown, generation: number): string | undefined {
   return inItsWords(keptTextAt(ready, 'reason') ?? '', ready);
 }
 
-/** Adds the first line of a message. */
+const MAX_HEAD_LENGTH = 200;
+const MAX_TAIL_LENGTH = 600;
+
+/** Adds a message without the logs that follow it. Go puts the cause of an error last, so a long message loses its middle. */
 function inItsWords(reason: string, found: unknown): string {
-  const [words = ''] = (keptTextAt(found, 'message') ?? '').split('\n');
-  return words === '' ? reason : `${reason}: ${words.replace(/\.$/, '')}`;
+  const [paragraph = ''] = (stringAt(found, 'message') ?? '').slice(0, 32_768).split('\n\n', 1);
+  const words = paragraph.trim().replaceAll('\n', ' ').replace(/\.$/, '');
+  if (words === '') return reason;
+  const isLong = words.length > MAX_HEAD_LENGTH + MAX_TAIL_LENGTH;
+  const kept = isLong ? `${words.slice(0, MAX_HEAD_LENGTH)} … ${words.slice(-MAX_TAIL_LENGTH)}` : words;
+  return copyString(`${reason}: ${kept}`);
 }

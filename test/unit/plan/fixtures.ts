@@ -16,6 +16,7 @@ export const settings: PlanSettings = {
   maxConcurrentChanges: 10,
   lookAgainMs: 60_000,
   canary: true,
+  rolloutScope: 'fleet',
   singleControlPlane: 'consent',
 };
 

@@ -1,4 +1,5 @@
 import { configMapName } from '../../../api/names.ts';
+import type { Reason } from '../../../api/reasons.ts';
 import { Applier } from '../../../controllers/cluster/apply.ts';
 import { explainFailure } from '../../../controllers/cluster/execute-actions.ts';
 import { refresh, refreshDeployment } from '../../../controllers/cluster/refresh.ts';
@@ -7,6 +8,7 @@ import { isKubeError } from '../../../kube/errors.ts';
 import { planCluster } from '../../../plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../plan/defaults.ts';
 import { isObserver, ownership } from '../../../plan/deployed-state.ts';
+import { isRecord } from '../../../plan/failure.ts';
 import type { ClusterDeployment } from '../../../plan/observed/cluster-deployment.ts';
 import type { Action, Observed } from '../../../plan/types.ts';
 import { describeActions } from '../../fleet/cluster-state.ts';
@@ -60,7 +62,7 @@ export class Releaser {
     for (;;) {
       signal.throwIfAborted();
       const deployment = await this.#refresh(key);
-      const observed = deployment && fleet.observe(key);
+      const observed = deployment && (await fleet.observeControlPlane(key));
       if (observed === undefined) return released('the ClusterDeployment was deleted');
       const step = planRelease(observed);
       if (step.type === 'done') return await this.#finish(observed, step.note);
@@ -165,6 +167,13 @@ export type Step =
 /** Deletes ConfigMaps at once, since the user waits. One that Flux still uses is never deleted. */
 const SETTINGS = { ...DEFAULT_SETTINGS, configMapRetentionMs: 0 };
 
+/** The conditions that end by themselves, and what the command says while it waits. */
+const WAITS: Partial<Record<Reason, string>> = {
+  RollInProgress: 'Flux has not finished an earlier rollout',
+  HelmReleasePending: 'Flux has not tried the present values',
+  RollingOut: 'the control-plane nodes are being replaced',
+};
+
 /**
  * Returns the next step of a release. Plans as if the cluster's reference had been cleared, by the operator's own rules. Pure.
  */
@@ -177,12 +186,14 @@ export function planRelease(observed: Observed): Step {
   }
   const cleared = withoutReference(observed);
   const { configMap, helmRelease } = cleared;
-  const { actions, condition } = planCluster(cleared, SETTINGS);
+  const { actions: planned, condition } = planCluster(cleared, SETTINGS);
+  // Phases and halts are the operator's to record: it measures the deadlines.
+  const actions = planned.filter((action) => !isRecord(action));
   if (actions.length > 0) return { type: 'write', actions };
-  if (typeof condition !== 'string') {
-    return condition.reason === 'RollInProgress'
-      ? { type: 'wait', why: 'Flux has not finished an earlier rollout' }
-      : { type: 'left', why: condition.message };
+  if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
+    const why = WAITS[condition.reason];
+    if (why !== undefined && !helmRelease?.suspended) return { type: 'wait', why };
+    return { type: condition.reason === 'RolloutFailed' ? 'failed' : 'left', why: condition.message };
   }
   const name = configMapName(cleared.deployment.name);
   if (helmRelease?.policyRef?.name === name && !helmRelease.deleting) {

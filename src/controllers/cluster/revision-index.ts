@@ -1,0 +1,77 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  revisionsOf,
+  summarize,
+  type FleetIndex,
+  type Member,
+  type RevisionSummary,
+} from '../../plan/rollout/fleet.ts';
+import type { PlanSettings } from '../../plan/types.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+
+/** Indexes the rollout records of all clusters by revision. The summary of a revision is computed when it is needed, and then kept. */
+export class RevisionIndex implements FleetIndex {
+  readonly #revisions: ClusterStore['revisions'];
+  readonly #settings: PlanSettings;
+  readonly #members = new Map<string, Member>();
+  readonly #byRevision = new Map<string, { members: Set<Member>; summary?: RevisionSummary | undefined }>();
+  /** The number of clusters that take a slot of `--max-concurrent-changes`. */
+  changing = 0;
+
+  constructor(revisions: ClusterStore['revisions'], settings: PlanSettings) {
+    this.#revisions = revisions;
+    this.#settings = settings;
+  }
+
+  member(key: string): Member | undefined {
+    return this.#members.get(key);
+  }
+
+  /** Replaces or removes a member, and reports whether that changed anything. */
+  set(key: string, member: Member | undefined): boolean {
+    const before = this.#members.get(key);
+    if (isDeepStrictEqual(before, member)) return false;
+    this.changing += Number(member?.takesSlot ?? false) - Number(before?.takesSlot ?? false);
+    if (member === undefined) this.#members.delete(key);
+    else this.#members.set(key, member);
+    for (const id of this.#idsOf(member)) {
+      const members = this.#byRevision.get(id)?.members ?? new Set();
+      this.#byRevision.set(id, { members: member ? members.add(member) : members });
+    }
+    for (const id of this.#idsOf(before)) {
+      const members = this.#byRevision.get(id)?.members ?? new Set();
+      if (before) members.delete(before);
+      if (members.size === 0) this.#byRevision.delete(id);
+      else this.#byRevision.set(id, { members });
+    }
+    return true;
+  }
+
+  summary(namespace: string, hash: string): RevisionSummary {
+    const entry = this.#byRevision.get(this.#idOf(namespace, hash));
+    if (entry?.summary) return entry.summary;
+    const marked = this.#revisions
+      .byIndex('markedWithHash', hash)
+      .filter((revision) => this.#idOf(revision.namespace, hash) === this.#idOf(namespace, hash))
+      .sort((a, b) => (a.key < b.key ? -1 : 1));
+    const summary = summarize(hash, entry?.members ?? [], marked, this.#settings);
+    if (entry) entry.summary = summary;
+    return summary;
+  }
+
+  /** Drops the summary of a revision whose annotations have changed, and returns it. */
+  forget(namespace: string, hash: string): RevisionSummary | undefined {
+    const entry = this.#byRevision.get(this.#idOf(namespace, hash));
+    const summary = entry?.summary;
+    if (entry) entry.summary = undefined;
+    return summary;
+  }
+
+  #idOf(namespace: string, hash: string): string {
+    return this.#settings.rolloutScope === 'fleet' ? hash : `${namespace}/${hash}`;
+  }
+
+  #idsOf(member: Member | undefined): string[] {
+    return member ? [...revisionsOf(member)].map((hash) => this.#idOf(member.namespace, hash)) : [];
+  }
+}

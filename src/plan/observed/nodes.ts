@@ -1,0 +1,215 @@
+import { createHash } from 'node:crypto';
+import { at, keptTextAt, listAt, numberAt, stringAt } from '../../api/json.ts';
+import { deploymentOf } from '../../api/names.ts';
+import { capiCondition, isObserved, type NodeCounts } from './capi-cluster.ts';
+import { mountsFile } from './control-plane-kinds.ts';
+import { readControlPlane, type ControlPlane } from './control-plane.ts';
+
+/**
+ * A provider's report on the nodes of a control plane.
+ * - `silent`: it has reported nothing yet, as after a restore
+ * - `unknown`: it never reports which policy its nodes run
+ */
+export type NodeReport = Nodes | 'silent' | 'unknown';
+
+/** The Machines or pods of a control plane, compared with its present spec. */
+export interface Nodes {
+  /** The desired number is ready, and none is being replaced. */
+  isSteady: boolean;
+  /** A node comes from an earlier spec, or the provider has not looked at the present one. */
+  hasOutdated: boolean;
+  /** The number of nodes that are ready with the present spec. */
+  updated: number;
+  waitsFor?: PendingNode | undefined;
+}
+
+export interface PendingNode {
+  kind: 'Machine' | 'Pod';
+  name: string;
+  /**
+   * - `new`: it has the present spec, and is not ready
+   * - `old`: it has an earlier spec, and is not ready or being deleted
+   * - `leftover`: it has an earlier spec and has never started. The provider waits for it until a person deletes it.
+   */
+  state: 'new' | 'old' | 'leftover';
+  /** Epoch milliseconds. */
+  createdMs?: number;
+}
+
+export interface Machine {
+  name: string;
+  createdMs: number;
+  isDeleting: boolean;
+  hasNode: boolean;
+  /** Undefined until a controller has written the status. */
+  isReady: boolean | undefined;
+  isUpToDate: boolean;
+  /** The audit policy that k0smotron gave it. */
+  k0s?: Pick<ControlPlane, 'policyFile'>;
+}
+
+const K0S_CONFIG = 'k0s.controlplane.cluster.x-k8s.io/k0s-config';
+
+export function readMachine(raw: unknown): Machine {
+  const ready = stringAt(capiCondition(raw, 'Ready'), 'status');
+  const k0s = readK0sConfig(stringAt(raw, 'metadata', 'annotations', K0S_CONFIG));
+  return {
+    name: keptTextAt(raw, 'metadata', 'name') ?? '',
+    createdMs: Date.parse(stringAt(raw, 'metadata', 'creationTimestamp') ?? ''),
+    isDeleting: at(raw, 'metadata', 'deletionTimestamp') !== undefined,
+    hasNode: at(raw, 'status', 'nodeRef') !== undefined,
+    isReady: ready === undefined ? undefined : ready === 'True',
+    isUpToDate: stringAt(capiCondition(raw, 'UpToDate'), 'status') !== 'False',
+    ...(k0s ? { k0s } : {}),
+  };
+}
+
+/** The annotation is a copy of the control plane's spec, which can hold passwords. Only the path of the policy is kept. */
+function readK0sConfig(text: string | undefined): Machine['k0s'] {
+  if (text === undefined) return undefined;
+  try {
+    const spec = { k0sConfigSpec: JSON.parse(text) as unknown };
+    const { policyFile } = readControlPlane({ kind: 'K0sControlPlane', spec });
+    return policyFile === undefined ? {} : { policyFile };
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Reads a KubeadmControlPlane or RKE2ControlPlane. Its conditions count only together with the generation that they describe.
+ * @param machines only needed to name the one that the rollout waits for
+ */
+export function nodesByConditions(raw: unknown, machines: readonly Machine[] = []): NodeReport {
+  const [available, ready, upToDate, rollingOut] = [
+    'Available',
+    'MachinesReady',
+    'MachinesUpToDate',
+    'RollingOut',
+  ].map((type) => capiCondition(raw, type));
+  if (available === undefined) return 'silent';
+  // Providers from before Cluster API 1.9 have no such condition.
+  if (upToDate === undefined) return 'unknown';
+  const isTrue = (condition: unknown) => stringAt(condition, 'status') === 'True';
+  const isCurrent =
+    numberAt(raw, 'status', 'observedGeneration') === numberAt(raw, 'metadata', 'generation') &&
+    [available, ready, upToDate, rollingOut].every((condition) => isObserved(raw, condition));
+  const status = at(raw, 'status', 'v1beta2') ?? at(raw, 'status');
+  const counts = {
+    desired: numberAt(raw, 'spec', 'replicas') ?? 1,
+    present: numberAt(raw, 'status', 'replicas'),
+    ready: numberAt(status, 'readyReplicas'),
+    upToDate: numberAt(status, 'upToDateReplicas'),
+  };
+  return {
+    // RKE2's provider sets RollingOut from fresher data than MachinesUpToDate.
+    isSteady: [available, ready, upToDate].every(isTrue) && !isTrue(rollingOut),
+    hasOutdated: !isCurrent || stringAt(upToDate, 'status') === 'False',
+    updated: isCurrent ? countUpdated(counts) : 0,
+    waitsFor: pendingMachine(machines, isCurrent),
+  };
+}
+
+/** Counts the new nodes that are ready. Cluster API calls a Machine up to date even if it never starts. */
+export function countUpdated(counts: { [Count in keyof NodeCounts]: number | undefined }): number {
+  const { desired = 1, present = desired, ready = present, upToDate = 0 } = counts;
+  // Before the first Machine is replaced, the counts still describe the previous spec.
+  if (upToDate >= desired && present <= desired) return 0;
+  return Math.max(0, upToDate - (present - ready));
+}
+
+/** Reads the Machines of a K0sControlPlane. Its own status has no generation, so it cannot tell which spec it describes. */
+export function nodesByMachines(controlPlane: ControlPlane, all: readonly Machine[]): NodeReport {
+  const { isWithoutKubelet, nodes = 1, policyFile } = controlPlane;
+  if (all.every(({ isReady }) => isReady === undefined)) return 'silent';
+  // Older versions of k0smotron write no annotation.
+  if (all.every(({ k0s }) => k0s === undefined)) return 'unknown';
+  const machines = all.map((machine) => ({
+    ...machine,
+    ...(isWithoutKubelet && { hasNode: true, isReady: true }),
+    isUpToDate: machine.k0s !== undefined && machine.k0s.policyFile === policyFile,
+  }));
+  const running = machines.filter(({ isDeleting, isReady }) => isReady && !isDeleting);
+  const updated = running.filter(({ isUpToDate }) => isUpToDate).length;
+  const hasOnePolicy = new Set(machines.map(({ k0s }) => k0s?.policyFile)).size === 1;
+  return {
+    isSteady: machines.length === nodes && running.length === nodes && hasOnePolicy,
+    hasOutdated: machines.some(({ isUpToDate }) => !isUpToDate),
+    updated,
+    waitsFor: pendingMachine(machines, true),
+  };
+}
+
+/** @param isCurrent whether the provider has compared the Machines with the present spec */
+function pendingMachine(machines: readonly Machine[], isCurrent: boolean): PendingNode | undefined {
+  const unready = machines.filter(({ isDeleting, isReady }) => !isReady && !isDeleting);
+  // Never the last working Machine, and never before the provider knows the spec from which it makes the next one.
+  const canDelete = isCurrent && machines.some(({ isDeleting, isReady }) => isReady && !isDeleting);
+  const leftover = unready.find(({ hasNode, isUpToDate }) => canDelete && !hasNode && !isUpToDate);
+  const machine = leftover ?? unready[0] ?? machines.find(({ isDeleting }) => isDeleting);
+  if (machine === undefined) return undefined;
+  const { createdMs, isDeleting, isUpToDate, name } = machine;
+  if (leftover) return { kind: 'Machine', name, state: 'leftover' };
+  if (isDeleting || !isUpToDate) return { kind: 'Machine', name, state: 'old' };
+  return { kind: 'Machine', name, state: 'new', ...(Number.isNaN(createdMs) ? {} : { createdMs }) };
+}
+
+/** Returns the name of the StatefulSet that k0smotron makes for a Cluster. */
+export function statefulSetName(cluster: string): string {
+  const name = `kmc-${cluster}`;
+  if (name.length <= 63) return name;
+  return `${name.slice(0, 57)}-${createHash('md5').update(name).digest('hex').slice(0, 5)}`;
+}
+
+/** Reads the StatefulSet of a K0smotronControlPlane. k0smotron's own conditions turn True before the last pod has started. */
+export function nodesByStatefulSet({ policyFile }: ControlPlane, raw: unknown): NodeReport {
+  const observedGeneration = numberAt(raw, 'status', 'observedGeneration');
+  if (observedGeneration === undefined) return 'silent';
+  const desired = numberAt(raw, 'spec', 'replicas') ?? 1;
+  const ready = numberAt(raw, 'status', 'readyReplicas') ?? 0;
+  const updated = numberAt(raw, 'status', 'updatedReplicas') ?? 0;
+  const isCurrent =
+    observedGeneration === numberAt(raw, 'metadata', 'generation') &&
+    mountsPolicy(at(raw, 'spec', 'template', 'spec'), policyFile);
+  if (desired === 0) return 'silent';
+  return {
+    isSteady: ready === desired && updated === desired,
+    hasOutdated: !isCurrent || updated < desired,
+    updated: isCurrent ? Math.max(0, updated - (desired - ready)) : 0,
+    waitsFor: ready < desired ? pendingPod(raw, desired, isCurrent) : undefined,
+  };
+}
+
+/** Whether a pod mounts this policy file or, without one, no ConfigMap of the operator. */
+function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
+  const volumes = listAt(pod, 'volumes');
+  if (policyFile === undefined)
+    return volumes.every((volume) => deploymentOf(stringAt(volume, 'configMap', 'name') ?? '') === undefined);
+  return listAt(pod, 'containers')
+    .flatMap((container) => listAt(container, 'volumeMounts'))
+    .some((mount) => {
+      const volume = volumes.find((each) => stringAt(each, 'name') === stringAt(mount, 'name'));
+      return mountsFile(stringAt(mount, 'mountPath'), volume, policyFile);
+    });
+}
+
+/**
+ * Derives the pod that a StatefulSet waits for from its counts, so that the operator needs no permission to read pods. A StatefulSet
+ * creates pods from the lowest ordinal, replaces them from the highest, and stops at one that is not ready.
+ */
+function pendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingNode | undefined {
+  const count = (name: string) => numberAt(raw, 'status', name) ?? 0;
+  const [present, updated] = [count('replicas'), count('updatedReplicas')];
+  const pod = (ordinal: number, state: PendingNode['state']): PendingNode => ({
+    kind: 'Pod',
+    name: `${keptTextAt(raw, 'metadata', 'name') ?? ''}-${Math.max(0, ordinal)}`,
+    state: isCurrent ? state : 'old',
+  });
+  const isUpdating = at(raw, 'status', 'currentRevision') !== at(raw, 'status', 'updateRevision');
+  if (isUpdating && updated > 0) return pod(present - updated, 'new');
+  // Pods above the untouched ones come from a revision that was superseded before it had finished.
+  const untouched = count('currentReplicas');
+  if (untouched < present) return pod(untouched, 'leftover');
+  if (isUpdating) return undefined;
+  return present < desired || desired === 1 ? pod(present - 1, 'new') : undefined;
+}

@@ -1,0 +1,76 @@
+import { DEFAULT_SETTINGS } from '../defaults.ts';
+import { nodesOf } from '../evidence.ts';
+import { countUpdated } from '../observed/nodes.ts';
+import type { Elapsed, Observed, PlanSettings } from '../types.ts';
+import { observationOf } from './observation.ts';
+import { recordOf } from './record.ts';
+
+/** The starts of the durations of one rollout, by a monotonic clock. Only the process that measures them keeps them. */
+export interface Timers {
+  /** The values that they belong to. */
+  subject: string;
+  step: number;
+  startedMs: number;
+  apiServerLostMs: number | undefined;
+  settledMs: number | undefined;
+  updatedNodes: number;
+  waitsFor: { name: string; sinceMs: number } | undefined;
+}
+
+/** The deadline begins again at each of these steps, so that a late Flux or provider does not use up the time of the nodes. */
+const STEPS = { written: 0, applied: 1, begun: 2 };
+
+/** Advances the timers of a cluster to the present observation; undefined if it has no rollout. */
+export function advance(
+  before: Timers | undefined,
+  observed: Observed,
+  monotonicMs: number,
+  settings: PlanSettings,
+): Timers | undefined {
+  const { capiCluster, helmRelease, now, unreachableUntil } = observed;
+  const record = recordOf(observed);
+  if (record === undefined || helmRelease === undefined) return undefined;
+  const { attemptedGeneration, generation, settled, uid } = helmRelease;
+  // No rollout can go on during an outage of the management cluster, so all durations begin again after it.
+  const subject = `${uid}/${generation}/${record.hash}/${unreachableUntil ?? ''}`;
+  const last = before?.subject === subject ? before : undefined;
+  const { nodes, spec } = observationOf(observed, record, settings);
+  const isApplied = spec === 'revision' || (spec === 'unknown' && attemptedGeneration === generation);
+  const step = !isApplied ? STEPS.written : nodes === 'changing' ? STEPS.begun : STEPS.applied;
+  const { updated = countUpdated(capiCluster?.nodes ?? {}), waitsFor } = nodesOf(observed) ?? {};
+  const isSameNode = last?.waitsFor?.name === waitsFor?.name;
+  return {
+    subject,
+    // Behind a broken node of an earlier revision, the rollout has not begun yet.
+    step: nodes === 'blocked' ? step : Math.max(step, last?.step ?? step),
+    startedMs: last !== undefined && step <= last.step ? last.startedMs : monotonicMs,
+    apiServerLostMs: capiCluster?.apiServerLost && (last?.apiServerLostMs ?? monotonicMs),
+    settledMs: settled && !capiCluster?.isTopologyPending ? (last?.settledMs ?? monotonicMs) : undefined,
+    updatedNodes: Math.max(last?.updatedNodes ?? 0, step === STEPS.begun ? updated : 0),
+    waitsFor: isSameNode ? last?.waitsFor : waitsFor && { name: waitsFor.name, sinceMs: now },
+  };
+}
+
+export function elapsedOf(timers: Timers, monotonicMs: number): Elapsed {
+  const since = (startMs = monotonicMs) => monotonicMs - startMs;
+  return {
+    rolloutMs: since(timers.startedMs),
+    apiServerLostMs: since(timers.apiServerLostMs),
+    settledMs: since(timers.settledMs),
+    updatedNodes: timers.updatedNodes,
+    ...(timers.waitsFor ? { waitingSinceMs: timers.waitsFor.sinceMs } : {}),
+  };
+}
+
+/**
+ * Estimates the durations for a command, which sees a cluster only once. The rollout is as old as the operator's record says. Without
+ * such a record, as beside KCM, its age is unknown: it is old enough to name what it waits for, and never late.
+ */
+export function elapsedByRecord(observed: Observed): Elapsed {
+  const { capiCluster, configMap, now } = observed;
+  const [last] = configMap?.changes ?? [];
+  const isRecorded = last?.state === 'rolling' && last.hash === recordOf(observed)?.hash;
+  const rolloutMs = isRecorded ? now - last.sinceMs : DEFAULT_SETTINGS.lookAgainMs;
+  const updatedNodes = nodesOf(observed)?.updated ?? countUpdated(capiCluster?.nodes ?? {});
+  return { rolloutMs, apiServerLostMs: 0, settledMs: rolloutMs, updatedNodes };
+}

@@ -1,0 +1,124 @@
+import { appliesPolicyRef, awaitsValues, deployedPolicyRef, otherOwners } from '../deployed-state.ts';
+import { canBeSeen, isManaged } from '../evidence.ts';
+import { NO_POLICY, type RecordEntry } from '../observed/changes.ts';
+import type { PolicyConfigMap } from '../observed/config-map.ts';
+import type { KeptRevision } from '../observed/revision.ts';
+import type { Observed } from '../types.ts';
+
+/** The revision that the operator wrote last to a cluster, and how far it came. All other clusters decide by this record alone. */
+export interface RolloutRecord extends RecordEntry {
+  /** The rollouts before it, the newest first. */
+  earlier: readonly RecordEntry[];
+  /** How the cluster was before the write; undefined if that is lost. */
+  stateBefore: PolicyConfigMap['stateBefore'];
+  /** The provider has confirmed that all nodes run the revision. A `done` of an older operator may be wrong. */
+  isVerified: boolean;
+  /** Another writer has replaced the revision in the values. */
+  isDisplaced: boolean;
+}
+
+/** Reads the rollout record of a cluster; undefined if its values never named a policy. */
+export function recordOf(observed: Observed): RolloutRecord | undefined {
+  const { configMap, helmRelease, now, policy } = observed;
+  const [last, ...earlier] = entriesOf(observed);
+  if (last === undefined) return undefined;
+  const isDisplaced = last.hash !== valuesHash(observed);
+  // Where Flux' result is all there is, everybody can read it, so it costs no write. Only a soak needs the time of the end.
+  const isFluxOnly = !canBeSeen(observed) && (last.hash === NO_POLICY || !isManaged(observed));
+  const isApplied =
+    last.state === 'rolling' && isFluxOnly && !isDisplaced && !policy?.soakMs && hasFluxApplied(observed);
+  return {
+    ...last,
+    ...(isApplied && {
+      state: 'applied',
+      sinceMs: helmRelease?.deployed?.timeMs ?? Math.min(last.sinceMs, now),
+    }),
+    earlier,
+    stateBefore: configMap?.stateBefore,
+    isVerified: last.state === 'done' && configMap?.verified === last.hash,
+    isDisplaced,
+  };
+}
+
+/** Returns the hash in the values, or `none`. */
+export function valuesHash(observed: Observed): string {
+  return deployedPolicyRef(observed)?.hash ?? NO_POLICY;
+}
+
+/** Returns the stored entries, corrected for writes that were interrupted or that an older operator did not record. */
+function entriesOf(observed: Observed): readonly RecordEntry[] {
+  const { configMap, helmRelease } = observed;
+  const stored = configMap?.changes ?? [];
+  const hash = valuesHash(observed);
+  if (stored[0]?.hash === hash) return stored;
+  const isRemoved = (configMap?.releasedAt ?? configMap?.refusedBy) !== undefined;
+  const intended = isRemoved ? NO_POLICY : configMap?.annotatedSha256?.slice(0, 8);
+  if (stored.length === 0 || intended === hash) return withUnrecorded(observed, stored);
+  const areValuesOurs =
+    helmRelease !== undefined &&
+    appliesPolicyRef(helmRelease) &&
+    otherOwners(helmRelease).every(({ keys }) => !keys.includes('hash'));
+  if (!awaitsValues(observed) && !areValuesOurs) return stored;
+  // The ConfigMap is written before the values, and this write of the values never happened.
+  const earlier = stored.slice(1);
+  // A reference that another writer removed was being restored, under its own entry.
+  if (configMap?.reverts !== undefined && !areValuesOurs) return stored;
+  return earlier[0]?.hash === hash ? earlier : withUnrecorded(observed, earlier);
+}
+
+/** Adds an entry for values that have none: KCM or an older operator wrote them, or the ConfigMap is lost. */
+function withUnrecorded(observed: Observed, earlier: readonly RecordEntry[]): readonly RecordEntry[] {
+  const { configMap, deployment, helmRelease, now } = observed;
+  const hash = valuesHash(observed);
+  const writtenMs =
+    hash === NO_POLICY
+      ? configMap && releasedMs(configMap, now)
+      : helmRelease?.policyRefOwners.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
+  if (hash === NO_POLICY && writtenMs === undefined && earlier.length === 0) return [];
+  // The first builds of version 0.1.0 kept no record, so their rollouts may have ended long ago.
+  const isOld = configMap?.labelled && configMap.changes.length === 0 && configMap.stateBefore === undefined;
+  const hasFailed = markedRevision(observed, hash)?.halt?.cluster === deployment.name;
+  const state = hasFailed ? 'failed' : isOld && helmRelease?.settled ? 'applied' : 'rolling';
+  return [{ hash, state, sinceMs: writtenMs ?? now }, ...earlier];
+}
+
+/** Returns the kept revision with this hash in the cluster's namespace, if it has a halt or a canary. */
+export function markedRevision({ markedRevisions }: Observed, hash: string): KeptRevision | undefined {
+  return markedRevisions?.find(({ sha256 }) => sha256.startsWith(hash));
+}
+
+/** Whether Flux has applied the values that the operator wrote last, even if it is busy with a later change or suspended now. */
+export function hasFluxApplied({ configMap, helmRelease }: Observed): boolean {
+  if (helmRelease === undefined || helmRelease.settled) return helmRelease !== undefined;
+  const { attemptedGeneration, deployed, failure, generation, newest, uid } = helmRelease;
+  if (deployed === undefined) return false;
+  const isDeployed = newest?.isAttempt === true && newest.version === deployed.version;
+  if (attemptedGeneration === generation && isDeployed && failure === undefined) return true;
+  const { before, release } = configMap ?? {};
+  // The operator's own write made the generation after `before`.
+  if (before?.uid !== uid || attemptedGeneration <= before.generation || generation === before.generation + 1)
+    return false;
+  if (release === undefined) return failure === undefined;
+  return deployed.version > release.version && deployed.digest !== release.digest;
+}
+
+/** Whether Flux has failed with the present values, and has restored the release from before the operator's write. */
+export function isRolledBack({ configMap, helmRelease }: Observed): boolean {
+  const { failure, isRemediated, newest, uid } = helmRelease ?? {};
+  if (failure === undefined || newest === undefined || newest.isAttempt) return false;
+  const { before, release } = configMap ?? {};
+  if (release === undefined || before?.uid !== uid) return isRemediated === true;
+  return newest.digest === release.digest && newest.version > release.version;
+}
+
+/** Clocks of two replicas differ by less than this. */
+const MAX_SKEW_MS = 5 * 60_000;
+
+/**
+ * Returns when the values stopped naming a ConfigMap, epoch milliseconds. Everybody who may write ConfigMaps can set the annotation, so
+ * one that is not a time is ignored, and so is one in the future: it would keep the ConfigMap for ever.
+ */
+export function releasedMs({ releasedAt }: PolicyConfigMap, now: number): number | undefined {
+  const released = releasedAt === undefined ? Number.NaN : Date.parse(releasedAt);
+  return Number.isNaN(released) || released > now + MAX_SKEW_MS ? undefined : released;
+}

@@ -1,0 +1,215 @@
+import { ANNOTATION_REQUESTED_AT, isObjectName } from '../../api/names.ts';
+import type { Reason } from '../../api/reasons.ts';
+import { timeText } from '../../text/format.ts';
+import type { Assessment } from '../assess.ts';
+import {
+  canBeSeen,
+  controlPlaneName,
+  healthProblem,
+  isHosted,
+  isInstalled,
+  nodesOf,
+  pausedObject,
+  readingOf,
+  whyUnread,
+} from '../evidence.ts';
+import { sentences } from '../messages.ts';
+import { isFinished, NO_POLICY } from '../observed/changes.ts';
+
+/** The condition of a rollout that has not ended well. */
+export interface RolloutReport {
+  status: 'False' | 'Unknown';
+  reason: Reason;
+  message: string;
+}
+
+/** Describes the rollout of the present values; undefined if it has ended well, or if there is nothing to see of it. */
+export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
+  const { deployment, helmRelease, rollout } = cluster;
+  const { nodes, phase, record, spec } = rollout;
+  if (record === undefined || helmRelease === undefined || isFinished(phase)) return undefined;
+  const isRemoval = record.hash === NO_POLICY;
+  const subject = isRemoval
+    ? 'The removal of the policy'
+    : `Policy "${deployment.auditPolicy ?? ''}" (hash ${record.hash})`;
+  const failed = (...parts: (string | undefined)[]): RolloutReport => ({
+    status: 'False',
+    reason: 'RolloutFailed',
+    message: sentences(...parts),
+  });
+  if (phase === 'failed')
+    return failed(
+      `${subject}: the rollout has failed (${failureCause(cluster)}).`,
+      ...failureAdvice(cluster),
+    );
+  if (phase === 'notConsumed') {
+    const what = isRemoval
+      ? `${subject} has not reached the control plane.`
+      : `${subject} is delivered but not in use.`;
+    return { status: 'False', reason: 'NotConsumed', message: sentences(what, whyNotConsumed(cluster)) };
+  }
+  // Flux can lose patience while the provider replaces the nodes. The provider goes on.
+  const isOnItsWay = spec === 'revision' && (helmRelease.isRetried === true || nodes === 'blocked');
+  if (helmRelease.failure !== undefined && !isOnItsWay)
+    return failed(
+      `${subject}: Flux could not roll it out (${helmRelease.failure}).`,
+      pauseSentence(cluster),
+      nodeSentence(cluster),
+      ...fluxAdvice(cluster),
+    );
+  // Flux can repeat a failed attempt for ever, and forgets the failure during each attempt. Only its success is news.
+  const { message = '', reason } = deployment.condition ?? {};
+  const isRepeating =
+    helmRelease.attemptedGeneration === helmRelease.generation && !helmRelease.settled && spec !== 'revision';
+  if (isRepeating && reason === ('RolloutFailed' satisfies Reason) && helmRelease.hasFailedBefore)
+    return failed(message);
+  if (!canBeSeen(cluster) && (phase !== 'stuck' || !isInstalled(cluster))) return undefined;
+  const progress = isRemoval
+    ? `${subject} has not reached all control-plane nodes yet.`
+    : rollingText(subject);
+  return { status: 'Unknown', reason: 'RollingOut', message: sentences(progress, obstacleOf(cluster)) };
+}
+
+export function rollingText(subject: string): string {
+  return `${subject} is delivered. Not all control-plane nodes use it yet.`;
+}
+
+/** Returns why a rollout has failed, as a clause. */
+export function failureCause(cluster: Assessment): string {
+  const { deadlineMs, flux, nodes } = cluster.rollout;
+  if (flux === 'rolledBack' && nodes !== 'down') return 'Flux has rolled it back';
+  const lost = lostClause(cluster);
+  if (lost !== undefined) return `its ${lost}`;
+  return nodes === 'changing'
+    ? `it has not finished in ${Math.round(deadlineMs / 60_000)} minutes`
+    : 'it has not reached all nodes';
+}
+
+function lostClause({ capiCluster }: Assessment): string | undefined {
+  const lost = capiCluster?.apiServerLost;
+  if (lost === undefined) return undefined;
+  return lost.sinceMs === undefined
+    ? 'API server does not answer'
+    : `API server has not answered since ${timeText(lost.sinceMs)}`;
+}
+
+function failureAdvice(cluster: Assessment): (string | undefined)[] {
+  const { helmRelease, rollout } = cluster;
+  const { flux, nodes, record } = rollout;
+  if (nodes === 'blocked') return [nodeSentence(cluster)];
+  const correct =
+    record?.hash === NO_POLICY
+      ? 'Repair the cluster, or name a policy again.'
+      : `${correctionAdvice(cluster)} This cluster gets the correction first.`;
+  if (flux !== 'rolledBack') return [nodeSentence(cluster), correct];
+  const timeout = helmRelease?.isTimeout
+    ? `If the nodes only need more time, raise spec.timeout of HelmRelease "${helmRelease.name}".`
+    : undefined;
+  return [`Flux says: ${helmRelease?.failure ?? ''}.`, timeout, correct];
+}
+
+/** Says how to replace a bad revision. KCM's CRD allows no edit. */
+export function correctionAdvice({ arePoliciesImmutable }: Assessment): string {
+  return arePoliciesImmutable
+    ? 'Write a corrected policy under a new name, and name it in spec.auditPolicy.'
+    : 'Correct the policy.';
+}
+
+function fluxAdvice(cluster: Assessment): (string | undefined)[] {
+  const { fleet, helmRelease } = cluster;
+  // Another attempt would apply a revision that is known to be bad.
+  if (helmRelease === undefined || fleet?.recorded?.halt !== undefined) return [correctionAdvice(cluster)];
+  const { isRetried, isTimeout, lastReset = '', name, namespace } = helmRelease;
+  if (isTimeout)
+    return [
+      `Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "${name}" if they need more time.`,
+    ];
+  if (isRetried) return ['Remove the cause. Flux tries again automatically.'];
+  // Flux acts only if both annotations have the same value, and one that it has not seen last.
+  const value = `retry-${Number(/^retry-(\d{1,9})$/.exec(lastReset)?.[1] ?? 0) + 1}`;
+  const command = `kubectl annotate --overwrite helmrelease -n ${namespace} ${name} ${ANNOTATION_REQUESTED_AT}=${value} reconcile.fluxcd.io/resetAt=${value}`;
+  return [`Remove the cause, then let Flux try again with "${command}".`];
+}
+
+/** Explains why a control plane does not use the revision that Flux has applied. */
+export function whyNotConsumed(cluster: Assessment): string {
+  const { helmRelease, rollout } = cluster;
+  if (rollout.flux === 'rolledBack') return `Flux has rolled it back (${helmRelease?.failure ?? ''}).`;
+  const hash = rollout.record?.hash ?? NO_POLICY;
+  if (hash === NO_POLICY)
+    return `${controlPlaneName(cluster)}: it still names the old policy file. Check the chart of the cluster.`;
+  const reading = readingOf(cluster, hash);
+  return typeof reading === 'object' ? reading.missing : 'The control plane does not read the policy.';
+}
+
+/** Names what an open rollout waits for, and what a person can do. Short waits are not named: each new message is a write. */
+export function obstacleOf(cluster: Assessment): string | undefined {
+  const { capiCluster, elapsed, helmRelease, rollout, settings } = cluster;
+  const { nodes, phase, spec } = rollout;
+  if (helmRelease?.suspended && spec !== 'revision')
+    return `HelmRelease "${helmRelease.name}" is suspended. ${resumeAdvice(cluster)}`;
+  if (helmRelease?.waitsFor !== undefined && spec !== 'revision')
+    return `Flux has not tried it: ${helmRelease.waitsFor}.`;
+  const paused = pauseSentence(cluster);
+  if (paused !== undefined) return sentences(paused, nodeSentence(cluster));
+  if (phase !== 'stuck' && (elapsed?.rolloutMs ?? 0) < settings.lookAgainMs) return undefined;
+  if (nodes === 'changing' || nodes === 'blocked') {
+    const lost = lostClause(cluster);
+    return (
+      sentences(
+        lost && `Its ${lost}.`,
+        nodeSentence(cluster) ?? (lost ? undefined : healthProblem(cluster)),
+      ) || undefined
+    );
+  }
+  if (nodes === 'unreported') return `The state of its nodes is unknown. ${whyUnknown(cluster)}`;
+  if (nodes === 'unchanged' && spec === 'revision') return idleSentence(cluster);
+  if (helmRelease?.settled && capiCluster?.isTopologyPending)
+    return `Cluster "${capiCluster.name}": its topology is not reconciled. Check its condition TopologyReconciled.`;
+  if (phase !== 'stuck') return undefined;
+  const unknown = spec === 'unknown' ? 'The state of its nodes is unknown.' : undefined;
+  return sentences(
+    unknown,
+    `Flux has not finished it in time. Check HelmRelease "${helmRelease?.name ?? ''}", and that helm-controller runs.`,
+  );
+}
+
+/** A cluster that is resumed starts the revision in its values. */
+function resumeAdvice(cluster: Assessment): string {
+  return cluster.fleet?.recorded?.halt === undefined
+    ? 'Resume it.'
+    : `The revision is halted, so do not resume it yet. ${correctionAdvice(cluster)}`;
+}
+
+function pauseSentence(cluster: Assessment): string | undefined {
+  const paused = pausedObject(cluster);
+  return paused && `${paused} is paused in Cluster API.`;
+}
+
+function whyUnknown(cluster: Assessment): string {
+  const name = controlPlaneName(cluster);
+  if (cluster.evidence?.isUnanswered) return `${name} cannot be read. Check the webhooks of its provider.`;
+  return whyUnread(cluster) ?? `${name} reports no nodes. Check its conditions, and that its provider runs.`;
+}
+
+function idleSentence(cluster: Assessment): string {
+  const { capiCluster, deployment, helmRelease } = cluster;
+  const idle = `${controlPlaneName(cluster)} names it, but its provider has not begun. Check that the provider runs.`;
+  const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
+  if (!isHosted(cluster) || !isObjectName(name)) return idle;
+  // k0smotron does not notice the end of a pause. Any new annotation makes it reconcile.
+  const command = `kubectl annotate --overwrite ${kind.toLowerCase()} -n ${deployment.namespace} ${name} auditpolicy.dev/wake=${helmRelease?.generation ?? 0}`;
+  return `${idle} After a pause, wake it with "${command}".`;
+}
+
+/** Names the Machine or pod that the provider waits for. The command to delete it appears only once its successor gets the correction. */
+function nodeSentence(cluster: Assessment): string | undefined {
+  const { deployment, elapsed, rollout } = cluster;
+  const { waitsFor } = nodesOf(cluster) ?? {};
+  if (waitsFor === undefined) return cluster.evidence?.missingPermission && whyUnread(cluster);
+  const { createdMs = elapsed?.waitingSinceMs, kind, name } = waitsFor;
+  if (rollout.nodes !== 'blocked' || pausedObject(cluster) !== undefined)
+    return `The provider waits for ${kind} "${name}"${createdMs === undefined ? '' : ` since ${timeText(createdMs)}`}.`;
+  const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;
+  return `${kind} "${name}" has an earlier revision and does not start, and the provider waits for it. Delete it with "${command}".`;
+}

@@ -1,0 +1,98 @@
+import type { Assessment } from '../assess.ts';
+import { isForced } from '../change-rules.ts';
+import { MAX_REWRITES } from '../defaults.ts';
+import { appliesPolicyRef } from '../deployed-state.ts';
+import { VISIBILITY, visibilityOf } from '../evidence.ts';
+import { sentences } from '../messages.ts';
+import { isFinished, isOpen, NO_POLICY, type RecordEntry } from '../observed/changes.ts';
+import { contentOf, writeConfigMap } from '../repair.ts';
+import type { Action, Plan } from '../types.ts';
+import { desiredHash } from './fleet.ts';
+import { isProviderPaused, isUntouched } from './observation.ts';
+import { beforeValues } from './record-writes.ts';
+import { isRolledBack, type RolloutRecord } from './record.ts';
+import { releaseCanary } from './revision-writes.ts';
+
+/**
+ * Takes a revision that has reached no node out of the values again, also in a suspended HelmRelease. Otherwise it would start whenever
+ * the obstacle goes, even after it has broken another cluster. Returns undefined if there is nothing to revert.
+ */
+export function planRevert(cluster: Assessment): Plan | undefined {
+  const { helmRelease, rollout } = cluster;
+  const { record } = rollout;
+  if (record === undefined || !isDue(cluster, record) || !isSafe(cluster, record)) return undefined;
+  const actions = writesOf(cluster, record);
+  if (actions === undefined) return undefined;
+  const previous = record.earlier[0]?.hash ?? NO_POLICY;
+  const { failure, name = '', waitsFor } = helmRelease ?? {};
+  const words = failure ?? waitsFor;
+  const message = sentences(
+    `HelmRelease "${name}": hash ${record.hash} has reached no node, so the values name ${previous === NO_POLICY ? 'no policy' : `hash ${previous}`} again.`,
+    words && `Flux says: ${words}.`,
+  );
+  return {
+    actions: [...releaseCanary(cluster, true), ...actions],
+    condition: 'keep',
+    events: [{ reason: 'RolloutReverted', message }],
+  };
+}
+
+function isDue(cluster: Assessment, { earlier, hash }: RolloutRecord): boolean {
+  const { fleet, helmRelease, rollout } = cluster;
+  if (
+    !isOpen(rollout.phase) ||
+    hash === NO_POLICY ||
+    fleet?.recorded === undefined ||
+    isForced(cluster, { hash })
+  )
+    return false;
+  const { halt, isPromoted } = fleet.recorded;
+  const isWaitingForPerson = helmRelease?.suspended === true || isProviderPaused(cluster);
+  // The person who resumes the cluster must not start a revision that was corrected or halted meanwhile.
+  if (isWaitingForPerson && (halt !== undefined || desiredHash(cluster) !== hash)) return true;
+  if (isPromoted && halt === undefined) return false;
+  // Flux has rolled back because of the pause. After the pause, that would look like a failure of the revision.
+  if (isWaitingForPerson && isRolledBack(cluster)) return true;
+  // A cluster on which Flux fails every time would otherwise alternate between two revisions for ever.
+  const reverts = earlier.filter((entry) => entry.hash === hash && entry.state === 'stuck').length;
+  return rollout.phase === 'stuck' && (helmRelease?.failure === undefined || reverts < MAX_REWRITES);
+}
+
+function isSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }: RolloutRecord): boolean {
+  const { configMap, deployment, helmRelease, otherOwners, ownership, rollout } = cluster;
+  if (
+    helmRelease === undefined ||
+    helmRelease.deleting ||
+    deployment.dryRun ||
+    cluster.remoteTarget !== undefined
+  )
+    return false;
+  const isOnlyOurs =
+    ownership === 'ours' && appliesPolicyRef(helmRelease) && otherOwners.length === 0 && !isDisplaced;
+  // Without `release`, an older operator began the rollout or the record was lost, so the previous revision is not certain.
+  const isPreviousGood =
+    configMap?.release !== undefined && stateBefore !== 'new' && isFinished(earlier[0]?.state ?? 'done');
+  return isOnlyOurs && isPreviousGood && isUntouched(cluster, rollout);
+}
+
+function writesOf(cluster: Assessment, { earlier, hash }: RolloutRecord): Action[] | undefined {
+  const { configMap, helmRelease, now, owner } = cluster;
+  if (configMap === undefined || helmRelease === undefined) return undefined;
+  const withoutPolicy = visibilityOf(cluster) === VISIBILITY.policy ? 'done' : 'applied';
+  const previous: RecordEntry = earlier[0] ?? { hash: NO_POLICY, state: withoutPolicy, sinceMs: now };
+  // The reverted entry stays, because the process may be killed before the values are written.
+  const changes = [previous, { hash, state: 'stuck', sinceMs: now } as const, ...earlier];
+  const record = { ...beforeValues(cluster, changes), isVerified: previous.state === 'done' };
+  if (previous.hash === NO_POLICY)
+    return [
+      { type: 'MarkReleased', configMap, releasedAt: new Date(now).toISOString(), ...record },
+      { type: 'ReleasePolicyRef', helmRelease },
+    ];
+  const content = contentOf(previous.hash, cluster);
+  return (
+    content && [
+      ...writeConfigMap(configMap, false, { content, owner, ...record }),
+      { type: 'SetPolicyRef', helmRelease, hash: previous.hash, overLeftBehind: false },
+    ]
+  );
+}

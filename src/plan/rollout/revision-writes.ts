@@ -1,0 +1,140 @@
+import type { Assessment } from '../assess.ts';
+import { canBeSeen, isInstalled, nodesOf } from '../evidence.ts';
+import { isFinished, isOpen } from '../observed/changes.ts';
+import { ELSEWHERE, type Halt } from '../observed/revision.ts';
+import type { Action, RevisionState } from '../types.ts';
+import { hasSuperseded, usesCanary } from './fleet.ts';
+import { markedRevision, type RolloutRecord } from './record.ts';
+import { failureCause } from './report.ts';
+
+/** The record has whole seconds. */
+const SECOND_MS = 1000;
+
+/**
+ * Begins, copies and ends halts (ADR 7). A cluster writes only the revisions of its own namespace. These writes precede that of its
+ * record: once that says `failed`, the other clusters no longer wait for it.
+ */
+export function haltWrites(cluster: Assessment): Action[] {
+  const { desired, fleet, keptRevisions, rollout } = cluster;
+  const { record } = rollout;
+  const sha256 = record && keptRevisions.find((kept) => kept.startsWith(record.hash));
+  const own =
+    record && sha256 && fleet?.recorded ? ownHaltWrite(cluster, record, sha256, fleet.recorded) : undefined;
+  if (desired === undefined || fleet?.desired === undefined || (own && sha256 === desired.sha256))
+    return own ? [own] : [];
+  const shared = upkeep(cluster, desired.sha256, fleet.desired) ?? copyOf(cluster, fleet.desired.halt);
+  return [own, shared].filter((action) => action !== undefined);
+}
+
+function ownHaltWrite(
+  cluster: Assessment,
+  record: RolloutRecord,
+  sha256: string,
+  state: RevisionState,
+): Action | undefined {
+  const { deployment, now, ownership } = cluster;
+  const { halt, haltEndedMs = -Infinity } = state;
+  if (ownership !== 'ours') return undefined;
+  if (halt === undefined && isToBlame(cluster, record, state)) {
+    const { name, namespace } = deployment;
+    // A clock that was set back must not make the halt look like one that has ended.
+    const sinceMs = Math.max(now, haltEndedMs + 1);
+    return {
+      type: 'MarkBroken',
+      sha256,
+      halt: { namespace, cluster: name, error: failureCause(cluster), sinceMs },
+    };
+  }
+  const endedMs = halt && haltEnd(cluster, record, halt);
+  return endedMs === undefined ? upkeep(cluster, sha256, state) : { type: 'MarkBroken', sha256, endedMs };
+}
+
+function isToBlame(
+  cluster: Assessment,
+  record: RolloutRecord,
+  { haltEndedMs = -Infinity, isPromoted }: RevisionState,
+): boolean {
+  const { flux, nodes, phase } = cluster.rollout;
+  if (phase !== 'failed') return false;
+  // Another cluster has proved the revision after this failure.
+  if (record.state === 'failed' && record.sinceMs + SECOND_MS <= haltEndedMs) return false;
+  // The cluster was in a rollout when this one began, but the node that does not start has this revision.
+  const hasBrokenNewNode = hasSuperseded(record) && nodesOf(cluster)?.waitsFor?.state === 'new';
+  if (record.stateBefore !== 'well' && !hasBrokenNewNode) return false;
+  // Once a revision runs elsewhere, a rollback says more about this HelmRelease than about the revision.
+  return !isPromoted || nodes === 'down' || (nodes === 'changing' && flux !== 'rolledBack');
+}
+
+/** Returns the time with which this cluster ends a halt; undefined if it does not. */
+function haltEnd(cluster: Assessment, record: RolloutRecord, halt: Halt): number | undefined {
+  const { changes, isVerified, phase } = cluster.rollout;
+  const { sinceMs } = halt;
+  if (sinceMs === undefined || record.isDisplaced) return undefined;
+  // The broken cluster has recovered. That ends only this halt: another cluster that is still broken begins the next one.
+  if (isBrokenBy(cluster, halt))
+    return isVerified || phase === 'applied' || phase === 'notConsumed' ? sinceMs : undefined;
+  if (!isVerified) return undefined;
+  // A person has brought the halted revision to this cluster. Of a halt that only copies remember, any later success is enough.
+  const hasBegunLater = isOpen(record.state) && record.sinceMs + SECOND_MS > sinceMs;
+  const hasEndedLater = halt.cluster === ELSEWHERE && (changes[0]?.sinceMs ?? 0) > sinceMs;
+  const isForced = !isFinished(record.state) && cluster.deployment.changeNow === record.hash;
+  return hasBegunLater || hasEndedLater || isForced ? Math.max(cluster.now, sinceMs) : undefined;
+}
+
+/** Whether a halt names this cluster. One that was created again under the same name is another cluster. */
+export function isBrokenBy({ configMap, deployment, helmRelease }: Assessment, halt: Halt): boolean {
+  const isSame = configMap?.before === undefined || configMap.before.uid === helmRelease?.uid;
+  return halt.namespace === deployment.namespace && halt.cluster === deployment.name && isSame;
+}
+
+/** Completes a halt of version 0.1.0, which has no time, and removes a halt that has ended in another namespace. */
+function upkeep(cluster: Assessment, sha256: string, state: RevisionState): Action | undefined {
+  const { halt } = markedRevision(cluster, sha256) ?? {};
+  if (halt === undefined) return undefined;
+  const { haltEndedMs = -Infinity } = state;
+  if (halt.sinceMs === undefined)
+    return { type: 'MarkBroken', sha256, halt: { ...halt, sinceMs: Math.max(cluster.now, haltEndedMs + 1) } };
+  return halt.sinceMs <= haltEndedMs ? { type: 'MarkBroken', sha256, endedMs: haltEndedMs } : undefined;
+}
+
+/** Copies the halt of another namespace, so that it outlives that namespace and a downgrade. None of its text is copied. */
+function copyOf(cluster: Assessment, halt: Halt | undefined): Action | undefined {
+  const { deployment, desired } = cluster;
+  if (desired === undefined || halt?.sinceMs === undefined || deployment.paused || deployment.dryRun)
+    return undefined;
+  const { sha256, yaml } = desired;
+  if (markedRevision(cluster, sha256)?.halt !== undefined) return undefined;
+  const copy = {
+    namespace: deployment.namespace,
+    cluster: ELSEWHERE,
+    error: 'see "status -A"',
+    sinceMs: halt.sinceMs,
+  };
+  return { type: 'MarkBroken', sha256, yaml, halt: copy };
+}
+
+/** Names the cluster as the canary of the desired revision, before its values are written. That record outlives the cluster. */
+export function claimCanary(cluster: Assessment, sha256: string): Action[] {
+  const { deployment, fleet, helmRelease, settings } = cluster;
+  if (helmRelease === undefined || !usesCanary(settings) || !isInstalled(cluster) || !canBeSeen(cluster))
+    return [];
+  // Clusters that start beside the canary, by force or as broken ones, do not take its place.
+  if (fleet?.desired?.isPromoted !== false || fleet.gate === 'canary') return [];
+  return isCanary(cluster, sha256)
+    ? []
+    : [{ type: 'MarkCanary', sha256, canary: { key: deployment.key, uid: helmRelease.uid } }];
+}
+
+/** Removes the name of the canary once it has finished, or when the revision is taken out of it. */
+export function releaseCanary(cluster: Assessment, isReverted = false): Action[] {
+  const { phase, record } = cluster.rollout;
+  if (record === undefined || !isCanary(cluster, record.hash)) return [];
+  const hasEnded = !record.isDisplaced && (isFinished(phase) || phase === 'notConsumed');
+  const { sha256 = '' } = markedRevision(cluster, record.hash) ?? {};
+  return hasEnded || isReverted ? [{ type: 'MarkCanary', sha256 }] : [];
+}
+
+function isCanary(cluster: Assessment, hash: string): boolean {
+  const { canary } = markedRevision(cluster, hash) ?? {};
+  return canary?.key === cluster.deployment.key && canary.uid === cluster.helmRelease?.uid;
+}
