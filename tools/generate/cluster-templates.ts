@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 const FOLDER = 'charts/cluster-templates';
 const CHARTS = ['k0s', 'k0smotron', 'kubeadm', 'rke2'];
@@ -33,5 +33,5 @@ export const clusterTemplates: Readonly<Record<string, () => string>> = Object.f
   ...CHARTS.flatMap((chart) =>
     share(chart, readdirSync(`${FOLDER}/common/templates`), Object.keys(readSchema('common').properties)),
   ),
-  ...(existsSync(`${FOLDER}/clusterclass`) ? share('clusterclass', ['_audit.tpl'], ['audit']) : []),
+  ...share('clusterclass', ['_audit.tpl'], ['audit']),
 ]);
