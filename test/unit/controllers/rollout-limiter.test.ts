@@ -2,6 +2,7 @@ import { CLUSTER_DEPLOYMENTS, MANAGEMENTS } from '../../../src/api/kinds.ts';
 import { ClusterStore, readCrd } from '../../../src/controllers/cluster-store.ts';
 import { observe } from '../../../src/controllers/cluster/observe.ts';
 import { RolloutLimiter } from '../../../src/controllers/cluster/rollout-limiter.ts';
+import { createLogger } from '../../../src/observability/logger.ts';
 import { DEFAULT_SETTINGS } from '../../../src/plan/defaults.ts';
 import { readClusterAuditPolicy } from '../../../src/plan/observed/audit-policy.ts';
 import { readCapiCluster } from '../../../src/plan/observed/capi-cluster.ts';
@@ -37,6 +38,7 @@ function limiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {
     cache,
     observe: (key) => observe(cache, key, clock.now()),
     clock,
+    logger: createLogger('silent'),
     settings: { ...DEFAULT_SETTINGS, maxConcurrentChanges: 2, ...settings },
     wake: (key) => woken.push(key),
   });
@@ -55,6 +57,7 @@ function fleet(key: string): OtherClusters {
   return slots.fleet(observed);
 }
 
+const waitsForWave = (key: string): boolean => fleet(key).gate === 'wave';
 const elsewhere = (key: string): number => fleet(key).changing;
 
 function meta(name: string) {
@@ -115,7 +118,7 @@ function release(
   if (state !== 'not installed' && !wasInstalled) began(name);
 }
 
-/** Adds the ConfigMap of a healthy cluster whose change has begun, with notes of the changes before it. */
+/** Adds the ConfigMap of a healthy cluster whose change has begun, with the record of the changes before it. */
 function began(name: string, earlier = '', last = 'da099788/rolling'): void {
   const changes = `${last}/${new Date(clock.now()).toISOString()} ${earlier}`;
   const annotations = { 'auditpolicy.dev/well': 'true', 'auditpolicy.dev/changes': changes };
@@ -129,8 +132,8 @@ function began(name: string, earlier = '', last = 'da099788/rolling'): void {
 
 test('counts each cluster that rolls out or is being written once, without the asking cluster', () => {
   release('a', 'rolling');
-  slots.start('ns/a');
-  slots.start('ns/b');
+  slots.start('ns/a', 'da099788');
+  slots.start('ns/b', 'da099788');
   expect(elsewhere('ns/c')).toBe(2);
   expect(elsewhere('ns/a')).toBe(1);
   slots.done('ns/a', 'nothing');
@@ -189,7 +192,7 @@ test('a woken cluster that has to wait again is woken again', () => {
   release('b', 'rolling');
   slots.done('ns/c', 'turn');
   release('a', 'settled');
-  slots.start('ns/d');
+  slots.start('ns/d', 'da099788');
   slots.done('ns/c', 'turn');
   expect(woken).toEqual(['ns/c']);
   slots.done('ns/d', 'nothing');
@@ -208,30 +211,30 @@ test('an endless rollout keeps its place; a rollout that Flux has given up loses
   expect(elsewhere('ns/c')).toBe(1);
 });
 
-describe('a new content', () => {
-  const isTried = (name: string) => fleet(`ns/${name}`).isTried;
+describe('a new revision', () => {
+  const waitsForCanary = (name: string) => fleet(`ns/${name}`).gate === 'canary';
 
   test('goes to one cluster first, and to the others when Flux has rolled it out', () => {
     release('b', 'settled', {}, '61d03756');
     release('a', 'rolling');
-    expect(isTried('a')).toBe(false);
-    expect(isTried('b')).toBe(true);
+    expect(waitsForCanary('a')).toBe(false);
+    expect(waitsForCanary('b')).toBe(true);
     slots.done('ns/b', 'turn');
     expect(woken).toEqual([]);
     release('a', 'settled');
-    expect(isTried('b')).toBe(false);
+    expect(waitsForCanary('b')).toBe(false);
     expect(woken).toEqual(['ns/b']);
   });
 
-  test('waits for the first cluster while the values of that cluster are being written', () => {
+  test('waits for the canary while the values of that cluster are being written', () => {
     for (const name of ['a', 'b']) release(name, 'not installed');
     for (const name of ['a', 'b']) release(name, 'settled');
     cache.policies.upsert(
       readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
     );
-    slots.start('ns/a');
-    expect(isTried('b')).toBe(true);
-    expect(isTried('a')).toBe(false);
+    slots.start('ns/a', '61d03756');
+    expect(waitsForCanary('b')).toBe(true);
+    expect(waitsForCanary('a')).toBe(false);
   });
 
   test('reaches a broken cluster first', () => {
@@ -243,8 +246,8 @@ describe('a new content', () => {
       }),
     );
     began('a', '', '61d03756/failed');
-    expect(isTried('a')).toBe(false);
-    expect(isTried('b')).toBe(true);
+    expect(waitsForCanary('a')).toBe(false);
+    expect(waitsForCanary('b')).toBe(true);
   });
 
   test('goes to the other clusters when a failed cluster succeeds after all', async () => {
@@ -254,9 +257,9 @@ describe('a new content', () => {
     slots.done('ns/a', 'nothing');
     release('b', 'rolling');
     slots.done('ns/c', 'turn');
-    expect([isTried('c'), woken]).toEqual([true, []]);
+    expect([waitsForCanary('c'), woken]).toEqual([true, []]);
     release('a', 'settled');
-    expect([isTried('c'), woken]).toEqual([false, ['ns/c']]);
+    expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
   test('takes each free place if --canary is off', () => {
@@ -267,19 +270,19 @@ describe('a new content', () => {
     slots.done('ns/c', 'turn');
     expect(woken).toEqual([]);
     cache.deployments.remove('ns/a');
-    expect([isTried('c'), woken]).toEqual([false, ['ns/c']]);
+    expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
-  test('waits for no first cluster if a cluster has run the content before', () => {
+  test('waits for no canary if a cluster has run the revision before', () => {
     release('a', 'rolling');
     release('b', 'settled');
     began('b', 'da099788/done/2025-12-31T00:00:00Z');
-    expect(isTried('c')).toBe(false);
+    expect(waitsForCanary('c')).toBe(false);
   });
 });
 
 test('a write with an unknown outcome keeps its place until the next reconcile', () => {
-  slots.start('ns/a');
+  slots.start('ns/a', 'da099788');
   slots.keep('ns/a');
   slots.done('ns/a', 'nothing');
   expect(elsewhere('ns/b')).toBe(1);
@@ -298,11 +301,11 @@ test('a cluster that moves to a higher wave no longer holds the next wave back',
   expect(woken).toEqual(['ns/c']);
 });
 
-test('content that broke two clusters under version 0.1.0: the halt names the first cluster', () => {
+test('a revision that broke two clusters under version 0.1.0: the halt names the first cluster', () => {
   const { sha256 = '' } = POLICY.content.accepted ?? {};
   const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
   cache.revisions.upsert(readKeptRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }));
-  expect(fleet('ns/c').halt).toEqual({ cluster: 'a', error: 'late' });
+  expect(fleet('ns/c').desired?.halt).toEqual({ namespace: 'ns', cluster: 'a', error: 'late' });
 });
 
 test('a cluster whose reconcile has failed still holds the next wave back', () => {
@@ -313,11 +316,11 @@ test('a cluster whose reconcile has failed still holds the next wave back', () =
   cache.policies.upsert(
     readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
   );
-  expect(fleet('ns/c').isBehindLowerWave).toBe(true);
+  expect(waitsForWave('ns/c')).toBe(true);
   slots.done('ns/a', undefined);
-  expect(fleet('ns/c').isBehindLowerWave).toBe(true);
+  expect(waitsForWave('ns/c')).toBe(true);
   slots.done('ns/a', 'nothing');
-  expect(fleet('ns/c').isBehindLowerWave).toBe(false);
+  expect(waitsForWave('ns/c')).toBe(false);
 });
 
 test.each([
@@ -336,7 +339,7 @@ test.each([
   );
   cache.configMaps.remove('ns/a-audit-policy');
   slots.done('ns/a', 'nothing');
-  expect(fleet('ns/c').isBehindLowerWave).toBe(isBehind);
+  expect(waitsForWave('ns/c')).toBe(isBehind);
 });
 
 test('an edit during a reconcile of the lower wave still waits for that wave', () => {
@@ -349,7 +352,7 @@ test('an edit during a reconcile of the lower wave still waits for that wave', (
     readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
   );
   slots.done('ns/a', 'nothing');
-  expect(fleet('ns/c').isBehindLowerWave).toBe(true);
+  expect(waitsForWave('ns/c')).toBe(true);
 });
 
 test('an edit that is no longer on hold waits for the lower waves', () => {
@@ -366,9 +369,9 @@ test('an edit that is no longer on hold waits for the lower waves', () => {
     slots.done(`ns/${name}`, 'release');
   }
   // A cluster with a changed reference does not wait for clusters whose change is on hold.
-  expect(fleet('ns/c').isBehindLowerWave).toBe(false);
+  expect(waitsForWave('ns/c')).toBe(false);
   edit({});
-  expect(fleet('ns/c').isBehindLowerWave).toBe(true);
+  expect(waitsForWave('ns/c')).toBe(true);
   slots.done('ns/a', 'nothing');
-  expect(fleet('ns/c').isBehindLowerWave).toBe(false);
+  expect(waitsForWave('ns/c')).toBe(false);
 });

@@ -17,38 +17,35 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
       return { ...observed, keptRevisions: [...observed.keptRevisions, action.sha256] };
     case 'CreateConfigMap':
     case 'PatchConfigMap': {
-      const yaml = yamlOf(action.content, contents);
-      const { content, policy, before, ...rest } = action;
+      const { content, ...rest } = action;
       // A merge patch keeps the fields that it does not name.
       const found = action.type === 'PatchConfigMap' ? action.configMap : undefined;
-      const [wasFor, wasBefore] = [policy ?? found?.policy, before ?? found?.before];
+      const { before, policy, release, stateBefore } = found ?? {};
       const body = configMapBody(observed.deployment, {
+        ...(policy === undefined ? {} : { policy }),
+        ...(before && { before }),
+        ...(release && { release }),
+        ...(stateBefore && { stateBefore }),
         ...rest,
-        yaml,
+        yaml: yamlOf(content, contents),
         sha256: content.sha256,
-        ...(wasFor === undefined ? {} : { policy: wasFor }),
-        ...(wasBefore === undefined ? {} : { before: wasBefore }),
       });
       return { ...observed, configMap: readPolicyConfigMap(body) };
     }
-    case 'MarkReleased': {
-      const { changes, releasedAt, stateBefore } = action;
-      return configMap === undefined
-        ? observed
-        : { ...observed, configMap: { ...configMap, changes, releasedAt, stateBefore } };
+    case 'MarkReleased':
+    case 'MarkChange': {
+      const { type: _, configMap: found, isVerified, ...record } = action;
+      const verified = isVerified ? (record.changes[0]?.hash ?? '') : '';
+      return { ...observed, configMap: { ...(configMap ?? found), ...record, verified } };
     }
-    case 'MarkChange':
-      return configMap === undefined
-        ? observed
-        : { ...observed, configMap: { ...configMap, changes: action.changes } };
     case 'MarkRefused':
       return configMap === undefined
         ? observed
         : { ...observed, configMap: { ...configMap, refusedBy: action.chart } };
-    case 'MarkBroken': {
-      const { halt, sha256 } = action;
-      return { ...observed, deployedRevision: { sha256, ...(halt ? { halt } : {}) } };
-    }
+    // Only the other clusters read these, and the model has none.
+    case 'MarkBroken':
+    case 'MarkCanary':
+      return observed;
     case 'DeleteConfigMap':
       return withoutConfigMap;
     case 'SetPolicyRef':

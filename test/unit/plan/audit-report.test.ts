@@ -118,7 +118,7 @@ function readWith(policyFile: string): Partial<Observed> {
     spec: { controlPlaneRef: { kind: 'K0sControlPlane', name: 'c' } },
   });
   const controlPlane = { policyFile, hasPolicyFile: true, hasBackend: false };
-  return { capiCluster, evidence: { controlPlane, firstMs: 0, lastMs: f.NOW, wasSettled: false } };
+  return { capiCluster, evidence: { controlPlane } };
 }
 
 const ROWS: [title: string, observed: Observed, reason: string, words: string[]][] = [

@@ -22,8 +22,9 @@ const named: Observed = {
   configMap: configMap(metadata),
   keptRevisions: [metadata.sha256],
 };
-const releasedAt = (iso: string) =>
-  configMap(metadata, { annotations: { 'auditpolicy.dev/released-at': iso } });
+const VALUES_UNWRITTEN = { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' };
+const releasedAt = (iso: string, more = {}) =>
+  configMap(metadata, { annotations: { 'auditpolicy.dev/released-at': iso, ...more } });
 
 const rows: {
   state: string;
@@ -44,13 +45,13 @@ const rows: {
   {
     state:
       'killed after the mark, and the values follow much later: the mark is made anew, since the rollout counts from it',
-    given: { ...named, configMap: releasedAt('2026-11-01T11:20:00Z') },
+    given: { ...named, configMap: releasedAt('2026-11-01T11:20:00Z', VALUES_UNWRITTEN) },
     actions: ['MarkReleased', 'ReleasePolicyRef'],
     requeueAfterMs: 60 * 60_000,
   },
   {
     state: 'the values are refused, and tried again soon: the mark stays',
-    given: { ...named, configMap: releasedAt('2026-11-01T11:59:50Z') },
+    given: { ...named, configMap: releasedAt('2026-11-01T11:59:50Z', VALUES_UNWRITTEN) },
     actions: ['ReleasePolicyRef'],
     requeueAfterMs: 60 * 60_000,
   },
@@ -72,6 +73,7 @@ const rows: {
       helmRelease: helmRelease({ status: ROLLING }),
       configMap: releasedAt('2026-11-01T10:00:00Z'),
     },
+    requeueAfterMs: 30 * 60_000,
   },
   {
     state: 'the retention has passed and Flux has settled',
@@ -110,13 +112,12 @@ const rows: {
     state: 'cleared while suspended',
     given: { ...named, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
     condition: 'False HelmReleaseSuspended',
-    requeueAfterMs: 20 * 60_000,
   },
   {
     state: 'cleared while a roll-out is under way',
     given: { ...named, helmRelease: delivered(metadata.hash, { status: ROLLING }) },
     condition: 'False RollInProgress',
-    requeueAfterMs: 20 * 60_000,
+    requeueAfterMs: 30 * 60_000,
   },
   {
     state: 'cleared with a remote target',
@@ -230,7 +231,7 @@ describe('planCluster without a reference', () => {
     const given = {
       ...named,
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/well': 'true' } }),
-      evidence: { isUnread: true, firstMs: NOW, lastMs: NOW, wasSettled: true },
+      evidence: { isUnanswered: true } as const,
     };
     const wasReported = { ...given, deployment: deployment({}, { conditions: [reported] }) };
     expect(planCluster(wasReported, settings)).toMatchObject({ actions: [], condition: 'keep' });
@@ -244,7 +245,7 @@ describe('planCluster without a reference', () => {
     });
     const plan = planCluster(again, settings);
     expect(plan.actions).toEqual([]);
-    expect(plan.requeueAfterMs).toBe(25 * 60_000);
+    expect(plan.requeueAfterMs).toBe(30 * 60_000);
   });
 
   test('a policy named again after the rollout of its removal is deployed at once', () => {

@@ -1,7 +1,6 @@
 import { planCluster } from '../../../src/plan/cluster.ts';
 import type { Observed } from '../../../src/plan/types.ts';
 import {
-  NOW,
   accepted,
   capiCluster,
   configMap,
@@ -72,7 +71,12 @@ const rows: Row[] = [
     state: 'the HelmRelease was changed since: somebody may have taken the reference out',
     given: observed({
       helmRelease: helmRelease({ metadata: { generation: 2 } }),
-      configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } }),
+      configMap: configMap(metadata, {
+        annotations: {
+          'auditpolicy.dev/helmrelease-before': 'hr-uid/1',
+          'auditpolicy.dev/changes': `${metadata.hash}/rolling/2026-11-01T11:50:00Z`,
+        },
+      }),
       keptRevisions: [metadata.sha256],
     }),
     actions: ['PatchConfigMap revert 1', 'SetPolicyRef'],
@@ -133,7 +137,7 @@ const rows: Row[] = [
   {
     state: 'our own values write failed before: that is no revert',
     given: { ...steady, helmRelease: helmRelease(), isValuesWriteUnfinished: true },
-    actions: ['SetPolicyRef'],
+    actions: ['PatchConfigMap', 'SetPolicyRef'],
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
@@ -274,7 +278,7 @@ const rows: Row[] = [
       configMap: configMap(accepted(anyGroup)),
       keptRevisions: [accepted(anyGroup).sha256],
     }),
-    requeueAfterMs: 20 * 60_000,
+    requeueAfterMs: 30 * 60_000,
   },
   {
     state: 'the words do not change with the roll-out of our own write',
@@ -283,7 +287,7 @@ const rows: Row[] = [
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
       helmRelease: delivered(metadata.hash, { status: ROLLING }),
     },
-    requeueAfterMs: 20 * 60_000,
+    requeueAfterMs: 30 * 60_000,
     says: ['Checked for Kubernetes 1.36.'],
   },
   {
@@ -317,7 +321,6 @@ const rows: Row[] = [
     state: 'suspended, nothing to change',
     given: { ...steady, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
     says: ['suspended'],
-    requeueAfterMs: 20 * 60_000,
   },
   {
     state: 'suspended, ConfigMap tampered with: what is in place is restored, not what is wanted',
@@ -329,24 +332,24 @@ const rows: Row[] = [
     actions: [`PatchConfigMap ${request.hash} from the revision`],
     condition: 'False HelmReleaseSuspended',
     events: ['AuditPolicyConfigMapRepaired'],
-    requeueAfterMs: 20 * 60_000,
   },
   {
     state: 'a roll-out is under way, a change waits until its deadline',
     given: { ...edited, helmRelease: delivered(request.hash, { status: ROLLING }) },
     condition: 'False RollInProgress',
     says: [request.hash, metadata.hash],
-    requeueAfterMs: 20 * 60_000,
+    requeueAfterMs: 30 * 60_000,
   },
   {
-    state: 'the deadline of the roll-out has passed: fix forward',
+    state: 'the deadline has passed, and Flux has not tried the values: the change still waits',
     given: {
       ...edited,
       helmRelease: delivered(request.hash, { status: ROLLING }),
-      now: NOW + 21 * 60_000,
+      elapsed: { rolloutMs: 30 * 60_000, apiServerLostMs: 0, settledMs: 0, updatedNodes: 0 },
     },
-    actions: ['KeepRevision', 'PatchConfigMap', 'SetPolicyRef'],
-    events: ['AuditPolicyConfigMapUpdated'],
+    actions: ['MarkChange'],
+    condition: 'False RollInProgress',
+    says: ['Check HelmRelease "c", and that helm-controller runs.'],
   },
   {
     state: 'the roll-out has failed: fix forward',
@@ -376,7 +379,7 @@ const rows: Row[] = [
       }),
     },
     condition: 'False RollInProgress',
-    requeueAfterMs: 20 * 60_000,
+    requeueAfterMs: 30 * 60_000,
   },
   {
     state: 'ConfigMap tampered with',

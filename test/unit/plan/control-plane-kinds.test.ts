@@ -28,7 +28,7 @@ test.each(['AWSManagedControlPlane', 'AROControlPlane', 'ROSAControlPlane', 'OCI
 
 test('a managed control plane is not halted or queued: its reference can always be cleared', () => {
   const cluster = withPlane('AWSManagedControlPlane');
-  const fleet = { clusters: 2, changing: 100, isBehindLowerWave: true };
+  const fleet = { clusters: 2, changing: 100, gate: 'wave' } as const;
   const deployment = f.deployment({});
   const helmRelease = f.delivered('da099788');
   const observed = f.observed({ ...cluster, deployment, helmRelease, fleet });

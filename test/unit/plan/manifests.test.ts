@@ -59,6 +59,8 @@ describe('the ConfigMap', () => {
       'auditpolicy.dev/released-at': null,
       'auditpolicy.dev/reverted': null,
       'auditpolicy.dev/done': null,
+      'auditpolicy.dev/verified': null,
+      'auditpolicy.dev/release': null,
     },
     ownerReferences: [owner],
   };
@@ -150,6 +152,8 @@ describe('the ConfigMap', () => {
           'auditpolicy.dev/released-at': '2026-11-01T12:00:00Z',
           'auditpolicy.dev/well': 'true',
           'auditpolicy.dev/done': null,
+          'auditpolicy.dev/verified': null,
+          'auditpolicy.dev/release': null,
           'auditpolicy.dev/changes': 'none/rolling/2026-11-01T12:00:00Z',
         },
       },
@@ -157,16 +161,21 @@ describe('the ConfigMap', () => {
 
   test('a finished change is in the list of changes, and in the annotation for version 0.1.0', () =>
     expect(
-      changePatch(configMap(content), [
-        { hash, state: 'done', sinceMs: NOW },
-        { hash: 'none', state: 'applied', sinceMs: NOW - 60_000 },
-      ]),
+      changePatch(configMap(content), {
+        isVerified: true,
+        changes: [
+          { hash, state: 'done', sinceMs: NOW },
+          { hash: 'none', state: 'applied', sinceMs: NOW - 60_000 },
+        ],
+      }),
     ).toStrictEqual({
       metadata: {
         uid: 'cm-uid',
         resourceVersion: '30',
         annotations: {
           'auditpolicy.dev/done': `${hash}/2026-11-01T12:00:00.000Z`,
+          'auditpolicy.dev/verified': hash,
+          'auditpolicy.dev/release': null,
           'auditpolicy.dev/changes': `${hash}/done/2026-11-01T12:00:00Z none/applied/2026-11-01T11:59:00Z`,
         },
       },
@@ -177,20 +186,25 @@ describe('a halt on the kept revision', () => {
   const revision = readKeptRevision({
     metadata: { name: `audit-policy-${sha256}`, uid: 'r', resourceVersion: '7' },
   });
-  const noted = (error: string, cluster = 'c') =>
-    readKeptRevision(haltPatch(revision, { cluster, error, sinceMs: NOW })).halt;
+  const recorded = (error: string, cluster = 'c') =>
+    readKeptRevision(haltPatch(revision, { namespace: 'ns', cluster, error, sinceMs: NOW })).halt;
 
-  test('is read as it was noted', () =>
-    expect(noted('late')).toEqual({ cluster: 'c', error: 'late', sinceMs: NOW }));
+  test('is read as it was recorded', () =>
+    expect(recorded('late')).toMatchObject({ cluster: 'c', error: 'late', sinceMs: NOW }));
   test('is short enough for version 0.1.0, which reads 256 characters', () => {
-    const patch = haltPatch(revision, { cluster: 'c'.repeat(200), error: 'x'.repeat(200), sinceMs: NOW });
+    const patch = haltPatch(revision, {
+      namespace: 'ns',
+      cluster: 'c'.repeat(200),
+      error: 'x'.repeat(200),
+      sinceMs: NOW,
+    });
     expect(patch).toMatchObject({
       metadata: { annotations: { 'auditpolicy.dev/broke': expect.stringMatching(/^.{256}$/) as string } },
     });
   });
-  test('is replaced by the time of proof when another cluster has proved the content', () => {
+  test('is replaced by the time of its end', () => {
     const read = readKeptRevision(haltPatch(revision, undefined, NOW));
-    expect(read).toMatchObject({ provedMs: NOW });
+    expect(read).toMatchObject({ haltEndedMs: NOW });
     expect(read).not.toHaveProperty('halt');
   });
   test('is removed completely otherwise', () =>

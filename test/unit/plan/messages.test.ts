@@ -1,6 +1,6 @@
 import { assess } from '../../../src/plan/assess.ts';
 import { planCluster } from '../../../src/plan/cluster.ts';
-import { planFailure, REFUSED_RETRY_MS, withRefusedNote } from '../../../src/plan/failure.ts';
+import { planFailure, REFUSED_RETRY_MS, withRefusedRecord } from '../../../src/plan/failure.ts';
 import { summarize } from '../../../src/text/format.ts';
 import { readClusterAuditPolicy } from '../../../src/plan/observed/audit-policy.ts';
 import type { Observed } from '../../../src/plan/types.ts';
@@ -65,7 +65,7 @@ test.each<[string, Observed, string]>([
         },
       }),
     },
-    'Policy "p" (hash da099788): Flux could not roll it out (UpgradeFailed). Repair the HelmRelease, or change the policy.',
+    'Policy "p" (hash da099788): Flux could not roll it out (UpgradeFailed). Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1".',
   ],
   [
     'the chart refuses the values, so no hash stays deployed',
@@ -435,7 +435,7 @@ describe('a refused write', () => {
       fields: [],
       owners: [],
     } as const;
-    const report = (given: Observed) => withRefusedNote(given, planCluster(given, settings), failure);
+    const report = (given: Observed) => withRefusedRecord(given, planCluster(given, settings), failure);
     const given = without(observed(), 'policy');
     const { condition, events, requeueAfterMs } = report(given);
     const message = `${MISSING} ${name}: the operator is not allowed to write it. words`;

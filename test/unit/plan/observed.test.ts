@@ -192,7 +192,7 @@ describe('a HelmRelease', () => {
     const raw = {
       metadata: { ...META, labels: { 'k0rdent.mirantis.com/managed': 'true' } },
       spec: { suspend: true, values: { controlPlaneNumber: 5, audit: { policyRef } } },
-      status: { history: [{}] },
+      status: { lastAttemptedGeneration: 2, history: [{ version: 4, configDigest: 'sha256:a' }] },
     };
     expect(readHelmRelease(raw)).toStrictEqual({
       ...READ_META,
@@ -203,7 +203,9 @@ describe('a HelmRelease', () => {
       policyRefOwners: [],
       controlPlaneNumber: 5,
       settled: false,
+      attemptedGeneration: 2,
       installed: true,
+      newest: { version: 4, digest: 'sha256:a', isAttempt: false },
     });
   });
 
@@ -224,6 +226,7 @@ describe('a HelmRelease', () => {
       emptyContainers: ['.spec.values', '.spec.values.audit'],
       policyRefOwners: [],
       settled: false,
+      attemptedGeneration: 0,
       installed: false,
     }),
   );
@@ -234,7 +237,12 @@ describe('a HelmRelease', () => {
   });
 
   test('a failure has the words of Flux, also while Flux retries', () => {
-    const failed = { type: 'Ready', status: 'False', reason: 'UpgradeFailed', message: 'timed out.\nmore' };
+    const failed = {
+      type: 'Ready',
+      status: 'False',
+      reason: 'UpgradeFailed',
+      message: 'timed out.\n\nLast Helm logs:',
+    };
     const retry = { type: 'Reconciling', status: 'True', reason: 'ProgressingWithRetry' };
     const read = (...conditions: object[]) =>
       readHelmRelease({ status: { lastAttemptedGeneration: 0, conditions } });
@@ -321,7 +329,7 @@ describe('other objects', () => {
       ...READ_META,
       apiVersion: 'v9',
       deploymentKey: 'ns/c',
-      notTrueSince: {},
+      reportsNodes: false,
       nodes: {},
       conditions: {},
     });
@@ -335,7 +343,7 @@ describe('other objects', () => {
       deploymentKey: '',
       nodes: {},
       conditions: {},
-      notTrueSince: {},
+      reportsNodes: false,
     });
   });
 

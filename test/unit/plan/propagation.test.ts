@@ -59,8 +59,9 @@ describe('an edit of a deployed policy', () => {
   ])('%s', (_case, given, expected) => expect(outcome(given)).toBe(expected));
 });
 
-describe('a content that broke cluster "c"', () => {
-  const fleet = { ...others(0), halt: { cluster: 'c', error: 'x' } };
+describe('a revision that broke cluster "c"', () => {
+  const halt = { namespace: 'ns', cluster: 'c', error: 'x' };
+  const fleet = { ...others(0), desired: { isPromoted: false, halt } };
   const changes = `${before.hash}/done/2026-11-01T11:00:00Z ${wanted.hash}/failed/2026-11-01T10:00:00Z`;
   const again = configMap(before, { annotations: { 'auditpolicy.dev/changes': changes } });
   test.each([
@@ -95,6 +96,7 @@ describe('a restore that was killed between its two writes', () => {
   const annotations = {
     'auditpolicy.dev/helmrelease-before': 'hr-uid/1',
     'auditpolicy.dev/reverted': 'hr-uid/1',
+    'auditpolicy.dev/changes': `${before.hash}/rolling/2026-11-01T11:00:00Z`,
   };
   const half = { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) };
 

@@ -2,7 +2,6 @@ import { assess } from '../../../src/plan/assess.ts';
 import { repairInPlace } from '../../../src/plan/repair.ts';
 import type { Observed } from '../../../src/plan/types.ts';
 import {
-  NOW,
   accepted,
   configMap,
   delivered,
@@ -23,10 +22,13 @@ const given = observed({
   keptRevisions: [other.sha256],
 });
 /**
- * The ConfigMap has no notes, like those of the first builds of version 0.1.0. The plan derives this change from the last
+ * The ConfigMap has no record, like those of the first builds of version 0.1.0. The plan derives this change from the last
  * write of the values.
  */
-const changes = [{ hash: other.hash, state: 'applied', sinceMs: Date.parse('2026-11-01T11:50:00Z') }];
+const record = {
+  changes: [{ hash: other.hash, state: 'applied', sinceMs: Date.parse('2026-11-01T11:50:00Z') }],
+  isVerified: false,
+};
 const restored = { sha256: other.sha256, fromRevision: true };
 const tampered = configMap(other, { data: { policy: 'x' } });
 const NOTHING = { actions: [], events: [] };
@@ -49,23 +51,18 @@ test.each([
 
 test('a changed ConfigMap is patched back to the content that the values name', () =>
   expect(repair({ ...given, configMap: tampered }).actions).toStrictEqual([
-    { type: 'PatchConfigMap', configMap: tampered, content: restored, owner, changes },
+    { type: 'PatchConfigMap', configMap: tampered, content: restored, owner, ...record },
   ]));
 
 test('a deleted ConfigMap is created again', () =>
   expect(repair(without(given, 'configMap')).actions).toStrictEqual([
-    {
-      type: 'CreateConfigMap',
-      content: restored,
-      owner,
-      changes: [{ ...changes[0], state: 'applied', sinceMs: NOW }],
-    },
+    { type: 'CreateConfigMap', content: restored, owner, ...record },
   ]));
 
 test('a removed label is restored, although the content is right', () => {
   const stripped = configMap(other, { labels: {} });
   expect(repair({ ...given, configMap: stripped }).actions).toStrictEqual([
-    { type: 'PatchConfigMap', configMap: stripped, content: restored, owner, changes },
+    { type: 'PatchConfigMap', configMap: stripped, content: restored, owner, ...record },
   ]);
 });
 
@@ -73,7 +70,7 @@ test('a changed ConfigMap that is now immutable is deleted and created again', (
   const immutable = { ...tampered, immutable: true };
   expect(repair({ ...given, configMap: immutable }).actions).toStrictEqual([
     { type: 'DeleteConfigMap', configMap: immutable, toMakeRoom: true },
-    { type: 'CreateConfigMap', content: restored, owner, changes },
+    { type: 'CreateConfigMap', content: restored, owner, ...record },
   ]);
 });
 

@@ -10,7 +10,7 @@ import {
   observed,
   policy,
   settings,
-  SETTLED,
+  ROLLING,
   without,
   metadata,
 } from './fixtures.ts';
@@ -66,7 +66,7 @@ const rows: [state: string, given: Observed, outlook: string, willRoll: boolean,
   ],
   [
     'a roll-out under way',
-    observed({ helmRelease: delivered('00000000', { status: { ...SETTLED, observedGeneration: 0 } }) }),
+    observed({ helmRelease: delivered('00000000', { status: ROLLING }) }),
     'waits',
     true,
     'RollInProgress',
