@@ -38,8 +38,9 @@ async function cluster(name: string, spec: object = {}, nodes = 3): Promise<void
 
 async function rollOut(name: string, hash: string, isWhole = true): Promise<void> {
   await s.waitForHash(name, hash);
-  await planes.rolled(name, KIND, isWhole);
+  await planes.rolled(name, KIND, false);
   await planes.render(name, KIND, hash);
+  if (isWhole) await planes.rolled(name, KIND, true);
   await s.flux.settle(s.namespace, name);
 }
 
@@ -79,6 +80,7 @@ beforeAll(async () => {
   await rollOut('edge-1', REQUEST);
   await rollOut('edge-2', REQUEST, false);
   await s.waitForHash('edge-3', REQUEST);
+  await planes.rolled('edge-3', KIND, false);
   await planes.render('edge-3', KIND, REQUEST);
   await planes.lost('edge-3');
   await s.waitFor('edge-1', 'True', 'Succeeded', `hash ${REQUEST}`);

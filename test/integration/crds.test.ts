@@ -287,6 +287,7 @@ test('upstream’s CRDs: fetches each locked file, and refuses one whose sum dif
   expect(texts.map((text) => /^ {2}name: (.*)$/m.exec(text)?.[1]).sort()).toEqual([
     'clusters.cluster.x-k8s.io',
     'helmreleases.helm.toolkit.fluxcd.io',
+    'machines.cluster.x-k8s.io',
   ]);
 
   // With this variable, the cache refuses to fetch files. This test needs the fetching itself, and Go already has the module.

@@ -86,7 +86,8 @@ startReflector({
     return metaOf(raw);
   },
 });
-const start = () => new OperatorProcess(program, proxy.kubeconfig, namespace);
+// A dead node leaves its cluster available, so only the deadline reveals it.
+const start = () => new OperatorProcess(program, proxy.kubeconfig, namespace, ['--roll-deadline', '1m']);
 let operator = start();
 let killed = 0;
 

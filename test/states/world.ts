@@ -7,7 +7,6 @@ import { isSettled } from '../support/flux-status.ts';
 import { asArray, asRecord, dig } from '../support/json.ts';
 import {
   auditPolicies,
-  capiClusters,
   clusterDeployments,
   configMaps,
   controllerRevisions,
@@ -127,15 +126,7 @@ export class World {
   /** Lets Cluster API report that it has not reached the API server for some minutes, since a moment after the last change. */
   async loseApiServer(minutes: number): Promise<void> {
     await this.ageValues(minutes + 1);
-    const path = capiClusters(this.namespace, this.name);
-    const { status } = await this.api.get(path);
-    const lastTransitionTime = new Date(Date.now() - minutes * 60_000).toISOString();
-    const conditions = asArray(dig(status, 'conditions'), 'conditions').map((each) =>
-      dig(each, 'type') === 'ControlPlaneAvailable'
-        ? { ...asRecord(each, 'condition'), status: 'Unknown', lastTransitionTime }
-        : each,
-    );
-    await this.api.patchStatus(path, { conditions });
+    await this.planes.lost(this.name, minutes);
   }
 
   createPolicy(rules: unknown = this.first, annotations: Json = {}): Promise<KubeObject> {

@@ -1,36 +1,31 @@
 import { join } from 'node:path';
-import { K0SMOTRON_CLUSTER_VERSIONS } from '../../src/api/kinds.ts';
+import { isDeepStrictEqual } from 'node:util';
 import { collectionPath, objectPath } from '../../src/kube/resources.ts';
 import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import type { Api, KubeObject } from './api.ts';
 import { eventually } from './eventually.ts';
-import { asArray, dig } from './json.ts';
-import { capiClusters, helmReleases } from './kinds.ts';
 import { installCrdFiles, yamlFiles } from './install-crds.ts';
+import { asArray, asRecord, asString, dig } from './json.ts';
+import { capiClusters, helmReleases, hostedClusters } from './kinds.ts';
+import {
+  begun,
+  finished,
+  running,
+  stepsToRest,
+  unreachable,
+  withoutNode,
+  withSpec,
+  woken,
+  type IsBad,
+  type Pause,
+  type Plane,
+} from './provider/model.ts';
+import { publish, timeAgo, type Place } from './provider/publish.ts';
+import { auditSpec, hasObject, specOf, type ControlPlaneKind } from './provider/specs.ts';
 
-/**
- * Kinds of control planes. Most charts read `audit.policyRef`, and one cannot. For the last two, the operator sees only
- * the nodes: it supports no served version of one, and does not know the other at all.
- */
-export type ControlPlaneKind =
-  | 'K0sControlPlane'
-  | 'K0smotronControlPlane'
-  | 'KubeadmControlPlane'
-  | 'RKE2ControlPlane'
-  | 'AWSManagedControlPlane'
-  | 'KamajiControlPlane'
-  | 'OtherControlPlane';
-
-/** The kinds for which no test needs an object. */
-const WITHOUT_OBJECT: readonly ControlPlaneKind[] = [
-  'AWSManagedControlPlane',
-  'KamajiControlPlane',
-  'OtherControlPlane',
-];
-
-type Json = Record<string, unknown>;
+export type { ControlPlaneKind };
 
 /** Installs the CRDs of the providers' control planes. */
 export async function installControlPlaneCrds(api: Api): Promise<void> {
@@ -41,84 +36,25 @@ export async function installControlPlaneCrds(api: Api): Promise<void> {
   ]);
 }
 
-/**
- * Returns the parts of a spec that a chart creates from `audit.policyRef` (docs/control-planes.md). Without a hash,
- * there are none.
- */
-export function auditSpec(kind: ControlPlaneKind, cluster: string, hash: string | undefined): Json {
-  const configMap = `${cluster}-audit-policy`;
-  const path = `/etc/audit/policy-${hash ?? ''}.yaml`;
-  const flags = { 'audit-policy-file': path, 'audit-log-path': '-' };
-  const flag = hash === undefined ? {} : flags;
-  const k0s = (extraArgs: Json) => ({
-    apiVersion: 'k0s.k0sproject.io/v1beta1',
-    kind: 'ClusterConfig',
-    metadata: { name: 'k0s' },
-    spec: { api: { extraArgs } },
-  });
-  switch (kind) {
-    case 'K0sControlPlane': {
-      const file = {
-        path,
-        permissions: '0644',
-        contentFrom: { configMapRef: { name: configMap, key: 'policy' } },
-      };
-      return { k0sConfigSpec: { files: hash === undefined ? [] : [file], k0s: k0s(flag) } };
-    }
-    case 'K0smotronControlPlane': {
-      const items = [{ key: 'policy', path: `policy-${hash ?? ''}.yaml` }];
-      const mount = { path: '/etc/audit', configMap: { name: configMap, items } };
-      return { mounts: hash === undefined ? [] : [mount], k0sConfig: k0s(flag) };
-    }
-    case 'KubeadmControlPlane': {
-      const extraVolumes = [{ name: 'audit', hostPath: '/etc/audit', mountPath: '/etc/audit' }];
-      const extraArgs = Object.entries(flags).map(([name, value]) => ({ name, value }));
-      const apiServer = { extraArgs, extraVolumes };
-      const files = [{ path, content: 'x' }];
-      return hash === undefined ? {} : { kubeadmConfigSpec: { files, clusterConfiguration: { apiServer } } };
-    }
-    case 'RKE2ControlPlane': {
-      const file = { path, contentFrom: { configMap: { name: configMap, key: 'policy' } } };
-      const extraArgs = Object.entries(flags).map(([name, value]) => `${name}=${value}`);
-      return {
-        files: hash === undefined ? [] : [file],
-        serverConfig: { kubeAPIServer: hash === undefined ? {} : { extraArgs } },
-      };
-    }
-    case 'AWSManagedControlPlane':
-    case 'KamajiControlPlane':
-    case 'OtherControlPlane':
-      return {};
-  }
+/** A state that was written to the API server. */
+export interface Published {
+  plane: Plane;
+  /** The resource version of the last write about a node. The operator cannot have seen the state before. */
+  version: number;
 }
 
-const infrastructureRef = {
-  apiGroup: 'infrastructure.cluster.x-k8s.io',
-  kind: 'AWSMachineTemplate',
-  name: 'm',
-};
-
-/** The fields that each kind requires. */
-const REQUIRED: Partial<Record<ControlPlaneKind, Json>> = {
-  K0sControlPlane: { version: 'v1.35.2+k0s.0', machineTemplate: { infrastructureRef } },
-  K0smotronControlPlane: { version: 'v1.35.2-k0s.0' },
-  KubeadmControlPlane: { version: 'v1.35.2', machineTemplate: { spec: { infrastructureRef } } },
-  RKE2ControlPlane: {
-    version: 'v1.35.2+rke2r1',
-    rolloutStrategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1 } },
-    machineTemplate: { spec: { infrastructureRef } },
-  },
-};
-
+const PAUSED = 'cluster.x-k8s.io/paused';
 /** Longer than the time that the operator waits for an API server with several nodes. */
 const LOST_MINUTES = 5;
 
-/** Returns a time in the format of the API server. */
-function timeAgo(minutes: number): string {
-  return new Date(Date.now() - minutes * 60_000).toISOString().replace(/\.\d+/, '');
-}
+/** The last state of each control plane, by the UID of its Cluster. Tests make several `ControlPlanes` for one namespace. */
+const states = new Map<string, { plane: Plane; annotations: unknown }>();
+const lastChanges = new Map<string, Promise<Published>>();
 
-/** Simulates Cluster API and its providers for one namespace. */
+/**
+ * Simulates Cluster API and its providers for one namespace: plays provider/model.ts on an API server. Nothing happens
+ * between two calls. Each call reads the spec and the pause from the objects, so Helm or kubectl may change them.
+ */
 export class ControlPlanes {
   readonly #api: Api;
   readonly #namespace: string;
@@ -128,18 +64,17 @@ export class ControlPlanes {
     this.#namespace = namespace;
   }
 
-  /** Creates the objects that a chart makes for a cluster. Without `hash`, the control plane does not use the policy. */
+  /** Creates a healthy cluster. Without `hash`, the control plane does not use the policy. */
   async create(cluster: string, kind: ControlPlaneKind, nodes = 3, hash?: string): Promise<void> {
     const namespace = this.#namespace;
-    if (!WITHOUT_OBJECT.includes(kind)) {
+    if (hasObject(kind)) {
       const [version] = controlPlaneVersions(kind);
       await this.#api.create(collectionPath(version, namespace), {
         apiVersion: `${version.group}/${version.version}`,
         kind,
         metadata: { name: cluster },
-        spec: { replicas: nodes, ...REQUIRED[kind], ...auditSpec(kind, cluster, hash) },
+        spec: specOf(kind, cluster, nodes, hash),
       });
-      await this.#api.patchStatus(objectPath(version, { namespace, name: cluster }), { version: 'v1.35.2' });
     }
     if (kind === 'K0smotronControlPlane') await this.createHosted(cluster, nodes);
     await this.#api.create(capiClusters(namespace), {
@@ -153,9 +88,8 @@ export class ControlPlanes {
 
   /** Creates the object that k0smotron makes from a K0smotronControlPlane. */
   async createHosted(cluster: string, nodes = 3): Promise<void> {
-    const [version] = K0SMOTRON_CLUSTER_VERSIONS;
-    await this.#api.create(collectionPath(version, this.#namespace), {
-      apiVersion: `${version.group}/${version.version}`,
+    await this.#api.create(hostedClusters(this.#namespace), {
+      apiVersion: 'k0smotron.io/v1beta2',
       kind: 'Cluster',
       metadata: { name: cluster },
       spec: { replicas: nodes },
@@ -170,56 +104,80 @@ export class ControlPlanes {
     return this.#api.replace(path, { ...found, spec: { ...found.spec, ...auditSpec(kind, cluster, hash) } });
   }
 
-  /** Reports the state of a rollout. With `isDone`, all nodes or pods are new and ready. */
-  async rolled(cluster: string, kind: ControlPlaneKind, isDone: boolean, nodes = 3): Promise<KubeObject> {
-    const namespace = this.#namespace;
-    const status = isDone ? 'True' : 'False';
-    const lastTransitionTime = '2026-01-01T00:00:00Z';
-    const condition = (type: string, value = 'True') => ({
-      type,
-      status: value,
-      reason: 'Test',
-      message: '',
-      lastTransitionTime,
-    });
-    const isHosted = kind === 'K0smotronControlPlane';
-    if (isHosted) {
-      const [version] = K0SMOTRON_CLUSTER_VERSIONS;
-      const path = objectPath(version, { namespace, name: cluster });
-      const conditions = [condition('ControlPlaneUpToDate', status)];
-      await this.#api.patchStatus(path, { readyReplicas: nodes, conditions });
-    }
-    const upToDate = condition('ControlPlaneMachinesUpToDate', isHosted ? 'True' : status);
-    return this.#api.patchStatus(capiClusters(namespace, cluster), {
-      conditions: [condition('ControlPlaneAvailable'), condition('ControlPlaneMachinesReady'), upToDate],
-      controlPlane: {
-        desiredReplicas: nodes,
-        replicas: nodes,
-        readyReplicas: nodes,
-        upToDateReplicas: isDone ? nodes : 0,
-      },
-    });
+  /** Updates the control plane to the values of its HelmRelease, like a chart that reads `audit.policyRef`. */
+  async followValues(cluster: string, kind: ControlPlaneKind, release: KubeObject): Promise<void> {
+    const hash = dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash');
+    await this.render(cluster, kind, typeof hash === 'string' ? hash : undefined);
   }
 
   /**
-   * Simulates an API server that fails after the last change: Cluster API has not reached it for five minutes. The
-   * operator's write of the values is dated back to before that.
+   * Skips to the start of a rollout, where all nodes are outdated. With `isDone`, skips to its end, where all run the
+   * present spec.
+   * @param nodes the size of a kind that has no object
    */
-  async lost(cluster: string): Promise<KubeObject> {
-    await this.#ageValues(cluster, LOST_MINUTES + 1);
+  rolled(cluster: string, kind: ControlPlaneKind, isDone: boolean, nodes = 3): Promise<Published> {
+    return this.#change(cluster, (plane) =>
+      (isDone ? finished : begun)(hasObject(kind) ? plane : { ...plane, replicas: nodes }),
+    );
+  }
+
+  /** Lets the controllers work for some steps, by default until they rest. Only the last state is written. */
+  step(
+    cluster: string,
+    { steps = Infinity, isBad }: { steps?: number; isBad?: IsBad } = {},
+  ): Promise<Published> {
+    return this.#change(cluster, (plane) => stepsToRest(plane, isBad).slice(0, steps).at(-1) ?? plane);
+  }
+
+  /** Deletes a Machine or pod, as a person does. */
+  deleteNode(cluster: string, name: string): Promise<Published> {
+    return this.#change(cluster, (plane) => withoutNode(plane, name));
+  }
+
+  /** Stops the provider's controller, or starts it again. */
+  idle(cluster: string, isIdle = true): Promise<Published> {
+    return this.#change(cluster, (plane) => woken({ ...plane, isIdle }));
+  }
+
+  /** Pauses a cluster in one way, or ends its pause. The conditions `Paused` follow with the next step. */
+  async pause(cluster: string, pause: Pause | undefined): Promise<Published> {
+    const { cluster: found, controlPlane } = await this.#read(cluster);
+    const annotated = (way: Pause) => ({
+      metadata: { annotations: { [PAUSED]: pause === way ? '' : null } },
+    });
+    await this.#api.mergePatch(found.path, {
+      ...annotated('cluster-annotation'),
+      spec: { paused: pause === 'spec' ? true : null },
+    });
+    if (controlPlane !== undefined)
+      await this.#api.mergePatch(controlPlane.path, annotated('control-plane-annotation'));
+    return this.step(cluster, { steps: 0 });
+  }
+
+  /** Makes the API servers stop answering, and lets Cluster API report it. No node changes. */
+  down(cluster: string): Promise<Published> {
+    return this.#change(cluster, unreachable);
+  }
+
+  /**
+   * Does the same as `down`, but dates it back, and the operator's write of the values to before that. It also sets
+   * ControlPlaneAvailable to Unknown, which a real K0sControlPlane never causes.
+   */
+  async lost(cluster: string, minutes = LOST_MINUTES): Promise<KubeObject> {
+    await this.#ageValues(cluster, minutes + 1);
+    await this.down(cluster);
     const path = capiClusters(this.#namespace, cluster);
     const { status } = await this.#api.get(path);
-    const available = {
-      type: 'ControlPlaneAvailable',
-      status: 'Unknown',
-      reason: 'Test',
-      message: '',
-      lastTransitionTime: timeAgo(LOST_MINUTES),
+    const lastTransitionTime = timeAgo(minutes);
+    const dated: Record<string, object> = {
+      ControlPlaneAvailable: { status: 'Unknown', reason: 'AvailableUnknown', lastTransitionTime },
+      RemoteConnectionProbe: { lastTransitionTime },
     };
-    const others = asArray(status?.conditions ?? [], 'conditions').filter(
-      (condition) => dig(condition, 'type') !== available.type,
-    );
-    return this.#api.patchStatus(path, { conditions: [available, ...others] });
+    const conditions = asArray(status?.conditions, 'conditions').map((each) => ({
+      ...asRecord(each, 'condition'),
+      ...dated[String(dig(each, 'type'))],
+    }));
+    return this.#api.patchStatus(path, { conditions });
   }
 
   /**
@@ -242,9 +200,48 @@ export class ControlPlanes {
     });
   }
 
-  /** Updates the control plane to the values of its HelmRelease, like a chart that reads `audit.policyRef`. */
-  async followValues(cluster: string, kind: ControlPlaneKind, release: KubeObject): Promise<void> {
-    const hash = dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash');
-    await this.render(cluster, kind, typeof hash === 'string' ? hash : undefined);
+  /** Changes the state of a control plane and writes it, after all earlier changes of that control plane. */
+  #change(cluster: string, change: (plane: Plane) => Plane): Promise<Published> {
+    const key = `${this.#namespace}/${cluster}`;
+    const run = () => this.#changeNow(cluster, change);
+    const next = lastChanges.get(key)?.then(run, run) ?? run();
+    lastChanges.set(key, next);
+    return next;
   }
+
+  async #changeNow(cluster: string, change: (plane: Plane) => Plane): Promise<Published> {
+    const place = await this.#read(cluster);
+    const { uid } = place.cluster.object.metadata;
+    const { spec = { replicas: 3 }, metadata } = place.controlPlane?.object ?? {};
+    const { generation = 1, annotations } = metadata ?? {};
+    const before = states.get(uid);
+    let plane = before?.plane ?? running(cluster, kindOf(place.cluster.object), spec, generation);
+    if (plane.desired.generation !== generation) plane = withSpec(plane, spec, generation);
+    plane = { ...plane, pause: pauseOf(place) };
+    plane = change(isDeepStrictEqual(before?.annotations, annotations) ? plane : woken(plane));
+    states.set(uid, { plane, annotations });
+    return { plane, version: await publish(place, plane, before?.plane) };
+  }
+
+  async #read(cluster: string): Promise<Place> {
+    const [api, namespace] = [this.#api, this.#namespace];
+    const get = async (path: string) => ({ path, object: await api.get(path) });
+    const found = await get(capiClusters(namespace, cluster));
+    const kind = kindOf(found.object);
+    const name = asString(dig(found.object, 'spec', 'controlPlaneRef', 'name'), 'controlPlaneRef.name');
+    const controlPlane = hasObject(kind)
+      ? await get(objectPath(controlPlaneVersions(kind)[0], { namespace, name }))
+      : undefined;
+    return { api, namespace, cluster: found, controlPlane };
+  }
+}
+
+function kindOf(cluster: KubeObject): ControlPlaneKind {
+  return dig(cluster, 'spec', 'controlPlaneRef', 'kind') as ControlPlaneKind;
+}
+
+function pauseOf({ cluster, controlPlane }: Place): Pause | undefined {
+  if (cluster.object.spec?.paused === true) return 'spec';
+  if (controlPlane?.object.metadata.annotations?.[PAUSED] !== undefined) return 'control-plane-annotation';
+  return cluster.object.metadata.annotations?.[PAUSED] === undefined ? undefined : 'cluster-annotation';
 }

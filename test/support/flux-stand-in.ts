@@ -37,6 +37,8 @@ export interface RunOptions {
   skip?: (release: KubeObject) => boolean;
   /** Simulates the effects of the cluster's chart, before the upgrade has succeeded. */
   upgrade?: (release: KubeObject) => Promise<void>;
+  /** Simulates the rollout of the nodes, for which Flux does not wait. */
+  upgraded?: (release: KubeObject) => Promise<void>;
 }
 
 export interface RunningStandIn {
@@ -69,7 +71,7 @@ export function fluxStandIn(api: Api): FluxStandIn {
 function run(
   api: Api,
   write: (release: KubeObject, outcome: Outcome) => Promise<KubeObject>,
-  { namespace, intervalMs = 200, upgradeMs = 0, skip = () => false, upgrade }: RunOptions,
+  { namespace, intervalMs = 200, upgradeMs = 0, skip = () => false, upgrade, upgraded }: RunOptions,
 ): RunningStandIn {
   const abort = new AbortController();
   const begun = new Map<string, number>();
@@ -87,6 +89,7 @@ function run(
     await upgrade?.(release);
     await write(release, 'succeeded');
     begun.delete(key);
+    await upgraded?.(release);
   };
   const loop = async (): Promise<void> => {
     while (!abort.signal.aborted) {

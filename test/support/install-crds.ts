@@ -14,7 +14,7 @@ import { readDocuments } from './read-documents.ts';
  * - `kcm`: a stand-in for KCM >= 1.10's ClusterAuditPolicy, ClusterDeployment and Management.
  * - `kcm-1.9`: this project's ClusterAuditPolicy beside stand-ins for KCM < 1.10's ClusterDeployment and Management.
  *
- * Each comes with Flux' HelmRelease and Cluster API's Cluster.
+ * Each comes with Flux' HelmRelease and Cluster API's Cluster and Machine.
  */
 export type CrdSet = 'standalone' | 'kcm' | 'kcm-1.9';
 

@@ -4,6 +4,10 @@ import { isSettled } from './flux-status.ts';
 import { fluxStandIn, type FluxStandIn } from './flux-stand-in.ts';
 import { dig } from './json.ts';
 import { helmReleases } from './kinds.ts';
+import { isUpToDate } from './provider/model.ts';
+
+/** Enough for the provider to see the spec, and for the Cluster to report outdated nodes. */
+const STEPS_BEFORE_FLUX = 2;
 
 /** A state of a cluster at one resource version. The versions of all kinds have a common order. */
 interface Step {
@@ -34,8 +38,8 @@ export class Providers {
    */
   readonly #begun: (Step & { isMended: boolean })[] = [];
   readonly #ended: Step[] = [];
-  /** The generation that broke each cluster. */
-  readonly broken = new Map<string, number | undefined>();
+  /** The clusters that have a dead node. */
+  readonly broken = new Set<string>();
 
   constructor(
     api: Api,
@@ -72,36 +76,32 @@ export class Providers {
     this.#busy.add(name);
     while (this.#dirty.delete(name)) {
       const release = await this.#api.get(helmReleases(this.#namespace, name));
-      const { generation } = release.metadata;
       const hash = hashOf(release);
       const isInstalled = dig(release, 'status', 'history', 0) !== undefined;
       // The first policy arrives before the installation, which is faster than a change.
       if (hash === undefined && !isInstalled) continue;
-      if (isSettled(release) || this.broken.get(name) === generation) continue;
-      const end = this.#isDeadly(name, hash)
-        ? await this.#break(name, generation)
-        : await this.#roll(name, release);
-      this.#ended.push({ name, hash, version: Number(end.metadata.resourceVersion) });
+      if (isSettled(release)) continue;
+      this.#ended.push({ name, hash, version: await this.#roll(name, release) });
     }
     this.#busy.delete(name);
   }
 
-  async #break(name: string, generation: number | undefined): Promise<KubeObject> {
-    this.broken.set(name, generation);
-    return this.#flux.stall(this.#namespace, name);
-  }
-
   /**
-   * Rolls out a control plane. The conditions change before Flux is done, because the operator trusts them only some
-   * seconds later.
+   * Rolls out a control plane. Flux is Ready while the first node is replaced, also if that node never starts.
+   * @returns the resource version at which the nodes are all new, or one is dead
    */
-  async #roll(name: string, release: KubeObject): Promise<KubeObject> {
-    const { kind, nodes } = this.#shapeOf(name);
-    await this.#planes.rolled(name, kind, false, nodes);
-    await this.#planes.followValues(name, kind, release);
+  async #roll(name: string, release: KubeObject): Promise<number> {
+    const isBad = (hash: unknown) => this.#isDeadly(name, hash);
+    await this.#planes.followValues(name, this.#shapeOf(name).kind, release);
+    const { plane } = await this.#planes.step(name, { steps: STEPS_BEFORE_FLUX, isBad });
     await this.#flux.settle(this.#namespace, name);
-    this.broken.delete(name);
-    return this.#planes.rolled(name, kind, true, nodes);
+    // A correction waits behind a dead node. Here a person deletes it, now that the provider has the new spec.
+    for (const node of plane.nodes)
+      if (node.state === 'dead' && !isUpToDate(plane, node)) await this.#planes.deleteNode(name, node.name);
+    const end = await this.#planes.step(name, { isBad });
+    if (end.plane.nodes.some(({ state }) => state === 'dead')) this.broken.add(name);
+    else this.broken.delete(name);
+    return end.version;
   }
 
   /** Returns the clusters whose values name this hash. */

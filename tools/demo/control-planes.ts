@@ -1,87 +1,58 @@
-import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
-import { objectPath } from '../../src/kube/resources.ts';
-import type { Api } from '../../test/support/api.ts';
+import type { Api, KubeObject } from '../../test/support/api.ts';
+import { ControlPlanes } from '../../test/support/control-planes.ts';
 import { dig } from '../../test/support/json.ts';
 import { capiClusters, configMaps } from '../../test/support/kinds.ts';
-import type { KubeObject } from '../../test/support/kube-object.ts';
+import { statefulSetName } from '../../test/support/provider/specs.ts';
 import { NAMESPACE } from './examples.ts';
 
 /** The clusters that have objects of Cluster API. */
 export const SHOPS = ['shop-1', 'shop-2', 'shop-3'];
 
-const KIND = 'K0sControlPlane';
-const NODES = 3;
-const OPTIONS = { fieldManager: 'helm-controller', force: true };
+const KIND = 'K0smotronControlPlane';
 
-/**
- * Simulates the chart of a cluster, its provider and Cluster API: all nodes get the policy at once. A policy that logs
- * every body makes them fail.
- */
-export async function replaceNodes(api: Api, release: KubeObject): Promise<void> {
-  const { name } = release.metadata;
-  const hash = dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash');
-  if (!SHOPS.includes(name) || typeof hash !== 'string') return;
-  const [version] = controlPlaneVersions(KIND);
-  await api.apply(
-    objectPath(version, { namespace: NAMESPACE, name }),
-    {
-      apiVersion: `${version.group}/${version.version}`,
-      kind: KIND,
-      metadata: { name },
-      spec: specOf(name, `/etc/audit/policy-${hash}.yaml`),
-    },
-    OPTIONS,
-  );
-  await api.apply(
-    capiClusters(NAMESPACE, name),
-    {
-      apiVersion: 'cluster.x-k8s.io/v1beta2',
-      kind: 'Cluster',
-      metadata: { name, labels: { 'helm.toolkit.fluxcd.io/name': name } },
-      spec: { controlPlaneRef: { apiGroup: version.group, kind: KIND, name } },
-    },
-    OPTIONS,
-  );
-  const { data } = await api.get(configMaps(NAMESPACE, `${name}-audit-policy`));
-  const isAlive = data?.policy?.endsWith('- level: RequestResponse\n') !== true;
-  await api.patchStatus(capiClusters(NAMESPACE, name), statusOf(isAlive));
-}
+export const podOf = (shop: string): string => `${statefulSetName(shop)}-0`;
 
-function specOf(cluster: string, path: string): object {
-  const contentFrom = { configMapRef: { name: `${cluster}-audit-policy`, key: 'policy' } };
-  const extraArgs = { 'audit-policy-file': path, 'audit-log-path': '-' };
-  return {
-    replicas: NODES,
-    version: 'v1.35.2+k0s.0',
-    machineTemplate: { infrastructureRef: { kind: 'OpenStackMachineTemplate', name: cluster } },
-    k0sConfigSpec: {
-      files: [{ path, permissions: '0644', contentFrom }],
-      k0s: {
-        apiVersion: 'k0s.k0sproject.io/v1beta1',
-        kind: 'ClusterConfig',
-        metadata: { name: 'k0s' },
-        spec: { api: { extraArgs } },
-      },
-    },
-  };
-}
+/** Simulates the charts of the shops, k0smotron and Cluster API. Each control plane is one pod. */
+export class Shops {
+  readonly #api: Api;
+  readonly #planes: ControlPlanes;
+  /** The hashes of policies that log every body. A pod does not start with them. */
+  readonly #bad = new Set<string | undefined>();
 
-function statusOf(isAlive: boolean): Record<string, unknown> {
-  const types = ['ControlPlaneAvailable', 'ControlPlaneMachinesReady', 'ControlPlaneMachinesUpToDate'];
-  const ready = isAlive ? NODES : 0;
-  return {
-    conditions: types.map((type) => ({
-      type,
-      status: isAlive ? 'True' : 'False',
-      reason: 'Demo',
-      message: '',
-      lastTransitionTime: new Date().toISOString().replace(/\.\d+/, ''),
-    })),
-    controlPlane: {
-      desiredReplicas: NODES,
-      replicas: NODES,
-      readyReplicas: ready,
-      upToDateReplicas: ready,
-    },
-  };
+  constructor(api: Api) {
+    this.#api = api;
+    this.#planes = new ControlPlanes(api, NAMESPACE);
+  }
+
+  /** Renders the chart, and lets the new spec reach the StatefulSet. */
+  async upgrade(release: KubeObject): Promise<void> {
+    const { name } = release.metadata;
+    const hash = dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash');
+    if (!SHOPS.includes(name) || typeof hash !== 'string') return;
+    const { data } = await this.#api.get(configMaps(NAMESPACE, `${name}-audit-policy`));
+    if (data?.policy?.endsWith('- level: RequestResponse\n') === true) this.#bad.add(hash);
+    if (await this.#exists(name)) await this.#planes.render(name, KIND, hash);
+    else await this.#planes.create(name, KIND, 1, hash);
+    await this.#planes.step(name, { steps: 2 });
+  }
+
+  async replacePods(name: string): Promise<void> {
+    if (SHOPS.includes(name) && (await this.#exists(name)))
+      await this.#planes.step(name, { isBad: (hash) => this.#bad.has(hash) });
+  }
+
+  /** Whether a new pod would get a good policy. */
+  async isCorrected(name: string): Promise<boolean> {
+    const { plane } = await this.#planes.step(name, { steps: 0 });
+    return !this.#bad.has(plane.target.hash);
+  }
+
+  async deletePod(name: string): Promise<void> {
+    await this.#planes.deleteNode(name, podOf(name));
+    await this.replacePods(name);
+  }
+
+  async #exists(name: string): Promise<boolean> {
+    return (await this.#api.find(capiClusters(NAMESPACE, name))) !== undefined;
+  }
 }

@@ -9,17 +9,21 @@ import { fluxStandIn, type RunningStandIn } from '../../test/support/flux-stand-
 import { installCrdFiles, installCrds } from '../../test/support/install-crds.ts';
 import { installRbac, operatorKubeconfig } from '../../test/support/install-rbac.ts';
 import { namespaces } from '../../test/support/kinds.ts';
-import { replaceNodes } from './control-planes.ts';
+import { Shops } from './control-planes.ts';
 import { NAMESPACE } from './examples.ts';
 
 const OPERATOR = 'audit-policy-operator';
 const OPERATOR_GRACE_MS = 5_000;
-const CONTROL_PLANE_CRD = 'test/crds/control-planes/controlplane.cluster.x-k8s.io_k0scontrolplanes.yaml';
+const CONTROL_PLANE_CRDS = [
+  'controlplane.cluster.x-k8s.io_k0smotroncontrolplanes.yaml',
+  'k0smotron.io_clusters.yaml',
+].map((file) => join(REPO_ROOT, 'test/crds/control-planes', file));
 
 /** All processes of the demo. They are started one after the other, and stopped together. */
 export class Stage {
   readonly api: Api;
   readonly controlPlane: ControlPlane;
+  readonly shops: Shops;
   #standIn: RunningStandIn | undefined;
   #operator: Daemon | undefined;
   readonly #pids: number[] = [];
@@ -27,6 +31,7 @@ export class Stage {
   private constructor(controlPlane: ControlPlane, api: Api) {
     this.controlPlane = controlPlane;
     this.api = api;
+    this.shops = new Shops(api);
     const { etcd, apiserver } = controlPlane.pids();
     this.#pids.push(etcd, ...(apiserver === undefined ? [] : [apiserver]));
   }
@@ -46,7 +51,7 @@ export class Stage {
   async install(): Promise<string[]> {
     const names = [
       ...(await installCrds(this.api)),
-      ...(await installCrdFiles(this.api, [join(REPO_ROOT, CONTROL_PLANE_CRD)])),
+      ...(await installCrdFiles(this.api, CONTROL_PLANE_CRDS)),
     ];
     await installRbac(this.api);
     const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE } };
@@ -61,7 +66,8 @@ export class Stage {
   startFluxStandIn(): void {
     this.#standIn = fluxStandIn(this.api).run({
       namespace: NAMESPACE,
-      upgrade: (release) => replaceNodes(this.api, release),
+      upgrade: (release) => this.shops.upgrade(release),
+      upgraded: ({ metadata }) => this.shops.replacePods(metadata.name),
     });
   }
 

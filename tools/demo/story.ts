@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { deploymentManifest, releaseManifest } from '../../test/support/fleet.ts';
 import { asRecord, dig } from '../../test/support/json.ts';
 import { auditPolicies, configMaps, coreEvents, helmReleases } from '../../test/support/kinds.ts';
-import { SHOPS } from './control-planes.ts';
+import { podOf, SHOPS } from './control-planes.ts';
 import { apply, type Manifest, NAMESPACE, policyOf, readExamples, renamed } from './examples.ts';
 import { seconds } from './layout.ts';
 import type { Play } from './play.ts';
@@ -166,7 +166,7 @@ async function badEdit(play: Play): Promise<void> {
     'A valid policy can still break a control plane. The others keep what they have, and the correction reaches the broken one first.',
   );
   terminal.note(
-    'These control planes are simulated, and the edit kills one. In a real fleet, the operator reports that within five minutes. Here, each minute of its waiting takes a second.',
+    'These control planes are simulated. Each is one pod, and the edit kills one. In a real fleet, the operator reports that after 15 minutes. Here, each minute of its waiting takes a second.',
   );
   const edit = (rules: object[]) => apply(stage.api, policyOf('shops', { rules }));
   const untilAllRead = async (old?: string) => {
@@ -197,6 +197,10 @@ async function badEdit(play: Play): Promise<void> {
   terminal.act('kubectl apply -f shops.yaml     # RequestResponse for secrets only');
   const bad = await play.hash(broken);
   await edit([{ level: 'RequestResponse', resources: [{ resources: ['secrets'] }] }, { level: 'Metadata' }]);
+  await play.until(`the StatefulSet of ${broken} has the correction`, () => stage.shops.isCorrected(broken));
+  terminal.note('A StatefulSet waits for its broken pod for ever, so a person must delete that pod.');
+  terminal.act(`kubectl delete pod ${podOf(broken)}`);
+  await stage.shops.deletePod(broken);
   await play.untilReason(broken, 'Succeeded', 'The control plane reads it', bad);
   await untilAllRead(before);
   await play.status(broken);

@@ -1,0 +1,309 @@
+import { dig } from '../json.ts';
+import { hashIn, statefulSetName, type ControlPlaneKind, type Json } from './specs.ts';
+
+/**
+ * A pure model of a control plane under Cluster API and its provider. It has no clock: `step` makes the next thing
+ * happen. test/unit/support/provider.test.ts compares it with recordings of the real controllers.
+ */
+export interface Plane {
+  readonly cluster: string;
+  readonly kind: ControlPlaneKind;
+  readonly replicas: number;
+  /** The spec of the control-plane object. */
+  readonly desired: Revision;
+  /** The last spec that the provider has seen. k0smotron has written it into the StatefulSet. */
+  readonly accepted: Revision;
+  /** The spec that new nodes get. It differs from `accepted` until the StatefulSet's controller has seen that. */
+  readonly target: Revision;
+  /** The spec of the last rollout that reached all nodes. */
+  readonly current: Made;
+  /** Machines, oldest first, or pods, by their ordinal. */
+  readonly nodes: readonly Node[];
+  /** Counts the Machines ever made, so that each has a new name. */
+  readonly machinesMade: number;
+  readonly pause: Pause | undefined;
+  /** Whether the provider's controller is down, or does not get to this object. */
+  readonly isIdle: boolean;
+  /** Whether no API server answers, whatever the nodes report. */
+  readonly isDown: boolean;
+  /** Whether k0smotron got the spec while the Cluster was paused. The end of the pause does not wake it. */
+  readonly hasMissedSpec: boolean;
+  /** The status of the control-plane object. */
+  readonly ownReport: Report;
+  /** The status of the Cluster, which repeats `ownReport` one step later. */
+  readonly clusterReport: Report;
+}
+
+export interface Revision {
+  readonly generation: number;
+  readonly spec: Json;
+  /** The hash of the audit policy; undefined without one. */
+  readonly hash: string | undefined;
+}
+
+/** The spec that a node was made from. */
+export interface Made {
+  readonly revision: Revision;
+  /** Whether the node must be replaced even if it has the right policy, as in a Kubernetes upgrade. */
+  readonly isOutdated?: boolean;
+}
+
+export interface Node extends Made {
+  readonly name: string;
+  /** A `dead` node has never started: its Machine has no Node, or its pod is not ready. */
+  readonly state: 'starting' | 'ready' | 'dead' | 'deleting';
+}
+
+/** `spec.paused` of the Cluster, or annotation `cluster.x-k8s.io/paused` on one of the two objects. */
+export type Pause = 'spec' | 'cluster-annotation' | 'control-plane-annotation';
+export type Status = 'True' | 'False' | 'Unknown';
+
+export interface Report {
+  readonly generation: number;
+  readonly available: Status;
+  readonly machinesReady: Status;
+  readonly machinesUpToDate: Status;
+  readonly isReachable: boolean;
+  readonly isPaused: boolean;
+  readonly present: number;
+  readonly ready: number;
+  readonly upToDate: number;
+}
+
+/** Tells whether an API server fails to start with this policy. */
+export type IsBad = (hash: string | undefined) => boolean;
+
+export const isHosted = ({ kind }: Pick<Plane, 'kind'>): boolean => kind === 'K0smotronControlPlane';
+const isK0s = ({ kind }: Pick<Plane, 'kind'>): boolean => kind === 'K0sControlPlane';
+
+/** Returns a healthy control plane whose nodes all run this spec. */
+export function running(cluster: string, kind: ControlPlaneKind, spec: Json, generation = 1): Plane {
+  const revision = { generation, spec, hash: hashIn(spec) };
+  return finished({
+    cluster,
+    kind,
+    replicas: Number(spec.replicas),
+    desired: revision,
+    accepted: revision,
+    target: revision,
+    current: { revision },
+    nodes: [],
+    machinesMade: 0,
+    pause: undefined,
+    isIdle: false,
+    isDown: false,
+    hasMissedSpec: false,
+    ownReport: NO_REPORT,
+    clusterReport: NO_REPORT,
+  });
+}
+
+/** Writes a new spec, as Helm does. No status changes before the next step. */
+export function withSpec(plane: Plane, spec: Json, generation = plane.desired.generation + 1): Plane {
+  return {
+    ...plane,
+    replicas: Number(spec.replicas),
+    desired: { generation, spec, hash: hashIn(spec) },
+    hasMissedSpec: isHosted(plane) && plane.pause === 'spec',
+  };
+}
+
+/** Makes the provider look at the object again, as a new annotation or its own restart does. */
+export function woken(plane: Plane): Plane {
+  return plane.pause === 'spec' ? plane : { ...plane, hasMissedSpec: false };
+}
+
+/** Deletes a Machine or pod, as a person or a MachineHealthCheck does. */
+export function withoutNode(plane: Plane, name: string): Plane {
+  if (!plane.nodes.some((node) => node.name === name))
+    throw new Error(`${plane.cluster} has no node ${name}`);
+  return { ...plane, nodes: plane.nodes.filter((node) => node.name !== name) };
+}
+
+/** Skips to the start of a rollout: the provider has seen the spec, reports all nodes as outdated, and has replaced none. */
+export function begun(plane: Plane): Plane {
+  const nodes = plane.nodes.map((node) => ({ ...node, isOutdated: true }));
+  const current = { ...plane.current, isOutdated: true };
+  return reported({ ...plane, accepted: plane.desired, target: plane.desired, current, nodes });
+}
+
+/** Skips to the end of a good rollout, also past a pause or a dead node. */
+export function finished(plane: Plane): Plane {
+  let next: Plane = { ...plane, accepted: plane.desired, target: plane.desired, isDown: false };
+  const kept = plane.nodes.filter((node) => node.state === 'ready' && isUpToDate(next, node));
+  next = { ...next, nodes: kept.slice(0, plane.replicas) };
+  while (next.nodes.length < plane.replicas) next = withNewNode(next, 'ready');
+  return reported(completed(next));
+}
+
+/** Skips to the moment when the controllers have noticed that no API server answers. */
+export function unreachable(plane: Plane): Plane {
+  return reported({ ...plane, isDown: true });
+}
+
+/** Lets the next thing happen, and the controllers report it. A control plane at rest stays as it is. */
+export function step(plane: Plane, isBad: IsBad = () => false): Plane {
+  const next = completed(act(plane, isBad));
+  const isClusterPaused = plane.pause === 'spec' || plane.pause === 'cluster-annotation';
+  return {
+    ...next,
+    ownReport: isWorking(plane)
+      ? reportOf(next)
+      : { ...plane.ownReport, isPaused: plane.isIdle ? plane.ownReport.isPaused : isProviderPaused(plane) },
+    clusterReport: isClusterPaused
+      ? { ...plane.clusterReport, isPaused: true }
+      : { ...plane.ownReport, isPaused: false, isReachable: isReachable(next) },
+  };
+}
+
+/** Returns the states from the next step until nothing changes any more. */
+export function stepsToRest(plane: Plane, isBad?: IsBad): Plane[] {
+  const next = step(plane, isBad);
+  return JSON.stringify(next) === JSON.stringify(plane) ? [] : [next, ...stepsToRest(next, isBad)];
+}
+
+/**
+ * Returns how a Helm upgrade of the control plane ends. Helm waits until the provider has seen the spec, but not for
+ * the nodes.
+ */
+export function fluxOutcome(plane: Plane): 'succeeded' | 'stalled' {
+  return plane.isIdle || isProviderPaused(plane) ? 'stalled' : 'succeeded';
+}
+
+/** Whether a node has the spec that the provider rolls out. A dead node counts, too. */
+export function isUpToDate({ target }: Plane, node: Made): boolean {
+  return node.isOutdated !== true && node.revision.hash === target.hash;
+}
+
+/** Whether the Machine gets a Node. A k0s controller runs no kubelet without `--enable-worker`. */
+export function hasKubelet(plane: Plane, { revision }: Made): boolean {
+  const args = dig(revision.spec, 'k0sConfigSpec', 'args');
+  return (
+    !isK0s(plane) ||
+    (Array.isArray(args) && args.some((arg) => /^--enable-worker(=true)?$/.test(String(arg))))
+  );
+}
+
+/** Returns the status of a Machine's condition Ready. */
+export function readiness(plane: Plane, node: Node): Status {
+  switch (node.state) {
+    case 'starting':
+      return isK0s(plane) ? 'False' : 'Unknown';
+    case 'ready':
+      return hasKubelet(plane, node) ? 'True' : 'Unknown';
+    case 'dead':
+      return isK0s(plane) ? 'Unknown' : 'False';
+    case 'deleting':
+      return 'False';
+  }
+}
+
+/** The annotation on the Cluster alone stops no provider. */
+const isProviderPaused = ({ pause }: Plane): boolean =>
+  pause === 'spec' || pause === 'control-plane-annotation';
+const isWorking = (plane: Plane): boolean =>
+  !plane.isIdle && !isProviderPaused(plane) && !plane.hasMissedSpec;
+const isReady = ({ state }: Node): boolean => state === 'ready';
+const isReachable = (plane: Plane): boolean => !plane.isDown && plane.nodes.some(isReady);
+
+function act(plane: Plane, isBad: IsBad): Plane {
+  const { desired, accepted, target, nodes } = plane;
+  if (isWorking(plane) && accepted.generation !== desired.generation)
+    return { ...plane, accepted: desired, target: isHosted(plane) ? target : desired };
+  if (target.generation !== accepted.generation) return { ...plane, target: accepted };
+  // The StatefulSet's controller and the kubelet go on without k0smotron.
+  if (!isHosted(plane) && !isWorking(plane)) return plane;
+  const starting = nodes.find(({ state }) => state === 'starting');
+  if (starting !== undefined)
+    return withState(plane, [starting], isBad(starting.revision.hash) ? 'dead' : 'ready');
+  if (nodes.some(({ state }) => state === 'deleting'))
+    return { ...plane, nodes: nodes.filter(({ state }) => state !== 'deleting') };
+  return isHosted(plane) ? rollPods(plane) : rollMachines(plane);
+}
+
+/** Replaces the pods from the highest ordinal down, and waits without a timeout for one that is not ready. */
+function rollPods(plane: Plane): Plane {
+  if (!plane.nodes.every(isReady)) return plane;
+  if (plane.nodes.length < plane.replicas) return withNewNode(plane, 'starting');
+  const old = plane.nodes.findLast((node, ordinal) => ordinal >= plane.replicas || !isUpToDate(plane, node));
+  return old === undefined ? plane : withoutNode(plane, old.name);
+}
+
+/** Adds a Machine before it removes an old one, and waits without a timeout for one that is not ready. */
+function rollMachines(plane: Plane): Plane {
+  const { nodes, replicas } = plane;
+  const outdated = nodes.filter((node) => !isUpToDate(plane, node));
+  if (nodes.length <= replicas) {
+    const isNeeded = nodes.length < replicas || outdated.length > 0;
+    return isNeeded && nodes.every(isReady) ? withNewNode(plane, 'starting') : plane;
+  }
+  const oldest = outdated[0] ?? nodes[0];
+  // kubeadm asks only the Machines that stay to be healthy. After an exact undo, the dead one is the only outdated one.
+  const mustBeReady = isK0s(plane) ? nodes : nodes.filter((node) => node !== oldest);
+  if (oldest === undefined || !mustBeReady.every(isReady)) return plane;
+  // k0smotron 2.1.0 deleted all old Machines at once in 3 of 4 recorded rollouts.
+  return withState(plane, isK0s(plane) ? [oldest, ...outdated] : [oldest], 'deleting');
+}
+
+function completed(plane: Plane): Plane {
+  const done = plane.nodes.filter((node) => isReady(node) && isUpToDate(plane, node));
+  return done.length < plane.replicas ? plane : { ...plane, current: { revision: plane.target } };
+}
+
+function withState(plane: Plane, which: readonly Node[], state: Node['state']): Plane {
+  return { ...plane, nodes: plane.nodes.map((node) => (which.includes(node) ? { ...node, state } : node)) };
+}
+
+function withNewNode(plane: Plane, state: Node['state']): Plane {
+  const { cluster, nodes, target: revision, machinesMade } = plane;
+  if (!isHosted(plane)) {
+    const name = `${cluster}-m${String(machinesMade)}`;
+    return { ...plane, nodes: [...nodes, { name, revision, state }], machinesMade: machinesMade + 1 };
+  }
+  const nameOf = (ordinal: number) => `${statefulSetName(cluster)}-${String(ordinal)}`;
+  const gap = nodes.findIndex(({ name }, ordinal) => name !== nameOf(ordinal));
+  const ordinal = gap === -1 ? nodes.length : gap;
+  return { ...plane, nodes: nodes.toSpliced(ordinal, 0, { name: nameOf(ordinal), revision, state }) };
+}
+
+/** Lets both objects report the present state, without their usual lag. */
+function reported(plane: Plane): Plane {
+  const report = reportOf(plane);
+  return { ...plane, hasMissedSpec: false, ownReport: report, clusterReport: report };
+}
+
+function reportOf(plane: Plane): Report {
+  const active = plane.nodes.filter(({ state }) => state !== 'deleting');
+  // A hosted control plane has no Machines, so both conditions about them are always True.
+  const machines = isHosted(plane) ? [] : plane.nodes;
+  const statuses = machines.map((node) => readiness(plane, node));
+  return {
+    generation: plane.accepted.generation,
+    available: availability(plane),
+    machinesReady: (['False', 'Unknown'] as const).find((status) => statuses.includes(status)) ?? 'True',
+    machinesUpToDate: machines.every((node) => isUpToDate(plane, node)) ? 'True' : 'False',
+    isReachable: isReachable(plane),
+    isPaused: false,
+    present: active.length,
+    ready: active.filter(isReady).length,
+    upToDate: active.filter((node) => isUpToDate(plane, node)).length,
+  };
+}
+
+function availability(plane: Plane): Status {
+  // K0sControlPlane never takes Available back.
+  if (isReachable(plane) || isK0s(plane)) return 'True';
+  return isHosted(plane) ? 'False' : 'Unknown';
+}
+
+const NO_REPORT: Report = {
+  generation: 0,
+  available: 'Unknown',
+  machinesReady: 'Unknown',
+  machinesUpToDate: 'Unknown',
+  isReachable: false,
+  isPaused: false,
+  present: 0,
+  ready: 0,
+  upToDate: 0,
+};
