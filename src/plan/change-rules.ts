@@ -13,11 +13,11 @@ import {
 import { controlPlaneNumber, sentences, unreadableWave } from './messages.ts';
 import { durationText } from '../text/format.ts';
 import type { ClusterAuditPolicy } from './observed/audit-policy.ts';
-import { isOpen, NO_POLICY } from './observed/changes.ts';
+import { isFinished, isOpen, NO_POLICY } from './observed/changes.ts';
 import { ELSEWHERE } from './observed/revision.ts';
 import { propagationOf } from './policy-status.ts';
 import { isUntouched } from './rollout/observation.ts';
-import { correctionAdvice, obstacleOf, whyNotConsumed } from './rollout/report.ts';
+import { correctionAdvice, nodeSentence, obstacleOf, whyNotConsumed } from './rollout/report.ts';
 import { isBrokenBy } from './rollout/revision-writes.ts';
 import type { FailedCheck, PlanSettings } from './types.ts';
 
@@ -143,9 +143,10 @@ function inProgress(cluster: Assessment, change: Change): FailedCheck | undefine
   const { helmRelease, rollout } = cluster;
   const { nodes, phase, record } = rollout;
   if (record === undefined || !isOpen(phase)) return undefined;
-  // A rollout that has not begun, and will not begin by itself, can be replaced.
+  // A rollout that replaces no node, and will not end by itself, gives way to the next one.
   const isAbandoned = phase === 'stuck' || helmRelease?.failure !== undefined;
-  if (isAbandoned && (nodes === 'unchanged' || isUntouched(cluster, rollout))) return undefined;
+  if (isAbandoned && (nodes === 'unchanged' || nodes === 'unknown' || isUntouched(cluster, rollout)))
+    return undefined;
   const last = record.hash === NO_POLICY ? 'without an audit policy' : `of hash ${record.hash}`;
   return {
     reason: 'RollInProgress',
@@ -193,7 +194,11 @@ function unhealthy(cluster: Assessment, change: Change): FailedCheck | undefined
   if (problem === undefined) return undefined;
   return {
     reason: 'ControlPlaneUnwell',
-    message: sentences(problem, `${named(change)} waits until the control plane is healthy.`, wayOut(change)),
+    message: sentences(
+      problem,
+      `${named(change)} waits until the control plane is healthy.`,
+      nodeSentence(cluster, isFinished(cluster.rollout.phase)) ?? wayOut(change),
+    ),
     requeueAfterMs: cluster.settings.lookAgainMs,
   };
 }

@@ -1,13 +1,25 @@
 import { parseArgs } from 'node:util';
 import { playHistory } from '../unit/controllers/rollout-model/history.ts';
+import { isException } from '../unit/controllers/rollout-model/promises.ts';
 
-/** Plays 5,000 random histories of the unit test. `ROLLOUT_MODEL=SEED+1` makes the unit test print the one with this seed. */
-const COUNT = 5000;
-const { values } = parseArgs({ options: { seed: { type: 'string', default: '1' } } });
-const first = Number(values.seed);
-for (let seed = first; seed < first + COUNT; seed += 1) {
-  const breaches = await playHistory(seed);
-  if (breaches.length === 0) continue;
-  console.log(`seed ${seed}: ${breaches.join('; ')}`);
-  process.exitCode = 1;
+/**
+ * Plays random histories of a fleet, and counts the broken promises and the exceptions that the docs name.
+ * `--seed` is the first history, and `--count` their number. `--count 1` prints the whole history.
+ */
+const { values } = parseArgs({
+  options: { seed: { type: 'string', default: '1' }, count: { type: 'string', default: '20000' } },
+});
+const [first, count] = [Number(values.seed), Number(values.count)];
+const found = new Map<string, number[]>();
+for (let seed = first; seed < first + count; seed += 1)
+  for (const what of await playHistory(seed, count === 1 ? console.log : undefined))
+    found.set(what, [...(found.get(what) ?? []), seed]);
+
+console.log(`${count} histories from seed ${first}`);
+for (const [what, seeds] of [...found].sort()) {
+  const verdict = isException(what) ? 'exception' : 'BROKEN';
+  console.log(
+    `${String(seeds.length).padStart(6)}  ${verdict}: ${what} (seeds ${seeds.slice(0, 8).join(', ')})`,
+  );
 }
+if (![...found.keys()].every(isException)) process.exitCode = 1;

@@ -4,7 +4,7 @@ import type { KubeClient } from '../../kube/client.ts';
 import { isKubeError } from '../../kube/errors.ts';
 import { listAll } from '../../kube/list-all.ts';
 import { isObserver } from '../../plan/deployed-state.ts';
-import { hasEvidence, kindOf, nodesOf, readingOf } from '../../plan/evidence.ts';
+import { hasEvidence, healthProblem, kindOf, nodesOf, readingOf } from '../../plan/evidence.ts';
 import type { CapiCluster } from '../../plan/observed/capi-cluster.ts';
 import { isFinished, NO_POLICY } from '../../plan/observed/changes.ts';
 import { controlPlaneVersions } from '../../plan/observed/control-plane-kinds.ts';
@@ -17,7 +17,8 @@ import {
   statefulSetName,
   type Machine,
 } from '../../plan/observed/nodes.ts';
-import { recordOf } from '../../plan/rollout/record.ts';
+import { desiredHash } from '../../plan/rollout/fleet.ts';
+import { recordOf, valuesHash } from '../../plan/rollout/record.ts';
 import type { Evidence, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
@@ -72,11 +73,14 @@ export class EvidenceReader {
     ].join();
     const known = this.#known.get(deployment.key);
     const last = known?.subject === subject ? { ...observed, evidence: known.evidence } : undefined;
-    if (last !== undefined && !isBeforeWrite && isAtRest(last)) return last;
+    // A change waits for the nodes of an unhealthy control plane, so they are followed until it is healthy.
+    const isWaiting =
+      desiredHash(observed) !== valuesHash(observed) && healthProblem(this.lastKnown(observed)) !== undefined;
+    if (last !== undefined && !isBeforeWrite && !isWaiting && isAtRest(last)) return last;
     const record = recordOf(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
-    // A problem of the nodes is followed until it is over, because a change may wait for that.
-    const withNodes = isBeforeWrite || !isVerified || (known !== undefined && hasNodeProblem(known.evidence));
+    const withNodes =
+      isBeforeWrite || isWaiting || !isVerified || (known !== undefined && hasNodeProblem(known.evidence));
     const evidence = await new ControlPlaneRead(this.#client, capiCluster, signal).all(withNodes);
     this.#known.set(deployment.key, { subject, evidence });
     return { ...observed, evidence };

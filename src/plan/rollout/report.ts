@@ -202,14 +202,20 @@ function idleSentence(cluster: Assessment): string {
   return `${idle} After a pause, wake it with "${command}".`;
 }
 
-/** Names the Machine or pod that the provider waits for. The command to delete it appears only once its successor gets the correction. */
-function nodeSentence(cluster: Assessment): string | undefined {
-  const { deployment, elapsed, rollout } = cluster;
+/**
+ * Names the Machine or pod that the provider waits for.
+ * @param isSpecGood whether a replacement would start. Only then does the sentence have the command to delete a broken one.
+ */
+export function nodeSentence(
+  cluster: Assessment,
+  isSpecGood = cluster.rollout.nodes === 'blocked',
+): string | undefined {
+  const { deployment, elapsed } = cluster;
   const { waitsFor } = nodesOf(cluster) ?? {};
   if (waitsFor === undefined) return cluster.evidence?.missingPermission && whyUnread(cluster);
-  const { createdMs = elapsed?.waitingSinceMs, kind, name } = waitsFor;
-  if (rollout.nodes !== 'blocked' || pausedObject(cluster) !== undefined)
+  const { createdMs = elapsed?.waitingSinceMs, kind, name, state } = waitsFor;
+  if (!isSpecGood || state !== 'leftover' || pausedObject(cluster) !== undefined)
     return `The provider waits for ${kind} "${name}"${createdMs === undefined ? '' : ` since ${timeText(createdMs)}`}.`;
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;
-  return `${kind} "${name}" has an earlier revision and does not start, and the provider waits for it. Delete it with "${command}".`;
+  return `${kind} "${name}" has an earlier revision and has not started, and the provider waits for it. Delete it with "${command}".`;
 }

@@ -241,8 +241,9 @@ function rollMachines(plane: Plane): Plane {
   // kubeadm asks only the Machines that stay to be healthy. After an exact undo, the dead one is the only outdated one.
   const mustBeReady = isK0s(plane) ? nodes : nodes.filter((node) => node !== oldest);
   if (oldest === undefined || !mustBeReady.every(isReady)) return plane;
-  // k0smotron 2.1.0 deleted all old Machines at once in 3 of 4 recorded rollouts.
-  return withState(plane, isK0s(plane) ? [oldest, ...outdated] : [oldest], 'deleting');
+  // k0smotron 2.1.0 deleted all old Machines at once in 3 of 4 recorded rollouts. It always keeps one Machine.
+  const all = outdated.length === nodes.length ? outdated.slice(0, -1) : outdated;
+  return withState(plane, isK0s(plane) ? [oldest, ...all] : [oldest], 'deleting');
 }
 
 function completed(plane: Plane): Plane {

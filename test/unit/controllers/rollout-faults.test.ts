@@ -3,14 +3,14 @@ import type { Fault, SimulatedCluster, Traits } from './rollout-model/cluster.ts
 import { RolloutModel } from './rollout-model/model.ts';
 
 const HEALTHY: Traits = {
-  kind: 'seen',
+  kind: 'kubeadm',
   isFragile: false,
   isRuinable: false,
   isWeak: false,
   minutes: 4,
   waits: false,
   retries: false,
-  rollsBack: false,
+  rollbacks: 0,
 };
 
 let model: RolloutModel;
@@ -31,14 +31,12 @@ async function start(traits: Partial<Traits> = {}): Promise<void> {
 afterEach(() => model.kill());
 
 function edit(fault: Fault): void {
-  model.faults.set('second', fault);
-  model.edit('p', { rules: 'second' });
+  model.edit('p', { rules: 'second' }, fault);
 }
 
 async function pass(minutes: number, each: () => void = () => undefined): Promise<void> {
   for (let minute = 0; minute < minutes; minute += 1) {
     await model.pass();
-    for (const cluster of clusters) model.sync(cluster);
     each();
   }
 }
@@ -47,11 +45,11 @@ async function pass(minutes: number, each: () => void = () => undefined): Promis
 const changed = () => clusters.filter(({ name, values }) => values === model.wanted(name));
 const running = () =>
   changed()
-    .filter(({ isNew, names, values }) => isNew && names === values)
+    .filter((cluster) => cluster.runs(cluster.values))
     .map(({ name }) => name);
-const reasons = () => clusters.map(({ name }) => model.condition(name).reason).sort();
+const reasons = () => clusters.map((cluster) => model.condition(cluster).reason).sort();
 
-test('F34: a content that broke a cluster while the operator was down reaches no other cluster', async () => {
+test('F34: a revision that broke a cluster while the operator was down reaches no other cluster', async () => {
   await start();
   edit('breaks all');
   await pass(3);
@@ -95,7 +93,7 @@ test('F11: a broken cluster still counts as failed if its ConfigMap is deleted w
   edit('breaks all');
   await pass(60);
   await model.kill();
-  for (const { name } of changed()) model.loseConfigMap(name);
+  for (const cluster of changed()) model.loseConfigMap(cluster);
   model.start();
   await pass(5);
   expect(reasons()).toEqual(['ChangeHalted', 'ChangeHalted', 'ChangeHalted', 'RolloutFailed']);
@@ -119,7 +117,7 @@ test('F20: a cluster to which Flux brings nothing holds up no later edit, also a
   expect(running()).toEqual(['b', 'c', 'd']);
 });
 
-test('F35: content that breaks many clusters is noted in one write, and no further write follows', async () => {
+test('F35: a revision that breaks many clusters is halted in one write, and no further write follows', async () => {
   await start();
   model.edit('p', { propagation: 'Immediate' });
   const before = model.api.writes.length;
@@ -127,7 +125,9 @@ test('F35: content that breaks many clusters is noted in one write, and no furth
   await pass(60);
   expect(reasons()).toEqual(Array.from(clusters, () => 'RolloutFailed'));
   const writes = model.api.writes.slice(before);
-  expect(writes.filter((write) => write.includes('auditpolicy.dev/broke"'))).toHaveLength(1);
+  expect(writes.filter(({ body }) => JSON.stringify(body).includes('auditpolicy.dev/broke"'))).toHaveLength(
+    1,
+  );
   await pass(180);
   expect(model.api.writes).toHaveLength(before + writes.length);
 });
@@ -148,13 +148,13 @@ function setFlux(traits: Partial<Traits>): void {
   for (const cluster of clusters) cluster.traits = { ...cluster.traits, waits: true, ...traits };
 }
 
-test('F19: a content that Flux takes back is never reported as in place, and reaches no other cluster', async () => {
+test('F19: a revision that Flux rolls back is never reported as in place, and reaches no other cluster', async () => {
   await start();
-  setFlux({ rollsBack: true });
+  setFlux({ rollbacks: 1 });
   edit('breaks all');
   const seen = new Set<string>();
   await pass(120, () => {
-    for (const { name } of changed()) seen.add(model.condition(name).reason);
+    for (const cluster of changed()) seen.add(model.condition(cluster).reason);
   });
   expect([...seen].sort()).toEqual(['RollingOut', 'RolloutFailed']);
   expect(changed()).toHaveLength(1);
@@ -177,10 +177,11 @@ test('F19: a policy that Flux brings at a later attempt is rolling out, and has 
   edit('none');
   const seen = new Set<string>();
   let reachedAt = Infinity;
+  let first: SimulatedCluster | undefined;
   await pass(60, () => {
-    const [first] = changed();
+    first ??= changed()[0];
     if (first?.names === first?.values) reachedAt = Math.min(reachedAt, model.now);
-    const { reason = '' } = first ? model.condition(first.name) : {};
+    const { reason = '' } = first ? model.condition(first) : {};
     seen.add(model.now > reachedAt + 1 ? `then ${reason}` : reason);
   });
   expect([...seen]).toEqual(expect.arrayContaining(['RolloutFailed', 'then RollingOut', 'then Succeeded']));

@@ -1,162 +1,250 @@
+import {
+  running,
+  step,
+  withoutNode,
+  withSpec,
+  type Node,
+  type Plane,
+} from '../../../support/provider/model.ts';
+import { auditSpec, specOf, type ControlPlaneKind, type Json } from '../../../support/provider/specs.ts';
+
 /**
  * The kinds of simulated clusters.
- * - `seen`, `single`, `hosted`: the operator can see everything; `single` has one node, `hosted` runs as pods
+ * - `kubeadm`, `single`, `k0s`, `hosted`: the provider shows which policy the nodes run; `single` has one node
  * - `deaf`: the chart ignores the policy
  * - `managed`: the provider configures the API servers
- * - `old`: Cluster API reports nothing about the nodes
- * - `blind`: the control-plane object does not show the policy
+ * - `workerless`: k0s without a kubelet, whose Machines never become ready
+ * - `other`: a kind that the operator does not read
  * - `dark`: there is no Cluster API
  */
-export const KINDS = ['seen', 'single', 'hosted', 'managed', 'deaf', 'old', 'blind', 'dark'] as const;
-export type Kind = (typeof KINDS)[number];
+export const KINDS = {
+  kubeadm: 'KubeadmControlPlane',
+  single: 'KubeadmControlPlane',
+  k0s: 'K0sControlPlane',
+  hosted: 'K0smotronControlPlane',
+  deaf: 'KubeadmControlPlane',
+  managed: 'AWSManagedControlPlane',
+  workerless: 'K0sControlPlane',
+  other: 'OtherControlPlane',
+  dark: 'OtherControlPlane',
+} as const satisfies Record<string, ControlPlaneKind>;
+export type Kind = keyof typeof KINDS;
 
-/** The fault of a policy's content: it breaks all API servers, or only those of clusters with `isWeak`. */
+/** The fault of a revision: it breaks all API servers, or only those of clusters with `isWeak`. */
 export type Fault = 'none' | 'breaks all' | 'breaks some';
-
-type FluxState = 'settled' | 'working' | 'gave up' | 'retrying';
 
 /** The properties in which simulated clusters differ. */
 export interface Traits {
   kind: Kind;
   /** Whether one broken node makes the whole API server fail. */
   isFragile: boolean;
-  /** Whether a broken cluster stays broken until a user repairs it. */
+  /** Whether its API server then stays down until a person repairs it. */
   isRuinable: boolean;
   isWeak: boolean;
-  /** The time to replace one node. */
+  /** The time to start one node. */
   minutes: number;
-  /** Whether Flux waits for the nodes. It then fails after five minutes. */
+  /** Whether Flux waits for the nodes. It always waits for the provider to see the spec, and fails after five minutes. */
   waits: boolean;
   retries: boolean;
-  rollsBack: boolean;
+  /** How often Flux tries and rolls back before it gives up. */
+  rollbacks: number;
 }
 
 export const NONE = 'none';
 
+export interface Release {
+  version: number;
+  hash: string;
+  isFailed: boolean;
+}
+
+export interface Flux {
+  /** The last generation that Flux has tried; 0 after a restore. */
+  generation: number;
+  hash: string;
+  state: 'settled' | 'working' | 'gave up' | 'retrying';
+  since: number;
+  failures: number;
+  isRefused: boolean;
+  isRolledBack: boolean;
+  /** The newest first. */
+  history: readonly Release[];
+}
+
+/** Flux and the control plane of one cluster. The control plane is the model that the recordings of real providers check. */
 export class SimulatedCluster {
+  readonly namespace: string;
   readonly name: string;
   traits: Traits;
   /** The hash in the values of the HelmRelease. */
   values = NONE;
   generation = 1;
   isSuspended = false;
-  /** The minute until which Flux waits for a dependency. Until `refusesUntil`, Flux cannot change the control plane. */
+  /** The minute until which Flux waits for a dependency. */
   missingUntil = 0;
+  /** The minute until which a webhook refuses every change of the control plane. */
   refusesUntil = 0;
-  flux: { generation: number; state: FluxState; since: number; deployed: number; good: string };
-  /** The hash that the control-plane object names. `nodes` has the hash that each node runs. */
-  names = NONE;
-  namedAt = 0;
-  nodes: string[];
-  isStuck = false;
+  /** The minute until which the provider does nothing. */
+  idleUntil = 0;
+  /** The minute until which the objects of Cluster API have no status, as after a restore. */
+  silentUntil = 0;
+  /** Whether the API server is down until a person repairs it. */
   isSick = false;
-  /** The minute since which the API server does not answer; undefined while it answers. */
-  away: number | undefined;
-  #nodeReady: number | undefined;
+  flux: Flux;
+  plane: Plane;
+  /** The revisions that all nodes have run at some time. */
+  readonly ran = new Set([NONE]);
+  #starting: { node: Node; readyAt: number } | undefined;
+  #atRest: Plane | undefined;
 
-  constructor(name: string, traits: Traits) {
+  constructor(namespace: string, name: string, traits: Traits) {
+    this.namespace = namespace;
     this.name = name;
     this.traits = traits;
-    this.nodes = Array.from({ length: traits.kind === 'single' ? 1 : 3 }, () => NONE);
-    this.flux = { generation: 1, state: 'settled', since: 0, deployed: 0, good: NONE };
+    this.plane = running(name, KINDS[traits.kind], this.#specOf(NONE));
+    const history = [{ version: 1, hash: NONE, isFailed: false }];
+    const flags = { isRefused: false, isRolledBack: false };
+    this.flux = { generation: 1, hash: NONE, state: 'settled', since: 0, failures: 0, history, ...flags };
   }
 
   /** Whether the control plane can read a policy at all. */
   get consumes(): boolean {
     return this.traits.kind !== 'managed' && this.traits.kind !== 'deaf';
   }
-  /** Whether the management cluster sees that all nodes run a policy. */
+  /** Whether the management cluster can see which policy the nodes run. */
   get canBeSeen(): boolean {
-    return ['seen', 'single', 'hosted'].includes(this.traits.kind);
+    return ['kubeadm', 'single', 'k0s', 'hosted'].includes(this.traits.kind);
   }
-  /** Whether broken nodes are reported nowhere in the management cluster. */
-  get isDark(): boolean {
-    return this.traits.kind === 'dark' || this.traits.kind === 'old';
+  /** The hash that the control-plane object names. */
+  get names(): string {
+    return this.plane.desired.hash ?? NONE;
   }
-  get isNew(): boolean {
-    return this.nodes.every((hash) => hash === this.names) && this.isHealthy;
+  get deadNode(): Node | undefined {
+    return this.plane.nodes.find(({ state }) => state === 'dead');
   }
   get isHealthy(): boolean {
-    return !this.isStuck && !this.isSick && this.away === undefined;
+    const { isDown, nodes, replicas } = this.plane;
+    return !isDown && nodes.length === replicas && nodes.every(({ state }) => state === 'ready');
+  }
+  /** Whether it is healthy, and all nodes run this revision. */
+  runs(hash: string): boolean {
+    return this.isHealthy && this.plane.nodes.every(({ revision }) => (revision.hash ?? NONE) === hash);
   }
 
   fluxStep(now: number): void {
-    const { flux, traits } = this;
+    const { flux, plane, traits } = this;
     if (this.isSuspended) return;
-    if (flux.generation !== this.generation) {
+    // Flux ends the attempt in progress before it looks at newer values.
+    if (flux.generation !== this.generation && flux.state !== 'working') {
       if (now < this.missingUntil) return;
-      this.flux = { ...flux, generation: this.generation, state: 'working', since: now };
-      if (now >= this.refusesUntil) this.#apply(this.values, now);
-      else this.flux.state = traits.retries ? 'retrying' : 'gave up';
+      this.flux = {
+        ...flux,
+        generation: this.generation,
+        hash: this.values,
+        failures: 0,
+        isRolledBack: false,
+      };
+      const [newest] = flux.history;
+      if (newest?.hash === this.values && !newest.isFailed) this.flux.state = 'settled';
+      else this.#attempt(now);
     } else if (flux.state === 'working') {
-      const isDone = traits.waits && this.consumes ? this.isNew : now > flux.since;
-      if (isDone) this.flux = { ...flux, state: 'settled', deployed: now, good: this.values };
-      else if (now >= flux.since + 5) {
-        this.flux = {
-          ...flux,
-          state: traits.retries && !traits.rollsBack ? 'retrying' : 'gave up',
-          since: now,
-        };
-        if (traits.rollsBack) this.#apply(flux.good, now);
-      }
-    } else if (flux.state === 'retrying' && now >= flux.since + 5 && now >= this.refusesUntil) {
-      this.flux = { ...flux, state: 'working', since: now };
-      this.#apply(this.values, now);
-    }
+      const isSeen = traits.kind === 'dark' || plane.accepted.generation === plane.desired.generation;
+      if (isSeen && (!traits.waits || this.runs(this.names))) {
+        this.flux = { ...flux, state: 'settled', failures: 0, isRolledBack: false };
+        this.#release(flux.hash, false);
+      } else if (now >= flux.since + 5) this.#fail(now, false);
+    } else if (flux.state === 'retrying' && now >= flux.since + 5) this.#attempt(now);
   }
 
-  #apply(hash: string, now: number): void {
-    if (!this.consumes || this.names === hash) return;
-    this.names = hash;
-    this.namedAt = now;
-    this.#nodeReady = undefined;
+  /** Lets Flux try again after it has given up. */
+  reset(): void {
+    if (this.flux.state === 'gave up')
+      this.flux = { ...this.flux, state: 'retrying', since: -Infinity, failures: 0 };
+  }
+
+  #attempt(now: number): void {
+    this.flux = { ...this.flux, state: 'working', since: now };
+    if (now < this.refusesUntil) this.#fail(now, true);
+    else this.#apply(this.flux.hash);
+  }
+
+  #fail(now: number, isRefused: boolean): void {
+    const { retries, rollbacks } = this.traits;
+    const failures = this.flux.failures + 1;
+    const good = this.flux.history.find(({ isFailed }) => !isFailed);
+    const isRolledBack = rollbacks > 0 && good !== undefined && good.hash !== this.flux.hash;
+    const state = (rollbacks > 0 ? failures < rollbacks : retries) ? 'retrying' : 'gave up';
+    this.flux = { ...this.flux, state, since: now, failures, isRefused, isRolledBack };
+    this.#release(this.flux.hash, true);
+    if (!isRolledBack) return;
+    this.#apply(good.hash);
+    this.#release(good.hash, false);
+  }
+
+  /** Flux keeps the releases back to the last one that succeeded before the newest. */
+  #release(hash: string, isFailed: boolean): void {
+    const { history } = this.flux;
+    const kept = [history[0], history.find((each) => !each.isFailed)].filter((each) => each !== undefined);
+    const version = (history[0]?.version ?? 0) + 1;
+    this.flux = { ...this.flux, history: [{ version, hash, isFailed }, ...new Set(kept)] };
+  }
+
+  #apply(hash: string): void {
+    if (this.consumes && this.names !== hash) this.plane = withSpec(this.plane, this.#specOf(hash));
+  }
+
+  #specOf(hash: string): Json {
+    const { kind } = this.traits;
+    const named = hash === NONE ? undefined : hash;
+    const spec = specOf(KINDS[kind], this.name, kind === 'single' ? 1 : 3, named);
+    if (kind === 'workerless')
+      return { ...spec, k0sConfigSpec: { ...(spec.k0sConfigSpec as Json), args: [] } };
+    return KINDS[kind] === 'OtherControlPlane'
+      ? { ...spec, ...auditSpec('KubeadmControlPlane', this.name, named) }
+      : spec;
   }
 
   /**
-   * Replaces one node after the other.
-   * @param bytes the content of the ConfigMap now, which a new node mounts; undefined when there is none
-   * @returns the content that has just broken a node
+   * Lets the provider work for one minute.
+   * @returns the revision that has just broken a node
    */
-  nodeStep(
-    now: number,
-    bytes: () => string | undefined,
-    faultOf: (hash: string) => Fault,
-  ): string | undefined {
-    const old = this.nodes.findIndex((hash) => hash !== this.names);
-    if (this.isSick) return undefined;
-    if (old < 0) {
-      this.isStuck = false;
-      this.away = undefined;
-      return undefined;
+  nodeStep(now: number, faultOf: (hash: string) => Fault): string | undefined {
+    const isBad = (hash = NONE) =>
+      faultOf(hash) === 'breaks all' || (faultOf(hash) === 'breaks some' && this.traits.isWeak);
+    const wasDead = this.deadNode;
+    const isIdle = now < this.idleUntil;
+    const isDown = this.isSick || (this.traits.isFragile && wasDead !== undefined);
+    if (this.plane.isIdle !== isIdle || this.plane.isDown !== isDown)
+      this.plane = { ...this.plane, isIdle, isDown };
+    for (let steps = 0; steps < 6 && this.plane !== this.#atRest && !this.#isStarting(now); steps += 1) {
+      const next = step(this.plane, isBad);
+      const isSame = (part: 'ownReport' | 'clusterReport') =>
+        JSON.stringify(next[part]) === JSON.stringify(this.plane[part]);
+      const hasRested =
+        next.nodes === this.plane.nodes &&
+        next.accepted === this.plane.accepted &&
+        next.target === this.plane.target;
+      if (hasRested && isSame('ownReport') && isSame('clusterReport')) this.#atRest = this.plane;
+      else this.plane = next;
     }
-    this.#nodeReady ??= now + this.traits.minutes;
-    // The API server of a single node is away for a moment while the node is replaced.
-    if (this.nodes.length === 1 && now >= this.#nodeReady - 2) this.away ??= now;
-    if (now < this.#nodeReady) return undefined;
-    const content = this.names === this.values && this.names !== NONE ? bytes() : this.names;
-    // Without the ConfigMap, no node starts.
-    if (content === undefined) return undefined;
-    const fault = faultOf(content);
-    if (fault === 'none' || (fault === 'breaks some' && !this.traits.isWeak)) {
-      this.nodes[old] = this.names;
-      this.#nodeReady = this.away = undefined;
-      this.isStuck = false;
-      return undefined;
-    }
-    if (this.isStuck) return undefined;
-    this.isStuck = true;
-    this.isSick = this.traits.isRuinable;
-    if (this.traits.isFragile || this.nodes.length === 1) {
-      this.nodes[old] = 'broken';
-      this.away ??= now;
-    }
-    return content;
+    if (this.runs(this.names)) this.ran.add(this.names);
+    const dead = this.deadNode;
+    if (dead === undefined || dead === wasDead) return undefined;
+    this.isSick ||= this.traits.isFragile && this.traits.isRuinable;
+    return dead.revision.hash;
   }
 
-  /** Repairs the control plane like a user, and makes Flux try again if it gave up. */
-  repair(): void {
-    this.isSick = false;
-    this.traits = { ...this.traits, isWeak: false, isRuinable: false };
-    if (this.flux.state === 'gave up') this.flux = { ...this.flux, generation: -1 };
+  /** Whether the next step would end the start of a node too early. The provider sees a new spec in the meantime. */
+  #isStarting(now: number): boolean {
+    const { accepted, desired, isIdle, nodes, pause, target } = this.plane;
+    const node = nodes.find(({ state }) => state === 'starting');
+    if (node === undefined) return false;
+    if (this.#starting?.node !== node) this.#starting = { node, readyAt: now + this.traits.minutes };
+    const canSee = !isIdle && pause === undefined && !this.plane.hasMissedSpec;
+    return now < this.#starting.readyAt && !(canSee && accepted !== desired) && target === accepted;
+  }
+
+  deleteNode(name: string): void {
+    this.plane = withoutNode(this.plane, name);
   }
 }

@@ -8,9 +8,9 @@ export class MemoryApi implements Transport {
   /** The number of writes after which the operator is killed. */
   writesLeft = Infinity;
   /** All writes of the operator except for Events. */
-  readonly writes: string[] = [];
-  /** Whether the operator can reach this path now. */
-  isReadable: (path: string) => boolean = () => true;
+  readonly writes: { path: string; body: unknown }[] = [];
+  /** Answers the requests for objects that are not stored here; undefined for all others. It may throw. */
+  read: (path: string, labelSelector: string) => JsonObject | undefined = () => undefined;
   onChange: (path: string, object: JsonObject | undefined) => void = () => undefined;
   readonly #now: () => number;
   #version = 0;
@@ -37,26 +37,23 @@ export class MemoryApi implements Transport {
   }
 
   // eslint-disable-next-line @typescript-eslint/require-await -- the interface is asynchronous
-  async request({ method, path: full, body, contentType }: KubeRequest): Promise<KubeResponse> {
+  async request({ method, path: full, body, contentType, query }: KubeRequest): Promise<KubeResponse> {
     const path = full.replace(/\/status$/, '');
     const answer = (found: unknown): KubeResponse => ({ status: 200, headers: {}, body: found });
-    if (this.writesLeft <= 0 || !this.isReadable(path))
-      throw new KubeError({ code: 'Network', message: path });
-    const found = this.objects.get(path);
+    if (this.writesLeft <= 0) throw new KubeError({ code: 'Network', message: path });
+    const found = this.objects.get(path) ?? this.read(path, String(query?.labelSelector ?? ''));
     if (method === 'GET') {
       if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
       return answer(found);
     }
     if (path.endsWith('/events')) return answer(body);
     this.writesLeft -= 1;
-    this.writes.push(
-      `${method} ${full.slice(full.lastIndexOf('/ns/') + 4)} ${JSON.stringify(body).slice(0, 400)}`,
-    );
+    this.writes.push({ path: full, body });
     if (method === 'POST') {
       const name = `${path}/${stringAt(body, 'metadata', 'name') ?? ''}`;
       if (this.objects.has(name)) throw new KubeError({ code: 'AlreadyExists', message: name });
       const created = body as JsonObject;
-      return answer(this.put(name, { ...created, metadata: { ...(created.metadata as object), uid: name } }));
+      return answer(this.put(name, merged(created, { metadata: { uid: name } })));
     }
     if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
     const version = stringAt(body, 'metadata', 'resourceVersion') ?? at(found, 'metadata', 'resourceVersion');
@@ -98,7 +95,7 @@ export class MemoryApi implements Transport {
 }
 
 /** Returns the target after a JSON merge patch (RFC 7386). */
-function merged(target: unknown, patch: unknown): JsonObject {
+export function merged(target: unknown, patch: unknown): JsonObject {
   const result = new Map(Object.entries(isObject(target) ? target : {}));
   for (const [key, value] of Object.entries(isObject(patch) ? patch : {})) {
     if (value === null) result.delete(key);

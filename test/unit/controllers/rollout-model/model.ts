@@ -1,38 +1,36 @@
-import { at, stringAt, type JsonObject } from '../../../../src/api/json.ts';
-import {
-  CLUSTER_AUDIT_POLICIES,
-  CLUSTER_DEPLOYMENTS,
-  CONFIG_MAPS,
-  CONTROLLER_REVISIONS,
-  crdName,
-  HELM_RELEASES,
-  type Resource,
-} from '../../../../src/api/kinds.ts';
+import { at, listAt, stringAt, type JsonObject } from '../../../../src/api/json.ts';
+import * as kinds from '../../../../src/api/kinds.ts';
 import { ClusterStore } from '../../../../src/controllers/cluster-store.ts';
 import { ControllerSet } from '../../../../src/controllers/controller-set.ts';
+import { mapPlannedKinds } from '../../../../src/controllers/watched-kinds.ts';
 import { KubeClient } from '../../../../src/kube/client.ts';
+import { KubeError } from '../../../../src/kube/errors.ts';
 import { collectionPath } from '../../../../src/kube/resources.ts';
 import { createLogger } from '../../../../src/observability/logger.ts';
 import { DEFAULT_SETTINGS } from '../../../../src/plan/defaults.ts';
 import { readClusterAuditPolicy } from '../../../../src/plan/observed/audit-policy.ts';
-import { readCapiCluster } from '../../../../src/plan/observed/capi-cluster.ts';
-import { readClusterDeployment } from '../../../../src/plan/observed/cluster-deployment.ts';
-import { readPolicyConfigMap } from '../../../../src/plan/observed/config-map.ts';
-import { readHelmRelease } from '../../../../src/plan/observed/helm-release.ts';
-import { readKeptRevision } from '../../../../src/plan/observed/revision.ts';
 import type { PlanSettings } from '../../../../src/plan/types.ts';
-import type { Store, StoreItem } from '../../../../src/runtime/store.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 import { NONE, SimulatedCluster, type Fault, type Traits } from './cluster.ts';
-import { MemoryApi } from './memory-api.ts';
-import { capiCluster, controlPlane, fluxStatus } from './objects.ts';
+import { MemoryApi, merged } from './memory-api.ts';
+import { capiCluster, fluxStatus, providerObject } from './objects.ts';
 
 const MINUTE_MS = 60_000;
 const silent = createLogger('silent');
-const path = (kind: Resource, name: string) => `${collectionPath(kind, 'ns')}/${name}`;
+const [CAPI_CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
+const collections = new Map<string, string>();
+function pathOf(kind: kinds.Resource, { namespace, name }: { namespace: string; name: string }): string {
+  const key = `${kind.plural}/${namespace}`;
+  if (!collections.has(key)) collections.set(key, collectionPath(kind, namespace));
+  return `${collections.get(key) ?? ''}/${name}`;
+}
+const configMapOf = ({ namespace, name }: SimulatedCluster) =>
+  pathOf(kinds.CONFIG_MAPS, { namespace, name: `${name}-audit-policy` });
+
+export type PolicyName = 'p' | 'q';
 
 export interface Policy {
-  /** A text that distinguishes the contents of a policy. */
+  /** A text that distinguishes the revisions of a policy. */
   rules: string;
   soak: string;
   propagation: '' | 'Hold' | 'Immediate';
@@ -40,42 +38,56 @@ export interface Policy {
 
 /** The settings of a user on a ClusterDeployment. */
 export interface Wish {
-  policy: 'p' | 'q' | undefined;
+  policy: PolicyName | undefined;
   wave: number;
   isPaused: boolean;
   changeNow: string;
 }
 
-/** A fleet with simulated Flux, Cluster API and nodes, and the real controllers of the operator. */
+/** The hash of each `rules`. It is the same in all histories, and slow to compute. */
+const hashes = new Map<string, string>();
+
+/** A fleet with simulated Flux, Cluster API and nodes, and the real controllers of the operator. Names are unique across namespaces. */
 export class RolloutModel {
   readonly clock = new FakeClock();
   readonly api = new MemoryApi(() => this.clock.now());
   readonly clusters = new Map<string, SimulatedCluster>();
-  readonly policies = new Map<'p' | 'q', Policy>();
+  /** Each namespace has a copy of these. */
+  readonly policies = new Map<PolicyName, Policy>();
   readonly wishes = new Map<string, Wish>();
-  /** The fault of each content, by its `rules`. */
-  readonly faults = new Map<string, Fault>();
-  /** Called when a content has broken a node. */
-  onBroken: (cluster: SimulatedCluster, hash: string) => void = () => undefined;
-  now = 0;
   /** The minute until which the control plane of a cluster cannot be read. */
   readonly unreadableUntil = new Map<string, number>();
-  readonly #hashes = new Map<string, string>([[NONE, '']]);
-  readonly #since = new Map<string, { isTrue: boolean; time: string }>();
-  readonly #published = new WeakMap<SimulatedCluster, string>();
+  /** Called when a revision has broken a node. */
+  onBroken: (cluster: SimulatedCluster, hash: string) => void = () => undefined;
+  /** Called when the values of a cluster name another hash. */
+  onValues: (cluster: SimulatedCluster, before: string) => void = () => undefined;
+  now = 0;
+  /** The minute until which all controllers of Cluster API are down. */
+  frozenUntil = 0;
+  readonly #faults = new Map<string, Fault>();
+  readonly #published = new WeakMap<SimulatedCluster, readonly unknown[]>();
+  readonly #namespaces: readonly string[];
   readonly #random: () => number;
   readonly #settings: PlanSettings;
-  #operator: { cache: ClusterStore; stop: AbortController; ended: Promise<void> } | undefined;
+  #uids = 0;
+  #operator: { watch: MemoryApi['onChange']; stop: AbortController; ended: Promise<void> } | undefined;
 
-  constructor(random: () => number, settings: Partial<PlanSettings>) {
+  constructor(random: () => number, settings: Partial<PlanSettings>, namespaces: readonly string[] = ['ns']) {
     this.#random = random;
     this.#settings = { ...DEFAULT_SETTINGS, ...settings };
-    this.api.onChange = (at, object) => {
-      if (this.#operator) this.#watch(this.#operator.cache, at, object);
+    this.#namespaces = namespaces;
+    this.api.onChange = (path, object) => {
+      if (object && path.includes('/helmreleases/')) this.#readValues(object);
+      this.#operator?.watch(path, object);
     };
-    this.api.isReadable = (at) => {
-      const name = at.slice(at.lastIndexOf('/') + 1);
-      return !at.includes('controlplane') || this.now >= (this.unreadableUntil.get(name) ?? 0);
+    this.api.read = (path, labelSelector) => {
+      const [, plural = '', named] =
+        /\/(\w+controlplanes|machines|statefulsets|clusters)(?:\/(?:kmc-)?(.+))?$/.exec(path) ?? [];
+      const cluster = this.clusters.get(named ?? /=([^,]+)/.exec(labelSelector)?.[1] ?? '');
+      if (cluster === undefined) return undefined;
+      if (this.now < (this.unreadableUntil.get(cluster.name) ?? 0))
+        throw new KubeError({ code: 'Network', message: path });
+      return providerObject(cluster, plural, this.now < cluster.silentUntil);
     };
   }
 
@@ -89,8 +101,9 @@ export class RolloutModel {
     this.api.writesLeft = Infinity;
     const cache = new ClusterStore();
     const facts = { served: true, hasStatus: true, conditionsAreMap: true, keepsAuditPolicy: true };
-    cache.crds.upsert({ key: crdName(CLUSTER_DEPLOYMENTS), resourceVersion: '1', ...facts });
-    for (const [at, object] of this.api.objects) this.#watch(cache, at, object);
+    cache.crds.upsert({ key: kinds.crdName(kinds.CLUSTER_DEPLOYMENTS), resourceVersion: '1', ...facts });
+    const watch = watchInto(cache);
+    for (const [path, object] of this.api.objects) watch(path, object);
     const stop = new AbortController();
     const set = new ControllerSet({
       client: new KubeClient({ transport: this.api, fieldManager: 'audit-policy-operator' }),
@@ -99,14 +112,14 @@ export class RolloutModel {
       random: this.#random,
       logger: silent,
       settings: this.#settings,
-      workers: 1,
+      workers: 2,
       revisionHistoryLimit: 10,
       instance: 'model',
       isCacheReady: () => true,
       flushTimeoutMs: 0,
       drainTimeoutMs: 0,
     });
-    this.#operator = { cache, stop, ended: set.run(stop.signal, stop.signal) };
+    this.#operator = { watch, stop, ended: set.run(stop.signal, stop.signal) };
   }
 
   async kill(): Promise<void> {
@@ -118,33 +131,70 @@ export class RolloutModel {
     await ended;
   }
 
-  add(name: string, traits: Traits, wish: Wish): SimulatedCluster {
-    const cluster = new SimulatedCluster(name, traits);
+  /** Adds a running cluster without a policy. */
+  add(name: string, traits: Traits, wish: Wish, namespace = 'ns'): SimulatedCluster {
+    const cluster = new SimulatedCluster(namespace, name, traits);
     this.clusters.set(name, cluster);
     this.wishes.set(name, wish);
-    this.api.put(path(HELM_RELEASES, name), {
-      metadata: { name, namespace: 'ns', uid: `${name}-${this.now}` },
-      spec: { values: {} },
-    });
+    this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
     this.publish(cluster);
     this.wish(name, {});
     return cluster;
   }
 
-  remove(name: string): void {
-    const cluster = this.clusters.get(name);
-    if (cluster === undefined) return;
-    this.clusters.delete(name);
-    for (const kind of [CLUSTER_DEPLOYMENTS, HELM_RELEASES]) this.api.remove(path(kind, name));
-    this.api.remove(path(CONFIG_MAPS, `${name}-audit-policy`));
-    this.api.remove(`capi/${name}`);
+  remove(cluster: SimulatedCluster): void {
+    this.clusters.delete(cluster.name);
+    for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
+      this.api.remove(pathOf(kind, cluster));
+    this.loseConfigMap(cluster);
   }
 
-  loseConfigMap(name: string): void {
-    this.api.remove(path(CONFIG_MAPS, `${name}-audit-policy`));
+  loseConfigMap(cluster: SimulatedCluster): void {
+    this.api.remove(configMapOf(cluster));
   }
 
-  edit(name: 'p' | 'q', parts: Partial<Policy>): void {
+  /**
+   * Creates the objects of a namespace again, with new uids and without a status. A backup has the values and the operator's own objects.
+   * Git has neither.
+   */
+  restore(namespace: string, from: 'backup' | 'git'): void {
+    const clusters = [...this.clusters.values()].filter((cluster) => cluster.namespace === namespace);
+    const releases = clusters.map((cluster) => this.api.objects.get(pathOf(kinds.HELM_RELEASES, cluster)));
+    for (const cluster of clusters)
+      for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
+        this.api.remove(pathOf(kind, cluster));
+    const ours = [kinds.CONFIG_MAPS, kinds.CONTROLLER_REVISIONS].map((kind) =>
+      collectionPath(kind, namespace),
+    );
+    for (const path of from === 'git' ? [...this.api.objects.keys()] : [])
+      if (ours.some((collection) => path.startsWith(collection))) this.api.remove(path);
+    for (const [index, cluster] of clusters.entries()) {
+      cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
+      const { metadata, spec } = releases[index] ?? {};
+      const kept = { metadata: { managedFields: at(metadata, 'managedFields') }, spec };
+      this.#put(kinds.HELM_RELEASES, cluster, from === 'git' ? { spec: { values: {} } } : kept);
+      this.publish(cluster);
+      this.wish(cluster.name, {});
+    }
+  }
+
+  /** Removes the reference from the values, as another writer does that replaces them. */
+  removeReference(cluster: SimulatedCluster): void {
+    this.#put(kinds.HELM_RELEASES, cluster, {
+      metadata: { managedFields: [] },
+      spec: { values: { audit: null } },
+    });
+  }
+
+  /** Lets the operator restore a removed reference again. */
+  forgetReverts({ namespace, name }: SimulatedCluster): void {
+    const annotations = { 'auditpolicy.dev/reverted': null };
+    const configMap = { namespace, name: `${name}-audit-policy` };
+    if (this.api.objects.has(pathOf(kinds.CONFIG_MAPS, configMap)))
+      this.#put(kinds.CONFIG_MAPS, configMap, { metadata: { annotations } });
+  }
+
+  edit(name: PolicyName, parts: Partial<Policy>, fault?: Fault): void {
     const policy = {
       rules: 'first',
       soak: '',
@@ -154,21 +204,20 @@ export class RolloutModel {
     };
     this.policies.set(name, policy);
     const annotations = {
-      ...(policy.soak === '' ? {} : { 'auditpolicy.dev/soak': policy.soak }),
-      ...(policy.propagation === '' ? {} : { 'auditpolicy.dev/propagation': policy.propagation }),
+      'auditpolicy.dev/soak': policy.soak || null,
+      'auditpolicy.dev/propagation': policy.propagation || null,
     };
     const spec = { policy: { rules: [{ level: 'Metadata', users: [policy.rules] }] } };
-    const object = this.api.put(path(CLUSTER_AUDIT_POLICIES, name), {
-      metadata: { name, namespace: 'ns', uid: name, annotations },
-      spec,
-    });
-    const hash = readClusterAuditPolicy(object).content.accepted?.hash ?? '';
-    this.#hashes.set(hash, policy.rules);
+    if (!hashes.has(policy.rules))
+      hashes.set(policy.rules, readClusterAuditPolicy({ spec }).content.accepted?.hash ?? '');
+    if (fault !== undefined) this.#faults.set(this.hashOf(name), fault);
+    for (const namespace of this.#namespaces)
+      this.#put(kinds.CLUSTER_AUDIT_POLICIES, { namespace, name }, { metadata: { annotations }, spec });
   }
 
   wish(name: string, parts: Partial<Wish>): void {
-    const before = this.wishes.get(name);
-    if (before === undefined) return;
+    const [cluster, before] = [this.clusters.get(name), this.wishes.get(name)];
+    if (cluster === undefined || before === undefined) return;
     const wish = { ...before, ...parts };
     this.wishes.set(name, wish);
     const annotations = {
@@ -176,116 +225,127 @@ export class RolloutModel {
       'auditpolicy.dev/paused': String(wish.isPaused),
       'auditpolicy.dev/change-now': wish.changeNow,
     };
-    const found = this.api.objects.get(path(CLUSTER_DEPLOYMENTS, name));
-    this.api.put(path(CLUSTER_DEPLOYMENTS, name), {
-      ...found,
-      metadata: { name, namespace: 'ns', uid: name, annotations },
-      spec: wish.policy === undefined ? {} : { auditPolicy: wish.policy },
+    this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, {
+      metadata: { annotations },
+      spec: { auditPolicy: wish.policy ?? null },
     });
   }
 
-  /** Returns the hash of the content that a cluster should run. */
+  hashOf(policy: PolicyName | undefined): string {
+    return policy === undefined ? NONE : (hashes.get(this.policies.get(policy)?.rules ?? '') ?? '');
+  }
+
+  /** Returns the revision that a cluster should run. */
   wanted(name: string): string {
-    const rules = this.policies.get(this.wishes.get(name)?.policy ?? 'p')?.rules;
-    if (this.wishes.get(name)?.policy === undefined) return NONE;
-    return [...this.#hashes].findLast(([, each]) => each === rules)?.[0] ?? '';
+    return this.hashOf(this.wishes.get(name)?.policy);
   }
 
   faultOf(hash: string): Fault {
-    return this.faults.get(this.#hashes.get(hash) ?? '') ?? 'none';
+    return this.#faults.get(hash) ?? 'none';
   }
 
-  condition(name: string): { reason: string; message: string } {
-    const status = at(this.api.objects.get(path(CLUSTER_DEPLOYMENTS, name)), 'status', 'conditions');
-    const found: unknown = Array.isArray(status) ? status[0] : undefined;
+  condition(cluster: SimulatedCluster): { reason: string; message: string } {
+    const [found] = listAt(
+      this.api.objects.get(pathOf(kinds.CLUSTER_DEPLOYMENTS, cluster)),
+      'status',
+      'conditions',
+    );
     return { reason: stringAt(found, 'reason') ?? '', message: stringAt(found, 'message') ?? '' };
   }
 
-  /** Lets one minute pass: for nodes and Flux, and for the operator if it runs. */
+  /** Returns the newest entry of a cluster's rollout record. */
+  record(cluster: SimulatedCluster): { hash: string; state: string } {
+    const annotations = at(this.api.objects.get(configMapOf(cluster)), 'metadata', 'annotations');
+    const [hash = NONE, state = ''] = stringAt(annotations, 'auditpolicy.dev/changes')?.split('/', 2) ?? [];
+    return { hash, state };
+  }
+
+  /** Whether any namespace has a halt of this revision. */
+  isHalted(hash: string): boolean {
+    return [...this.api.objects].some(
+      ([path, object]) =>
+        path.includes(`/audit-policy-${hash}`) &&
+        at(object, 'metadata', 'annotations', 'auditpolicy.dev/broke') !== undefined,
+    );
+  }
+
+  /** Whether the last write of a cluster's ConfigMap has counted a reference that another writer had removed. */
+  wasReapplied(cluster: SimulatedCluster): boolean {
+    return (
+      at(
+        this.api.objects.get(configMapOf(cluster)),
+        'metadata',
+        'annotations',
+        'auditpolicy.dev/reverted',
+      ) !== undefined
+    );
+  }
+
+  /** Lets one minute pass: for nodes and Flux unless the management cluster is down, and for the operator if it runs. */
   async pass(isBlackout = false): Promise<void> {
     this.now += 1;
     for (const cluster of isBlackout ? [] : this.clusters.values()) {
-      const bytes = () => this.#configMapHash(cluster.name);
-      const broken = cluster.nodeStep(this.now, bytes, (hash) => this.faultOf(hash));
-      if (broken !== undefined) this.onBroken(cluster, broken);
       cluster.fluxStep(this.now);
+      const broken =
+        this.now < this.frozenUntil ? undefined : cluster.nodeStep(this.now, (hash) => this.faultOf(hash));
+      if (broken !== undefined) this.onBroken(cluster, broken);
       this.publish(cluster);
     }
     await this.clock.advance(MINUTE_MS);
     if (this.api.writesLeft === 0) await this.kill();
   }
 
-  /** Updates the objects of a cluster, if anything has changed. */
+  /** Updates the watched objects of a cluster, if anything has changed. */
   publish(cluster: SimulatedCluster): void {
-    const { away, flux, generation, isHealthy, isSuspended, name, names, nodes } = cluster;
-    const state = [away, ...Object.values(flux), generation, isHealthy, isSuspended, names, ...nodes].join();
-    if (this.#published.get(cluster) === state) return;
-    this.#published.set(cluster, state);
-    const at = path(HELM_RELEASES, name);
-    const found = this.api.objects.get(at);
-    const spec = {
-      ...(found?.spec as object),
-      ...(isSuspended ? { suspend: true } : { suspend: undefined }),
-    };
-    const timeOf = (minute: number) =>
-      new Date(this.clock.now() + (minute - this.now) * MINUTE_MS).toISOString();
-    this.#replace(at, { ...found, spec });
-    cluster.generation = this.#generation(at);
-    this.#replace(at, { ...this.api.objects.get(at), status: fluxStatus(cluster, timeOf) });
-    const body = capiCluster(cluster, (what, isTrue) => this.#changed(`${name} ${what}`, isTrue));
-    const metadata = { name, namespace: 'ns', uid: name, labels: { 'helm.toolkit.fluxcd.io/name': name } };
-    if (body) this.#replace(`capi/${name}`, { apiVersion: 'cluster.x-k8s.io/v1beta2', metadata, ...body });
-    for (const [at, object] of controlPlane(cluster)) this.api.objects.set(at, object);
+    const isSilent = this.now < cluster.silentUntil;
+    const state = () => [cluster.flux, cluster.generation, cluster.isSuspended, cluster.plane, isSilent];
+    const before = this.#published.get(cluster);
+    if (state().every((part, index) => part === before?.[index])) return;
+    this.#put(kinds.HELM_RELEASES, cluster, { spec: { suspend: cluster.isSuspended || null } });
+    this.#put(kinds.HELM_RELEASES, cluster, {}, fluxStatus(cluster));
+    const { status, ...found } = capiCluster(cluster, isSilent) ?? {};
+    if (status) this.#put(CAPI_CLUSTERS, cluster, found, status);
+    this.#published.set(cluster, state());
   }
 
-  #replace(at: string, object: JsonObject): void {
-    const before = this.api.objects.get(at);
-    const text = (each: JsonObject | undefined) => JSON.stringify([each?.spec, each?.status]);
-    if (text(before) !== text(object)) this.api.put(at, object);
+  /** Creates or patches an object. A status is replaced as a whole. */
+  #put(
+    kind: kinds.Resource,
+    { namespace, name }: { namespace: string; name: string },
+    patch: JsonObject,
+    status?: unknown,
+  ): void {
+    const path = pathOf(kind, { namespace, name });
+    const before = this.api.objects.get(path);
+    const patched = merged(
+      before ?? { metadata: { namespace, name, uid: `uid-${(this.#uids += 1)}` } },
+      patch,
+    );
+    const after = status === undefined ? patched : { ...patched, status };
+    if (JSON.stringify(before) !== JSON.stringify(after)) this.api.put(path, after);
   }
 
-  #changed(what: string, isTrue: boolean): string {
-    const before = this.#since.get(what);
-    if (before?.isTrue === isTrue) return before.time;
-    const time = new Date(this.clock.now()).toISOString();
-    this.#since.set(what, { isTrue, time });
-    return time;
+  #readValues(release: JsonObject): void {
+    const cluster = this.clusters.get(stringAt(release, 'metadata', 'name') ?? '');
+    if (cluster === undefined) return;
+    const before = cluster.values;
+    cluster.values = stringAt(release, 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE;
+    cluster.generation = Number(at(release, 'metadata', 'generation'));
+    if (cluster.values !== before) this.onValues(cluster, before);
   }
+}
 
-  #configMapHash(name: string): string | undefined {
-    const found = this.api.objects.get(path(CONFIG_MAPS, `${name}-audit-policy`));
-    return found && readPolicyConfigMap(found).sha256?.slice(0, 8);
-  }
-
-  /** Puts a changed object into the operator's cache, like the watches of a real operator. */
-  #watch(cache: ClusterStore, at: string, object: JsonObject | undefined): void {
-    const key = `ns/${at.slice(at.lastIndexOf('/') + 1)}`;
-    const into = <T extends StoreItem>(store: Store<T>, read: (raw: unknown) => T): void => {
-      if (object) store.upsert(read(object));
-      else store.remove(key);
-    };
-    if (at.startsWith('capi/')) into(cache.clusters, readCapiCluster);
-    else if (at.startsWith(collectionPath(CONFIG_MAPS, 'ns'))) into(cache.configMaps, readPolicyConfigMap);
-    else if (at.startsWith(collectionPath(CONTROLLER_REVISIONS, 'ns')))
-      into(cache.revisions, readKeptRevision);
-    else if (at.startsWith(collectionPath(HELM_RELEASES, 'ns'))) into(cache.helmReleases, readHelmRelease);
-    else if (at.startsWith(collectionPath(CLUSTER_DEPLOYMENTS, 'ns')))
-      into(cache.deployments, readClusterDeployment);
-    else if (at.startsWith(collectionPath(CLUSTER_AUDIT_POLICIES, 'ns')))
-      into(cache.policies, (raw) => cache.readPolicy(raw));
-  }
-
-  #generation(at: string): number {
-    return (this.api.objects.get(at)?.metadata as { generation: number }).generation;
-  }
-
-  /** Reads the values that the operator has written, and reports whether it has changed them. */
-  sync(cluster: SimulatedCluster): boolean {
-    const at = path(HELM_RELEASES, cluster.name);
-    const hash = stringAt(this.api.objects.get(at), 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE;
-    const hasChanged = hash !== cluster.values;
-    cluster.values = hash;
-    cluster.generation = this.#generation(at);
-    return hasChanged;
-  }
+/** Returns a function that puts a changed object into the operator's cache, like the watches of a real operator. */
+function watchInto(cache: ClusterStore): MemoryApi['onChange'] {
+  const sinks = new Map(
+    mapPlannedKinds(cache, ([{ plural }], store, project) => [
+      plural,
+      (key: string, object: JsonObject | undefined) =>
+        void (object ? store.upsert(project(object)) : store.remove(key)),
+    ]),
+  );
+  return (path, object) => {
+    const [namespace = '', plural = '', name = ''] = path.split('/').slice(-3);
+    sinks.get(plural)?.(`${namespace}/${name}`, object);
+  };
 }

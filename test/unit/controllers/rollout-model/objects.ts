@@ -1,111 +1,77 @@
 import type { JsonObject } from '../../../../src/api/json.ts';
-import { NONE, type Kind, type SimulatedCluster } from './cluster.ts';
+import {
+  clusterStatus,
+  controlPlaneStatus,
+  hostedClusterStatus,
+  machinesOf,
+  statefulSetOf,
+} from '../../../support/provider/objects.ts';
+import type { SimulatedCluster } from './cluster.ts';
 
 /** The objects with which Flux and the providers report the state of a simulated cluster. */
 
-const CONTROL_PLANES: Readonly<Record<Kind, string | undefined>> = {
-  seen: 'K0sControlPlane',
-  single: 'RKE2ControlPlane',
-  hosted: 'K0smotronControlPlane',
-  managed: 'AWSManagedControlPlane',
-  deaf: 'K0sControlPlane',
-  old: 'K0sControlPlane',
-  blind: 'TalosControlPlane',
-  dark: undefined,
-};
+const PAUSED = { 'cluster.x-k8s.io/paused': '' };
 
-export function fluxStatus(
-  { flux, generation }: SimulatedCluster,
-  timeOf: (minute: number) => string,
-): JsonObject {
-  const isTried = flux.generation === generation;
-  const condition = (type: string, status: string, reason: string) => ({
-    type,
-    status,
-    reason,
-    observedGeneration: generation,
-  });
-  const failed = condition('Ready', 'False', 'UpgradeFailed');
+export function fluxStatus({ flux, generation }: SimulatedCluster): JsonObject {
+  if (flux.generation === 0) return {};
+  const condition = (type: string, status: string, reason: string, message = '') => {
+    return { type, status, reason, message, observedGeneration: generation };
+  };
+  const cause = flux.isRefused ? 'failed calling webhook' : 'context deadline exceeded';
+  const failed = [
+    condition('Released', 'False', 'UpgradeFailed', `Helm upgrade failed: ${cause}`),
+    ...(flux.isRolledBack ? [condition('Remediated', 'True', 'RollbackSucceeded')] : []),
+  ];
   const conditions = {
     settled: [condition('Ready', 'True', 'UpgradeSucceeded')],
     working: [condition('Ready', 'Unknown', 'Progressing')],
-    retrying: [failed, condition('Reconciling', 'True', 'ProgressingWithRetry')],
-    'gave up': [failed, condition('Stalled', 'True', 'RetriesExceeded')],
+    retrying: [...failed, condition('Reconciling', 'True', 'ProgressingWithRetry')],
+    'gave up': [...failed, condition('Stalled', 'True', 'RetriesExceeded')],
   };
+  const isCurrent = flux.generation === generation || flux.state === 'working';
+  const deployed = flux.history.find(({ isFailed }) => !isFailed);
   return {
     observedGeneration: generation,
     lastAttemptedGeneration: flux.generation,
-    lastAttemptedConfigDigest: flux.state === 'settled' ? 'good' : 'new',
-    conditions: isTried ? conditions[flux.state] : [condition('Ready', 'False', 'DependencyNotReady')],
-    history: [{ status: 'deployed', configDigest: 'good', lastDeployed: timeOf(flux.deployed) }],
+    lastAttemptedConfigDigest: `sha256:${flux.hash}`,
+    upgradeFailures: flux.failures,
+    conditions: isCurrent ? conditions[flux.state] : [condition('Ready', 'False', 'DependencyNotReady')],
+    history: flux.history.map((release) => ({
+      version: release.version,
+      status: release.isFailed ? 'failed' : release === deployed ? 'deployed' : 'superseded',
+      configDigest: `sha256:${release.hash}`,
+    })),
   };
 }
 
-/** Returns the Cluster of Cluster API, without its metadata; undefined where there is none. */
-export function capiCluster(
-  cluster: SimulatedCluster,
-  since: (what: string, isTrue: boolean) => string,
-): JsonObject | undefined {
-  const { away, isNew, isHealthy, name, nodes, names, traits } = cluster;
-  const kind = CONTROL_PLANES[traits.kind];
-  if (kind === undefined) return undefined;
-  const spec = { controlPlaneRef: { kind, name } };
-  if (traits.kind === 'old' || traits.kind === 'managed') return { spec };
-  const isHosted = traits.kind === 'hosted';
-  const condition = (type: string, isTrue: boolean, otherwise = 'False') => ({
-    type,
-    status: isTrue ? 'True' : otherwise,
-    lastTransitionTime: since(type, isTrue),
-  });
-  const upToDate = nodes.filter((hash) => hash === names).length;
+/** Returns the Cluster of Cluster API; undefined where there is none. */
+export function capiCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject | undefined {
+  const { name, plane, traits } = cluster;
+  if (traits.kind === 'dark') return undefined;
+  const labels = { 'helm.toolkit.fluxcd.io/name': name };
   return {
-    spec,
-    status: {
-      conditions: [
-        // Cluster API cannot ask an API server that does not answer.
-        condition('ControlPlaneAvailable', away === undefined, 'Unknown'),
-        condition('ControlPlaneMachinesReady', isHosted || isHealthy),
-        condition('ControlPlaneMachinesUpToDate', isHosted || isNew),
-      ],
-      ...(isHosted ? {} : { controlPlane: { desiredReplicas: nodes.length, upToDateReplicas: upToDate } }),
-    },
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    metadata: { labels, annotations: plane.pause === 'cluster-annotation' ? PAUSED : null },
+    spec: { controlPlaneRef: { kind: plane.kind, name }, paused: plane.pause === 'spec' },
+    status: isSilent || traits.kind === 'managed' ? {} : clusterStatus(plane),
   };
 }
 
-/** Returns the objects that the operator reads by name, with their paths. */
-export function controlPlane(cluster: SimulatedCluster): Map<string, JsonObject> {
-  const { isNew, name, names, nodes, traits } = cluster;
-  const kind = CONTROL_PLANES[traits.kind] ?? '';
-  const path = `/apis/controlplane.cluster.x-k8s.io/v1beta2/namespaces/ns/${kind.toLowerCase()}s/${name}`;
-  const file = `/etc/audit/policy-${names}.yaml`;
-  const flags = names === NONE ? {} : { 'audit-policy-file': file, 'audit-log-path': '-' };
-  const api = { extraArgs: flags };
-  const specs: Partial<Record<Kind, JsonObject>> = {
-    seen: { k0sConfigSpec: { files: [{ path: file }], k0s: { spec: { api } } } },
-    old: { k0sConfigSpec: { files: [{ path: file }], k0s: { spec: { api } } } },
-    deaf: {},
-    single: {
-      files: [{ path: file }],
-      serverConfig: {
-        kubeAPIServer: { extraArgs: Object.entries(flags).map(([key, value]) => `${key}=${value}`) },
-      },
-    },
-    hosted: {
-      k0sConfig: { spec: { api } },
-      mounts: [{ path: '/etc/audit', configMap: { items: [{ path: `policy-${names}.yaml` }] } }],
-    },
-  };
-  const spec = specs[traits.kind];
-  const pods = {
-    spec: { replicas: nodes.length },
-    status: {
-      readyReplicas: nodes.length,
-      conditions: [{ type: 'ControlPlaneUpToDate', status: isNew ? 'True' : 'False' }],
-    },
-  };
-  const objects = new Map<string, JsonObject>();
-  if (spec) objects.set(path, { kind, spec: { replicas: nodes.length, ...spec } });
-  if (traits.kind === 'hosted')
-    objects.set(`/apis/k0smotron.io/v1beta2/namespaces/ns/clusters/${name}`, pods);
-  return objects;
+/** Answers a request for one of the kinds that the operator reads without a watch. */
+export function providerObject({ plane }: SimulatedCluster, plural: string, isSilent: boolean): JsonObject {
+  const shown = (object: JsonObject) => (isSilent ? { ...object, status: {} } : object);
+  if (plural === 'machines')
+    return { metadata: { resourceVersion: '1' }, items: machinesOf(plane).map(shown) };
+  if (plural === 'statefulsets') return shown(statefulSetOf(plane));
+  // Only operators before 0.3.0 read k0smotron's Cluster.
+  if (plural === 'clusters')
+    return shown({ spec: { replicas: plane.replicas }, status: hostedClusterStatus(plane) });
+  const { generation, spec } = plane.desired;
+  const annotations = plane.pause === 'control-plane-annotation' ? PAUSED : {};
+  return shown({
+    kind: plane.kind,
+    metadata: { generation, annotations },
+    spec,
+    status: controlPlaneStatus(plane),
+  });
 }
