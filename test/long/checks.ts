@@ -54,6 +54,13 @@ export const CHECKS: readonly Check[] = [
     minutes: '3 min',
   },
   {
+    name: 'cluster-api',
+    script: 'cluster-api.ts',
+    what: 'under the real Cluster API, each Machine gets the right policy and flags; needs Linux',
+    isSeeded: false,
+    minutes: '9 min',
+  },
+  {
     name: 'true-durations',
     script: 'true-durations.ts',
     what: 'an idle operator writes nothing, and notices connections that fell silent',

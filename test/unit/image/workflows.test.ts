@@ -64,7 +64,15 @@ test('only jobs that publish have write permissions, each for its own target', (
 
 test('code of a pull request runs without secrets', () => {
   const events = workflows.flatMap(({ workflow }) => Object.keys(workflow.on));
-  expect(events.toSorted()).toEqual(['pull_request', 'push', 'push', 'schedule', 'workflow_dispatch']);
+  expect(events.toSorted()).toEqual([
+    'pull_request',
+    'push',
+    'push',
+    'schedule',
+    'schedule',
+    'workflow_dispatch',
+    'workflow_dispatch',
+  ]);
   const open = workflows.filter(({ workflow }) => 'pull_request' in workflow.on);
   expect(open.map(({ text }) => text).join()).not.toContain('secrets.');
 });

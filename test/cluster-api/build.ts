@@ -1,0 +1,68 @@
+import { createHash } from 'node:crypto';
+import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { fillCache } from '../control-plane/cache.ts';
+import { go, goBuild } from '../control-plane/go.ts';
+
+const MODULE = import.meta.dirname;
+
+/** The Go package of each manager. Its folder `config` has the CRDs and webhook configurations. */
+const PACKAGES = {
+  core: 'sigs.k8s.io/cluster-api/core',
+  bootstrap: 'sigs.k8s.io/cluster-api/bootstrap/kubeadm',
+  'control-plane': 'sigs.k8s.io/cluster-api/controlplane/kubeadm',
+  infrastructure: 'sigs.k8s.io/cluster-api/test/infrastructure/docker',
+};
+
+/** Without inlining and debug data, Go compiles faster. The standard library keeps its default flags. */
+const FLAGS = ['-mod=readonly', '-gcflags=all=-l -dwarf=false', '-gcflags=std=', '-ldflags=-s -w'];
+
+export type ManagerName = keyof typeof PACKAGES;
+
+/** The paths of one manager's files. */
+export interface ManagerFiles {
+  name: ManagerName;
+  program: string;
+  crds: string[];
+  webhooks: string;
+}
+
+/**
+ * Returns the managers of the Cluster API version that go.mod pins. They are compiled once, and cached outside the
+ * repository. Rejects with GoMissingError when there is no Go for that.
+ */
+export async function ensureClusterApi(log: (line: string) => void = console.error): Promise<ManagerFiles[]> {
+  const hash = createHash('sha256');
+  for (const file of ['go.mod', 'go.sum']) hash.update(await readFile(join(MODULE, file)));
+  const key = `cluster-api-${process.platform}-${process.arch}-${hash.digest('hex').slice(0, 12)}`;
+  const target = await fillCache(
+    join('bin', key),
+    async (dir) => {
+      log('compiling Cluster API, once');
+      // Two packages are called "kubeadm", so one `go build` cannot write them into the same folder.
+      for (const [name, path] of Object.entries(PACKAGES)) await build(path, join(dir, name), log);
+    },
+    () => log('waiting for another process that compiles Cluster API'),
+  );
+  return await Promise.all(
+    (Object.keys(PACKAGES) as ManagerName[]).map(async (name) => ({
+      name,
+      program: join(target, name, 'manager'),
+      crds: (await readdir(join(target, name, 'crds'))).map((file) => join(target, name, 'crds', file)),
+      webhooks: join(target, name, 'webhooks.yaml'),
+    })),
+  );
+}
+
+async function build(path: string, target: string, log: (line: string) => void): Promise<void> {
+  await mkdir(join(target, 'crds'), { recursive: true });
+  await goBuild({ packages: [path], module: MODULE, target, flags: FLAGS, log });
+  await rename(join(target, basename(path)), join(target, 'manager'));
+  const config = join((await go(['list', '-f', '{{.Dir}}', path], { cwd: MODULE })).trim(), 'config');
+  // `copyFile` would keep the read-only mode of Go's module cache.
+  const copy = async (from: string, to: string): Promise<void> =>
+    await writeFile(join(target, to), await readFile(join(config, from)));
+  await copy('webhook/manifests.yaml', 'webhooks.yaml');
+  for (const file of await readdir(join(config, 'crd/bases')))
+    await copy(`crd/bases/${file}`, `crds/${file}`);
+}

@@ -1,0 +1,155 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parse, parseAllDocuments, stringify } from 'yaml';
+import { type Api, createApi, type KubeObject } from '../support/api.ts';
+import { asString, dig } from '../support/json.ts';
+import { configMaps, secrets } from '../support/kinds.ts';
+import { pathOf } from './kinds.ts';
+
+/** A policy with this word keeps kube-apiserver from starting. It stands for any fault that validation cannot find. */
+export const FATAL = 'fatal';
+
+const POLL_MS = 500;
+const KUBEADM_CONFIG = configMaps('kube-system', 'kubeadm-config');
+
+/** The spec of a DevMachineTemplate whose Machines do not start until KubeadmStandIn lets them. */
+export const WAITING_MACHINE = machineSpec('1000h');
+
+/** The configuration with which a control-plane Machine has booted. */
+export interface Node {
+  /** File contents by path, from the bootstrap data. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The extra flags of kube-apiserver, as `--name=value`. */
+  readonly flags: readonly string[];
+  /** The content of the file that `--audit-policy-file` names. */
+  readonly policy: string | undefined;
+  /** Why kube-apiserver does not start. */
+  readonly fault: string | undefined;
+}
+
+interface CloudConfig {
+  write_files: { path: string; content: string; encoding?: string }[];
+}
+
+interface ClusterConfiguration {
+  apiServer?: {
+    extraArgs?: { name: string; value: string }[];
+    extraVolumes?: { hostPath: string; mountPath: string }[];
+  };
+}
+
+/**
+ * Stands in for cloud-init and kubeadm on the Machines of one namespace, because the in-memory provider ignores
+ * bootstrap data. A Machine whose kube-apiserver would not start gets no Node: its kubelet uses that API server.
+ */
+export class KubeadmStandIn {
+  /** Every Machine that has booted, by name. Deleted ones stay. */
+  readonly nodes = new Map<string, Node>();
+  /** The last error. Errors are normal while a workload cluster starts, so they only explain a timeout. */
+  lastError: unknown;
+  readonly #api: Api;
+  readonly #namespace: string;
+  readonly #running: Promise<void>;
+  #isStopped = false;
+
+  constructor(api: Api, namespace: string) {
+    this.#api = api;
+    this.#namespace = namespace;
+    this.#running = this.#run();
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    const remember = (error: unknown): undefined => void (this.lastError = error);
+    while (!this.#isStopped) {
+      const machines = (await this.#api.list(pathOf('Machine', this.#namespace)).catch(remember)) ?? [];
+      const waiting = machines.filter(({ metadata }) => !this.nodes.has(metadata.name));
+      await Promise.all(waiting.map((machine) => this.#boot(machine).catch(remember)));
+      await sleep(POLL_MS);
+    }
+  }
+
+  /**
+   * `kubeadm init` takes the flags from the bootstrap data, and uploads them to the ConfigMap kubeadm-config.
+   * `kubeadm join` reads them from there. Both take the files from the bootstrap data.
+   */
+  async #boot({ metadata, spec }: KubeObject): Promise<void> {
+    const dataSecret = dig(spec, 'bootstrap', 'dataSecretName');
+    if (typeof dataSecret !== 'string') return;
+    const cluster = asString(spec?.clusterName, 'clusterName');
+    const files = filesOf(parse(await this.#secret(dataSecret)) as CloudConfig);
+    const initial = initialConfiguration(files);
+    const node = nodeOf(files, initial ?? (await this.#download(cluster)));
+    if (node.fault === undefined) {
+      const devMachine = asString(dig(spec, 'infrastructureRef', 'name'), 'infrastructureRef.name');
+      await this.#api.mergePatch(pathOf('DevMachine', this.#namespace, devMachine), {
+        spec: machineSpec('1s'),
+      });
+      if (initial !== undefined) await this.#upload(cluster, initial);
+    }
+    this.nodes.set(metadata.name, node);
+  }
+
+  async #upload(cluster: string, configuration: ClusterConfiguration): Promise<void> {
+    const data = { ClusterConfiguration: stringify(configuration) };
+    await this.#withWorkloadApi(cluster, (api) => api.mergePatch(KUBEADM_CONFIG, { data }));
+  }
+
+  async #download(cluster: string): Promise<ClusterConfiguration> {
+    const { data } = await this.#withWorkloadApi(cluster, (api) => api.get(KUBEADM_CONFIG));
+    if (!data?.ClusterConfiguration) throw new Error(`${cluster}: kubeadm-config is still empty`);
+    return parse(data.ClusterConfiguration) as ClusterConfiguration;
+  }
+
+  async #withWorkloadApi<T>(cluster: string, use: (api: Api) => Promise<T>): Promise<T> {
+    const endpoint = dig(parse(await this.#secret(`${cluster}-kubeconfig`)), 'clusters', 0, 'cluster');
+    const ca = decoded(asString(dig(endpoint, 'certificate-authority-data'), 'certificate-authority-data'));
+    // An in-memory API server asks for no credentials.
+    const api = createApi(asString(dig(endpoint, 'server'), 'server'), ca, '');
+    try {
+      return await use(api);
+    } finally {
+      api.close();
+    }
+  }
+
+  async #secret(name: string): Promise<string> {
+    return decoded(asString((await this.#api.get(secrets(this.#namespace, name))).data?.value, name));
+  }
+}
+
+function machineSpec(startupDuration: string): object {
+  const component = { provisioning: { startupDuration } };
+  return { backend: { inMemory: { node: component, apiServer: component } } };
+}
+
+function filesOf({ write_files: files }: CloudConfig): Node['files'] {
+  return Object.fromEntries(
+    files.map(({ path, content, encoding }) => [path, encoding === 'base64' ? decoded(content) : content]),
+  );
+}
+
+/** Returns the configuration for `kubeadm init`, which only the first Machine of a cluster has. */
+function initialConfiguration(files: Node['files']): ClusterConfiguration | undefined {
+  return parseAllDocuments(files['/run/kubeadm/kubeadm.yaml'] ?? '')
+    .find((document) => document.get('kind') === 'ClusterConfiguration')
+    ?.toJS() as ClusterConfiguration | undefined;
+}
+
+function nodeOf(files: Node['files'], { apiServer = {} }: ClusterConfiguration): Node {
+  const { extraArgs = [], extraVolumes = [] } = apiServer;
+  const flags = extraArgs.map(({ name, value }) => `--${name}=${value}`);
+  const path = extraArgs.findLast(({ name }) => name === 'audit-policy-file')?.value;
+  if (path === undefined) return { files, flags, policy: undefined, fault: undefined };
+  const volume = extraVolumes.find(({ mountPath }) => path.startsWith(`${mountPath}/`));
+  const policy = volume && files[volume.hostPath + path.slice(volume.mountPath.length)];
+  if (policy === undefined) return { files, flags, policy, fault: `its container has no file ${path}` };
+  return { files, flags, policy, fault: policy.includes(FATAL) ? `its policy is "${FATAL}"` : undefined };
+}
+
+function decoded(base64: string): string {
+  return Buffer.from(base64, 'base64').toString();
+}

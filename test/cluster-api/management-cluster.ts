@@ -1,0 +1,60 @@
+import { join } from 'node:path';
+import { ensureBinaries } from '../control-plane/build.ts';
+import { upstreamCrds } from '../control-plane/crds.ts';
+import { REPO_ROOT } from '../control-plane/paths.ts';
+import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
+import { type Api, apiFromKubeconfig } from '../support/api.ts';
+import { startHelmController } from '../support/flux-controller.ts';
+import { installCrdFiles, installCrds } from '../support/install-crds.ts';
+import { installAdmissionPolicy, installRbac } from '../support/install-rbac.ts';
+import { ensureTools } from '../tools/build.ts';
+import { ensureClusterApi, type ManagerName } from './build.ts';
+import { installManager, type Manager } from './manager.ts';
+
+const FLUX_CRDS = join(REPO_ROOT, 'test/crds-flux.lock');
+
+/** kube-apiserver, Cluster API and helm-controller, with the operator's CRDs, RBAC and admission policy. */
+export interface ManagementCluster {
+  readonly controlPlane: ControlPlane;
+  /** A client with administrator's permissions. */
+  readonly api: Api;
+  readonly managers: Readonly<Record<ManagerName, Manager>>;
+  stop(): Promise<void>;
+}
+
+/** Downloads and compiles all that `startManagementCluster` needs, which itself runs without a network. */
+export async function prepareManagementCluster(): Promise<void> {
+  await Promise.all([upstreamCrds(), upstreamCrds(FLUX_CRDS)]);
+  await ensureBinaries();
+  await ensureTools();
+  await ensureClusterApi();
+}
+
+/** Starts a management cluster with its data and logs in `dataDir`. Its processes end with this one, at the latest. */
+export async function startManagementCluster(dataDir: string): Promise<ManagementCluster> {
+  const controlPlane = await startControlPlane({ dataDir });
+  const api = await apiFromKubeconfig(controlPlane.kubeconfig);
+  await Promise.all([
+    installCrds(api),
+    installRbac(api),
+    installCrdFiles(api, await upstreamCrds(FLUX_CRDS)),
+  ]);
+  await installAdmissionPolicy(api);
+
+  // Each manager watches kinds of the others, so all CRDs come first.
+  const managers = {} as Record<ManagerName, Manager>;
+  for (const files of await ensureClusterApi())
+    managers[files.name] = await installManager(files, controlPlane, api);
+  await Promise.all(Object.values(managers).map((manager) => manager.start()));
+  const helmController = await startHelmController(controlPlane);
+  return {
+    controlPlane,
+    api,
+    managers,
+    async stop() {
+      api.close();
+      await Promise.all([helmController, ...Object.values(managers)].map((program) => program.stop()));
+      await controlPlane.stop();
+    },
+  };
+}

@@ -1,0 +1,113 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type Daemon, logPath, startDaemon } from '../control-plane/daemon.ts';
+import { freePorts } from '../control-plane/ports.ts';
+import { waitUntilReady } from '../control-plane/ready.ts';
+import type { ControlPlane } from '../control-plane/start.ts';
+import type { Api } from '../support/api.ts';
+import { createAuthority } from '../support/certificates.ts';
+import { installCrdFiles } from '../support/install-crds.ts';
+import { asArray, asRecord, asString, dig } from '../support/json.ts';
+import { crds } from '../support/kinds.ts';
+import { readDocuments } from '../support/read-documents.ts';
+import type { ManagerFiles } from './build.ts';
+import { isIsolated } from './network-namespace.ts';
+
+/** One manager of Cluster API with its webhooks, run with administrator's permissions. */
+export interface Manager {
+  /** Starts or restarts it, and resolves when it is ready. */
+  start(): Promise<void>;
+  /** Restarts it so that its webhooks answer but its controllers do nothing, as when there is no leader. */
+  idle(): Promise<void>;
+  /** Kills it. Writes of its kinds then fail, because their webhooks are down. */
+  stop(): Promise<void>;
+}
+
+/** Tells Cluster API which API version of a provider's CRD fulfils which version of its contract. */
+const CONTRACT_LABELS = { 'cluster.x-k8s.io/v1beta1': 'v1beta1', 'cluster.x-k8s.io/v1beta2': 'v1beta2' };
+
+/** Installs the CRDs and webhook configurations of a manager, and returns it, not yet started. */
+export async function installManager(
+  files: ManagerFiles,
+  { dir, kubeconfig }: ControlPlane,
+  api: Api,
+): Promise<Manager> {
+  if (!isIsolated()) throw new Error('Cluster API listens on all addresses. Call isolate() first.');
+  const name = `cluster-api-${files.name}`;
+  const [webhookPort = 0, healthPort = 0] = await freePorts(2);
+  const certDir = join(dir, name);
+  const caBundle = await writeCertificate(certDir);
+  const clientConfig = (path: string): object => ({
+    url: `https://127.0.0.1:${webhookPort}${path}`,
+    caBundle,
+  });
+  await installCrds(api, files, clientConfig('/convert'));
+  await installWebhooks(api, files, clientConfig);
+
+  const env = {
+    HOME: dir,
+    KUBECONFIG: kubeconfig,
+    // The address that the in-memory clusters announce.
+    POD_IP: '127.0.0.1',
+    // The provider asks Docker about every DevMachineTemplate, also an in-memory one. It must not find a real one.
+    DOCKER_HOST: `unix://${join(dir, 'no-docker.sock')}`,
+  };
+  const args = [
+    `--webhook-port=${webhookPort}`,
+    `--webhook-cert-dir=${certDir}`,
+    `--health-addr=127.0.0.1:${healthPort}`,
+    '--diagnostics-address=0',
+    '--feature-gates=ClusterTopology=true',
+    '--skip-crd-migration-phases=StorageVersionMigration,CleanupManagedFields',
+  ];
+  let daemon: Daemon | undefined;
+  const stop = async (): Promise<void> => await daemon?.stop('SIGKILL');
+  const start = async (...extraArgs: string[]): Promise<void> => {
+    await stop();
+    daemon = await startDaemon(name, files.program, [...args, ...extraArgs], dir, env);
+    const url = `http://127.0.0.1:${healthPort}/readyz`;
+    await waitUntilReady(daemon, name, { url, timeoutMs: 180_000, log: logPath(dir, name) });
+  };
+  return { start: () => start(), idle: () => start('--namespace=default'), stop };
+}
+
+/** Writes a serving certificate, and returns its authority as a `caBundle`. */
+async function writeCertificate(dir: string): Promise<string> {
+  const authority = createAuthority('cluster-api');
+  const { cert, key } = authority.issue('webhooks', ['127.0.0.1']);
+  await mkdir(dir);
+  await writeFile(join(dir, 'tls.crt'), cert);
+  await writeFile(join(dir, 'tls.key'), key, { mode: 0o600 });
+  return Buffer.from(authority.ca).toString('base64');
+}
+
+/** Installs the CRDs, and adds the labels and conversion webhooks that kustomize adds in a release. */
+async function installCrds(api: Api, files: ManagerFiles, clientConfig: object): Promise<void> {
+  const conversion = { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig } };
+  for (const name of await installCrdFiles(api, files.crds)) {
+    const versions = asArray((await api.get(crds(name))).spec?.versions, 'spec.versions');
+    await api.mergePatch(crds(name), {
+      metadata: files.name === 'core' ? {} : { labels: CONTRACT_LABELS },
+      spec: versions.length > 1 ? { conversion } : {},
+    });
+  }
+}
+
+async function installWebhooks(
+  api: Api,
+  files: ManagerFiles,
+  clientConfig: (path: string) => object,
+): Promise<void> {
+  for (const configuration of await readDocuments(files.webhooks)) {
+    const webhooks = asArray(configuration.webhooks, 'webhooks').map((webhook) => ({
+      ...asRecord(webhook, 'webhook'),
+      clientConfig: clientConfig(asString(dig(webhook, 'clientConfig', 'service', 'path'), 'path')),
+    }));
+    const plural = `${asString(configuration.kind, 'kind').toLowerCase()}s`;
+    await api.create(`/apis/admissionregistration.k8s.io/v1/${plural}`, {
+      ...configuration,
+      metadata: { name: `cluster-api-${files.name}` },
+      webhooks,
+    });
+  }
+}

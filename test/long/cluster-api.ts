@@ -1,0 +1,90 @@
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { inspect } from 'node:util';
+import { Command, Option } from 'commander';
+import { ensureBundle } from '../../tools/demo/bundle.ts';
+import {
+  type ManagementCluster,
+  prepareManagementCluster,
+  startManagementCluster,
+} from '../cluster-api/management-cluster.ts';
+import { isIsolated, isolate, whyNotIsolable } from '../cluster-api/network-namespace.ts';
+import { Fleet } from './cluster-api/fleet.ts';
+import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
+
+/**
+ * Runs the cluster charts and the operator under the real Cluster API: `node test/long/cluster-api.ts [--scenario NAME]...`.
+ * Prints the policy and the flags of each Machine after each step. The exit status is 1 when a scenario fails.
+ */
+
+/** More than about ten clusters overload two cores. */
+const MAX_CONCURRENT_SCENARIOS = 5;
+
+/** Runs a scenario in a namespace of its own, prints its record, and returns whether it passed. */
+async function run(management: ManagementCluster, scenario: Scenario): Promise<boolean> {
+  const file = join(management.controlPlane.dir, `scenario-${scenario.name}.log`);
+  const started = performance.now();
+  const record = (text: string): void => {
+    const seconds = ((performance.now() - started) / 1000).toFixed(0).padStart(4);
+    appendFileSync(file, `${seconds} s  ${text.replaceAll('\n', '\n        ')}\n`);
+  };
+  const fleet = new Fleet(management, scenario.name, record);
+  let hasPassed = true;
+  try {
+    await fleet.start(scenario.operator);
+    await scenario.run(fleet);
+  } catch (error) {
+    hasPassed = false;
+    record(inspect(error));
+  }
+  await fleet.stop();
+  record(hasPassed ? 'passed' : 'FAILED');
+  console.log(`\n-- ${scenario.name}: ${scenario.what}\n${readFileSync(file, 'utf8').trimEnd()}`);
+  return hasPassed;
+}
+
+/** Returns the names of the scenarios that failed. */
+async function runAll(management: ManagementCluster, scenarios: readonly Scenario[]): Promise<string[]> {
+  const failed: string[] = [];
+  const drain = async (queue: Scenario[]): Promise<void> => {
+    for (let next = queue.shift(); next !== undefined; next = queue.shift())
+      if (!(await run(management, next))) failed.push(next.name);
+  };
+  const shared = scenarios.filter(({ isExclusive }) => isExclusive !== true);
+  await Promise.all(Array.from({ length: MAX_CONCURRENT_SCENARIOS }, () => drain(shared)));
+  for (const scenario of scenarios.filter(({ isExclusive }) => isExclusive === true)) {
+    await drain([scenario]);
+    await Promise.all(Object.values(management.managers).map((manager) => manager.start()));
+  }
+  return failed;
+}
+
+const names = SCENARIOS.map(({ name }) => name);
+const { scenario: chosen = names } = new Command('node test/long/cluster-api.ts')
+  .addOption(new Option('--scenario <name...>', 'run only these scenarios').choices(names))
+  .parse()
+  .opts<{ scenario?: string[] }>();
+
+if (!isIsolated()) {
+  const obstacle = whyNotIsolable();
+  if (obstacle !== undefined) {
+    console.error(
+      `Cluster API listens on all addresses, so this test needs a network namespace.\n${obstacle}`,
+    );
+    process.exit(1);
+  }
+  await ensureBundle();
+  await prepareManagementCluster();
+  isolate();
+}
+
+const dir = mkdtempSync(join(tmpdir(), 'audit-policy-cluster-api-'));
+console.log(`Each scenario prints its record when it ends. Until then, records and logs are in ${dir}.`);
+const management = await startManagementCluster(dir);
+const scenarios = SCENARIOS.filter(({ name }) => chosen.includes(name));
+const failed = await runAll(management, scenarios).finally(() => management.stop());
+console.log(`\n${scenarios.length - failed.length} scenarios passed, ${failed.length} failed`);
+if (failed.length === 0) rmSync(dir, { recursive: true });
+else console.log(`Failed: ${failed.join(', ')}. The logs stay in ${dir}.`);
+process.exitCode = failed.length > 0 ? 1 : 0;

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { type Kind, pathOf, referenceTo } from '../../cluster-api/kinds.ts';
+import { KubeadmStandIn, WAITING_MACHINE } from '../../cluster-api/kubeadm.ts';
+import type { ManagementCluster } from '../../cluster-api/management-cluster.ts';
+import type { Api } from '../../support/api.ts';
+import { policyManifest } from '../../support/fleet.ts';
+import { type ChartServer, serveChart } from '../../support/flux-charts.ts';
+import { asString } from '../../support/json.ts';
+import { auditPolicies, namespaces } from '../../support/kinds.ts';
+import { type Operator, type OperatorOptions, startOperator } from './operator.ts';
+import { STEP_TIMEOUT_SECONDS, until } from './until.ts';
+
+export const POLICY = 'baseline';
+export const MACHINE_TEMPLATE = referenceTo('DevMachineTemplate', 'machines');
+
+const CHARTS = {
+  kubeadm: 'charts/cluster-templates/kubeadm',
+  'kubeadm-0.2.0': 'test/long/cluster-api/kubeadm-0.2.0',
+  clusterclass: 'charts/cluster-templates/clusterclass',
+};
+
+export type Chart = keyof typeof CHARTS;
+
+/** A revision of the fleet's policy. */
+export interface Revision {
+  name: string;
+  hash: string;
+  rules: object[];
+}
+
+/** The namespace of one scenario, with its own operator and one policy. */
+export class Fleet {
+  readonly management: ManagementCluster;
+  readonly api: Api;
+  readonly namespace: string;
+  /** Adds a text to the record that the scenario prints. */
+  readonly record: (text: string) => void;
+  readonly kubeadm: KubeadmStandIn;
+  readonly #chartServers: ChartServer[] = [];
+  #operator: Operator | undefined;
+
+  constructor(management: ManagementCluster, namespace: string, record: (text: string) => void) {
+    this.management = management;
+    this.api = management.api;
+    this.namespace = namespace;
+    this.record = record;
+    this.kubeadm = new KubeadmStandIn(this.api, namespace);
+  }
+
+  async start(options?: OperatorOptions): Promise<void> {
+    const { api, namespace } = this;
+    await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
+    await this.apply(MACHINE_TEMPLATE.kind, MACHINE_TEMPLATE.name, { template: { spec: WAITING_MACHINE } });
+    for (const [name, folder] of Object.entries(CHARTS)) {
+      const server = await serveChart(folder);
+      this.#chartServers.push(server);
+      await server.publish(api, namespace, name);
+    }
+    this.#operator = await startOperator(this.management, namespace, options);
+  }
+
+  /** Stops its processes, and pauses its Clusters so that they take no CPU from other scenarios. */
+  async stop(): Promise<void> {
+    const closing = this.#chartServers.map((server) => server.close());
+    await Promise.all([this.kubeadm.stop(), this.#operator?.stop(), ...closing]);
+    for (const { metadata } of await this.api.list(pathOf('Cluster', this.namespace))) {
+      const path = pathOf('Cluster', this.namespace, metadata.name);
+      // This fails if the scenario has stopped the manager with the webhook.
+      await this.api.mergePatch(path, { spec: { paused: true } }).catch(() => undefined);
+    }
+  }
+
+  /** Creates or changes an object of Cluster API. */
+  async apply(kind: Kind, name: string, spec: object): Promise<void> {
+    const { apiVersion } = referenceTo(kind, name);
+    // The in-memory provider panics on a DevCluster without annotations.
+    const metadata = { name, annotations: { scenario: this.namespace } };
+    const options = { fieldManager: 'test', fieldValidation: 'Strict' } as const;
+    await this.api.apply(pathOf(kind, this.namespace, name), { apiVersion, kind, metadata, spec }, options);
+  }
+
+  /** Creates or edits the policy. No Machine starts with the revision that is named FATAL. */
+  async writePolicy(name: string): Promise<Revision> {
+    // The second user has characters that YAML, Helm or a shell could change on the way.
+    const rules = [{ level: 'None', users: [name, 'zoë "$x": #1'] }, { level: 'Metadata' }];
+    const path = auditPolicies(this.namespace, POLICY);
+    const { metadata } = await this.api.apply(path, policyManifest(POLICY, rules), { fieldManager: 'test' });
+    const hash = await until(async () => {
+      const { status } = await this.api.get(path);
+      assert.equal(status?.observedGeneration, metadata.generation, 'the operator has not seen the policy');
+      return asString(status?.hash, 'status.hash');
+    });
+    this.record(`write revision "${name}" of the policy (hash ${hash})`);
+    return { name, hash, rules };
+  }
+
+  /** Runs a command of the kubectl plugin in this namespace. */
+  command(...args: string[]): ReturnType<Operator['command']> {
+    assert.ok(this.#operator, 'the fleet has not been started');
+    return this.#operator.command(...args);
+  }
+
+  /** Waits as a user's pipeline does, until `status --watch` ends with exit code 0. */
+  async untilStatusSucceeds(...clusters: string[]): Promise<void> {
+    const watch = ['--watch', '--timeout', `${STEP_TIMEOUT_SECONDS}s`];
+    const { code, output } = await this.command('status', ...clusters, ...watch);
+    assert.equal(code, 0, output);
+  }
+}

@@ -1,0 +1,7 @@
+apiVersion: v2
+name: kubeadm
+description: A cluster with a KubeadmControlPlane that reads its audit policy from the operator
+type: application
+version: 0.2.0
+annotations:
+  controlPlaneKind: KubeadmControlPlane

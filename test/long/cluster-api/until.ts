@@ -1,0 +1,9 @@
+import { eventually } from '../../support/eventually.ts';
+
+/** The limit of each step. A rollout of three Machines takes about a minute on an idle machine. */
+export const STEP_TIMEOUT_SECONDS = 600;
+
+/** Calls `check` every second until it no longer throws, and returns its value. */
+export function until<T>(check: () => Promise<T> | T): Promise<T> {
+  return eventually(check, { timeoutMs: STEP_TIMEOUT_SECONDS * 1000, intervalMs: 1000 });
+}
