@@ -58,7 +58,7 @@ export const CHECKS: readonly Check[] = [
     script: 'cluster-api.ts',
     what: 'under the real Cluster API, each Machine gets the right policy and flags; needs Linux',
     isSeeded: false,
-    minutes: '9 min',
+    minutes: '13 min',
   },
   {
     name: 'true-durations',
