@@ -31,7 +31,10 @@ export function visibilityOf(seen: Seen): Visibility {
   const { controlPlane, nodes } = seen.evidence ?? {};
   const isHidden = nodes === 'unknown' || controlPlane?.isWithoutKubelet;
   if (kindOf(seen)?.audit?.nodes !== undefined && !isHidden) return VISIBILITY.policy;
-  const showsHealth = !isManaged(seen) && (hasEvidence(seen) || seen.capiCluster?.reportsNodes);
+  const { controlPlane: reference, isTopologyPending, reportsNodes = false } = seen.capiCluster ?? {};
+  // A Cluster from a ClusterClass names its control plane only once that is made.
+  const isBeingMade = isTopologyPending === true && reference === undefined;
+  const showsHealth = !isManaged(seen) && (hasEvidence(seen) || reportsNodes || isBeingMade);
   return showsHealth ? VISIBILITY.health : VISIBILITY.flux;
 }
 

@@ -209,7 +209,7 @@ function pendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingN
   if (isUpdating && updated > 0) return pod(present - updated, 'new');
   // Pods above the untouched ones come from a revision that was superseded before it had finished.
   const untouched = count('currentReplicas');
-  if (untouched < present) return pod(untouched, 'leftover');
+  if (untouched < present && count('readyReplicas') < present) return pod(untouched, 'leftover');
   if (isUpdating) return undefined;
   return present < desired || desired === 1 ? pod(present - 1, 'new') : undefined;
 }

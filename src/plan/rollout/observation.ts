@@ -67,7 +67,7 @@ function nodeStateOf(
   const isLost = capiCluster?.apiServerLost !== undefined && record.stateBefore !== 'unwell';
   if (isLost && record.stateBefore === 'well' && (elapsed?.apiServerLostMs ?? 0) >= downLimitMs(observed))
     return 'down';
-  if (showsPolicy && nodes === undefined) return 'unreported';
+  if (nodes === undefined && (showsPolicy || observed.evidence?.nodes === 'silent')) return 'unreported';
   // If the previous rollout had finished, a node that never started was made for this one.
   const isCorrection = spec === 'revision' && !isFinished(record.earlier[0]?.state ?? 'done');
   if (isCorrection && nodes?.waitsFor?.state === 'leftover') return 'blocked';

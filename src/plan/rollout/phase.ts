@@ -1,4 +1,4 @@
-import { hasEvidence, healthProblem, nodesOf, VISIBILITY, visibilityOf } from '../evidence.ts';
+import { canBeSeen, hasEvidence, healthProblem, nodesOf, VISIBILITY, visibilityOf } from '../evidence.ts';
 import { controlPlaneNumber } from '../messages.ts';
 import { isFinished, isOpen, type Phase, type RecordEntry } from '../observed/changes.ts';
 import type { Observed, PlanSettings } from '../types.ts';
@@ -111,11 +111,19 @@ function nextPhase(observed: Observed, record: RolloutRecord, observation: Obser
   // An installation can fail for many reasons, and take longer than a rollout.
   if (found === 'failed' && stateBefore === 'new') return 'stuck';
   if (state === 'notConsumed' && spec !== 'revision') return state;
+  if (state === 'failed' && found === 'applied' && !hasRecovered(observed)) return state;
   if (!isOpen(found)) return found;
   // A health check that replaces the broken Machine does not start the rollout again.
   if (state === 'failed') return state;
   const hasBegun = nodes === 'changing' && spec !== 'other' && stateBefore !== 'new';
   return state === 'stuck' && !hasBegun ? state : found;
+}
+
+/** Whether `applied` is news after a failure. If the Cluster is gone, Flux' success with the first attempt is older than the failure. */
+function hasRecovered(observed: Observed): boolean {
+  const { configMap, helmRelease } = observed;
+  if (canBeSeen(observed) || configMap?.release === undefined) return true;
+  return (helmRelease?.deployed?.version ?? 0) > configMap.release.version + 1;
 }
 
 /** Whether another writer has had the last word about the values: Flux has applied them, and the control plane is healthy. */
@@ -138,7 +146,7 @@ function nextCheckMs(
   const { deadlineMs, flux, isInconclusive, isVerified, phase, spec } = rollout;
   const times: number[] = [];
   if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(lookAgainMs - settledMs);
-  if (phase === 'rolling') times.push(deadlineMs - rolloutMs);
+  if (phase === 'rolling' && observed.helmRelease) times.push(deadlineMs - rolloutMs);
   if (isOpen(phase) && observed.capiCluster?.apiServerLost)
     times.push(downLimitMs(observed) - apiServerLostMs);
   const isUnconfirmed = visibilityOf(observed) === VISIBILITY.policy ? !isVerified : !isFinished(phase);

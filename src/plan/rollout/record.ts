@@ -1,4 +1,10 @@
-import { appliesPolicyRef, awaitsValues, deployedPolicyRef, otherOwners } from '../deployed-state.ts';
+import {
+  appliesPolicyRef,
+  awaitsValues,
+  deployedPolicyRef,
+  isObserver,
+  otherOwners,
+} from '../deployed-state.ts';
 import { canBeSeen, isManaged } from '../evidence.ts';
 import { NO_POLICY, type RecordEntry } from '../observed/changes.ts';
 import type { PolicyConfigMap } from '../observed/config-map.ts';
@@ -53,7 +59,9 @@ function entriesOf(observed: Observed): readonly RecordEntry[] {
   if (stored[0]?.hash === hash) return stored;
   const isRemoved = (configMap?.releasedAt ?? configMap?.refusedBy) !== undefined;
   const intended = isRemoved ? NO_POLICY : configMap?.annotatedSha256?.slice(0, 8);
-  if (stored.length === 0 || intended === hash) return withUnrecorded(observed, stored);
+  // KCM keeps the annotations of a ConfigMap that it takes over, and records nothing.
+  if (stored.length === 0 || intended === hash || isObserver(observed))
+    return withUnrecorded(observed, stored);
   const areValuesOurs =
     helmRelease !== undefined &&
     appliesPolicyRef(helmRelease) &&

@@ -53,7 +53,8 @@ export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
   if (helmRelease.failure !== undefined && !isOnItsWay)
     return failed(
       `${subject}: Flux could not roll it out (${helmRelease.failure}).`,
-      pauseSentence(cluster),
+      pauseSentence(cluster) ??
+        (spec === 'revision' && nodes === 'unchanged' ? idleSentence(cluster) : undefined),
       nodeSentence(cluster),
       ...fluxAdvice(cluster),
     );
