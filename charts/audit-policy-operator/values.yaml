@@ -60,17 +60,19 @@ manager:
   maxInFlight: 32
   # -- Kubernetes version of clusters that do not report one, such as `"1.34"`; empty means the oldest tested version.
   assumeKubernetesVersion: ''
-  # -- Time limit for a rollout. A longer one counts as failed.
+  # -- Time that each control-plane node has to run a new revision.
   rollDeadline: 30m
-  # -- Number of clusters that may change at the same time; 0 means no limit. Empty means 10, or 1 % of the clusters if that is more.
+  # -- Number of clusters that may change at the same time. Empty means 10, or 1 % of the clusters if that is more. 0 removes the limit and also switches off the canary.
   maxConcurrentChanges:
-  # -- Change one cluster first, and the others when it runs a new policy.
+  # -- Give a new revision to one cluster first, and to the others when all its nodes run it.
   canary: true
+  # -- Clusters that share the canary, waves and halts of a revision: the whole `fleet`, or each `namespace` for tenants who must not affect each other.
+  rolloutScope: fleet
   # -- Rule for k0s control planes with one node or an even number: change them only with `consent`, or `warn`.
   singleControlPlane: consent
   # -- Time until an unused ConfigMap is deleted.
   configmapRetention: 1h
-  # -- Number of unused policy contents to keep in each namespace.
+  # -- Number of unused policy revisions to keep in each namespace.
   revisionHistoryLimit: 10
 
 leaderElection:

@@ -88,7 +88,7 @@ describe('the chart', () => {
 
   // The shared server has CRDs that were installed without Helm.
   test('has notes that name the next step, each skipped object and disabled webhooks', async () => {
-    const notes = async (values: Record<string, boolean>): Promise<string> => {
+    const notes = async (values: Record<string, boolean | number>): Promise<string> => {
       const flags = ['--dry-run=server', '--namespace', NAMESPACE, ...set({ 'crds.own': false, ...values })];
       return await runHelm(['install', 'notes', CHART, ...flags], sharedKubeconfig());
     };
@@ -104,10 +104,12 @@ describe('the chart', () => {
       'No ServiceMonitor was created',
       'No PrometheusRule was created',
       'The webhooks are disabled',
+      'manager.maxConcurrentChanges is 0, which also switches off the canary',
     ];
     for (const text of [...special, 'standaloneClusterDeployment']) expect(usual).not.toContain(text);
     const other = await notes({
       'manager.dryRun': true,
+      'manager.maxConcurrentChanges': 0,
       'webhook.enabled': false,
       'metrics.serviceMonitor.enabled': true,
       'metrics.prometheusRule.enabled': true,
@@ -280,6 +282,7 @@ describe('values of the chart', () => {
       webhookService: `${RELEASE}-webhook`,
       webhookConfiguration: RELEASE,
       rollDeadline: 30 * 60_000,
+      rolloutScope: 'fleet',
       dryRun: false,
     });
     expect(await optionsOf(EVERYTHING)).toMatchObject({ webhookCertDir: '/tls', watchNamespace: ['fleet'] });
@@ -287,8 +290,10 @@ describe('values of the chart', () => {
       'webhook.enabled': false,
       'manager.assumeKubernetesVersion': 'v1.35',
       'manager.dryRun': true,
+      'manager.rolloutScope': 'namespace',
     };
     expect(await optionsOf(set(values))).toMatchObject({
+      rolloutScope: 'namespace',
       dryRun: true,
       assumeKubernetesVersion: { minor: 35 },
     });

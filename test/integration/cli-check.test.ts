@@ -13,6 +13,7 @@ import { dig } from '../support/json.ts';
 import { clusterRoles, crds, leases } from '../support/kinds.ts';
 import { readKubeconfig, writeKubeconfig } from '../support/kubeconfig.ts';
 import { createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { readDocuments } from '../support/read-documents.ts';
 import type { Ended, RunOptions } from '../unit/cli/run.ts';
 
 /** A separate API server. The tests start with nothing installed and end with everything, in this order. */
@@ -258,6 +259,18 @@ describe('rights', () => {
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
   });
 
+  test('the role of version 0.2.0 lacks the permissions to see the nodes', async () => {
+    const [role] = await readDocuments('test/fixtures/released/program/0.2.0/role.yaml');
+    await api.mergePatch(clusterRoles('audit-policy-operator'), { rules: dig(role, 'rules') });
+    await eventually(async () =>
+      expect(lines(await kubectl(['check']), 'lacks')).toEqual([
+        '✗ ServiceAccount audit-policy-system/audit-policy-operator: lacks list machines, get statefulsets',
+      ]),
+    );
+    await installRbac(api);
+    await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
+  });
+
   test('-n: the operator needs its rights only in that namespace', async () => {
     await createServiceAccount(api, 'audit-policy-system', 'small');
     const args = ['check', '--service-account', 'audit-policy-system/small'];
@@ -477,6 +490,22 @@ describe('the operator itself', () => {
     ]);
     await api.patchStatus(`${DEPLOYMENT}/${NAME}`, { replicas: 2, readyReplicas: 2, availableReplicas: 2 });
     expect((await kubectl(['check'])).code).toBe(0);
+  });
+
+  const ZERO = [{ name: 'AUDIT_POLICY_MAX_CONCURRENT_CHANGES', value: '0' }];
+  test.each([
+    [{ args: ['--max-concurrent-changes=0'] }, 1],
+    [{ args: ['--max-concurrent-changes', '0'] }, 1],
+    [{ env: ZERO }, 1],
+    [{ args: ['--max-concurrent-changes=10'], env: ZERO }, 0],
+    [{}, 0],
+  ])('check warns if a limit of 0 switches off the canary: %j', async (options, warnings) => {
+    const containers = [{ name: 'manager', image: 'example.org/operator:1', ...options }];
+    await api.mergePatch(`${DEPLOYMENT}/${NAME}`, { spec: { template: { spec: { containers } } } });
+    const ended = await kubectl(['check']);
+    const warning = '► warning: --max-concurrent-changes=0 also switches off the canary';
+    expect(lines(ended, warning)).toHaveLength(warnings);
+    expect(ended.code).toBe(0);
   });
 
   test('a ServiceAccount of another namespace checks the rights of the operator that it finds', async () => {

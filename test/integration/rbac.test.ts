@@ -220,8 +220,8 @@ test('A21: no request is forbidden, and no right is unused, except for rights th
   const rights = grantedTo(OPERATOR_NAME, await configObjects('rbac'));
   const made = await requests();
   expect(made.length).toBeGreaterThan(50);
-  // evidence.test.ts and states-4.test.ts use the rights for control planes and for notes about a broken one, with the same roles.
-  const elsewhere = /controlplanes|k0smotron|patch controllerrevisions/;
+  // evidence.test.ts and states-4.test.ts use the permissions for control planes, their nodes and halts, with the same roles.
+  const elsewhere = /controlplanes|list machines|get statefulsets|patch controllerrevisions/;
   expect(unused(rights, made).filter((right) => !elsewhere.test(right))).toEqual([]);
   expect(
     made.filter(({ code }) => code === 403).map((one) => `${describeRight(one)}: ${one.message}`),

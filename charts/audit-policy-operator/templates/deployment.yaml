@@ -66,6 +66,9 @@ spec:
             {{- if eq (toString .Values.manager.canary) "false" }}
             - --canary=false
             {{- end }}
+            {{- if eq (toString .Values.manager.rolloutScope) "namespace" }}
+            - --rollout-scope=namespace
+            {{- end }}
             - --single-control-plane={{ .Values.manager.singleControlPlane | default "consent" }}
             - --configmap-retention={{ .Values.manager.configmapRetention }}
             - --revision-history-limit={{ int .Values.manager.revisionHistoryLimit }}

@@ -4,7 +4,7 @@ import { DEPLOYMENTS, LEASES, type Resource } from '../../api/kinds.ts';
 import { FIELD_MANAGER } from '../../api/names.ts';
 import { isKubeError } from '../../kube/errors.ts';
 import { listAll } from '../../kube/list-all.ts';
-import { parseNamespace } from '../input/options.ts';
+import { environmentName, parseNamespace } from '../input/options.ts';
 import type { Session } from './session.ts';
 
 /** The names of the operator's own objects. */
@@ -66,6 +66,8 @@ export interface SeenDeployment {
   serviceAccount: string;
   /** The namespaces of `--watch-namespace`; all when empty. */
   watchedNamespaces: readonly string[];
+  /** It runs with `--max-concurrent-changes=0`. */
+  isUnlimited: boolean;
 }
 
 /** The operators of one name, in all namespaces, or in one namespace without the right to read them all. */
@@ -136,20 +138,29 @@ function readLease(raw: unknown, nowMs: number): SeenLease {
   };
 }
 
-const WATCH_NAMESPACE = '--watch-namespace=';
-
 function readDeployment(raw: unknown): SeenDeployment {
   const pod = at(raw, 'spec', 'template', 'spec');
-  const args = listAt(listAt(pod, 'containers')[0], 'args').map(String);
+  const [container] = listAt(pod, 'containers');
+  const limit = optionValues(container, 'max-concurrent-changes').at(-1);
   return {
     namespace: stringAt(raw, 'metadata', 'namespace') ?? '',
     name: stringAt(raw, 'metadata', 'name') ?? '',
     replicas: numberAt(raw, 'spec', 'replicas') ?? 1,
     available: numberAt(raw, 'status', 'availableReplicas') ?? 0,
-    image: stringAt(listAt(pod, 'containers')[0], 'image') ?? '',
+    image: stringAt(container, 'image') ?? '',
     serviceAccount: stringAt(pod, 'serviceAccountName') ?? 'default',
-    watchedNamespaces: args
-      .filter((arg) => arg.startsWith(WATCH_NAMESPACE))
-      .flatMap((arg) => arg.slice(WATCH_NAMESPACE.length).split(',')),
+    watchedNamespaces: optionValues(container, 'watch-namespace').flatMap((value) => value.split(',')),
+    isUnlimited: Number(limit) === 0,
   };
+}
+
+/** Returns the values that a container gives an option of `manager`: by its arguments or, without any, by its environment. */
+function optionValues(container: unknown, option: string): string[] {
+  const words = listAt(container, 'args').flatMap((arg) => String(arg).split('='));
+  const byArguments = words.filter((word, index) => word !== '' && words[index - 1] === `--${option}`);
+  if (byArguments.length > 0) return byArguments;
+  return listAt(container, 'env')
+    .filter((variable) => stringAt(variable, 'name') === environmentName(option))
+    .map((variable) => stringAt(variable, 'value') ?? '')
+    .filter((value) => value !== '');
 }

@@ -138,3 +138,8 @@ export function parseProfiles(text: string, before: readonly Profile[] = []): Pr
   });
   return [...new Set([...before, ...profiles])];
 }
+
+/** Returns the environment variable of an option of `manager`: `AUDIT_POLICY_DRY_RUN` for `dry-run`. */
+export function environmentName(option: string): string {
+  return `AUDIT_POLICY_${option.replaceAll('-', '_').toUpperCase()}`;
+}

@@ -1,8 +1,9 @@
 import { Command } from 'commander';
 import { describeWrite } from '../../../src/cli/commands/manager/manage.ts';
-import { environmentName, readEnvironment } from '../../../src/cli/commands/manager/manager.ts';
+import { readEnvironment } from '../../../src/cli/commands/manager/manager.ts';
 import { addManagerOptions } from '../../../src/cli/commands/manager/options.ts';
 import { ownNamespace } from '../../../src/cli/commands/manager/services.ts';
+import { environmentName } from '../../../src/cli/input/options.ts';
 import type { WriteRequest } from '../../../src/kube/client.ts';
 import { TestFolder, run } from './run.ts';
 
@@ -29,6 +30,7 @@ const DEFAULTS = {
   rollDeadline: 1_800_000,
   configmapRetention: 3_600_000,
   canary: true,
+  rolloutScope: 'fleet',
   singleControlPlane: 'consent',
   revisionHistoryLimit: 10,
   dryRun: false,
@@ -59,6 +61,7 @@ const VALUES: Record<string, [written: string, key: string, read: unknown]> = {
   AUDIT_POLICY_CONFIGMAP_RETENTION: ['0', 'configmapRetention', 0],
   AUDIT_POLICY_MAX_CONCURRENT_CHANGES: ['3', 'maxConcurrentChanges', 3],
   AUDIT_POLICY_CANARY: ['false', 'canary', false],
+  AUDIT_POLICY_ROLLOUT_SCOPE: ['namespace', 'rolloutScope', 'namespace'],
   AUDIT_POLICY_SINGLE_CONTROL_PLANE: ['warn', 'singleControlPlane', 'warn'],
   AUDIT_POLICY_REVISION_HISTORY_LIMIT: ['0', 'revisionHistoryLimit', 0],
   AUDIT_POLICY_DRY_RUN: ['true', 'dryRun', true],
@@ -88,7 +91,7 @@ describe('options and environment', () => {
   test('nothing given: the defaults', async () => expect(await optionsOf([])).toEqual(DEFAULTS));
 
   test('every option has its variable', () => {
-    const names = addManagerOptions(new Command()).options.map(environmentName);
+    const names = addManagerOptions(new Command()).options.map((option) => environmentName(option.name()));
     expect(names.sort()).toEqual(Object.keys(VALUES).sort());
   });
 
@@ -144,6 +147,7 @@ describe('options and environment', () => {
     ['AUDIT_POLICY_METRICS_BIND_ADDRESS', '8080', 'Write it like :8080'],
     ['AUDIT_POLICY_METRICS_BIND_ADDRESS', ':65536', 'Write it like :8080'],
     ['AUDIT_POLICY_HEALTH_PROBE_BIND_ADDRESS', '::1:8081', 'Write it like :8080'],
+    ['AUDIT_POLICY_ROLLOUT_SCOPE', 'cluster', 'Allowed choices are fleet, namespace'],
     ['AUDIT_POLICY_LOG_LEVEL', 'loud', 'Allowed choices are trace, debug'],
   ])('%s=%s is refused before anything runs', async (variable, value, message) => {
     const { code, out, err } = await run(['manager'], { env: { [variable]: value } });

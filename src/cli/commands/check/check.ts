@@ -45,6 +45,7 @@ Checks:
   clusters    who writes their policy: the operator or KCM (-o wide names the
               clusters)
   operator    its Deployment is available, and a replica leads
+  canary      a warning if --max-concurrent-changes=0 switches it off
 The command writes nothing. The last line names the checks that you have no
 right for.
 Exit code: 0 no check failed, 1 a check failed or you have too few rights, 2

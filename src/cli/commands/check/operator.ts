@@ -9,13 +9,20 @@ import { readObjectMeta } from '../../../plan/observed/object-meta.ts';
 import { count } from '../../../text/format.ts';
 import { modeOf, type Mode } from '../../fleet/cluster-state.ts';
 import type { OperatorPlace, SeenDeployment, SeenLease, SeenOperator } from '../../fleet/operator.ts';
+import { NO_LIMIT_WARNING } from '../manager/options.ts';
 import type { Definitions } from './definitions.ts';
 import { failed, info, ok, unseen, type Finding } from './finding.ts';
 
 /** Checks whether the operator runs, and which replica leads. */
 export function checkOperator({ name }: OperatorPlace, found: SeenOperator): Finding[] {
   const { deployments, leases, unreadable } = found;
-  const seen = [...deployments.map(judgeDeployment), ...leases.map(judgeLease)];
+  const seen = [
+    ...deployments.map(judgeDeployment),
+    ...leases.map(judgeLease),
+    ...(deployments.some(({ isUnlimited }) => isUnlimited)
+      ? [info('canary', `warning: ${NO_LIMIT_WARNING}`)]
+      : []),
+  ];
   // One of Deployment and Lease is sufficient.
   const how = unreadable.length > 1 ? 'matters' : 'aside';
   const hidden = unreadable.map((why) =>

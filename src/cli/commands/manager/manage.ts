@@ -15,7 +15,7 @@ import { ServerClock, systemClock } from '../../../runtime/clock.ts';
 import { limitHeap } from '../../../runtime/heap-limits.ts';
 import { addressOf, connect } from '../../fleet/session.ts';
 import { UsageError, VERSION, type Io } from '../../io.ts';
-import { checkLeaderOptions, type LeaderOptions, type ManagerOptions } from './options.ts';
+import { checkLeaderOptions, NO_LIMIT_WARNING, type LeaderOptions, type ManagerOptions } from './options.ts';
 import { endpointServices, ownNamespace, webhookServices } from './services.ts';
 
 const SKEW =
@@ -55,6 +55,7 @@ export async function manage(options: ManagerOptions, io: Io): Promise<void> {
   const webhooks = webhookServices(options, io);
   const stop = io.stopSignal();
   logger.info({ version: VERSION, server: addressOf(connection), dryRun: options.dryRun }, 'starting');
+  if (options.maxConcurrentChanges === 0) logger.warn(NO_LIMIT_WARNING);
   try {
     await runManager(
       {
@@ -68,6 +69,7 @@ export async function manage(options: ManagerOptions, io: Io): Promise<void> {
           rollDeadlineMs: options.rollDeadline,
           configMapRetentionMs: options.configmapRetention,
           canary: options.canary,
+          rolloutScope: options.rolloutScope,
           singleControlPlane: options.singleControlPlane,
           ...(options.maxConcurrentChanges === undefined
             ? {}

@@ -1,4 +1,5 @@
 import { InvalidArgumentError, type Command, type Option } from 'commander';
+import { environmentName } from '../../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { addManagerOptions, type ManagerOptions } from './options.ts';
 
@@ -28,11 +29,6 @@ export function addManager(program: Command, io: Io, finish: Finish): void {
     });
 }
 
-/** `--dry-run` → `AUDIT_POLICY_DRY_RUN` */
-export function environmentName(option: Option): string {
-  return `AUDIT_POLICY_${option.name().replaceAll('-', '_').toUpperCase()}`;
-}
-
 /**
  * Fills in the options that were not given on the command line. An empty variable counts as not set, since charts write the
  * default that way. (Commander reads the environment, too, but takes any value of a switch for true.)
@@ -40,7 +36,7 @@ export function environmentName(option: Option): string {
  */
 export function readEnvironment(command: Command, env: Io['env']): void {
   for (const option of command.options) {
-    const variable = environmentName(option);
+    const variable = environmentName(option.name());
     const text = env[variable];
     const key = option.attributeName();
     if (text === undefined || text === '' || command.getOptionValueSource(key) === 'cli') continue;

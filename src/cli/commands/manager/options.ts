@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { DEFAULT_SETTINGS } from '../../../plan/defaults.ts';
+import type { PlanSettings } from '../../../plan/types.ts';
 import { PROFILES, type Profile } from '../../../analysis/lint/rule.ts';
 import type { BindAddress } from '../../../observability/http-endpoints.ts';
 import { LOG_LEVELS } from '../../../observability/log-levels.ts';
@@ -28,6 +29,7 @@ export interface ManagerOptions
   configmapRetention: number;
   maxConcurrentChanges?: number;
   canary: boolean;
+  rolloutScope: PlanSettings['rolloutScope'];
   singleControlPlane: 'consent' | 'warn';
   revisionHistoryLimit: number;
   dryRun: boolean;
@@ -57,6 +59,9 @@ export interface WebhookOptions {
   webhookLint: boolean;
   webhookLintProfile?: Profile[];
 }
+
+export const NO_LIMIT_WARNING =
+  '--max-concurrent-changes=0 also switches off the canary, so a bad edit can break all clusters at once. Set a high limit instead';
 
 export function addManagerOptions(command: Command): Command {
   return addWebhookOptions(addEndpointOptions(addLeaderOptions(addWorkOptions(command))));
@@ -88,25 +93,33 @@ function addWorkOptions(command: Command): Command {
     .addOption(
       option(
         '--roll-deadline <duration>',
-        'treat a rollout as failed when it takes longer',
+        'give each control-plane node this long to run a new revision',
         parseDuration,
       ).default(DEFAULT_SETTINGS.rollDeadlineMs, '30m'),
     )
     .addOption(
       option(
         '--max-concurrent-changes <count>',
-        'change at most this many clusters at a time; 0 for no limit (default: 10, or 1 % of the clusters)',
+        'change at most this many clusters at a time; 0 removes the limit and also switches off the canary (default: 10, or 1 % of the clusters)',
         parseCount(0),
       ),
     )
     .addOption(
       option(
         '--canary [boolean]',
-        'change one cluster first, and the others when it runs a new policy',
+        'give a new revision to one cluster first, and to the others when all its nodes run it',
         parseBoolean,
       )
         .preset('true')
         .default(DEFAULT_SETTINGS.canary),
+    )
+    .addOption(
+      new Option(
+        '--rollout-scope <scope>',
+        'share the canary, waves and halts of a revision in the whole fleet, or only within each namespace',
+      )
+        .choices(['fleet', 'namespace'])
+        .default(DEFAULT_SETTINGS.rolloutScope),
     )
     .addOption(
       new Option(
@@ -126,7 +139,7 @@ function addWorkOptions(command: Command): Command {
     .addOption(
       option(
         '--revision-history-limit <count>',
-        'keep this many unused contents in each namespace',
+        'keep this many unused revisions in each namespace',
         parseCount(0),
       ).default(10),
     )
