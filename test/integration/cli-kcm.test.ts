@@ -3,6 +3,7 @@ import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
 import { parsed, rowsOf, runOn } from '../support/cli.ts';
+import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, releaseManifest, type Fleet } from '../support/fleet.ts';
 import { fluxStandIn } from '../support/flux-stand-in.ts';
@@ -107,6 +108,22 @@ describe('beside KCM 1.10 or newer', () => {
       expect.objectContaining({ CLUSTER: 'agrees', MODE: 'observer', KUBERNETES: '1.36', STATE: 'InPlace' }),
       expect.objectContaining({ CLUSTER: 'differs', HELMRELEASE: 'da099788', STATE: 'ConfigMapDiffers' }),
     ]);
+  });
+
+  test('status does not say InPlace while the control plane is down', async () => {
+    await installControlPlaneCrds(api);
+    const planes = new ControlPlanes(api, namespace);
+    await planes.create('agrees', 'K0sControlPlane', 3, 'da099788');
+    expect((await run('status agrees')).code).toBe(0);
+    await planes.down('agrees');
+    const ended = await run('status agrees -o json');
+    expect(ended.code).toBe(1);
+    expect(parsed(ended).clusters).toMatchObject([
+      { mode: 'observer', state: 'RollingOut', rolledOut: 'no' },
+    ]);
+    expect(ended.out).toContain('Its API server has not answered since');
+    await planes.rolled('agrees', 'K0sControlPlane', true);
+    expect((await run('status agrees')).code).toBe(0);
   });
 
   test('get policies works, although the CRD of KCM has no status', async () => {

@@ -1,9 +1,7 @@
-import { join } from 'node:path';
-import { REPO_ROOT } from '../control-plane/paths.ts';
-import { ControlPlanes } from '../support/control-planes.ts';
+import { systemClock } from '../../src/runtime/clock.ts';
+import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { parsed, runOn } from '../support/cli.ts';
-import { installCrdFiles } from '../support/install-crds.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { clusterDeployments } from '../support/kinds.ts';
@@ -17,10 +15,6 @@ let planes: ControlPlanes;
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
 const KIND = 'K0sControlPlane';
-const K0S_CRD = join(
-  REPO_ROOT,
-  'test/crds/control-planes/controlplane.cluster.x-k8s.io_k0scontrolplanes.yaml',
-);
 const WAVES: Readonly<Record<string, number>> = {
   'edge-1': 0,
   'edge-2': 0,
@@ -38,15 +32,16 @@ async function cluster(name: string, spec: object = {}, nodes = 3): Promise<void
 
 async function rollOut(name: string, hash: string, isWhole = true): Promise<void> {
   await s.waitForHash(name, hash);
-  await planes.rolled(name, KIND, false);
   await planes.render(name, KIND, hash);
-  if (isWhole) await planes.rolled(name, KIND, true);
+  await (isWhole ? planes.rolled(name, KIND, true) : planes.step(name, { steps: 2 }));
   await s.flux.settle(s.namespace, name);
 }
 
 beforeAll(async () => {
-  s = await Scenario.start('status', { settings: { lookAgainMs: 300 } });
-  await installCrdFiles(s.api, [K0S_CRD]);
+  let skippedMs = 0;
+  const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs };
+  s = await Scenario.start('status', { clock, settings: { lookAgainMs: 300 } });
+  await installControlPlaneCrds(s.api);
   planes = new ControlPlanes(s.api, s.namespace);
   await s.fleet.createPolicy('baseline', METADATA_RULES);
   await Promise.all(
@@ -69,7 +64,10 @@ beforeAll(async () => {
     s.fleet.setReference('cleared', null),
   ]);
   await s.waitFor('deaf', 'False', 'NotConsumed');
-  await s.waitForNoCondition('cleared');
+  await eventually(async () => expect(await s.hash('cleared')).toBeUndefined());
+  await planes.render('cleared', KIND, undefined);
+  await planes.rolled('cleared', KIND, true);
+  await eventually(async () => expect((await status('cleared')).code).toBe(0), { intervalMs: 200 });
   await s.waitUntilSettled('cleared');
   await s.pauseFlux();
   // This cluster gets the edit first. Its success lets the others follow.
@@ -80,11 +78,12 @@ beforeAll(async () => {
   await rollOut('edge-1', REQUEST);
   await rollOut('edge-2', REQUEST, false);
   await s.waitForHash('edge-3', REQUEST);
-  await planes.rolled('edge-3', KIND, false);
   await planes.render('edge-3', KIND, REQUEST);
-  await planes.lost('edge-3');
+  await planes.down('edge-3');
+  await s.waitFor('edge-3', 'Unknown', 'RollingOut', 'API server has not answered');
+  skippedMs += 5 * 60_000;
   await s.waitFor('edge-1', 'True', 'Succeeded', `hash ${REQUEST}`);
-  await s.waitFor('edge-2', 'Unknown', 'RollingOut', `hash ${REQUEST}`);
+  await s.waitFor('edge-2', 'Unknown', 'RollingOut', 'The provider waits for Machine');
   await s.waitFor('edge-3', 'False', 'RolloutFailed');
   for (const name of ['deaf', 'edge-4', 'edge-5']) await s.waitFor(name, 'False', 'ChangeHalted');
 });
@@ -249,14 +248,14 @@ unnamed  -          -         -           -      NoPolicy
 legacy   -          -         -           -      NoClusterDeployment
 
 RollOutFailed: Policy "baseline": the rollout has failed (its API server has not
-  answered since 2026-01-01 00:00 UTC). Repair the cluster, or change the
-  policy.
+  answered since 2026-01-01 00:00 UTC). Correct the policy. This cluster gets
+  the correction first.
 ChangeHalted: ClusterAuditPolicy "baseline" is halted, because it broke cluster
-  "edge-3" (its API server has not answered since 2026-01-01 00:00 UTC). Change
-  the policy, or repair that cluster. To change this cluster now, set annotation
-  auditpolicy.dev/change-now: <hash> on its ClusterDeployment.
+  "edge-3" (its API server has not answered since 2026-01-01 00:00 UTC). Correct
+  the policy. If it was not the cause, see "kubectl audit-policy docs rollouts"
+  for how a halt ends.
 RollingOut: Policy "baseline" is delivered. Not all control-plane nodes use it
-  yet.
+  yet. The provider waits for Machine "edge-2-m6" since 2026-01-01 00:00 UTC.
 InvalidReference: ClusterDeployment "typo": spec has a field "auditpolicy",
   which names no policy. Write spec.auditPolicy.
 HelmReleaseNotFound: HelmRelease "waiting": not found. Policy "baseline" waits

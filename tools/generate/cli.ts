@@ -42,8 +42,8 @@ const STATES: Readonly<Record<string, string>> = {
   Pending: 'The operator has not written the policy yet. If this lasts, run `check`.',
   RollOutFailed: 'The same as `RolloutFailed` in the condition.',
   NoPolicy: 'The ClusterDeployment names no policy.',
-  Clearing: 'It names no policy any more, and the HelmRelease values still have one.',
-  Cleared: 'The values have none any more. The ConfigMap is kept for a while.',
+  Clearing: 'It names no policy any more, and the values or the control-plane nodes still have one.',
+  Cleared: 'The removal has ended. The ConfigMap is kept for a while.',
   Deleting: 'The ClusterDeployment is being deleted.',
   Impossible: 'KCM is older than 1.10 and drops the reference.',
   NoClusterDeployment: 'A HelmRelease has installed the cluster, and nothing can name a policy.',
@@ -76,6 +76,7 @@ export function cliPage(): string {
       ['State', 'Meaning'],
       Object.entries(STATES).map(([state, meaning]) => [code(state), meaning]),
     ),
+    `In ${code('rollouts')}, ${code('wave')} is null only when all clusters are done. ${code('heldUpBy')} names the clusters that have failed, wait for a person or are changing, in this order. It has two more states: ${code('stuck')} after the deadline, and ${code('soaks')}.`,
     '## Exit codes',
     'The same for every command.',
     table(

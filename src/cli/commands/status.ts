@@ -43,16 +43,16 @@ Examples:
 
 Columns:
   DELIVERED    the ConfigMap and the HelmRelease values have the policy; "other"
-               if they have other content
-  CONSUMED     the control plane reads that content
+               if they have another revision
+  CONSUMED     the control plane reads that revision
   ROLLED OUT   all control-plane nodes use it
   SINCE        time since the HelmRelease values got it
 "unknown" means that neither you nor the operator can see it. Then ask the API
 servers: run verify. The operator need not run.
 For the fields of -o json and -o yaml, run "${name} docs cli".
-Exit code: 0 every cluster that names a policy has it, 1 one lacks it, a name
-was not found, or there is no cluster, 2 wrong usage, or the management cluster
-is not readable.`;
+Exit code: 0 every cluster that names a policy has it, 1 one lacks it, a removal
+has not ended, a name was not found, or there is no cluster, 2 wrong usage, or
+the management cluster is not readable.`;
 
 const UNREADABLE =
   'note: you have no right to read clusters of Cluster API. Clusters without a ClusterDeployment are missing, and more facts are unknown.\n';
@@ -251,7 +251,7 @@ const CHANGES: Readonly<Record<Phase, string>> = {
   applied: 'applied by Flux',
   failed: 'broke the control plane',
   notConsumed: 'not read by the control plane',
-  stuck: 'never reached the control plane',
+  stuck: 'not finished by its deadline',
 };
 
 /** Answers which policy ran when. */

@@ -5,14 +5,21 @@ import { judgeReport } from '../../plan/audit-report-verdict.ts';
 import { assess, type Assessment } from '../../plan/assess.ts';
 import { planCluster } from '../../plan/cluster.ts';
 import { acceptedPolicy, isDelivered, ownership, isObserver } from '../../plan/deployed-state.ts';
-import { misspelledReference } from '../../plan/messages.ts';
+import { isRecord } from '../../plan/failure.ts';
+import { misspelledReference, sentences } from '../../plan/messages.ts';
 import { isFinished } from '../../plan/observed/changes.ts';
 import type { HelmRelease } from '../../plan/observed/helm-release.ts';
 import { rolloutReport } from '../../plan/rollout/report.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../../plan/types.ts';
 import { targetVersion } from '../../plan/version.ts';
 import { formatVersion } from '../../policy/kubernetes-version.ts';
-import { controlPlaneFacts, NO_FACTS, type ControlPlaneFacts } from './control-plane-facts.ts';
+import {
+  controlPlaneFacts,
+  NO_FACTS,
+  reportedCondition,
+  type ControlPlaneFacts,
+} from './control-plane-facts.ts';
+import { resumeWarning, withHalts } from './halts.ts';
 
 /** The writer of a cluster: the operator (`writer`), KCM (`observer`), or none, because the CRD drops the reference (`impossible`). */
 export type Mode = 'writer' | 'observer' | 'impossible';
@@ -65,7 +72,7 @@ export function clusterState(
   referenceIsPruned: boolean,
 ): ClusterState {
   const { deployment, helmRelease, configMap } = observed;
-  const cluster = assess(observed, settings);
+  const cluster = assess(withHalts(observed), settings);
   const judgement = judge(cluster, referenceIsPruned);
   const { auditPolicy, name, namespace } = deployment;
   const { version } = targetVersion({ deployment, helmRelease }, settings.assumedVersion);
@@ -146,29 +153,34 @@ function problem({ reason, message }: Pick<ConditionContent, 'reason' | 'message
   return { ok: false, state: WORDS[reason] ?? reason, message };
 }
 
-/** Repeats a problem that the operator has found. It knows more than this command can see, so nothing here contradicts it. */
-function reportedProblem({ deployment: { condition, generation } }: Assessment): Judgement | undefined {
-  return condition?.observedGeneration === generation && condition.status !== 'True'
-    ? problem(condition)
-    : undefined;
+function reportedProblem(cluster: Assessment): Judgement | undefined {
+  const condition = reportedCondition(cluster);
+  return condition && problem(condition);
 }
 
 /** Plans the cluster as the operator does, because it may not have seen the last change yet, or may not run. */
 function judgeWritten(cluster: Assessment): Judgement {
   const plan = planCluster(cluster, cluster.settings);
-  const { condition } = plan;
-  // The plan reports what will be after its writes: of a policy that is not delivered yet, that it is rolling out.
-  const isReport =
-    typeof condition !== 'string' && (cluster.isDelivered || condition.reason !== 'RollingOut');
-  if (isReport && condition.status !== 'True') return problem(condition);
-  return cluster.isDelivered ? judgeByFlux(cluster) : { ok: false, state: 'Pending', message: pending(plan) };
+  // A plan that reverts a revision, or cannot read the control plane, has no condition.
+  const report = typeof plan.condition === 'string' ? undefined : plan.condition;
+  if (!cluster.isDelivered) {
+    // The plan reports what will be after its writes: that the policy is rolling out.
+    const isWaiting = report?.status === 'False';
+    return isWaiting ? problem(report) : { ok: false, state: 'Pending', message: pending(plan) };
+  }
+  const found = report ?? rolloutReport(cluster);
+  return found === undefined || found.status === 'True' ? judgeByFlux(cluster) : problem(found);
 }
 
 /** Judges a delivered policy of which no problem is known. The condition is True at once where only Flux can be seen. */
-function judgeByFlux({ helmRelease, rollout }: Assessment): Judgement {
+function judgeByFlux(cluster: Assessment): Judgement {
+  const { helmRelease, rollout } = cluster;
   if (rollout.phase === 'done') return IN_PLACE;
   if (helmRelease?.suspended) {
-    const message = `HelmRelease "${helmRelease.name}": suspended, so its rollout is unknown. Resume it.`;
+    const message = sentences(
+      `HelmRelease "${helmRelease.name}": suspended, so its rollout is unknown.`,
+      resumeWarning(cluster) ?? 'Flux applies the policy when it is resumed.',
+    );
     return { ok: false, state: 'HelmReleaseSuspended', message };
   }
   if (rollout.phase === 'applied') return IN_PLACE;
@@ -183,12 +195,13 @@ function judgeCleared(cluster: Assessment): Judgement {
   const misspelled = misspelledReference(deployment);
   if (misspelled !== undefined) return problem({ reason: 'InvalidReference', message: misspelled });
   if (deployed === undefined && ownership !== 'ours') return NO_POLICY;
+  if (deployed !== undefined && cluster.isObserver) return problem(judgeReport(cluster).condition);
   const { condition, actions } = planCluster(cluster, cluster.settings);
   const found = reportedProblem(cluster) ?? (typeof condition === 'string' ? undefined : problem(condition));
   if (found !== undefined) return found.state === 'RollingOut' ? { ...found, state: 'Clearing' } : found;
   if (deployed !== undefined) {
     const message = `The cluster names no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
-    return actions.length === 0 ? NO_POLICY : { ok: false, state: 'Clearing', message };
+    return actions.every(isRecord) ? NO_POLICY : { ok: false, state: 'Clearing', message };
   }
   if (!isFinished(rollout.phase))
     return {
@@ -201,7 +214,7 @@ function judgeCleared(cluster: Assessment): Judgement {
 }
 
 function pending({ actions }: Plan): string {
-  return `The operator has not written the policy yet (${describeActions(actions)}). If this lasts, run "check".`;
+  return `The operator has not written the policy yet (${describeActions(actions.filter((action) => !isRecord(action)))}). If this lasts, run "check".`;
 }
 
 /** Returns the progress of a policy's rollout. Other rollouts of the HelmRelease do not count. */

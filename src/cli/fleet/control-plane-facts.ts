@@ -1,13 +1,14 @@
+import type { Condition } from '../../api/condition.ts';
 import type { Reason } from '../../api/reasons.ts';
 import type { Assessment } from '../../plan/assess.ts';
-import type { Phase } from '../../plan/observed/changes.ts';
+import { isFinished, type Phase } from '../../plan/observed/changes.ts';
 import { readingOf } from '../../plan/evidence.ts';
 import { soakEnd } from '../../plan/rollout/fleet.ts';
 
 /** A fact about a control plane; `unknown` when neither the user nor the operator has seen it. */
 export type Seen = 'yes' | 'no' | 'unknown';
 
-/** How far a policy has come in one cluster. All but the first are about the content that the values name. */
+/** How far a policy has come in one cluster. All but the first are about the revision that the values name. */
 export interface ControlPlaneFacts {
   /** ConfigMap and values have exactly the named policy; null when the cluster names none. */
   delivered: boolean | null;
@@ -24,7 +25,7 @@ export interface ControlPlaneFacts {
   changes: readonly PastChange[];
 }
 
-/** A content, and how far it has come since a time (RFC 3339); `none` when the policy was removed. */
+/** A revision, and how far it has come since a time (RFC 3339); `none` when the policy was removed. */
 export interface PastChange {
   hash: string;
   state: Phase;
@@ -78,14 +79,32 @@ function consumed(cluster: Assessment, hash: string): Seen {
   return phase === 'done' ? 'yes' : phase === 'notConsumed' ? 'no' : 'unknown';
 }
 
-/** Repeats the recorded phase while the operator reports a rollout: it may see more than the user, and measures the deadline. */
-function stateOf({ deployment, rollout }: Assessment): Phase {
-  const { observedGeneration, reason = '' } = deployment.condition ?? {};
-  const isReported = observedGeneration === deployment.generation && REPORTED.has(reason);
-  return (isReported ? rollout.record?.state : undefined) ?? rollout.phase;
+/**
+ * Returns the problem that the operator has found. It may see more than the user, and measures the deadlines, so only the provider's
+ * confirmation overrules it: an operator that has stopped reports its last rollout for ever.
+ */
+export function reportedCondition(cluster: Assessment): Condition | undefined {
+  const { deployed, deployment, isDelivered, rollout } = cluster;
+  const { auditPolicy, condition, generation } = deployment;
+  if (condition?.observedGeneration !== generation || condition.status === 'True') return undefined;
+  const hasValues = auditPolicy === undefined ? deployed === undefined : isDelivered;
+  return hasValues && rollout.isVerified && UNFINISHED.has(condition.reason) ? undefined : condition;
 }
 
-const REPORTED: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RollInProgress', 'RolloutFailed']);
+const UNFINISHED: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RolloutFailed']);
+
+/** Repeats the recorded phase while the operator reports a problem. */
+function stateOf(cluster: Assessment): Phase {
+  const { isVerified, phase, record } = cluster.rollout;
+  const reason = reportedCondition(cluster)?.reason;
+  if (record === undefined || isVerified || reason === undefined) return phase;
+  // A user who cannot read Cluster API would take Flux' success for the end.
+  return IN_PROGRESS.has(reason) && isFinished(record.state)
+    ? (cluster.configMap?.changes[0]?.state ?? 'rolling')
+    : record.state;
+}
+
+const IN_PROGRESS: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RollInProgress']);
 
 function rolledOut(state: Phase, { helmRelease }: Assessment): Seen {
   if (state === 'done') return 'yes';

@@ -42,8 +42,8 @@ export async function follow<T extends Named>(
   signal.addEventListener('abort', () => touched(), { once: true });
   // KCM's ConfigMaps have to be read one by one: only those of clusters that have changed.
   const changed = new Set<string>();
-  const { clusters, configMaps, crds, deployments, helmReleases, policies } = cache;
-  for (const store of [clusters, configMaps, crds, deployments, helmReleases, policies]) {
+  const { clusters, configMaps, crds, deployments, helmReleases, policies, revisions } = cache;
+  for (const store of [clusters, configMaps, crds, deployments, helmReleases, policies, revisions]) {
     store.subscribe(() => touched());
   }
   for (const store of [deployments, helmReleases]) store.subscribe(({ key }) => changed.add(key));

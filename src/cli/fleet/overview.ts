@@ -4,7 +4,7 @@ import { displayWidth, printableLine } from '../output/terminal.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { Column } from './show.ts';
 
-/** How far the content of one policy has come; the shape of `-o json`. */
+/** How far the revision of one policy has come; the shape of `-o json`. */
 export interface RolloutState {
   namespace: string;
   policy: string;
@@ -13,24 +13,25 @@ export interface RolloutState {
   /** Clusters that name the policy, and those of them that have it. */
   clusters: number;
   done: number;
-  /** The lowest wave in which a cluster can still change or soaks, and the last of all; null when there is none. */
+  /** The lowest wave that can still change or soaks, else the lowest that is not done. Null only when all clusters are done. */
   wave: number | null;
   lastWave: number | null;
-  /** Clusters that the others wait for, the worst first: broken ones halt the content. */
+  /** Clusters that the others wait for, or that wait for a person; the worst first. */
   heldUpBy: readonly { cluster: string; state: string }[];
 }
 
-/** Lines are no longer than this, unless the name of a cluster is. */
+/** Lines are no longer than this, unless the name of a cluster or a command is. */
 const MAX_COLUMNS = 80;
-/** Blanks between columns. */
+/** Spaces between columns. */
 export const GAP = 2;
 
 const BROKEN = 'RollOutFailed';
+const HALTED = 'ChangeHalted';
 const SOAKS = 'soaks';
-/** The others wait for clusters in these states, the worst first. */
-const HOLDERS = [BROKEN, 'RollingOut', 'RollInProgress', SOAKS];
-/** A cluster in these states still changes without a person. */
-const OPEN = ['RollingOut', 'RollInProgress', 'ChangeQueued', 'Pending', SOAKS];
+const STUCK = 'stuck';
+const CHANGING = ['RollingOut', 'RollInProgress'];
+/** These states end without a person when other clusters are done. */
+const QUEUED = ['ChangeQueued', 'Pending'];
 
 /** Returns the rollout of each policy that the clusters name. */
 export function rolloutsOf(clusters: readonly ClusterState[]): RolloutState[] {
@@ -40,28 +41,43 @@ export function rolloutsOf(clusters: readonly ClusterState[]): RolloutState[] {
 function rolloutOf(group: readonly ClusterState[]): RolloutState | undefined {
   const { namespace = '', policy = null } = group[0] ?? {};
   if (policy === null) return undefined;
+  const done = group.filter(({ ok }) => ok).length;
   // Nobody waits for the soak of the last ones.
-  const isDone = group.every(({ ok }) => ok);
-  const open = isDone ? [] : group.filter((cluster) => OPEN.includes(stateIn(cluster)));
+  const open = done === group.length ? [] : group.filter(({ ok, soaksUntil }) => !ok || soaksUntil !== null);
+  const active = open.filter((cluster) => [...CHANGING, ...QUEUED, SOAKS].includes(stateIn(cluster)));
+  const waves = (active.length > 0 ? active : open).map(({ wave }) => wave);
   return {
     namespace,
     policy: policy.name,
     hash: policy.hash,
     clusters: group.length,
-    done: group.filter(({ ok }) => ok).length,
-    wave: open.length === 0 ? null : Math.min(...open.map(({ wave }) => wave)),
+    done,
+    wave: open.length === 0 ? null : Math.min(...waves),
     lastWave: open.length === 0 ? null : Math.max(...group.map(({ wave }) => wave)),
-    heldUpBy: (isDone ? [] : group)
-      .map((cluster) => ({ cluster: cluster.name, state: stateIn(cluster) }))
-      .filter(({ state }) => HOLDERS.includes(state))
-      .toSorted((a, b) => HOLDERS.indexOf(a.state) - HOLDERS.indexOf(b.state)),
+    heldUpBy: holdersAmong(open),
   };
 }
 
-/** Returns the state of a cluster within the rollout of its policy. Nobody waits for one to which Flux brings nothing. */
-function stateIn({ changes: [last], ok, soaksUntil, state }: ClusterState): string {
-  if (last?.state === 'stuck' && state !== BROKEN) return last.state;
-  return ok && soaksUntil !== null ? SOAKS : state;
+/** Returns the state of an unfinished cluster within the rollout of its policy. */
+function stateIn({ changes: [last], ok, state }: ClusterState): string {
+  if (ok) return SOAKS;
+  return last?.state === STUCK && CHANGING.includes(state) ? STUCK : state;
+}
+
+function holdersAmong(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
+  const hasBroken = open.some(({ state }) => state === BROKEN);
+  // Halted clusters wait for the broken one. If that is not among them, they wait for a person, as those without a canary do.
+  const waitsForOthers = ({ message, state }: ClusterState) =>
+    state === HALTED ? hasBroken : QUEUED.includes(state) && !message.includes('canary was deleted');
+  return open
+    .filter((cluster) => !waitsForOthers(cluster))
+    .map((cluster) => ({ cluster: cluster.name, state: stateIn(cluster) }))
+    .toSorted((a, b) => rank(a.state) - rank(b.state));
+}
+
+/** Failures come first, then clusters that wait for a person, then those that finish by themselves. */
+function rank(state: string): number {
+  return state === BROKEN ? 0 : [...CHANGING, SOAKS].indexOf(state) + 2;
 }
 
 function byPolicy(clusters: readonly ClusterState[]): ClusterState[][] {
@@ -82,9 +98,9 @@ export function brokenText(clusters: readonly ClusterState[], isAcrossNamespaces
     });
   const halted = byPolicy(clusters)
     .filter((group) => group.every(({ state }) => state !== BROKEN))
-    .flatMap((group) => group.find(({ state }) => state === 'ChangeHalted') ?? [])
+    .flatMap((group) => group.find(({ state }) => state === HALTED) ?? [])
     .map(({ message }) => firstSentence(message));
-  return [...failed, ...halted].map((text) => wrap(text)).join('');
+  return [...failed, ...new Set(halted)].map((text) => wrap(text)).join('');
 }
 
 function firstSentence(message: string): string {
@@ -106,7 +122,7 @@ export function rolloutText(rollout: RolloutState, isAcrossNamespaces = false): 
     if (first === undefined) return '';
     return ` ${what}: ${first.cluster}${more.length === 0 ? '' : ` and ${more.length} more`}.`;
   };
-  const changing = named('Changing', ['RollingOut', 'RollInProgress']);
+  const changing = named('Changing', CHANGING);
   return wrap(`${progress}${waves}${changing}${named('Soaking', [SOAKS])}`);
 }
 
@@ -180,7 +196,17 @@ export function notesOf(
     .join('');
 }
 
-/** Returns a message in the form that it has for every cluster. */
+/** A command in a message. People copy it, so it is neither shortened nor wrapped. */
+const COMMAND = /("kubectl [^"]*")/;
+
+function outsideCommands(message: string, change: (text: string) => string): string {
+  return message
+    .split(COMMAND)
+    .map((part, index) => (index % 2 === 0 ? change(part) : part))
+    .join('');
+}
+
+/** Returns a message in the form that it has for every cluster. A command names its cluster, so such a message stays unique. */
 function commonText(cluster: ClusterState): string {
   return ['', '-audit-policy', '-cp'].reduce(
     (text, suffix) => text.replaceAll(`"${cluster.name}${suffix}"`, `"<cluster>${suffix}"`),
@@ -195,8 +221,8 @@ export function withoutHashes(message: string): string {
 
 /** The hash of the policy stands above its clusters. */
 function shorten({ message, policy }: ClusterState): string {
-  return withoutHashes(message).replaceAll(/\b[0-9a-f]{8}\b/g, (hash) =>
-    hash === policy?.hash ? '<hash>' : hash,
+  return outsideCommands(withoutHashes(message), (text) =>
+    text.replaceAll(/\b[0-9a-f]{8}\b/g, (hash) => (hash === policy?.hash ? '<hash>' : hash)),
   );
 }
 
@@ -206,12 +232,17 @@ function shorten({ message, policy }: ClusterState): string {
  */
 export function wrap(text: string | readonly string[], indent = ''): string {
   const lines: string[] = [];
-  for (const part of typeof text === 'string' ? text.split(' ') : text) {
+  for (const part of typeof text === 'string' ? wordsOf(text) : text.map(printableLine)) {
     const last = lines.at(-1);
-    const line = printableLine(last === undefined ? part : `${last} ${part}`);
+    const line = last === undefined ? part : `${last} ${part}`;
     if (last === undefined) lines.push(line);
     else if (displayWidth(line) <= MAX_COLUMNS) lines[lines.length - 1] = line;
-    else lines.push(`${indent}${printableLine(part)}`);
+    else lines.push(`${indent}${part}`);
   }
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Splits a text at its spaces, except for those within a command. */
+function wordsOf(text: string): string[] {
+  return outsideCommands(printableLine(text), (part) => part.replaceAll(' ', '\n')).split('\n');
 }

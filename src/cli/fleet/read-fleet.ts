@@ -11,6 +11,7 @@ import { listAll } from '../../kube/list-all.ts';
 import type { ListScope } from '../../kube/list-page.ts';
 import { apiVersionOf } from '../../kube/resources.ts';
 import { deployedPolicyRef } from '../../plan/deployed-state.ts';
+import { readCapiCluster } from '../../plan/observed/capi-cluster.ts';
 import type { PolicyConfigMap } from '../../plan/observed/config-map.ts';
 import { readObjectMeta } from '../../plan/observed/object-meta.ts';
 import { elapsedByRecord } from '../../plan/rollout/elapsed.ts';
@@ -71,6 +72,17 @@ export class Fleet {
         ? read
         : { ...read, evidence: { nodes: 'unknown' as const, ...evidence } };
     return { ...seen, elapsed: elapsedByRecord(seen) };
+  }
+
+  /** Reads the Cluster of Cluster API anew, for its health. It is listed by name, because the operator's role has no `get`. */
+  async refreshCapiCluster(key: string): Promise<void> {
+    const { apiVersion, name = '', namespace } = this.observe(key)?.capiCluster ?? {};
+    const kind = kinds.CAPI_CLUSTER_VERSIONS.find((each) => apiVersionOf(each) === apiVersion);
+    if (kind === undefined) return;
+    const scope = { namespace, fieldSelector: `metadata.name=${name}` };
+    const [found] = await listAll(this.session.client, kind, scope, readCapiCluster);
+    if (found) this.cache.clusters.upsert(found);
+    else this.cache.clusters.remove(`${namespace}/${name}`);
   }
 
   /** Reads the ConfigMaps that have the operator's name but not its label, such as KCM's. */

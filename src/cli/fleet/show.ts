@@ -13,6 +13,7 @@ import { printableJson, toJson } from '../output/terminal.ts';
 import { toYaml } from '../output/yaml.ts';
 import { clusterState, strayState, type ClusterState } from './cluster-state.ts';
 import { follow, type Named } from './follow.ts';
+import { withBrokenCluster } from './halts.ts';
 import { selectedKeys, type Fleet } from './read-fleet.ts';
 import {
   addOutputOption,
@@ -226,9 +227,14 @@ export async function selectClusters(
   const keys = await selectedKeys(session, CLUSTER_DEPLOYMENTS, selection.namespace, selection.selector);
   const found = cache.deployments.list().filter(isSelected(selection, keys)).sort(byKey);
   const observed = await Promise.all(found.map(({ key }) => fleet.observeControlPlane(key)));
-  return observed.flatMap((each) =>
-    each === undefined ? [] : clusterState(each, settings, cache.referenceIsPruned),
-  );
+  return observed
+    .flatMap((each) => (each === undefined ? [] : clusterState(each, settings, cache.referenceIsPruned)))
+    .map((state) => {
+      const hash = state.policy?.hash;
+      if (state.state !== 'ChangeHalted' || !hash) return state;
+      const marked = cache.revisions.byIndex('markedWithHash', hash).sort(byKey);
+      return { ...state, message: withBrokenCluster(state.message, hash, marked) };
+    });
 }
 
 /** Returns the HelmReleases of a selection that have installed a cluster and belong to no ClusterDeployment. */

@@ -1,5 +1,6 @@
 import { clusterState } from '../../../src/cli/fleet/cluster-state.ts';
 import { readControlPlane } from '../../../src/plan/observed/control-plane.ts';
+import { elapsedByRecord } from '../../../src/plan/rollout/elapsed.ts';
 import type { Observed } from '../../../src/plan/types.ts';
 import {
   accepted,
@@ -9,13 +10,15 @@ import {
   deployment,
   helmRelease,
   inPlaceOf,
-  NOW,
+  KCM,
   observed,
   policy,
+  request,
   settings,
   SETTLED,
   without,
 } from '../plan/fixtures.ts';
+import { halted } from './halted.ts';
 
 const metadata = accepted(policy());
 const inPlace = inPlaceOf(metadata);
@@ -43,7 +46,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     given: { ...inPlace, helmRelease: delivered(metadata.hash, { status: FAILED }) },
     ok: false,
     message:
-      'Policy "p" (hash da099788): Flux could not roll it out (Stalled (RetriesExceeded)). Repair the HelmRelease, or change the policy.',
+      'Policy "p" (hash da099788): Flux could not roll it out (Stalled (RetriesExceeded)). Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1".',
   },
   {
     state: 'HelmReleaseSuspended',
@@ -102,6 +105,13 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     ok: true,
   },
   {
+    state: 'LeftBehind',
+    given: { ...cleared, kcmPresent: true, helmRelease: delivered(metadata.hash, { metadata: MANAGED }) },
+    ok: false,
+  },
+  // The operator has stopped before it could report the halt.
+  { state: 'ChangeHalted', given: observed({ markedRevisions: [halted(metadata)] }), ok: false },
+  {
     state: 'NotWritten',
     given: without(
       observed({ kcmPresent: true, helmRelease: helmRelease({ metadata: MANAGED }) }),
@@ -134,7 +144,8 @@ test.each([
 });
 
 const UNREAD = {
-  evidence: { controlPlane: readControlPlane({}), firstMs: 0, lastMs: NOW, wasSettled: true },
+  evidence: { controlPlane: readControlPlane({}) },
+  elapsed: { rolloutMs: 60_000, apiServerLostMs: 0, settledMs: 60_000, updatedNodes: 0 },
   helmRelease: delivered(metadata.hash),
 };
 
@@ -162,6 +173,49 @@ test.each<[string, string, string, Partial<Observed>]>([
     ...seen,
   };
   expect(clusterState(given, settings, false).state).toBe(state);
+});
+
+test.each([
+  ['suspended', { status: ROLLING, spec: { suspend: true } }, 'Do not resume it yet'],
+  ['failed', { status: FAILED }, 'Correct the policy.'],
+])('the advice for a HelmRelease that is %s does not apply a halted revision', (_, release, advice) => {
+  const given = {
+    ...inPlace,
+    helmRelease: delivered(metadata.hash, release),
+    markedRevisions: [halted(metadata)],
+  };
+  const { message } = clusterState(given, settings, false);
+  expect(message).toContain(advice);
+  expect(message).not.toMatch(/Resume it|kubectl/);
+});
+
+test.each([
+  ['KCM', { labels: {}, metadata: { annotations: {} } }],
+  [
+    'the operator, before KCM came',
+    {
+      annotations: {
+        'auditpolicy.dev/sha256': request.sha256,
+        'auditpolicy.dev/changes': `${request.hash}/done/2026-10-01T00:00:00Z`,
+      },
+    },
+  ],
+])('beside KCM, a control plane that is down is not InPlace: a ConfigMap made by %s', (_, parts) => {
+  const given: Observed = {
+    ...inPlace,
+    kcmPresent: true,
+    configMap: configMap(metadata, parts),
+    helmRelease: delivered(metadata.hash, { metadata: MANAGED, owners: [KCM] }),
+    capiCluster: {
+      ...capiCluster(),
+      reportsNodes: true,
+      conditions: { ControlPlaneAvailable: false },
+      apiServerLost: {},
+    },
+  };
+  const found = clusterState({ ...given, elapsed: elapsedByRecord(given) }, settings, false);
+  expect(found).toMatchObject({ state: 'RollingOut', ok: false });
+  expect(found.message).toContain('Its API server does not answer.');
 });
 
 test('missing objects and hashes are null', () => {

@@ -1,5 +1,7 @@
 import type { ClusterState } from '../../../src/cli/fleet/cluster-state.ts';
 import { overview, rolloutsOf } from '../../../src/cli/fleet/overview.ts';
+import { planCluster } from '../../../src/plan/cluster.ts';
+import { edited, others, settings } from '../plan/fixtures.ts';
 
 const COLUMNS = [
   { header: 'CLUSTER', cell: ({ name }: ClusterState) => name },
@@ -50,22 +52,58 @@ test('a wave that soaks holds up the next one', () => {
   ]);
 });
 
-test('a rollout is held up by broken clusters first, then by changing clusters, and by no others', () => {
-  const states = ['RollingOut', 'Paused', 'NotConsumed', 'RollOutFailed', 'ChangeQueued'];
+test('a rollout is held up by broken clusters first, then by those that wait for a person, then by changing ones', () => {
+  const states = [
+    'RollingOut',
+    'Paused',
+    'NotConsumed',
+    'RollOutFailed',
+    'ChangeQueued',
+    'ChangeHalted',
+    'ControlPlanePaused',
+    'HelmReleasePending',
+  ];
   const [rollout] = rolloutsOf(states.map((state) => cluster(state, { state })));
-  expect(rollout?.heldUpBy.map(({ state }) => state)).toEqual(['RollOutFailed', 'RollingOut']);
+  expect(rollout?.heldUpBy.map(({ state }) => state)).toEqual([
+    'RollOutFailed',
+    'Paused',
+    'NotConsumed',
+    'ControlPlanePaused',
+    'HelmReleasePending',
+    'RollingOut',
+  ]);
 });
 
-test('a rollout is not held up by a cluster to which Flux brings nothing', () => {
+test('halted clusters hold up a rollout if the broken cluster is not among them', () =>
+  expect(rolloutsOf([cluster('a', { state: 'ChangeHalted' })])).toMatchObject([
+    { wave: 0, heldUpBy: [{ cluster: 'a', state: 'ChangeHalted' }] },
+  ]));
+
+test.each([
+  ['canary', []],
+  ['lostCanary', [{ cluster: 'a', state: 'ChangeQueued' }]],
+] as const)('a queued cluster holds up a rollout only if its canary was deleted: %s', (gate, heldUpBy) => {
+  const { condition } = planCluster({ ...edited, fleet: { ...others(0), gate } }, settings);
+  const message = typeof condition === 'string' ? condition : condition.message;
+  expect(rolloutsOf([queued('a', { message })])).toMatchObject([{ heldUpBy }]);
+});
+
+test('clusters that have missed their deadline are named as stuck, and not as changing', () => {
   const changes = [{ hash: '11111111', state: 'stuck', since: '2026-11-01T12:00:00.000Z' }] as const;
   const stuck = ['RollingOut', 'RollInProgress'].map((state) => cluster(state, { state, changes }));
-  expect(rolloutsOf([...stuck, queued('b', { wave: 1 })])).toMatchObject([{ wave: 1, heldUpBy: [] }]);
+  const heldUpBy = stuck.map(({ name }) => ({ cluster: name, state: 'stuck' }));
+  expect(rolloutsOf([...stuck, queued('b', { wave: 1 })])).toMatchObject([{ wave: 1, heldUpBy }]);
+  expect(rolloutsOf(stuck)).toMatchObject([{ wave: 0, heldUpBy }]);
+  expect(overview(stuck, COLUMNS)).not.toContain('Changing');
 });
 
-test('a wave counts only while a cluster in it can still change', () => {
+test('the wave is the lowest that can still change, and null only when all clusters are done', () => {
   const paused = cluster('a', { state: 'Paused' });
   expect(rolloutsOf([paused, queued('b', { wave: 1 })])).toMatchObject([{ wave: 1, lastWave: 1 }]);
-  expect(rolloutsOf([paused, cluster('b', { wave: 1 })])).toMatchObject([{ wave: null, lastWave: null }]);
+  expect(rolloutsOf([paused, cluster('b', { wave: 1 })])).toMatchObject([{ wave: 0, lastWave: 1 }]);
+  expect(rolloutsOf([cluster('b', { wave: 1 })])).toMatchObject([
+    { wave: null, lastWave: null, heldUpBy: [] },
+  ]);
 });
 
 test('the first line names a broken cluster, with the policy and the error', () => {
@@ -120,4 +158,27 @@ test('with very long names, the messages name the clusters, and lines fit 80 col
   expect(text).not.toContain('STATE');
   expect(text).toContain(`ChangeQueued\n  (${long}):\n`);
   expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
+});
+
+test('a command stays whole on one line, with the name of its cluster and any hash', () => {
+  const commandOf = (name: string) =>
+    `kubectl delete machine -n team-11111111 ${name}-control-plane-of-a-cluster-with-a-long-name-x7k2p`;
+  const blocked = ['a', 'b'].map((name) =>
+    cluster(name, {
+      state: 'RollingOut',
+      message: `Cluster "${name}": hash 11111111 waits. Delete it with "${commandOf(name)}". Then wait.`,
+    }),
+  );
+  const lines = overview(blocked, COLUMNS).split('\n');
+  expect(lines).toContain('RollingOut (a): Cluster "a": hash <hash> waits. Delete it with');
+  expect(lines.filter((line) => line.length > 80)).toEqual(
+    ['a', 'b'].map((name) => `  "${commandOf(name)}".`),
+  );
+});
+
+test('a halt that stops the same policy in many namespaces is announced once', () => {
+  const message =
+    'ClusterAuditPolicy "p" is halted, because it broke cluster "x/b" (it is gone). Correct it.';
+  const halted = ['y', 'z'].map((namespace) => cluster('a', { namespace, state: 'ChangeHalted', message }));
+  expect(overview(halted, COLUMNS, true).split('\n')[1]).toBe('');
 });

@@ -11,6 +11,7 @@ import {
   SETTLED,
   without,
 } from '../plan/fixtures.ts';
+import { halted } from './halted.ts';
 
 const metadata = accepted(policy());
 const inPlace = inPlaceOf(metadata);
@@ -87,4 +88,12 @@ test.each(rows)('%s', (_, given, expected) => {
   expect(step.type === 'write' ? `write ${step.actions.map(({ type }) => type).join()}` : step.type).toBe(
     expected,
   );
+});
+
+test('nobody is told to resume a HelmRelease that would apply a halted revision', () => {
+  const suspended = delivered(metadata.hash, { status: ROLLING, spec: { suspend: true } });
+  expect(planRelease({ ...inPlace, helmRelease: suspended, markedRevisions: [halted(metadata)] })).toEqual({
+    type: 'left',
+    why: 'the HelmRelease is suspended. Do not resume it yet: Flux would apply hash da099788, which has broken a cluster.',
+  });
 });

@@ -3,15 +3,19 @@ import type { Reason } from '../../../api/reasons.ts';
 import { Applier } from '../../../controllers/cluster/apply.ts';
 import { explainFailure } from '../../../controllers/cluster/execute-actions.ts';
 import { refresh, refreshDeployment } from '../../../controllers/cluster/refresh.ts';
+import { RolloutTimers } from '../../../controllers/cluster/timers.ts';
 import { writeCondition } from '../../../controllers/cluster/write-status.ts';
 import { isKubeError } from '../../../kube/errors.ts';
+import { assess } from '../../../plan/assess.ts';
 import { planCluster } from '../../../plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../plan/defaults.ts';
 import { isObserver, ownership } from '../../../plan/deployed-state.ts';
 import { isRecord } from '../../../plan/failure.ts';
 import type { ClusterDeployment } from '../../../plan/observed/cluster-deployment.ts';
+import { obstacleOf } from '../../../plan/rollout/report.ts';
 import type { Action, Observed } from '../../../plan/types.ts';
 import { describeActions } from '../../fleet/cluster-state.ts';
+import { resumeWarning } from '../../fleet/halts.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 
 /** The result for one cluster. */
@@ -36,10 +40,13 @@ export interface ReleaseOptions {
 export class Releaser {
   readonly #options: ReleaseOptions;
   readonly #applier: Applier;
+  readonly #timers: RolloutTimers;
 
   constructor(options: ReleaseOptions) {
     this.#options = options;
-    this.#applier = new Applier(options.fleet.session.client, options.fleet.cache);
+    const { cache, session } = options.fleet;
+    this.#applier = new Applier(session.client, cache);
+    this.#timers = new RolloutTimers({ cache, clock: session.clock, settings: SETTINGS });
   }
 
   /** Continues until the cluster is released or cannot be. Skips steps of earlier runs. */
@@ -64,7 +71,7 @@ export class Releaser {
       const deployment = await this.#refresh(key);
       const observed = deployment && (await fleet.observeControlPlane(key));
       if (observed === undefined) return released('the ClusterDeployment was deleted');
-      const step = planRelease(observed);
+      const step = planRelease(this.#timers.measure(observed));
       if (step.type === 'done') return await this.#finish(observed, step.note);
       if (step.type === 'left') return left(step.why);
       if (step.type === 'failed') return alarming(step.why);
@@ -96,7 +103,7 @@ export class Releaser {
     const now = cache.deployments.get(key);
     if (now === undefined) return undefined;
     await refresh(session.client, cache, now, signal);
-    await fleet.lookUpConfigMaps([key]);
+    await Promise.all([fleet.lookUpConfigMaps([key]), fleet.refreshCapiCluster(key)]);
     return now;
   }
 
@@ -169,9 +176,9 @@ const SETTINGS = { ...DEFAULT_SETTINGS, configMapRetentionMs: 0 };
 
 /** The conditions that end by themselves, and what the command says while it waits. */
 const WAITS: Partial<Record<Reason, string>> = {
-  RollInProgress: 'Flux has not finished an earlier rollout',
+  RollInProgress: 'an earlier rollout has not finished',
   HelmReleasePending: 'Flux has not tried the present values',
-  RollingOut: 'the control-plane nodes are being replaced',
+  RollingOut: 'the removal has not reached all control-plane nodes',
 };
 
 /**
@@ -190,9 +197,14 @@ export function planRelease(observed: Observed): Step {
   // Phases and halts are the operator's to record: it measures the deadlines.
   const actions = planned.filter((action) => !isRecord(action));
   if (actions.length > 0) return { type: 'write', actions };
+  const warning = helmRelease?.suspended ? resumeWarning(cleared) : undefined;
+  if (warning !== undefined) return { type: 'left', why: `the HelmRelease is suspended. ${warning}` };
   if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
     const why = WAITS[condition.reason];
-    if (why !== undefined && !helmRelease?.suspended) return { type: 'wait', why };
+    if (why !== undefined && !helmRelease?.suspended) {
+      const obstacle = obstacleOf(assess(cleared, SETTINGS));
+      return { type: 'wait', why: obstacle === undefined ? why : `${why}. ${obstacle}` };
+    }
     return { type: condition.reason === 'RolloutFailed' ? 'failed' : 'left', why: condition.message };
   }
   const name = configMapName(cleared.deployment.name);

@@ -42,8 +42,8 @@ Examples:
       --replicas=0
   $ ${name} release --all -A
 
-Removes audit.policyRef from the HelmRelease values and, after the rollout by
-Flux, deletes the ConfigMap. The API servers then have no audit policy and stop
+Removes audit.policyRef from the HelmRelease values and, once that rollout has
+ended, deletes the ConfigMap. The API servers then have no audit policy and stop
 auditing. Stop the operator first, because it would restore the policies. The
 command refuses to begin while one runs, unless the clusters are paused or name
 no policy. After a failed rollout it begins no other cluster. You can stop the

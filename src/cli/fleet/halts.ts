@@ -1,0 +1,47 @@
+import { ELSEWHERE, type KeptRevision } from '../../plan/observed/revision.ts';
+import { desiredHash, summarize } from '../../plan/rollout/fleet.ts';
+import { hasFluxApplied, recordOf, valuesHash } from '../../plan/rollout/record.ts';
+import type { Observed, RevisionState } from '../../plan/types.ts';
+
+function stateOf(hash: string, marked: readonly KeptRevision[] = []): RevisionState {
+  const copies = marked.filter(({ sha256 }) => sha256.startsWith(hash));
+  return summarize(hash, [], copies, { rolloutScope: 'fleet' });
+}
+
+/**
+ * Adds the halts to a cluster, so that a command gives the advice that the operator would give. Only its own namespace counts: the
+ * operator copies a halt there if its `--rollout-scope`, which a command does not know, says so.
+ */
+export function withHalts(observed: Observed): Observed {
+  const { markedRevisions } = observed;
+  const desired = desiredHash(observed);
+  const recorded = recordOf(observed)?.hash;
+  const fleet = {
+    clusters: 1,
+    changing: 0,
+    ...(desired === undefined ? {} : { desired: stateOf(desired, markedRevisions) }),
+    ...(recorded === undefined ? {} : { recorded: stateOf(recorded, markedRevisions) }),
+  };
+  return { ...observed, fleet };
+}
+
+/** Warns against resuming a HelmRelease if Flux would then apply a halted revision; undefined if it would not. */
+export function resumeWarning(observed: Observed): string | undefined {
+  const hash = valuesHash(observed);
+  if (stateOf(hash, observed.markedRevisions).halt === undefined || hasFluxApplied(observed))
+    return undefined;
+  return `Do not resume it yet: Flux would apply hash ${hash}, which has broken a cluster.`;
+}
+
+/**
+ * Names the cluster of another namespace in the message about a halt. The condition hides it from tenants, and so does this function
+ * unless the user has read that namespace.
+ * @param marked the ControllerRevisions that the user has read
+ */
+export function withBrokenCluster(message: string, hash: string, marked: readonly KeptRevision[]): string {
+  const { halt } = stateOf(hash, marked);
+  if (halt === undefined || halt.cluster === ELSEWHERE) return message;
+  // Another tenant may have written this text, which must not look like a command of ours.
+  const [name, error] = [halt.cluster, halt.error].map((text) => text.replaceAll('"', "'"));
+  return message.replace(`a cluster ${ELSEWHERE}`, () => `cluster "${halt.namespace}/${name}" (${error})`);
+}

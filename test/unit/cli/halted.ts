@@ -1,0 +1,11 @@
+import { readKeptRevision, type KeptRevision } from '../../../src/plan/observed/revision.ts';
+import type { AcceptedPolicy } from '../../../src/policy/content.ts';
+
+/** Returns the ControllerRevision of a policy that has broken cluster `other`. */
+export function halted({ sha256 }: AcceptedPolicy): KeptRevision {
+  const annotations = {
+    'auditpolicy.dev/broke': '{"other":"it is down"}',
+    'auditpolicy.dev/broke-at': '2026-11-01T11:58:00Z',
+  };
+  return readKeptRevision({ metadata: { name: `audit-policy-${sha256}`, namespace: 'ns', annotations } });
+}
