@@ -59,7 +59,18 @@
     severity: critical
   annotations:
     summary: The rollout of an audit policy has failed.
-    description: Condition ClusterAuditPolicyReady names the cluster, its error, and whether other clusters are halted. Repair the cluster, or change the policy.
+    description: Run `kubectl audit-policy status -A` to see the cluster, its error and the next step. Usually that is to correct the policy, which the failed cluster gets first.
+- alert: AuditPolicyRolloutStalled
+  # A large fleet always has a cluster in progress, so a rollout counts as stalled only while no cluster finishes.
+  expr: |
+    sum(audit_policy_clusters{SELECTOR,state=~"RollingOut|RollInProgress|HelmReleasePending|ControlPlanePaused"}) > 0
+      and sum(changes(audit_policy_clusters{SELECTOR,state="Succeeded"}[5m])) == 0
+  for: 2h
+  labels:
+    severity: warning
+  annotations:
+    summary: A change of an audit policy has made no progress for two hours.
+    description: Run `kubectl audit-policy status -A` to see what it waits for, such as a Machine, a paused cluster or Flux.
 - alert: AuditPolicyNotConsumed
   expr: sum(audit_policy_clusters{SELECTOR,state=~"NotConsumed|NothingRecorded"}) > 0
   for: 15m
