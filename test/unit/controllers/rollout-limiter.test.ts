@@ -10,10 +10,10 @@ import { readClusterDeployment } from '../../../src/plan/observed/cluster-deploy
 import { readPolicyConfigMap } from '../../../src/plan/observed/config-map.ts';
 import { readHelmRelease } from '../../../src/plan/observed/helm-release.ts';
 import { readKeptRevision } from '../../../src/plan/observed/revision.ts';
+import type { Planned } from '../../../src/plan/rollout/fleet.ts';
 import type { OtherClusters, PlanSettings } from '../../../src/plan/types.ts';
 import { FakeClock } from '../../support/fake-clock.ts';
 
-const MINUTE = 60_000;
 const POLICY = readClusterAuditPolicy({
   metadata: { name: 'p', namespace: 'ns', uid: 'p', resourceVersion: '1' },
   spec: { policy: { rules: [{ level: 'Metadata' }] } },
@@ -55,6 +55,12 @@ function fleet(key: string): OtherClusters {
   const observed = observe(cache, key, clock.now());
   if (observed === undefined) throw new Error(`no ${key}`);
   return slots.fleet(observed);
+}
+
+/** Reconciles a cluster whose plan writes nothing. */
+function planned(key: string, waitsFor: Planned['waitsFor']): void {
+  fleet(key);
+  slots.done(key, waitsFor);
 }
 
 const waitsForWave = (key: string): boolean => fleet(key).gate === 'wave';
@@ -132,6 +138,7 @@ function began(name: string, earlier = '', last = 'da099788/rolling'): void {
 
 test('counts each cluster that rolls out or is being written once, without the asking cluster', () => {
   release('a', 'rolling');
+  release('b', 'settled');
   slots.start('ns/a', 'da099788');
   slots.start('ns/b', 'da099788');
   expect(elsewhere('ns/c')).toBe(2);
@@ -192,6 +199,7 @@ test('a woken cluster that has to wait again is woken again', () => {
   release('b', 'rolling');
   slots.done('ns/c', 'turn');
   release('a', 'settled');
+  release('d', 'settled');
   slots.start('ns/d', 'da099788');
   slots.done('ns/c', 'turn');
   expect(woken).toEqual(['ns/c']);
@@ -199,15 +207,12 @@ test('a woken cluster that has to wait again is woken again', () => {
   expect(woken).toEqual(['ns/c', 'ns/c']);
 });
 
-test('an endless rollout keeps its place; a rollout that Flux has given up loses its place', async () => {
+test('an endless rollout keeps its place; a rollout that Flux has given up loses its place', () => {
   release('a', 'rolling');
   release('b', 'rolling');
-  await clock.advance(31 * MINUTE);
-  slots.done('ns/a', 'nothing');
+  began('a', '', 'da099788/stuck');
   expect(elsewhere('ns/c')).toBe(2);
   release('a', 'failed');
-  await clock.advance(31 * MINUTE);
-  slots.done('ns/a', 'nothing');
   expect(elsewhere('ns/c')).toBe(1);
 });
 
@@ -250,15 +255,15 @@ describe('a new revision', () => {
     expect(waitsForCanary('b')).toBe(true);
   });
 
-  test('goes to the other clusters when a failed cluster succeeds after all', async () => {
+  test('goes to the other clusters when a stuck cluster succeeds after all', () => {
     release('c', 'settled', {}, '61d03756');
     release('a', 'failed');
-    await clock.advance(31 * MINUTE);
-    slots.done('ns/a', 'nothing');
+    began('a', '', 'da099788/stuck');
     release('b', 'rolling');
     slots.done('ns/c', 'turn');
     expect([waitsForCanary('c'), woken]).toEqual([true, []]);
     release('a', 'settled');
+    began('a', '', 'da099788/applied');
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
@@ -282,6 +287,7 @@ describe('a new revision', () => {
 });
 
 test('a write with an unknown outcome keeps its place until the next reconcile', () => {
+  release('a', 'settled');
   slots.start('ns/a', 'da099788');
   slots.keep('ns/a');
   slots.done('ns/a', 'nothing');
@@ -319,7 +325,7 @@ test('a cluster whose reconcile has failed still holds the next wave back', () =
   expect(waitsForWave('ns/c')).toBe(true);
   slots.done('ns/a', undefined);
   expect(waitsForWave('ns/c')).toBe(true);
-  slots.done('ns/a', 'nothing');
+  planned('ns/a', 'nothing');
   expect(waitsForWave('ns/c')).toBe(false);
 });
 
@@ -338,7 +344,7 @@ test.each([
     }),
   );
   cache.configMaps.remove('ns/a-audit-policy');
-  slots.done('ns/a', 'nothing');
+  planned('ns/a', 'nothing');
   expect(waitsForWave('ns/c')).toBe(isBehind);
 });
 
@@ -366,12 +372,59 @@ test('an edit that is no longer on hold waits for the lower waves', () => {
   for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
     deployment(name, wave);
     release(name, 'settled');
-    slots.done(`ns/${name}`, 'release');
+    planned(`ns/${name}`, 'release');
   }
   // A cluster with a changed reference does not wait for clusters whose change is on hold.
   expect(waitsForWave('ns/c')).toBe(false);
   edit({});
   expect(waitsForWave('ns/c')).toBe(true);
-  slots.done('ns/a', 'nothing');
+  planned('ns/a', 'nothing');
   expect(waitsForWave('ns/c')).toBe(false);
+});
+
+describe.each([
+  ['fleet', true],
+  ['namespace', false],
+] as const)('with the scope %s, another namespace shares the rollout: %s', (rolloutScope, isShared) => {
+  const { hash = '', sha256 = '' } = POLICY.content.accepted ?? {};
+  const inOther = (name: string) => ({ ...meta(name), namespace: 'other' });
+
+  beforeEach(() => {
+    slots = limiter({ rolloutScope });
+    release('c', 'settled', {}, '61d03756');
+    woken = [];
+  });
+
+  test('its canary', () => {
+    const spec = { policy: { rules: [{ level: 'Metadata' }] } };
+    cache.policies.upsert(readClusterAuditPolicy({ metadata: inOther('p'), spec }));
+    cache.deployments.upsert(readClusterDeployment({ metadata: inOther('a'), spec: { auditPolicy: 'p' } }));
+    cache.helmReleases.upsert(readHelmRelease({ metadata: inOther('a'), status: { history: [{}] } }));
+    slots.start('other/a', hash);
+    expect(fleet('ns/c')).toMatchObject({ changing: 1, gate: isShared ? 'canary' : undefined });
+  });
+
+  test('its halt', () => {
+    const metadata = {
+      ...inOther(`audit-policy-${sha256}`),
+      annotations: { 'auditpolicy.dev/broke': '{"a":"late"}' },
+    };
+    expect(fleet('ns/c').desired?.halt).toBeUndefined();
+    cache.revisions.upsert(readKeptRevision({ metadata }));
+    expect(fleet('ns/c').desired?.halt?.namespace).toBe(isShared ? 'other' : undefined);
+  });
+});
+
+test('a waiting cluster is woken when its canary is deleted, so that its condition asks for a person', () => {
+  const { sha256 = '' } = POLICY.content.accepted ?? {};
+  const annotations = { 'auditpolicy.dev/canary': 'ns/a/a' };
+  release('a', 'rolling');
+  release('c', 'settled', {}, '61d03756');
+  cache.revisions.upsert(readKeptRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }));
+  planned('ns/c', 'turn');
+  expect(woken).toEqual([]);
+  cache.deployments.remove('ns/a');
+  expect([fleet('ns/c').gate, woken]).toEqual(['lostCanary', ['ns/c']]);
+  planned('ns/c', 'turn');
+  expect(woken).toEqual(['ns/c']);
 });

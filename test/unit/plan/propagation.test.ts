@@ -96,7 +96,7 @@ describe('a restore that was killed between its two writes', () => {
   const annotations = {
     'auditpolicy.dev/helmrelease-before': 'hr-uid/1',
     'auditpolicy.dev/reverted': 'hr-uid/1',
-    'auditpolicy.dev/changes': `${before.hash}/rolling/2026-11-01T11:00:00Z`,
+    'auditpolicy.dev/changes': `${before.hash}/done/2026-11-01T11:00:00Z`,
   };
   const half = { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) };
 
