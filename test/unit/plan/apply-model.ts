@@ -34,7 +34,7 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
     }
     case 'MarkReleased':
     case 'MarkChange': {
-      const { type: _, configMap: found, isVerified, ...record } = action;
+      const { configMap: found, isVerified, ...record } = action;
       const verified = isVerified ? (record.changes[0]?.hash ?? '') : '';
       return { ...observed, configMap: { ...(configMap ?? found), ...record, verified } };
     }

@@ -157,14 +157,15 @@ export interface Parts extends Partial<Observed> {
 export function cluster(plane: Plane | undefined, parts: Parts = {}): Observed {
   const {
     record = [`${NEW}/rolling`, `${OLD}/done`],
-    values = record[0]?.split('/')[0] ?? NEW,
-    desired = values,
+    values: givenValues,
+    desired,
     flux = FLUX.settled,
     helmReleaseParts,
     annotations,
     minutes = 2,
     ...rest
   } = parts;
+  const values = givenValues ?? record[0]?.split('/')[0] ?? NEW;
   const capiCluster = plane && capiClusterOf(plane);
   const stored = {
     changes: record.map((entry, index) => `${entry}/${timeAt(-10 * (index + 1))}`).join(' '),
@@ -177,7 +178,7 @@ export function cluster(plane: Plane | undefined, parts: Parts = {}): Observed {
   const delivered = record.map((entry) => entry.slice(0, 8)).find((hash) => !hash.startsWith('none'));
   const owner = { apiVersion: capiCluster?.apiVersion, kind: 'Cluster', name: 'c', uid: 'capi-uid' };
   const releaseParts = { status: flux, metadata: { generation: 2 }, ...helmReleaseParts };
-  const policy = POLICIES.find((each) => f.accepted(each).hash === desired);
+  const policy = POLICIES.find((each) => f.accepted(each).hash === (desired ?? values));
   return {
     now: f.NOW,
     kcmPresent: false,

@@ -6,10 +6,10 @@ import { statefulSetOf } from '../../../support/provider/objects.ts';
 import { valuesOf, type Line } from '../../../support/provider/recordings.ts';
 import { specOf, type Json } from '../../../support/provider/specs.ts';
 import { delivered } from '../fixtures.ts';
-import { FLUX, HOSTED, K0S, OLD, capiClusterOf, healthy } from './fixtures.ts';
+import { FLUX, HOSTED, type K0S, OLD, capiClusterOf, healthy } from './fixtures.ts';
 
 /** The simulated kubelet of the recordings made a good pod ready after this time. */
-export const POD_START_SECONDS = 60;
+const POD_START_SECONDS = 60;
 
 interface Node {
   hash: string;
