@@ -348,8 +348,8 @@ const rows: Row[] = [
       elapsed: { rolloutMs: 30 * 60_000, apiServerLostMs: 0, settledMs: 0, updatedNodes: 0 },
     },
     actions: ['MarkChange'],
-    condition: 'False RollInProgress',
-    says: ['Check HelmRelease "c", and that helm-controller runs.'],
+    condition: 'False HelmReleasePending',
+    says: ['Flux has not tried its present values'],
   },
   {
     state: 'the roll-out has failed: fix forward',
