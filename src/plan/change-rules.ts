@@ -78,8 +78,10 @@ function managed(cluster: Assessment, { hash }: Change): FailedCheck | 'passes' 
   return hash === NO_POLICY ? 'passes' : { reason: 'NotConsumed', message: reading.missing };
 }
 
+/** A HelmRelease that was created again has lost the recorded revision, so that is not being installed. */
 function notInstalled(cluster: Assessment): 'passes' | undefined {
-  return !isInstalled(cluster) && cluster.rollout.phase !== 'rolling' ? 'passes' : undefined;
+  const { phase, record } = cluster.rollout;
+  return !isInstalled(cluster) && (phase !== 'rolling' || record?.isDisplaced) ? 'passes' : undefined;
 }
 
 /** A halt outlives the broken cluster, which may have another revision by now, and then try this one again. */

@@ -11,7 +11,7 @@ import type { HelmRelease, PolicyRef } from './observed/helm-release.ts';
 import { repairInPlace } from './repair.ts';
 import { begin, keptRecord } from './rollout/record-writes.ts';
 import { releasedMs } from './rollout/record.ts';
-import { rolloutReport } from './rollout/report.ts';
+import { REMOVING_TEXT, rolloutReport } from './rollout/report.ts';
 import type { Action, Plan, RecordWrite } from './types.ts';
 
 const NOTHING: Plan = { actions: [], condition: 'remove', events: [] };
@@ -80,7 +80,9 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
   const cleared = `HelmRelease "${helmRelease.name}": hash ${hash} removed from the values. The ConfigMap is deleted later.`;
   return {
     actions,
-    condition: 'remove',
+    condition: canBeSeen(cluster)
+      ? clusterCondition(cluster, 'Unknown', 'RollingOut', REMOVING_TEXT)
+      : 'remove',
     events: [
       {
         reason: quorumWarning === undefined ? 'AuditPolicyCleared' : 'SingleControlPlane',

@@ -74,7 +74,7 @@ export function configMapPatch(
         [ANNOTATION_REVERTED]: null,
         // A new change begins.
         ...(desired.stateBefore === undefined ? {} : { [ANNOTATION_REFUSED_BY]: null }),
-        ...outdatedAnnotations(configMap),
+        ...outdatedAnnotations(configMap, desired),
         ...annotations,
       },
       ownerReferences: [...foreignOwners(configMap).map(({ raw }) => raw), owner],
@@ -155,14 +155,27 @@ function recordAnnotations(record: RecordWrite): Record<string, string> {
   };
 }
 
-/** Removes the annotations of an earlier record, unless the new record writes them again. */
-function outdatedAnnotations({ release }: PolicyConfigMap): Record<string, null> {
-  return nulls([ANNOTATION_DONE, ANNOTATION_VERIFIED, ...(release ? [] : [ANNOTATION_RELEASE])]);
+/**
+ * Removes the annotations of an earlier record, unless the new record writes them again. A rollout that an older operator began has no
+ * release. Its verification is tied to the generation alone, so that it expires when that operator writes the values again.
+ */
+function outdatedAnnotations(
+  { before, release }: PolicyConfigMap,
+  { isVerified }: RecordWrite,
+): Record<string, string | null> {
+  const generation = isVerified ? String(before?.generation ?? 0) : null;
+  return {
+    ...nulls([ANNOTATION_DONE, ANNOTATION_VERIFIED]),
+    ...(release ? {} : { [ANNOTATION_RELEASE]: generation }),
+  };
 }
 
 /** Writes the rollout record into the very version of the ConfigMap that was read. */
 export function changePatch(configMap: PolicyConfigMap, record: RecordWrite): object {
-  return annotationPatch(configMap, { ...outdatedAnnotations(configMap), ...recordAnnotations(record) });
+  return annotationPatch(configMap, {
+    ...outdatedAnnotations(configMap, record),
+    ...recordAnnotations(record),
+  });
 }
 
 /**
@@ -181,7 +194,7 @@ export function releasedPatch(
       annotations: {
         [ANNOTATION_DEPLOYMENT_UID]: deployment.uid,
         [ANNOTATION_RELEASED_AT]: releasedAt,
-        ...outdatedAnnotations(configMap),
+        ...outdatedAnnotations(configMap, record),
         ...recordAnnotations(record),
       },
     },

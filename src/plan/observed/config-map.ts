@@ -157,8 +157,8 @@ function readProofs(
 ): Pick<PolicyConfigMap, 'release' | 'verified'> {
   const verified = annotation(raw, ANNOTATION_VERIFIED);
   const [, generation, version, digest = ''] =
-    /^(\d{1,15})\/(\d{1,15})\/(.*)$/.exec(annotation(raw, ANNOTATION_RELEASE) ?? '') ?? [];
-  if (generation !== undefined && Number(generation) !== before?.generation) return {};
+    /^(\d{1,15})(?:\/(\d{1,15})\/(.*))?$/.exec(annotation(raw, ANNOTATION_RELEASE) ?? '') ?? [];
+  if (generation !== undefined && Number(generation) !== (before?.generation ?? 0)) return {};
   return {
     ...(verified ? { verified } : {}),
     ...(version === undefined ? {} : { release: { version: Number(version), digest } }),

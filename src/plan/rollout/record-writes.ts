@@ -8,7 +8,7 @@ export function begin(cluster: Assessment, hash: string): RecordWrite {
   const { now, rollout } = cluster;
   const { changes, phase, record } = rollout;
   const stateBefore = stateNow(cluster);
-  if (record?.hash !== hash || !record.isDisplaced || phase === 'failed')
+  if (record?.hash !== hash || !record.isDisplaced || phase === 'failed' || stateBefore === 'new')
     return { ...beforeValues(cluster, [{ hash, state: 'rolling', sinceMs: now }, ...changes]), stateBefore };
   // Another writer has removed this revision, so its rollout goes on. The provider has to confirm a `done` again.
   const entry = {

@@ -65,11 +65,11 @@ export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
   if (isRepeating && reason === ('RolloutFailed' satisfies Reason) && helmRelease.hasFailedBefore)
     return failed(message);
   if (!canBeSeen(cluster) && (phase !== 'stuck' || !isInstalled(cluster))) return undefined;
-  const progress = isRemoval
-    ? `${subject} has not reached all control-plane nodes yet.`
-    : rollingText(subject);
+  const progress = isRemoval ? REMOVING_TEXT : rollingText(subject);
   return { status: 'Unknown', reason: 'RollingOut', message: sentences(progress, obstacleOf(cluster)) };
 }
+
+export const REMOVING_TEXT = 'The removal of the policy has not reached all control-plane nodes yet.';
 
 export function rollingText(subject: string): string {
   return `${subject} is delivered. Not all control-plane nodes use it yet.`;
@@ -102,11 +102,12 @@ function failureAdvice(cluster: Assessment): (string | undefined)[] {
     record?.hash === NO_POLICY
       ? 'Repair the cluster, or name a policy again.'
       : `${correctionAdvice(cluster)} This cluster gets the correction first.`;
-  if (flux !== 'rolledBack') return [nodeSentence(cluster), correct];
+  const quote = helmRelease?.failure && `Flux says: ${helmRelease.failure}.`;
+  if (flux !== 'rolledBack') return [quote, nodeSentence(cluster), correct];
   const timeout = helmRelease?.isTimeout
     ? `If the nodes only need more time, raise spec.timeout of HelmRelease "${helmRelease.name}".`
     : undefined;
-  return [`Flux says: ${helmRelease?.failure ?? ''}.`, timeout, correct];
+  return [quote, timeout, correct];
 }
 
 /** Says how to replace a bad revision. KCM's CRD allows no edit. */
