@@ -6,12 +6,12 @@ import { eventually } from '../support/eventually.ts';
 import { fleet, type Fleet } from '../support/fleet.ts';
 import { fluxStandIn } from '../support/flux-stand-in.ts';
 import { dig } from '../support/json.ts';
-import { helmReleases } from '../support/kinds.ts';
+import { configMaps, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { startOperator, type RunningOperator } from '../support/operator.ts';
 
 /** `status` and `release` on control planes whose nodes the operator sees. The tests play Flux and the provider. */
-const KIND = 'KubeadmControlPlane';
+const KIND = 'K0sControlPlane';
 let api: Api;
 let operator: RunningOperator | undefined;
 let skippedMs = 0;
@@ -176,15 +176,18 @@ test.each(['stopped', 'running'])(
     const ended = runOn(sharedKubeconfig(), args, { onOut: (text) => (seen += text) });
     await eventually(async () => expect(await c.hash()).toBeUndefined());
     await c.planes.render('c', KIND, undefined);
-    await c.planes.down('c');
+    await c.planes.pause('c', 'spec');
     await fluxStandIn(api).settle(c.namespace, 'c');
     await eventually(() =>
-      expect(seen).toContain('waiting: the removal has not reached all control-plane nodes'),
+      expect(seen).toContain(
+        'waiting: the removal has not reached all control-plane nodes. Cluster "c" is paused',
+      ),
     );
     expect(seen).not.toContain('delete the ConfigMap');
-    await c.planes.rolled('c', KIND, true);
+    await c.planes.pause('c', undefined);
+    await c.planes.step('c');
     expect(await ended).toMatchObject({ code: 0, err: '' });
     expect(seen).toContain('delete the ConfigMap');
-    expect(await c.untilStatus('NoPolicy')).toBe(0);
+    expect(await api.find(configMaps(c.namespace, 'c-audit-policy'))).toBeUndefined();
   },
 );
