@@ -121,8 +121,12 @@ export function healthProblem(seen: Seen): string | undefined {
       ([type, isTrue]) => !isTrue && (canBeReady || type !== 'ControlPlaneMachinesReady'),
     ) ?? [];
   if (failed !== undefined) return `${name}: ${failed} is False.`;
-  if (nodesOf(seen)?.isSteady === false)
-    return `${name}: not all control-plane ${isHosted(seen) ? 'pods' : 'Machines'} are new and ready.`;
+  // The provider's own report is newer than the counts that the Cluster repeats.
+  const { isSteady } = nodesOf(seen) ?? {};
+  if (isSteady !== undefined)
+    return isSteady
+      ? undefined
+      : `${name}: not all control-plane ${isHosted(seen) ? 'pods' : 'Machines'} are new and ready.`;
   const { desired, present = desired, ready = desired } = capiCluster.nodes;
   if (desired === undefined || (present === desired && (ready === desired || !canBeReady))) return undefined;
   return `${name}: ${ready ?? 0} of ${desired} control-plane nodes are ready, and ${present ?? 0} exist.`;

@@ -148,7 +148,7 @@ const BY_THE_OPERATOR: readonly Row[] = [
     ANNOTATION_RELEASE,
     'ConfigMap',
     '`<generation>/<version>/<digest>`',
-    "The generation of the HelmRelease and Flux' release before the values were written. A later release with this digest is a rollback.",
+    "The generation of the HelmRelease and Flux' release before the values were written. A later release with this digest is a rollback. For a rollout of an older operator, it has only the generation.",
   ],
   [
     ANNOTATION_CANARY,

@@ -105,7 +105,10 @@ export class ClusterReconciler {
           : this.#timers.measure(await this.#evidence.complete(found, mustReadEvidence, signal));
 
         // No await from the count to the start: another cluster could take the same slot.
-        const plan = planCluster({ ...observed, fleet: limiter.fleet(observed) }, settings);
+        const fleet = limiter.fleet(observed);
+        // A halt may have begun while the control plane was read. Unless both views have it, its copy would overwrite it.
+        const markedRevisions = cache.revisions.byIndex('markedInNamespace', observed.deployment.namespace);
+        const plan = planCluster({ ...observed, fleet, markedRevisions }, settings);
         if (mustConfirm || this.#guard.isNeeded(observed, plan)) {
           await this.#guard.confirm(observed, signal);
           mustConfirm = false;

@@ -32,6 +32,8 @@ export interface PendingNode {
    * - `leftover`: it has an earlier spec and has never started. The provider waits for it until a person deletes it.
    */
   state: 'new' | 'old' | 'leftover';
+  /** The counts of a StatefulSet can leave open which pod it is: then it is one from `name` to this one. */
+  lastName?: string;
   /** Epoch milliseconds. */
   createdMs?: number;
 }
@@ -209,7 +211,10 @@ function pendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingN
   if (isUpdating && updated > 0) return pod(present - updated, 'new');
   // Pods above the untouched ones come from a revision that was superseded before it had finished.
   const untouched = count('currentReplicas');
-  if (untouched < present && count('readyReplicas') < present) return pod(untouched, 'leftover');
+  if (untouched < present && count('readyReplicas') < present) {
+    const lastName = pod(present - 1, 'leftover').name;
+    return { ...pod(untouched, 'leftover'), ...(untouched < present - 1 && { lastName }) };
+  }
   if (isUpdating) return undefined;
   return present < desired || desired === 1 ? pod(present - 1, 'new') : undefined;
 }

@@ -204,12 +204,13 @@ export function gateOf(own: Member, fleet: FleetIndex, settings: PlanSettings): 
     phase === 'failed' ||
     (phase !== 'ended' && recorded !== NO_POLICY && !fleet.summary(namespace, recorded).isPromoted);
   // The others wait for these clusters, so they must not wait for the others.
-  const goesFirst = isNext(own) || canaries.some((canary) => isNamed(canary, own));
+  const isCanary = canaries.some((canary) => isNamed(canary, own));
+  const goesFirst = isCanary || isNext(own);
   if (!goesFirst && lowestWave < wave) return 'wave';
   if (!usesCanary(settings) || isPromoted || desired === NO_POLICY) return undefined;
   if (inProgress.some((member) => member.key !== key)) return 'canary';
+  if (!isCanary && canaries.some((canary) => !isNamed(canary, fleet.member(canary.key)))) return 'lostCanary';
   if (goesFirst) return undefined;
-  if (canaries.some((canary) => !isNamed(canary, fleet.member(canary.key)))) return 'lostCanary';
   const willTry = (member?: Member) => member?.isWaiting === true && member.desired === desired;
   return canaries.some((canary) => willTry(fleet.member(canary.key))) || unfinished.some(isNext)
     ? 'canary'

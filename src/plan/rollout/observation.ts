@@ -64,7 +64,11 @@ function nodeStateOf(
   const { capiCluster, elapsed } = observed;
   const nodes = nodesOf(observed);
   const showsPolicy = visibilityOf(observed) === VISIBILITY.policy;
-  const isLost = capiCluster?.apiServerLost !== undefined && record.stateBefore !== 'unwell';
+  // Some providers report their availability as Unknown all the time. That is no news about this rollout.
+  const { ControlPlaneAvailable, RemoteConnectionProbe } = capiCluster?.conditions ?? {};
+  const isNews =
+    record.stateBefore !== 'unwell' || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
+  const isLost = capiCluster?.apiServerLost !== undefined && isNews;
   if (isLost && record.stateBefore === 'well' && (elapsed?.apiServerLostMs ?? 0) >= downLimitMs(observed))
     return 'down';
   if (nodes === undefined && (showsPolicy || observed.evidence?.nodes === 'silent')) return 'unreported';

@@ -11,6 +11,8 @@ import {
   nodesOf,
   pausedObject,
   readingOf,
+  VISIBILITY,
+  visibilityOf,
   whyUnread,
 } from '../evidence.ts';
 import { sentences } from '../messages.ts';
@@ -27,7 +29,8 @@ export interface RolloutReport {
 export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
   const { deployment, helmRelease, rollout } = cluster;
   const { nodes, phase, record, spec } = rollout;
-  if (record === undefined || helmRelease === undefined || isFinished(phase)) return undefined;
+  if (record === undefined || helmRelease === undefined) return undefined;
+  if (isFinished(phase)) return unconfirmedReport(cluster);
   const isRemoval = record.hash === NO_POLICY;
   const subject = isRemoval
     ? 'The removal of the policy'
@@ -70,6 +73,24 @@ export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
 }
 
 export const REMOVING_TEXT = 'The removal of the policy has not reached all control-plane nodes yet.';
+
+/**
+ * Reports a rollout that an older operator has recorded as finished, and that the provider does not confirm. It is not opened again: a
+ * node may have failed since for another cause, and that must not halt the revision.
+ */
+function unconfirmedReport(cluster: Assessment): RolloutReport | undefined {
+  const { isInconclusive, isVerified, nodes, record } = cluster.rollout;
+  if (isVerified || isInconclusive || record?.isDisplaced || visibilityOf(cluster) !== VISIBILITY.policy)
+    return undefined;
+  const why =
+    nodes === 'unreported' ? whyUnknown(cluster) : (healthProblem(cluster) ?? nodeSentence(cluster));
+  const what = record?.hash === NO_POLICY ? 'no policy' : `hash ${record?.hash ?? ''}`;
+  const message = sentences(
+    `${controlPlaneName(cluster)}: has not confirmed that all nodes run ${what}.`,
+    why,
+  );
+  return { status: 'Unknown', reason: 'RollingOut', message };
+}
 
 export function rollingText(subject: string): string {
   return `${subject} is delivered. Not all control-plane nodes use it yet.`;
@@ -215,9 +236,12 @@ export function nodeSentence(
   const { deployment, elapsed } = cluster;
   const { waitsFor } = nodesOf(cluster) ?? {};
   if (waitsFor === undefined) return cluster.evidence?.missingPermission && whyUnread(cluster);
-  const { createdMs = elapsed?.waitingSinceMs, kind, name, state } = waitsFor;
+  const { createdMs = elapsed?.waitingSinceMs, kind, lastName, name, state } = waitsFor;
+  const node = lastName === undefined ? `${kind} "${name}"` : `one of the pods "${name}" to "${lastName}"`;
   if (!isSpecGood || state !== 'leftover' || pausedObject(cluster) !== undefined)
-    return `The provider waits for ${kind} "${name}"${createdMs === undefined ? '' : ` since ${timeText(createdMs)}`}.`;
+    return `The provider waits for ${node}${createdMs === undefined ? '' : ` since ${timeText(createdMs)}`}.`;
+  if (lastName !== undefined)
+    return `The provider waits for ${node}, which have an earlier revision. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;
-  return `${kind} "${name}" has an earlier revision and has not started, and the provider waits for it. Delete it with "${command}".`;
+  return `${node} has an earlier revision and has not started, and the provider waits for it. Delete it with "${command}".`;
 }

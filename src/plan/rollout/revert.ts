@@ -38,7 +38,7 @@ export function planRevert(cluster: Assessment): Plan | undefined {
 }
 
 function isDue(cluster: Assessment, { earlier, hash }: RolloutRecord): boolean {
-  const { fleet, helmRelease, rollout } = cluster;
+  const { configMap, fleet, helmRelease, rollout } = cluster;
   if (
     !isOpen(rollout.phase) ||
     hash === NO_POLICY ||
@@ -50,7 +50,8 @@ function isDue(cluster: Assessment, { earlier, hash }: RolloutRecord): boolean {
   const isWaitingForPerson = helmRelease?.suspended === true || isProviderPaused(cluster);
   // The person who resumes the cluster must not start a revision that was corrected or halted meanwhile.
   if (isWaitingForPerson && (halt !== undefined || desiredHash(cluster) !== hash)) return true;
-  if (isPromoted && halt === undefined) return false;
+  // An upgrade of the operator changes no values, so a rollout of an older one stays.
+  if ((isPromoted && halt === undefined) || configMap?.release === undefined) return false;
   // Flux has rolled back because of the pause. After the pause, that would look like a failure of the revision.
   if (isWaitingForPerson && isRolledBack(cluster)) return true;
   // A cluster on which Flux fails every time would otherwise alternate between two revisions for ever.
@@ -69,10 +70,17 @@ function isSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }: Roll
     return false;
   const isOnlyOurs =
     ownership === 'ours' && appliesPolicyRef(helmRelease) && otherOwners.length === 0 && !isDisplaced;
-  // Without `release`, an older operator began the rollout or the record was lost, so the previous revision is not certain.
-  const isPreviousGood =
-    configMap?.release !== undefined && stateBefore !== 'new' && isFinished(earlier[0]?.state ?? 'done');
-  return isOnlyOurs && isPreviousGood && isUntouched(cluster, rollout);
+  // Without `release`, the record may have been lost, so it does not prove that the cluster had no policy before.
+  const [previous] = earlier;
+  const isPreviousGood = previous ? isFinished(previous.state) : configMap?.release !== undefined;
+  // An idle provider may begin at any moment. Only for a halted revision is a revert better than to wait for the result.
+  const isHaltedAndIdle = rollout.nodes === 'unchanged' && cluster.fleet?.recorded?.halt !== undefined;
+  return (
+    isOnlyOurs &&
+    isPreviousGood &&
+    stateBefore !== 'new' &&
+    (isUntouched(cluster, rollout) || isHaltedAndIdle)
+  );
 }
 
 function writesOf(cluster: Assessment, { earlier, hash }: RolloutRecord): Action[] | undefined {

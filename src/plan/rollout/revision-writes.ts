@@ -118,8 +118,9 @@ export function claimCanary(cluster: Assessment, sha256: string): Action[] {
   const { deployment, fleet, helmRelease, settings } = cluster;
   if (helmRelease === undefined || !usesCanary(settings) || !isInstalled(cluster) || !canBeSeen(cluster))
     return [];
-  // Clusters that start beside the canary, by force or as broken ones, do not take its place.
-  if (fleet?.desired?.isPromoted !== false || fleet.gate === 'canary') return [];
+  // A cluster that starts past its gate does not take the canary's place, unless a person has chosen it for a lost one.
+  const isChosen = fleet?.gate === 'lostCanary' && deployment.changeNow === sha256.slice(0, 8);
+  if (fleet?.desired?.isPromoted !== false || (fleet.gate !== undefined && !isChosen)) return [];
   return isCanary(cluster, sha256)
     ? []
     : [{ type: 'MarkCanary', sha256, canary: { key: deployment.key, uid: helmRelease.uid } }];

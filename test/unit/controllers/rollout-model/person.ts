@@ -9,6 +9,7 @@ export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): vo
   const { deadNode, plane } = cluster;
   const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
   if (plane.nodes.some(({ name }) => name === advised)) cluster.deleteNode(advised ?? '');
+  else if (deadNode && message.includes('kubectl get pods')) cluster.deleteNode(deadNode.name);
   // A node that broke for a cause that has been repaired needs a restart, which no message can know.
   else if (
     deadNode &&

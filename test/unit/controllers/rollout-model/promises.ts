@@ -147,7 +147,13 @@ export class Promises {
     const isOpen = isSettled && deadNode?.revision.hash === values && reason === 'RollingOut';
     if (lasts('dead', isOpen && plane.isDown && !message.includes('API server'), 5))
       this.report('a dead API server is not named within five minutes', detail());
-    if (lasts('node', isOpen && !message.includes(`"${deadNode.name}"`), 2))
+    if (
+      lasts(
+        'node',
+        isOpen && !message.includes(`"${deadNode.name}"`) && !message.includes('one of the pods'),
+        2,
+      )
+    )
       this.report('a dead node is not named within two minutes', detail());
     const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
     const node = plane.nodes.find((each) => each.name === advised);

@@ -4,6 +4,7 @@ import { helmRelease, observed, without } from '../fixtures.ts';
 import {
   FIX,
   FLUX,
+  HOSTED,
   NEW,
   OLD,
   atRest,
@@ -18,8 +19,8 @@ import {
   reasonOf,
   revision,
   timeAt,
-  updated,
   type Parts,
+  updated,
 } from './fixtures.ts';
 
 function entriesOf(given: Observed): string[] {
@@ -155,5 +156,17 @@ describe('records of version 0.2.0', () => {
       actions: [{ type: 'MarkChange' }],
       condition: { reason: 'RolloutFailed' },
     });
+  });
+});
+
+test('a done of an older operator is not Succeeded while the provider does not confirm it, and halts nothing', () => {
+  const given = cluster(down(HOSTED, 1), {
+    record: [`${NEW}/done`],
+    annotations: { release: '' },
+    minutes: 60,
+  });
+  expect(planOf(given)).toMatchObject({
+    actions: [],
+    condition: { status: 'Unknown', reason: 'RollingOut' },
   });
 });

@@ -90,7 +90,7 @@ describe('recordings with the StatefulSet or the Machines: done when the last no
 
 describe('recordings whose StatefulSet or Machines are derived from the starts of the nodes', () => {
   test.each<[string, string, Shape, number, string[]]>([
-    ['bad-one-pod', 'a', ONE_POD, 2400, ['rolling 0.6', 'failed 960', 'rolling 1006.4', 'done 2350.3']],
+    ['bad-one-pod', 'a', ONE_POD, 2400, ['rolling 0.6', 'failed 960', 'rolling 1006.4', 'done 2377.6']],
     ['bad-one-pod', 'b', ONE_POD, 2400, ['rolling 1006.7', 'done 1101.5']],
     [
       'bad-three-pods',

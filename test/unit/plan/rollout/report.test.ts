@@ -62,7 +62,7 @@ test.each<[string, Observed, string]>([
   ['suspended', cluster(healthy(), suspended), `${ROLLING} HelmRelease "c" is suspended. Resume it.`],
   [
     'suspended with a halted revision that cannot be reverted',
-    cluster(healthy(), { ...suspended, ...halted, annotations: { release: '' } }),
+    cluster(healthy(), { ...suspended, ...halted, record: [`${NEW}/rolling`, `${OLD}/failed`] }),
     `${ROLLING} HelmRelease "c" is suspended. The revision is halted, so do not resume it yet. Correct the policy.`,
   ],
   [

@@ -37,6 +37,14 @@ test.each<[string, Observed]>([
     'at once, if a suspended revision is halted',
     stuck({ ...suspended, minutes: 1, fleet: fleet({ recorded: haltedBy('ns/a') }) }),
   ],
+  [
+    'at once, if an older operator wrote a suspended revision that is corrected',
+    stuck({ ...suspended, minutes: 1, desired: FIX, annotations: { release: '' } }),
+  ],
+  [
+    'it is halted, and the provider is idle',
+    stuck({ flux: FLUX.timedOut, fleet: fleet({ recorded: haltedBy('ns/a') }) }, naming(healthy())),
+  ],
   ['at once, if a suspended revision is corrected', stuck({ ...suspended, minutes: 1, desired: FIX })],
   [
     'at once, if a pause made Flux roll back',
@@ -52,6 +60,8 @@ test.each<[string, Observed]>([
     stuck({ flux: FLUX.timedOut }, { ...naming(healthy()), pause: 'cluster-annotation' }),
   ],
   ['nothing is known about the nodes', stuck({ flux: FLUX.settled, evidence: { isUnanswered: true } })],
+  ['the provider is idle', stuck({ flux: FLUX.timedOut }, naming(healthy()))],
+  ['an older operator wrote it', stuck({ annotations: { release: '' } })],
   ['it is promoted', stuck({ fleet: fleet({ recorded: PROMOTED }) })],
   ['it is forced', stuck({ deployment: deployment(undefined, {}, { 'auditpolicy.dev/change-now': NEW }) })],
   ['the previous revision had failed', stuck({ record: [`${NEW}/rolling`, `${OLD}/failed`] })],
