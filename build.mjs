@@ -6,10 +6,7 @@ import { isBuiltin } from 'node:module';
 import { join, resolve } from 'node:path';
 import { thirdPartyLicenses } from './tools/third-party-licenses.mjs';
 
-// Another version is for tests of an upgrade.
-const version =
-  process.env.AUDIT_POLICY_BUILD_VERSION ??
-  JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8')).version;
+const { version } = JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8'));
 
 const IN_CLIENT_NODE = /[\\/]@kubernetes[\\/]client-node[\\/]dist([\\/]|$)/;
 

@@ -5,7 +5,6 @@ import { ensureBinaries } from './control-plane/build.ts';
 import { upstreamCrds } from './control-plane/crds.ts';
 import { REPO_ROOT } from './control-plane/paths.ts';
 import { ensureChromium } from './support/chromium.ts';
-import { NEXT_BUNDLE, NEXT_VERSION } from './support/operator-process.ts';
 import { ensureTools } from './tools/build.ts';
 
 /**
@@ -27,9 +26,6 @@ export async function prepareBrowser(): Promise<void> {
 /** Runs the quick steps first, so that a missing tool is reported within seconds. */
 export async function prepareIntegration(): Promise<void> {
   await prepareBundle();
-  await step('bundling a later version, for tests of an upgrade', () =>
-    ensureBundle(NEXT_BUNDLE, NEXT_VERSION),
-  );
   const locks = globSync('test/crds*.lock', { cwd: REPO_ROOT });
   await step('fetching the CRDs of other projects', () =>
     Promise.all(locks.map((lock) => upstreamCrds(join(REPO_ROOT, lock)))),

@@ -1,6 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
@@ -11,9 +9,10 @@ import { installCrds } from '../support/install-crds.ts';
 import { configObjects, installObjects, operatorKubeconfig } from '../support/install-rbac.ts';
 import { dig } from '../support/json.ts';
 import { auditPolicies, capiClusters, clusterDeployments } from '../support/kinds.ts';
-import { OperatorProcess } from '../support/operator-process.ts';
+import { OperatorProcess, releasedProgram } from '../support/operator-process.ts';
 import { readDocuments } from '../support/read-documents.ts';
 import { Scenario } from '../support/scenario.ts';
+import { TimeLapse } from '../support/time-lapse.ts';
 
 /**
  * The program and the rights of the first commit with version 0.1.0. This program does not know consent, waves, halts, or notes on a
@@ -28,6 +27,7 @@ let controlPlane: ControlPlane;
 let api: Api;
 let kubeconfig: string;
 let s: Scenario;
+const time = new TimeLapse();
 
 beforeAll(async () => {
   controlPlane = await startControlPlane();
@@ -38,7 +38,11 @@ beforeAll(async () => {
   const byName = new Map(objects.map((object) => [`${String(object.kind)}/${nameOf(object)}`, object]));
   await installObjects(api, [...byName.values()]);
   kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, 'operator'));
-  s = await Scenario.start('rollback', { kubeconfig, settings: { lookAgainMs: 300 } }, api);
+  s = await Scenario.start(
+    'rollback',
+    { kubeconfig, clock: time.clock, settings: { lookAgainMs: 300 } },
+    api,
+  );
 });
 afterAll(async () => {
   await s.stop();
@@ -66,13 +70,6 @@ async function createSingleNode(name: string, auditPolicy?: string): Promise<voi
   });
 }
 
-async function startReleased(): Promise<OperatorProcess> {
-  const home = controlPlane.dir;
-  const path = join(home, 'audit-policy-operator.mjs');
-  await writeFile(path, gunzipSync(await readFile(join(RELEASED, 'audit-policy-operator.mjs.gz'))));
-  return new OperatorProcess({ home, path, remove: () => undefined }, kubeconfig, s.namespace);
-}
-
 test('F27: no right to annotate ControllerRevisions: a failed rollout is reported, and its fix delivered', async () => {
   await s.fleet.createPolicy('breaking');
   await s.deliver('broken', 'breaking');
@@ -81,7 +78,8 @@ test('F27: no right to annotate ControllerRevisions: a failed rollout is reporte
   await s.waitForHash('broken', REQUEST);
   const planes = new ControlPlanes(api, s.namespace);
   await planes.create('broken', 'OtherControlPlane');
-  await planes.lost('broken');
+  await planes.down('broken');
+  await time.until(s, 'broken', 'RolloutFailed');
   await s.waitFor('broken', 'False', 'RolloutFailed', 'cannot patch resource "controllerrevisions"');
   await s.fleet.editPolicy('breaking', METADATA_RULES);
   await s.waitForHash('broken', METADATA);
@@ -104,7 +102,8 @@ test('F13: after a rollback, the older release changes no paused cluster, and Ho
 
   for (const name of ['p', 'other']) await annotate(auditPolicies(s.namespace, name), 'propagation', 'Hold');
   for (const name of clusters) await annotate(clusterDeployments(s.namespace, name), 'paused', 'true');
-  const released = await startReleased();
+  const program = releasedProgram('0.1.0-first');
+  const released = new OperatorProcess(program, kubeconfig, s.namespace);
   try {
     for (const name of clusters) await s.waitFor(name, 'False', 'Paused');
     expect(await hashes()).toEqual([METADATA, METADATA, METADATA, undefined]);
@@ -117,6 +116,7 @@ test('F13: after a rollback, the older release changes no paused cluster, and Ho
     await s.waitForHash('edited', REQUEST);
   } finally {
     await released.stop();
+    program.remove();
   }
 });
 

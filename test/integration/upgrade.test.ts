@@ -16,9 +16,8 @@ import { createNamespace } from '../support/namespace.ts';
 import { startOperator } from '../support/operator.ts';
 import {
   buildProgram,
-  NEXT_BUNDLE,
-  NEXT_VERSION,
   OperatorProcess,
+  releasedProgram,
   type BuiltProgram,
 } from '../support/operator-process.ts';
 import { HISTORY_OPTIONS, playHistory } from '../support/previous-version/history.ts';
@@ -27,22 +26,22 @@ import { Scenario } from '../support/scenario.ts';
 
 /**
  * test/fixtures/released/state has the objects that the program of each release left after the same history.
- * The current program must leave the same objects, and must find nothing to do in the old ones. The next version is the current source,
- * built with another version number.
+ * The current program must leave the same objects, and must find nothing to do in the old ones.
  */
 
 const RELEASES = globSync(join(REPO_ROOT, 'test/fixtures/released/state/*.json'))
   .sort()
   .map((file) => JSON.parse(readFileSync(file, 'utf8')) as Saved);
+const LATEST = RELEASES.at(-1)?.version ?? '';
 
 let controlPlane: ControlPlane;
 let api: Api;
 let kubeconfig: string;
 let present: BuiltProgram;
-let next: BuiltProgram;
+let latest: BuiltProgram;
 beforeAll(async () => {
   present = buildProgram();
-  next = buildProgram(NEXT_BUNDLE);
+  latest = releasedProgram(LATEST);
   controlPlane = await startControlPlane();
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
   await installCrds(api);
@@ -54,7 +53,7 @@ afterAll(async () => {
   api.close();
   await controlPlane.stop();
   present.remove();
-  next.remove();
+  latest.remove();
 });
 
 test('F13: the same history leaves the same ConfigMaps and values as the previous version', async () => {
@@ -100,30 +99,30 @@ test.each(RELEASES)(
   },
 );
 
-test('F13: an upgrade and a downgrade during an edit write no HelmRelease and no ConfigMap', async () => {
+test('F13: an upgrade, a downgrade and another upgrade during an edit write no HelmRelease and no ConfigMap', async () => {
   const namespace = await createNamespace(api, 'switch');
   const f = fleet(api, namespace);
   const program = (which: BuiltProgram) => new OperatorProcess(which, kubeconfig, namespace, HISTORY_OPTIONS);
-  let operator = program(present);
+  let operator = program(latest);
   try {
     const { rolls, waits } = await playHistory(api, namespace);
     const objects = async () =>
       (await Promise.all([api.list(helmReleases(namespace)), api.list(configMaps(namespace))]))
         .flat()
         .map(({ metadata: { name, generation, resourceVersion } }) => ({ name, generation, resourceVersion }))
-        .filter(({ name }) => !name.startsWith('latest-'));
+        .filter(({ name }) => !name.startsWith('last-'));
     const before = await objects();
-    for (const [index, which] of [next, present].entries()) {
+    for (const [index, which] of [present, latest, present].entries()) {
       await operator.stop();
       operator = program(which);
       await operator.waitForLog('ready');
-      expect((await operator.waitForLog('starting')).version === NEXT_VERSION).toBe(which === next);
+      expect((await operator.waitForLog('starting')).version === LATEST).toBe(which === latest);
       // A new cluster is last in the queue. When it has its policy, the operator has checked all others.
-      const latest = `latest-${String(index)}`;
-      await f.createRelease(latest);
-      await f.createDeployment(latest, { auditPolicy: 'steady' });
+      const last = `last-${String(index)}`;
+      await f.createRelease(last);
+      await f.createDeployment(last, { auditPolicy: 'steady' });
       await eventually(async () => {
-        const { status } = await f.deployment(latest);
+        const { status } = await f.deployment(last);
         expect(dig(status, 'conditions', 0, 'reason')).toBe('Succeeded');
       });
       expect(await objects()).toEqual(before);

@@ -29,6 +29,8 @@ const FIELD_MANAGER = 'audit-policy-operator';
 const CHANGES = 'auditpolicy.dev/changes';
 const DONE = 'auditpolicy.dev/done';
 const RELEASED_AT = 'auditpolicy.dev/released-at';
+/** These describe the cluster before its last change, so they depend on when Flux installed it. */
+const BEFORE_CHANGE = new Set(['auditpolicy.dev/well', 'auditpolicy.dev/release']);
 const REVERTED = 'auditpolicy.dev/reverted';
 
 /** Reads the end state of a namespace. Skips the objects for whose name `only` returns false. */
@@ -87,9 +89,8 @@ function releaseView(release: KubeObject): Json {
 
 function configMapView({ metadata, data, binaryData, immutable }: KubeObject): Json {
   const { labels, ownerReferences } = metadata;
-  // `well` describes the cluster before its last change, so it depends on the history.
   const annotations = Object.fromEntries(
-    Object.entries(metadata.annotations ?? {}).filter(([name]) => name !== 'auditpolicy.dev/well'),
+    Object.entries(metadata.annotations ?? {}).filter(([name]) => !BEFORE_CHANGE.has(name)),
   );
   // The operator records the end of a change that only Flux reports together with a later write, if there is one.
   if (CHANGES in annotations) annotations[CHANGES] = annotations[CHANGES].replaceAll(/\/\S+/g, '');

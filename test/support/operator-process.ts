@@ -3,7 +3,10 @@ import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { eventually } from './eventually.ts';
+
+const BUNDLE = 'dist/audit-policy-operator.mjs';
 
 /** The bundled program as in an image: bin and dist in a separate folder, without any node_modules in reach. */
 export interface BuiltProgram {
@@ -14,20 +17,10 @@ export interface BuiltProgram {
   remove(): void;
 }
 
-/** The version of a later release, for tests of an upgrade. */
-export const NEXT_VERSION = '99.0.0';
-
-/** The folder into which test/prepare.ts bundles the later release. */
-export const NEXT_BUNDLE = 'node_modules/.cache/audit-policy-next';
-
-/**
- * Copies a bundle of test/prepare.ts to a separate folder.
- * @param bundle NEXT_BUNDLE for the later release
- */
-export function buildProgram(bundle = 'dist'): BuiltProgram {
+/** Copies the bundle of test/prepare.ts to a separate folder. */
+export function buildProgram(): BuiltProgram {
   const home = mkdtempSync(join(tmpdir(), 'audit-policy-built-'));
-  cpSync(bundle, join(home, 'dist'), { recursive: true });
-  cpSync('bin', join(home, 'bin'), { recursive: true });
+  for (const folder of ['dist', 'bin']) cpSync(folder, join(home, folder), { recursive: true });
   return {
     home,
     path: join(home, 'bin/audit-policy-operator.mjs'),
@@ -35,16 +28,21 @@ export function buildProgram(bundle = 'dist'): BuiltProgram {
   };
 }
 
-/**
- * Copies the program, but changes it to trust the conditions of Cluster API after three seconds instead of a minute.
- * Otherwise each change of a simulated control plane would take that minute.
- */
-export function buildQuickProgram(): BuiltProgram {
+/** Unpacks the bundle of a release from test/fixtures/released/program. */
+export function releasedProgram(version: string): BuiltProgram {
   const program = buildProgram();
-  const file = join(program.home, 'dist/audit-policy-operator.mjs');
+  const packed = readFileSync(`test/fixtures/released/program/${version}/audit-policy-operator.mjs.gz`);
+  const path = join(program.home, BUNDLE);
+  writeFileSync(path, gunzipSync(packed));
+  return { ...program, path };
+}
+
+/** Changes a program to poll a control plane more often. Otherwise each rollout on a simulated one would take a minute. */
+export function buildQuickProgram(program = buildProgram(), pollMs = 3000): BuiltProgram {
+  const file = join(program.home, BUNDLE);
   const [before = '', after, ...more] = readFileSync(file, 'utf8').split('lookAgainMs:MINUTE_MS');
   if (after === undefined || more.length > 0) throw new Error('DEFAULT_SETTINGS.lookAgainMs is not found');
-  writeFileSync(file, `${before}lookAgainMs:3000${after}`);
+  writeFileSync(file, `${before}lookAgainMs:${String(pollMs)}${after}`);
   return program;
 }
 

@@ -10,12 +10,10 @@ export const PROGRAM = join(REPO_ROOT, 'bin', 'audit-policy-operator.mjs');
 /**
  * Bundles the program if its sources are newer than the bundle. After `npm ci` they are not. Then the bundle stays
  * unchanged, because another process may be starting it.
- * @param folder where the bundle is, from the repository's root
- * @param version the version that the program reports; by default, that of package.json
  * @returns whether it was built
  */
-export async function ensureBundle(folder = 'dist', version?: string): Promise<boolean> {
-  const built = await modifiedMs(join(REPO_ROOT, folder, 'audit-policy-operator.mjs'));
+export async function ensureBundle(): Promise<boolean> {
+  const built = await modifiedMs(join(REPO_ROOT, 'dist', 'audit-policy-operator.mjs'));
   const folders = ['src', 'docs'].map(async (folder) =>
     (await readdir(join(REPO_ROOT, folder), { recursive: true })).map((file) => join(folder, file)),
   );
@@ -24,8 +22,7 @@ export async function ensureBundle(folder = 'dist', version?: string): Promise<b
     [...sources, 'build.mjs', 'package-lock.json'].map((file) => modifiedMs(join(REPO_ROOT, file))),
   );
   if (times.every((time) => time < built)) return false;
-  const env = { ...process.env, ...(version === undefined ? {} : { AUDIT_POLICY_BUILD_VERSION: version }) };
-  await promisify(execFile)(process.execPath, ['build.mjs', folder], { cwd: REPO_ROOT, env });
+  await promisify(execFile)(process.execPath, ['build.mjs'], { cwd: REPO_ROOT });
   return true;
 }
 

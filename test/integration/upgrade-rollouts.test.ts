@@ -1,0 +1,189 @@
+import { sharedApi, sharedOperatorKubeconfig } from '../support/api.ts';
+import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { eventually } from '../support/eventually.ts';
+import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
+import { clusterDeployments, controllerRevisions } from '../support/kinds.ts';
+import { createNamespace } from '../support/namespace.ts';
+import {
+  buildQuickProgram,
+  OperatorProcess,
+  releasedProgram,
+  type BuiltProgram,
+} from '../support/operator-process.ts';
+import { Scenario } from '../support/scenario.ts';
+import { TimeLapse } from '../support/time-lapse.ts';
+
+/** The built programs of earlier releases take turns with the present operator, while a rollout is unfinished or has failed. */
+
+const METADATA = 'da099788';
+const REQUEST = '61d03756';
+const KIND = 'KubeadmControlPlane';
+const POLL_MS = 300;
+
+describe.each(['0.1.0', '0.2.0'])('F13: release %s', (version) => {
+  const time = new TimeLapse();
+  let program: BuiltProgram;
+  let s: Scenario;
+  /** Another namespace with the same policy. The operator of `s` watches it, too. */
+  let other: Scenario;
+
+  beforeAll(() => {
+    program = buildQuickProgram(releasedProgram(version), POLL_MS);
+  });
+  afterAll(() => program.remove());
+  beforeEach(async () => {
+    const api = await sharedApi();
+    await installControlPlaneCrds(api);
+    other = Scenario.adopt(api, await createNamespace(api, 'turns-other'));
+    await other.operator.stop();
+    s = await Scenario.startWithoutFlux('turns', {
+      alsoNamespaces: [other.namespace],
+      clock: time.clock,
+      settings: { lookAgainMs: POLL_MS },
+    });
+    for (const each of [s, other]) await each.fleet.createPolicy('p');
+  });
+  afterEach(() => Promise.all([s.stop(), other.stop()]));
+
+  /** Replaces the present operator by the release while `play` runs. */
+  async function underRelease(play: () => Promise<void>): Promise<void> {
+    await s.operator.stop();
+    const args = ['--watch-namespace', other.namespace];
+    const released = new OperatorProcess(program, sharedOperatorKubeconfig(), s.namespace, args);
+    try {
+      await released.waitForLog('ready');
+      await play();
+    } finally {
+      await released.stop();
+    }
+    await s.restartOperator();
+  }
+
+  /** Plays Flux and the chart for the next values. The provider does nothing yet. */
+  async function apply({ api, flux, namespace }: Scenario, cluster: string, hash: string): Promise<void> {
+    await new ControlPlanes(api, namespace).render(cluster, KIND, hash);
+    await flux.settle(namespace, cluster);
+  }
+
+  async function rollOut(where: Scenario, cluster: string, hash: string): Promise<void> {
+    await where.waitForHash(cluster, hash);
+    await apply(where, cluster, hash);
+    await new ControlPlanes(where.api, where.namespace).step(cluster);
+    await where.waitFor(cluster, 'True', 'Succeeded', hash);
+  }
+
+  async function install(where: Scenario, cluster: string, wave = 0): Promise<void> {
+    await where.fleet.createRelease(cluster);
+    await where.fleet.createDeployment(cluster, { auditPolicy: 'p' });
+    await annotate(where, cluster, 'wave', String(wave));
+    await where.waitForHash(cluster, METADATA);
+    await new ControlPlanes(where.api, where.namespace).create(cluster, KIND, 3, METADATA);
+    await where.flux.settle(where.namespace, cluster);
+    await waitForRecord(where, cluster, 'done', METADATA);
+  }
+
+  const annotate = ({ api, namespace }: Scenario, cluster: string, name: string, value: string | null) =>
+    api.mergePatch(clusterDeployments(namespace, cluster), {
+      metadata: { annotations: { [`auditpolicy.dev/${name}`]: value } },
+    });
+
+  const waitForRecord = (where: Scenario, cluster: string, name: string, hash: string) =>
+    eventually(async () => {
+      const { annotations } = (await where.configMap(cluster))?.metadata ?? {};
+      expect(annotations?.[`auditpolicy.dev/${name}`]).toContain(hash);
+    });
+
+  const haltsIn = async ({ api, namespace }: Scenario) =>
+    (await api.list(controllerRevisions(namespace))).flatMap(
+      ({ metadata }) => metadata.annotations?.['auditpolicy.dev/broke'] ?? [],
+    );
+
+  async function expectNoRollout(): Promise<void> {
+    await s.settledWrites();
+    expect(s.writesSince(0).filter((write) => write.includes('HelmRelease'))).toEqual([]);
+  }
+
+  test('after an upgrade, a cluster on which Flux has failed holds up the others until it recovers', async () => {
+    await underRelease(async () => {
+      await Promise.all([install(s, 'canary'), install(s, 'next', 1)]);
+      await s.fleet.editPolicy('p', REQUEST_RULES);
+      await s.waitForHash('canary', REQUEST);
+      await s.flux.stall(s.namespace, 'canary');
+      await s.waitFor('canary', 'False', 'RolloutFailed');
+      // Only 0.1.0 halts a revision for this, and records no time with the halt.
+      await eventually(async () => expect(await haltsIn(s)).toHaveLength(version === '0.1.0' ? 1 : 0));
+    });
+    await s.waitFor('canary', 'False', 'RolloutFailed', 'Stalled (RetriesExceeded): Helm upgrade failed');
+    await s.waitFor('next', 'False', version === '0.1.0' ? 'ChangeHalted' : 'ChangeQueued');
+    await expectNoRollout();
+
+    await rollOut(s, 'canary', REQUEST);
+    await rollOut(s, 'next', REQUEST);
+    expect(await haltsIn(s)).toEqual([]);
+  });
+
+  test.each([
+    ['rolled out', true],
+    ['only verified', false],
+  ])(
+    'old, new, old, new: an unfinished return to a revision that the new one has %s is not done',
+    async (_, rollsOut) => {
+      const edit = async (rules: unknown, hash: string) => {
+        await s.fleet.editPolicy('p', rules);
+        await rollOut(s, 'c', hash);
+        await waitForRecord(s, 'c', 'done', hash);
+      };
+      await underRelease(async () => {
+        await install(s, 'c');
+        if (rollsOut) await edit(REQUEST_RULES, REQUEST);
+      });
+      await expectNoRollout();
+      if (rollsOut) await edit(METADATA_RULES, METADATA);
+      await waitForRecord(s, 'c', 'verified', METADATA);
+
+      await underRelease(async () => {
+        await edit(REQUEST_RULES, REQUEST);
+        await s.fleet.editPolicy('p', METADATA_RULES);
+        await s.waitForHash('c', METADATA);
+        // The provider is idle, so its old conditions stay True. The release takes that for the end.
+        await apply(s, 'c', METADATA);
+        await waitForRecord(s, 'c', 'done', METADATA);
+      });
+      await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not begun');
+      await new ControlPlanes(s.api, s.namespace).step('c');
+      await s.waitFor('c', 'True', 'Succeeded', METADATA);
+      await expectNoRollout();
+    },
+  );
+
+  test('a downgrade ends no halt, also not the copy in another namespace', async () => {
+    await Promise.all([install(s, 'canary'), install(s, 'next', 1), install(other, 'far', 1)]);
+    await s.fleet.editPolicy('p', REQUEST_RULES);
+    await s.waitForHash('canary', REQUEST);
+    await other.fleet.editPolicy('p', REQUEST_RULES);
+    await apply(s, 'canary', REQUEST);
+    await new ControlPlanes(s.api, s.namespace).step('canary', { isBad: (hash) => hash === REQUEST });
+    await time.until(s, 'canary', 'RolloutFailed');
+    const waiting = [
+      [s, 'next'],
+      [other, 'far'],
+    ] as const;
+    /** A pause in between shows that the operator that runs now has written the condition. */
+    const expectHalted = async () => {
+      for (const [where, cluster] of waiting) {
+        await annotate(where, cluster, 'paused', 'true');
+        await where.waitFor(cluster, 'False', 'Paused');
+        await annotate(where, cluster, 'paused', null);
+        await where.waitFor(cluster, 'False', 'ChangeHalted');
+        expect(await where.hash(cluster)).toBe(METADATA);
+        expect(await haltsIn(where)).toHaveLength(1);
+      }
+    };
+    await expectHalted();
+    await underRelease(expectHalted);
+    await expectHalted();
+    // The release has not seen the skipped time, and may have reopened the rollout.
+    await time.until(s, 'canary', 'RolloutFailed');
+    await expectNoRollout();
+  });
+});

@@ -1,0 +1,34 @@
+import { ANNOTATION_REQUESTED_AT } from '../../src/api/names.ts';
+import { type Clock, systemClock } from '../../src/runtime/clock.ts';
+import { eventually } from './eventually.ts';
+import { clusterDeployments } from './kinds.ts';
+import type { Scenario } from './scenario.ts';
+
+const STEP_MS = 60_000;
+
+/** Lets the deadlines of rollouts pass. Only the monotonic time jumps, so timestamps stay true and no request times out. */
+export class TimeLapse {
+  #skippedMs = 0;
+  /** The clock for the operator. */
+  readonly clock: Clock = { ...systemClock, monotonic: () => systemClock.monotonic() + this.#skippedMs };
+
+  /** Skips one minute for each reconcile of a cluster, until its condition has this reason and this text. */
+  until(s: Scenario, cluster: string, reason: string, message = ''): Promise<void> {
+    const reconciles = () =>
+      s.operator.outcomes.filter(({ key }) => key === `${s.namespace}/${cluster}`).length;
+    return eventually(
+      async () => {
+        const found = await s.condition(cluster);
+        if (found?.reason === reason && found.message.includes(message)) return;
+        const before = reconciles();
+        this.#skippedMs += STEP_MS;
+        await s.api.mergePatch(clusterDeployments(s.namespace, cluster), {
+          metadata: { annotations: { [ANNOTATION_REQUESTED_AT]: String(this.#skippedMs) } },
+        });
+        await eventually(() => expect(reconciles()).toBeGreaterThan(before), { intervalMs: 5 });
+        throw new Error(`${cluster}: not ${reason} yet: ${JSON.stringify(found)}`);
+      },
+      { timeoutMs: 1_000, intervalMs: 5 },
+    );
+  }
+}
