@@ -8,9 +8,12 @@ import { METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts
 import { isSettled } from '../support/flux-status.ts';
 import { auditPolicies, clusterDeployments, configMaps, helmReleases } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
+import { TimeLapse } from '../support/time-lapse.ts';
 
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
+
+const time = new TimeLapse();
 
 const names = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => `c-${String(i).padStart(2, '0')}`);
@@ -21,7 +24,10 @@ async function start(
   clusters: number,
   settings: Partial<PlanSettings> = {},
 ) {
-  const s = await Scenario.start(prefix, { settings: { maxConcurrentChanges, ...settings } });
+  const s = await Scenario.start(prefix, {
+    clock: time.clock,
+    settings: { maxConcurrentChanges, ...settings },
+  });
   await s.fleet.createPolicy('p', METADATA_RULES);
   await Promise.all(names(clusters).map((name) => s.deliver(name, 'p')));
   return s;
@@ -102,7 +108,8 @@ describe('while the limit of concurrent changes is reached', () => {
     const failed = names(3).find((name) => name !== first && name !== second) ?? '';
     const planes = new ControlPlanes(s.api, s.namespace);
     await planes.create(failed, 'OtherControlPlane');
-    await planes.lost(failed);
+    await planes.down(failed);
+    await time.until(s, failed, 'RolloutFailed');
     await s.waitFor(failed, 'False', 'RolloutFailed', 'its API server has not answered since');
     for (const name of [first, second]) await s.waitFor(name, 'False', 'ChangeHalted', `"${failed}"`);
     await s.fleet.createPolicy('other', NONE_FOR_BOB);
@@ -163,7 +170,7 @@ test('F15: a half-written change is reverted, and does not count towards the lim
 });
 
 test('F20: a rollout that misses its deadline counts as failed, and another policy may roll out', async () => {
-  const s = await start('never-ends', 1, 2, { rollDeadlineMs: 3_000 });
+  const s = await start('never-ends', 1, 2);
   const planes = new ControlPlanes(s.api, s.namespace);
   try {
     await s.fleet.createPolicy('other', NONE_FOR_BOB);
@@ -173,6 +180,7 @@ test('F20: a rollout that misses its deadline counts as failed, and another poli
     const [first, second] = (await s.hash('c-00')) === REQUEST ? ['c-00', 'c-01'] : ['c-01', 'c-00'];
     await planes.create(first, 'OtherControlPlane');
     await planes.rolled(first, 'OtherControlPlane', false);
+    await time.until(s, first, 'RolloutFailed');
     await s.waitFor(second, 'False', 'ChangeHalted', 'it has not finished');
     await s.fleet.setReference(second, 'other');
     await eventually(async () => expect(await s.hash(second)).not.toBe(METADATA));

@@ -31,20 +31,16 @@ describe.each([
   const writtenMs = async () =>
     Math.max(...readPolicyRefOwners(await s.fleet.release('c')).map(({ timeMs }) => timeMs));
 
-  test('reports a change that Flux has not finished only after the deadline', async () => {
+  test('reverts a change that Flux has not tried only after the deadline', async () => {
     await s.pauseFlux();
     await s.fleet.setReference('c', 'request');
     await s.waitForHash('c', '61d03756');
     const startedMs = await writtenMs();
     await s.fleet.setReference('c', 'metadata');
     await s.waitFor('c', 'False', 'RollInProgress');
-    await eventually(async () => {
-      const { message } = (await s.condition('c')) ?? {};
-      expect(message).toContain('Flux has not brought');
-    });
+    await s.waitForHash('c', 'da099788');
     expect(Date.now() - startedMs).toBeGreaterThan(6_000);
     s.resumeFlux();
-    await s.waitForHash('c', 'da099788');
     await s.waitFor('c', 'True', 'Succeeded');
     await s.waitUntilSettled('c');
   });

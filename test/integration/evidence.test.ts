@@ -7,6 +7,7 @@ import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { dig } from '../support/json.ts';
 import { clusterDeployments, configMaps, helmReleases } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
+import { TimeLapse } from '../support/time-lapse.ts';
 
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
@@ -19,9 +20,10 @@ const READERS: readonly ControlPlaneKind[] = [
 
 let s: Scenario;
 let planes: ControlPlanes;
+const time = new TimeLapse();
 
-async function start(prefix: string, rollDeadlineMs = 1_800_000): Promise<void> {
-  s = await Scenario.start(prefix, { settings: { lookAgainMs: 300, rollDeadlineMs } });
+async function start(prefix: string): Promise<void> {
+  s = await Scenario.start(prefix, { clock: time.clock, settings: { lookAgainMs: 300 } });
   await installControlPlaneCrds(s.api);
   planes = new ControlPlanes(s.api, s.namespace);
   await s.fleet.createPolicy('p', METADATA_RULES);
@@ -128,7 +130,7 @@ describe('a k0s control plane with one node', () => {
 describe('a policy that breaks a control plane', () => {
   const NAMES = ['a', 'b', 'c'];
   beforeAll(async () => {
-    await start('halt', 5_000);
+    await start('halt');
     for (const [wave, name] of NAMES.entries()) {
       await cluster(name, 'K0sControlPlane', 3, { 'auditpolicy.dev/wave': String(wave) });
       await s.fleet.setReference(name, 'p');
@@ -145,10 +147,10 @@ describe('a policy that breaks a control plane', () => {
     await s.fleet.editPolicy('p', REQUEST_RULES);
     await s.waitForHash('a', REQUEST);
     await s.waitFor('b', 'False', 'ChangeQueued', 'Wave 1 waits until all lower waves are done.');
-    await planes.rolled('a', 'K0sControlPlane', false);
     await planes.render('a', 'K0sControlPlane', REQUEST);
+    await planes.step('a', { isBad: (hash) => hash === REQUEST });
     s.resumeFlux();
-    await s.waitFor('a', 'False', 'RolloutFailed');
+    await time.until(s, 'a', 'RolloutFailed', 'The provider waits for Machine "a-');
     for (const name of ['b', 'c']) await s.waitFor(name, 'False', 'ChangeHalted', 'broke cluster "a"');
     await s.restartOperator();
     await s.settledWrites();
