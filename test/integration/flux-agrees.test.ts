@@ -61,7 +61,8 @@ function mergePatch(
 function view(release: KubeObject): Record<string, unknown> {
   const { generation = 0 } = release.metadata;
   const status = release.status ?? {};
-  const { settled, failure, installed, suspended } = readHelmRelease(release);
+  const { settled, failure, installed, suspended, hasFailedBefore, isRemediated, isRetried } =
+    readHelmRelease(release);
   // The stand-in describes the cause in other words.
   const reason = failure?.replace(/: .*/, '');
   const conditions = asArray(status.conditions ?? [], 'conditions').map((entry): [string, string] => [
@@ -71,7 +72,7 @@ function view(release: KubeObject): Record<string, unknown> {
     ),
   ]);
   return {
-    read: { settled, failure: reason, installed, suspended },
+    read: { settled, failure: reason, installed, suspended, hasFailedBefore, isRemediated, isRetried },
     observed: Number(status.observedGeneration) - generation,
     attempted: Number(status.lastAttemptedGeneration) - generation,
     failures: [status.failures, status.installFailures, status.upgradeFailures],
@@ -142,5 +143,25 @@ test('the stand-in matches helm-controller: an upgrade in progress after a failu
   expect(await agree(pair, 'progressing')).toMatchObject({
     read: { settled: false, failure: undefined },
     conditions: { Released: 'False UpgradeFailed -1', Ready: 'Unknown Progressing 0' },
+  });
+});
+
+test('helm-controller counts a failure while it repeats the attempt, and forgets it with other values', async () => {
+  const pair = await create('repeated', {
+    upgrade: { timeout: '2s', strategy: { name: 'RetryOnFailure', retryInterval: '1s' } },
+  });
+  await agree(pair, 'succeeded');
+  await change(pair, { values: withHash(SLOW) });
+  const read = () => world.api.get(helmReleases(namespace, pair.name));
+  await eventuallyRolled(async () => expect(readHelmRelease(await read()).isTimeout).toBe(true));
+  const repeating = await eventuallyRolled(async () => {
+    const release = await read();
+    expect(view(release)).toMatchObject({ conditions: { Ready: 'Unknown Progressing 0' } });
+    return release;
+  });
+  expect(readHelmRelease(repeating)).toMatchObject({ hasFailedBefore: true, settled: false });
+  await change(pair, { values: withHash('44444444') });
+  await eventuallyRolled(async () => {
+    expect(view(await read())).toMatchObject({ read: { settled: true, hasFailedBefore: undefined } });
   });
 });

@@ -1,4 +1,6 @@
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
 import { objectPath } from '../../src/kube/resources.ts';
 import { readHelmRelease } from '../../src/plan/observed/helm-release.ts';
@@ -27,6 +29,7 @@ import { startOperator } from '../support/operator.ts';
 import { rolledOut, type RolledOut } from '../support/rolled-out.ts';
 import { runHelm } from '../support/run-helm.ts';
 import type { Scenario } from '../support/scenario.ts';
+import { ensureTools } from '../tools/build.ts';
 
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
@@ -91,6 +94,39 @@ async function askFlux(cluster: string, at: string): Promise<void> {
     const { status } = await s.fleet.release(cluster);
     expect(status?.lastHandledReconcileAt).toBe(at);
   });
+}
+
+/** Makes the API server refuse changes of a PodTemplate. Returns a function that allows them again. */
+async function denyPodTemplate(name: string): Promise<() => Promise<void>> {
+  const apiVersion = 'admissionregistration.k8s.io/v1';
+  const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['podtemplates'] };
+  await s.api.create(`/apis/${apiVersion}/validatingadmissionpolicies`, {
+    apiVersion,
+    kind: 'ValidatingAdmissionPolicy',
+    metadata: { name },
+    spec: {
+      matchConstraints: { resourceRules: [{ ...rule, resourceNames: [name] }] },
+      validations: [{ expression: 'false' }],
+    },
+  });
+  const bindings = `/apis/${apiVersion}/validatingadmissionpolicybindings`;
+  await s.api.create(bindings, {
+    apiVersion,
+    kind: 'ValidatingAdmissionPolicyBinding',
+    metadata: { name },
+    spec: { policyName: name, validationActions: ['Deny'] },
+  });
+  const probe = () =>
+    s.api.mergePatch(
+      podTemplates(s.namespace, name),
+      { metadata: { labels: { probe: 'x' } } },
+      { dryRun: true },
+    );
+  await eventuallyRolled(() => expect(probe()).rejects.toThrow('denied request'));
+  return async () => {
+    await s.api.delete(`${bindings}/${name}`);
+    await eventuallyRolled(probe);
+  };
 }
 
 describe('the life of a cluster', () => {
@@ -173,14 +209,15 @@ test('F18: a suspended HelmRelease stays unchanged, and one upgrade follows when
 });
 
 describe('an upgrade that the API server refuses', () => {
-  const failed = async (cluster: string, words: string): Promise<RolledOut> => {
+  const failed = async (
+    cluster: string,
+    words = 'Flux could not roll it out (Stalled (RetriesExceeded)',
+  ): Promise<RolledOut> => {
     // Without this annotation, the edit could wait for the cluster of another test that still tries the same content.
     const annotations = { 'auditpolicy.dev/change-now': REQUEST };
     await s.api.mergePatch(clusterDeployments(s.namespace, cluster), { metadata: { annotations } });
     await s.fleet.editPolicy(cluster, REQUEST_RULES);
-    await eventuallyRolled(() =>
-      s.waitFor(cluster, 'False', 'RolloutFailed', `Flux could not roll it out (${words}`),
-    );
+    await eventuallyRolled(() => s.waitFor(cluster, 'False', 'RolloutFailed', words));
     const writes = await s.settledWrites();
     const seen = await look(cluster);
     await askFlux(cluster, 'after-the-failure');
@@ -192,7 +229,7 @@ describe('an upgrade that the API server refuses', () => {
 
   test('F19: without remediation: the condition reports the failure, and a corrected policy rolls out', async () => {
     await installed('fails', { refusedHash: REQUEST });
-    expect(await failed('fails', 'Stalled (RetriesExceeded)')).toMatchObject({
+    expect(await failed('fails')).toMatchObject({
       settled: false,
       ...rendered('fails', METADATA),
     });
@@ -211,6 +248,29 @@ describe('an upgrade that the API server refuses', () => {
     expect(await s.waitFor('fails', 'True', 'Succeeded')).not.toContain('could not');
   });
 
+  test('F19: after Flux has given up, the command in the message makes it try again, each time', async () => {
+    await installed('retried');
+    const allow = await denyPodTemplate('retried-control-plane');
+    await failed('retried');
+    const { kubectl } = await ensureTools();
+    const runAdvice = async (message: string) => {
+      const [, args = ''] = /"kubectl (.+)"/.exec(message) ?? [];
+      await promisify(execFile)(kubectl, [...args.split(' '), '--kubeconfig', world.kubeconfig]);
+    };
+    const advice = (value: string) =>
+      eventuallyRolled(() => s.waitFor('retried', 'False', 'RolloutFailed', `resetAt=${value}`));
+    const { versions } = await look('retried');
+    await runAdvice(await advice('retry-1'));
+    await eventuallyRolled(async () => {
+      expect((await look('retried')).versions).toEqual([...versions, expect.stringMatching(/ failed$/)]);
+    });
+    const message = await advice('retry-2');
+    await allow();
+    await runAdvice(message);
+    await rolls('retried', REQUEST);
+    await s.waitFor('retried', 'True', 'Succeeded');
+  });
+
   test('F19: while the corrected policy rolls out, the next edit waits', async () => {
     const other = await s.fleet.createPolicy('slow', NONE_FOR_BOB);
     const slowHash = await eventuallyRolled(async () => {
@@ -219,7 +279,7 @@ describe('an upgrade that the API server refuses', () => {
     });
     const spec = { timeout: '10s', install: { timeout: '5m' } };
     await installed('mending', { refusedHash: REQUEST, slowHash }, spec);
-    await failed('mending', 'Stalled (RetriesExceeded)');
+    await failed('mending');
     await s.fleet.editPolicy('mending', NONE_FOR_BOB);
     await eventuallyRolled(async () => {
       const { status } = await s.fleet.release('mending');
@@ -237,7 +297,9 @@ describe('an upgrade that the API server refuses', () => {
   test('F19: with a rollback: the condition reports the failure, and corrected values roll out', async () => {
     const remediation = { retries: 0, remediateLastFailure: true };
     await installed('remedied', { refusedHash: REQUEST }, { upgrade: { remediation } });
-    expect(await failed('remedied', 'Stalled (RetriesExceeded)')).toMatchObject({
+    expect(
+      await failed('remedied', '(Flux has rolled it back). Flux says: Stalled (RetriesExceeded)'),
+    ).toMatchObject({
       settled: false,
       ...rendered('remedied', METADATA),
     });
@@ -250,10 +312,11 @@ describe('an upgrade that the API server refuses', () => {
     await change('remedied', { values: { refusedHash: '' } });
     await rolls('remedied', REQUEST);
     await eventuallyRolled(async () => {
-      expect(await s.waitFor('remedied', 'True', 'Succeeded')).not.toContain('could not');
+      expect(await s.waitFor('remedied', 'True', 'Succeeded')).not.toContain('rolled it back');
     });
     await s.settledWrites();
-    expect(rewrites(writes)).toEqual([]);
+    // The record no longer says "failed".
+    expect(rewrites(writes)).toEqual(['mergePatch ConfigMap/remedied-audit-policy']);
   });
 });
 
@@ -395,24 +458,18 @@ test('F19: Flux gives up during a rollout: the state of the nodes decides, and n
       metadata: { annotations: { 'auditpolicy.dev/wave': '1' } },
     });
 
-    // Flux must not finish before the operator has seen the nodes roll.
-    const dependOn = (dependsOn: object[] | null) =>
-      own.api.mergePatch(helmReleases(own.namespace, 'first'), { spec: { dependsOn } });
-    await dependOn([{ name: 'missing' }]);
-    await own.fleet.editPolicy('p', REQUEST_RULES);
-    await eventuallyRolled(() =>
-      own.waitFor('first', 'Unknown', 'RollingOut', 'Flux has not tried it: DependencyNotReady'),
-    );
-    await planes.rolled('first', kind, false);
+    // Helm waits for this condition.
     const notReady = { type: 'Ready', status: 'False', reason: 'RollingOut', message: '' };
     await own.api.patchStatus(controlPlane('first'), {
       conditions: [{ ...notReady, lastTransitionTime: '2026-01-01T00:00:00Z' }],
     });
-    await dependOn(null);
+    await own.fleet.editPolicy('p', REQUEST_RULES);
     await reads('first', REQUEST);
-    await eventuallyRolled(() =>
+    const message = await eventuallyRolled(() =>
       own.waitFor('first', 'False', 'RolloutFailed', 'Flux could not roll it out (Stalled (RetriesExceeded)'),
     );
+    expect(message).toContain('raise spec.timeout of HelmRelease "first"');
+    await planes.rolled('first', kind, false);
     await own.waitFor('second', 'False', 'ChangeQueued');
 
     await planes.rolled('first', kind, true);
