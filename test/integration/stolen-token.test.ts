@@ -75,6 +75,7 @@ const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][
   ['commands in Pods', ['create', 'get'], { resource: 'pods', subresource: 'exec' }],
   ['logs of Pods', ['get'], { resource: 'pods', subresource: 'log' }],
   ['Deployments', ALL, { group: 'apps', resource: 'deployments' }],
+  ['StatefulSets, but to get one', ['list', 'watch', ...WRITE], { group: 'apps', resource: 'statefulsets' }],
   ['DaemonSets', ALL, { group: 'apps', resource: 'daemonsets' }],
   ['Jobs', ALL, { group: 'batch', resource: 'jobs' }],
   ['nodes', ALL, { resource: 'nodes' }],
@@ -139,6 +140,7 @@ const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][
   ['policies', WRITE, { group: K0RDENT, resource: 'clusterauditpolicies' }],
   ['ClusterDeployments', WRITE, { group: K0RDENT, resource: 'clusterdeployments' }],
   ['CAPI Clusters', ['get', ...WRITE], { group: 'cluster.x-k8s.io', resource: 'clusters' }],
+  ['changes of Machines', WRITE, { group: 'cluster.x-k8s.io', resource: 'machines' }],
   // The operator may patch the notes on kept contents. The API server lets no user change the data.
   [
     'kept contents, replaced',
