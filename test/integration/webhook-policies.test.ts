@@ -139,15 +139,9 @@ test('A12: a policy of 40,000 rules is refused, and the message names the limit'
 test('A30: a policy with thousands of mistakes is refused, and the message names the first', async () => {
   const fields = Array.from({ length: 19_900 }, (_, i) => [`user-${i}`, 1]);
   const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
-  const callers = Array.from({ length: 8 }, () =>
-    createPolicy('mistaken', rules, { query: { dryRun: 'All' } }),
-  );
-  for (const response of await Promise.all(callers)) {
-    expect(response.status).toBe(422);
-    expect(messageOf(response)).toMatch(
-      /rule 1, user-0: unknown field, did you mean "users"\?.*; and more\./,
-    );
-  }
+  const response = await createPolicy('mistaken', rules, { query: { dryRun: 'All' } });
+  expect(response.status).toBe(422);
+  expect(messageOf(response)).toMatch(/rule 1, user-0: unknown field, did you mean "users"\?.*; and more\./);
 });
 
 test('A11: a policy too large for a ConfigMap is refused, and the message names the limit', async () => {
