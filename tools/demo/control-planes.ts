@@ -41,12 +41,6 @@ export class Shops {
       await this.#planes.step(name, { isBad: (hash) => this.#bad.has(hash) });
   }
 
-  /** Whether a new pod would get a good policy. */
-  async isCorrected(name: string): Promise<boolean> {
-    const { plane } = await this.#planes.step(name, { steps: 0 });
-    return !this.#bad.has(plane.target.hash);
-  }
-
   async deletePod(name: string): Promise<void> {
     await this.#planes.deleteNode(name, podOf(name));
     await this.replacePods(name);

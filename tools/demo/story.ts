@@ -197,9 +197,12 @@ async function badEdit(play: Play): Promise<void> {
   terminal.act('kubectl apply -f shops.yaml     # RequestResponse for secrets only');
   const bad = await play.hash(broken);
   await edit([{ level: 'RequestResponse', resources: [{ resources: ['secrets'] }] }, { level: 'Metadata' }]);
-  await play.until(`the StatefulSet of ${broken} has the correction`, () => stage.shops.isCorrected(broken));
+  const command = `kubectl delete pod -n ${NAMESPACE} ${podOf(broken)}`;
+  await play.until(`the condition of ${broken} names the pod to delete`, async () =>
+    (await play.condition(broken)).message.includes(command),
+  );
   terminal.note('A StatefulSet waits for its broken pod for ever, so a person must delete that pod.');
-  terminal.act(`kubectl delete pod ${podOf(broken)}`);
+  terminal.act(command);
   await stage.shops.deletePod(broken);
   await play.untilReason(broken, 'Succeeded', 'The control plane reads it', bad);
   await untilAllRead(before);
