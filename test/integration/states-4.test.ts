@@ -1,15 +1,11 @@
-import { describeStage } from '../states/describe.ts';
-import { Stage } from '../states/stage.ts';
+import { describeStates } from '../states/describe.ts';
+import { sharedApi } from '../support/api.ts';
 import { installControlPlaneCrds } from '../support/control-planes.ts';
 
-/** Runs the states of a rollout. The operator reads control planes again after a second instead of a minute. */
-describeStage(
-  'rollout',
-  'side by side',
-  async () => {
-    const stage = await Stage.start('rollout', { operator: { settings: { lookAgainMs: 1000 } } });
-    await installControlPlaneCrds(stage.s.api);
-    return stage;
-  },
-  () => Promise.resolve(),
-);
+beforeAll(async () => {
+  const api = await sharedApi();
+  await installControlPlaneCrds(api);
+  api.close();
+});
+
+describeStates(['Waves and halts', 'The control plane', 'The nodes are not replaced']);

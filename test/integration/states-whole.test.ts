@@ -5,6 +5,7 @@ import { startControlPlane, type ControlPlane } from '../control-plane/start.ts'
 import { describeStage } from '../states/describe.ts';
 import { Stage } from '../states/stage.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
+import { installControlPlaneCrds } from '../support/control-planes.ts';
 import { installCrds } from '../support/install-crds.ts';
 import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
 import { asArray, asRecord } from '../support/json.ts';
@@ -12,7 +13,7 @@ import { clusterRoleBindings, clusterRoles, roleBindings } from '../support/kind
 
 /**
  * An API server for states of a namespace rather than of a cluster. Each row has its own namespace, and one operator watches all of them.
- * It may write ConfigMaps only where a RoleBinding allows it.
+ * It may write ConfigMaps and list Machines only where a RoleBinding allows it.
  */
 let controlPlane: ControlPlane;
 let folder: string;
@@ -25,12 +26,13 @@ describeStage(
     folder = await mkdtemp(join(tmpdir(), 'audit-policy-test-'));
     const api = await apiFromKubeconfig(controlPlane.kubeconfig);
     await installCrds(api);
+    await installControlPlaneCrds(api);
     await installRbac(api);
-    await takeConfigMaps(api);
+    await takePermissions(api);
     return await Stage.start('whole', {
       api,
       operator: { kubeconfig: await operatorKubeconfig(api, join(folder, 'operator')) },
-      prepareNamespace: (namespace) => giveConfigMaps(api, namespace),
+      prepareNamespace: (namespace) => givePermissions(api, namespace),
     });
   },
   async () => {
@@ -43,11 +45,12 @@ const ROLE = 'audit-policy-operator';
 const RBAC = 'rbac.authorization.k8s.io';
 const OPERATOR = { kind: 'ServiceAccount', name: ROLE, namespace: 'audit-policy-system' };
 
-/** Leaves the operator all of its rights in all namespaces, except those to write ConfigMaps. */
-async function takeConfigMaps(api: Api): Promise<void> {
+/** Leaves the operator all of its rights in all namespaces, except those to write ConfigMaps and to list Machines. */
+async function takePermissions(api: Api): Promise<void> {
   const shipped = await api.get(clusterRoles(ROLE));
   const rules = asArray(shipped.rules, 'rules')
     .map((rule) => asRecord(rule, 'rule'))
+    .filter((rule) => !asArray(rule.resources, 'resources').includes('machines'))
     .map((rule) =>
       asArray(rule.resources, 'resources').includes('configmaps')
         ? { ...rule, verbs: ['get', 'list', 'watch'] }
@@ -69,7 +72,7 @@ async function takeConfigMaps(api: Api): Promise<void> {
   });
 }
 
-async function giveConfigMaps(api: Api, namespace: string): Promise<void> {
+async function givePermissions(api: Api, namespace: string): Promise<void> {
   await api.create(roleBindings(namespace), {
     apiVersion: `${RBAC}/v1`,
     kind: 'RoleBinding',

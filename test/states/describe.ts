@@ -1,4 +1,4 @@
-import { play, mayBePlayedBesideOthers } from './play.ts';
+import { play } from './play.ts';
 import type { Group, StageName, StateRow } from './row.ts';
 import { Stage, type StageOptions } from './stage.ts';
 import { STATES } from './table.ts';
@@ -14,13 +14,9 @@ export function titleOf({ matrix = [], id, given }: StateRow): string {
 type Order = 'side by side' | 'one by one';
 
 /** Defines a test for each row of some groups, on the shared API server. */
-export function describeStates(
-  groups: readonly Group[],
-  options: StageOptions = {},
-  order: Order = 'side by side',
-): void {
+export function describeStates(groups: readonly Group[], options: StageOptions = {}): void {
   const rows = STATES.filter(({ group, stage }) => groups.includes(group) && stage === undefined);
-  describeRows(rows, order, () => Stage.start('states', options));
+  describeRows(rows, 'side by side', () => Stage.start('states', options));
 }
 
 /** Defines a test for each row of a stage that the caller sets up. */
@@ -81,16 +77,15 @@ function describeRows(
   }
 }
 
-/** Plays a few rows at a time, and then, one by one, those that must be played alone. `playOne` never rejects. */
+/** Plays a few rows at a time. `playOne` never rejects. */
 async function playAll(
   rows: readonly StateRow[],
   atATime: number,
   playOne: (row: StateRow) => Promise<unknown>,
 ): Promise<void> {
-  const waiting = rows.filter(mayBePlayedBesideOthers);
+  const waiting = [...rows];
   const work = async (): Promise<void> => {
     for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) await playOne(row);
   };
   await Promise.all(Array.from({ length: atATime }, work));
-  for (const row of rows) if (!mayBePlayedBesideOthers(row)) await playOne(row);
 }

@@ -9,6 +9,7 @@ import type { World } from './world.ts';
 /** Records the operator's actions on one cluster since a given moment, also across a restart of the operator. */
 export class Journal {
   readonly #s: Scenario;
+  readonly #namespace: string;
   readonly #cluster: string;
   readonly #id: string;
   readonly #operator: RunningOperator;
@@ -16,8 +17,9 @@ export class Journal {
   readonly #exchangesFrom: number;
   readonly #outcomesFrom: number;
 
-  constructor({ s, name, id }: Pick<World, 's' | 'name' | 'id'>) {
+  constructor({ s, namespace, name, id }: Pick<World, 's' | 'namespace' | 'name' | 'id'>) {
     this.#s = s;
+    this.#namespace = namespace;
     this.#cluster = name;
     this.#id = id;
     this.#operator = s.operator;
@@ -52,7 +54,7 @@ export class Journal {
   }
 
   #isAboutTheCluster({ resource, name }: WriteRequest): boolean {
-    if (NOT_COUNTED.includes(resource.kind)) return false;
+    if (NOT_COUNTED.includes(resource.kind) || name.namespace !== this.#namespace) return false;
     // A revision belongs to its content, and each row has its own contents.
     if (resource.kind === 'ControllerRevision') return this.#revisions().has(name.name);
     return name.name === this.#cluster || name.name === `${this.#cluster}-audit-policy`;

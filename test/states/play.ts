@@ -9,24 +9,12 @@ const MINUTE = 60_000;
 /** An interrupted watch comes back after at most half a minute, even if it was interrupted many times. */
 const PATIENCE_MS = 60_000;
 
-/** Whether a row may be played beside others. */
-export function mayBePlayedBesideOthers({ laterMs, isAlone }: StateRow): boolean {
-  return laterMs === undefined && isAlone === undefined;
-}
-
-/** The intervals of the stage's operator. */
-type Waits = Pick<Stage, 'lookAgainMs' | 'rollDeadlineMs'>;
-
-/**
- * Checks the time at which the operator asked to look at the cluster again. The settings are the defaults of `manager`,
- * but a stage may look again sooner.
- */
-const REQUEUES: Record<Requeue, (outcome: ReconcileOutcome, waits: Waits) => boolean> = {
+/** Checks the time at which the operator asked to look at the cluster again. */
+const REQUEUES: Record<Requeue, (outcome: ReconcileOutcome, stage: Stage) => boolean> = {
   none: ({ outcome }) => outcome === 'done',
-  'after 1m': ({ requeueAfterMs }, { lookAgainMs }) => requeueAfterMs === lookAgainMs,
+  'after 1m': ({ requeueAfterMs }) => requeueAfterMs === MINUTE,
+  'within 1m': ({ requeueAfterMs = Infinity }) => requeueAfterMs <= MINUTE,
   'after 5m': ({ requeueAfterMs }) => requeueAfterMs === 5 * MINUTE,
-  'within 5m': ({ requeueAfterMs = Infinity }, { lookAgainMs }) => requeueAfterMs <= 5 * lookAgainMs,
-  'after 10m': ({ requeueAfterMs = 0 }) => isLittleLessThan(requeueAfterMs, 10 * MINUTE),
   'at the roll deadline': ({ requeueAfterMs = 0 }, { rollDeadlineMs }) =>
     requeueAfterMs <= rollDeadlineMs && requeueAfterMs > rollDeadlineMs * 0.9,
   'when the retention has passed': ({ requeueAfterMs = 0 }) => isLittleLessThan(requeueAfterMs, 60 * MINUTE),
@@ -42,12 +30,17 @@ function isLittleLessThan(ms: number, limitMs: number): boolean {
  * Then checks that a second look at the same state changes nothing.
  */
 export async function play(row: StateRow, stage: Stage): Promise<void> {
+  if (row.hasOwnOperator !== true) return playOn(row, stage);
+  const own = await stage.another();
+  await playOn(row, own).finally(() => own.stop());
+}
+
+async function playOn(row: StateRow, stage: Stage): Promise<void> {
   const world = new World(stage, row, await stage.namespace(row.id));
   try {
     await row.arrange(world);
     await world.idle();
     const before = await look(world);
-    if (row.laterMs !== undefined) stage.clock.shift(row.laterMs);
     const journal = new Journal(world);
     await row.act(world);
     const check = async (): Promise<void> => {
@@ -66,7 +59,6 @@ export async function play(row: StateRow, stage: Stage): Promise<void> {
     await row.proves?.(world);
     await lookAgain(row, world, journal, stage);
   } finally {
-    if (row.laterMs !== undefined) stage.clock.shift(0);
     await world.end();
   }
 }
@@ -94,7 +86,8 @@ async function expectOutcome(row: StateRow, world: World, journal: Journal, befo
     expect(found).toMatchObject({ status: condition.status, reason: condition.reason });
     for (const part of condition.says ?? []) expect(found?.message).toContain(part);
   }
-  expect(writesOf(row, journal)).toEqual(row.writes);
+  const isCertain = (write: string) => !row.racing?.some((each) => each === write);
+  expect(writesOf(row, journal).filter(isCertain)).toEqual(row.writes.filter(isCertain));
   await expectInPlace(row, world, before.inPlace);
   const events = (await world.events()).filter(({ name, count }) => count > (before.events.get(name) ?? 0));
   expect(events.map(({ text }) => text)).toEqual(row.events);
@@ -110,6 +103,7 @@ async function expectInPlace({ inPlace }: StateRow, world: World, before: InPlac
   if (inPlace === 'other') return;
   const now = await world.inPlace();
   if (inPlace === 'as before') expect(now).toEqual(before);
+  else if (inPlace === 'previous') expect(now).toEqual(world.firstInPlace);
   else if (inPlace === 'nothing') expect(now.hash).toBeUndefined();
   else if (inPlace === 'hash only') expect(now).toEqual({ hash: before.hash, content: undefined });
   else {
@@ -125,7 +119,7 @@ async function expectInPlace({ inPlace }: StateRow, world: World, before: InPlac
  * Touches the cluster, so that the operator looks at it again. Then checks the writes, and the time of the operator's
  * next look.
  */
-async function lookAgain(row: StateRow, world: World, journal: Journal, waits: Waits): Promise<void> {
+async function lookAgain(row: StateRow, world: World, journal: Journal, stage: Stage): Promise<void> {
   const second = new Journal(world);
   const isThere = await world.touch();
   if (isThere) {
@@ -136,7 +130,7 @@ async function lookAgain(row: StateRow, world: World, journal: Journal, waits: W
   // Right after a rollout, the operator looks once more without a change.
   await eventually(() => {
     const last = (isThere ? second : journal).outcomes().at(-1);
-    if (last === undefined || !REQUEUES[row.requeue](last, waits))
+    if (last === undefined || !REQUEUES[row.requeue](last, stage))
       throw new Error(`requeue should be "${row.requeue}", the last reconcile was ${JSON.stringify(last)}`);
   });
 }

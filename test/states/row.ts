@@ -12,6 +12,7 @@ export const GROUPS = [
   'Limited changes',
   'Waves and halts',
   'The control plane',
+  'The nodes are not replaced',
   'Somebody changes the ConfigMap',
   'Whose ConfigMap it is',
   'Other writers of the values',
@@ -37,9 +38,8 @@ export type ExpectedEvent = `${'Normal' | 'Warning'} ${EventReason}`;
 export type Requeue =
   | 'none'
   | 'after 1m'
+  | 'within 1m'
   | 'after 5m'
-  | 'within 5m'
-  | 'after 10m'
   | 'at the roll deadline'
   | 'when the retention has passed'
   | 'with back-off';
@@ -52,7 +52,7 @@ export interface ExpectedCondition {
 }
 
 /** The stage on which a row is played. Each needs its own CRDs or rights. */
-export type StageName = 'whole' | 'crds' | 'kcm' | 'rollout';
+export type StageName = 'whole' | 'crds' | 'kcm';
 
 /** One state of a cluster: the events that lead to it, and everything that the operator then does and reports. */
 export interface StateRow {
@@ -67,19 +67,19 @@ export interface StateRow {
   stage?: StageName;
   /** The cluster's name, if it is not the id. */
   cluster?: string;
-  /** The time by which the operator's clock is put forward before `act`. */
-  laterMs?: number;
   /**
-   * Set if the row affects other clusters too, for example by a restart of the operator. Then no other row is played
-   * meanwhile.
+   * Gives the row its own operator, clock and namespace on the shared server. A row needs them if it affects other
+   * clusters: it lets time pass, restarts the operator, or occupies its slots.
    */
-  isAlone?: true;
+  hasOwnOperator?: boolean;
   /** Creates the state before the change. */
   arrange: (world: World) => Promise<unknown>;
   /** The change that leads to the state. */
   act: (world: World) => Promise<unknown>;
   /** All writes of the operator, in their order. */
   writes: readonly Write[];
+  /** Writes that race with the reconcile of another cluster. Their number and order are not compared. */
+  racing?: readonly Write[];
   /** The condition afterwards. `none`: there is none. `unchanged`: it is exactly the one before. */
   condition: ExpectedCondition | 'none' | 'unchanged';
   /** The Events about the cluster, in their order. */
@@ -87,10 +87,10 @@ export interface StateRow {
   requeue: Requeue;
   /**
    * The hash in the values and the content of the ConfigMap afterwards. `wanted`: those of the current policy.
-   * `as before`: those before `act`. `nothing`: the values have no hash. `hash only`: the values keep their hash, but
+   * `as before`: those before `act`. `previous`: those of the row's first content. `nothing`: the values have no hash. `hash only`: the values keep their hash, but
    * there is no ConfigMap. `other`: `proves` checks them.
    */
-  inPlace: 'wanted' | 'as before' | 'nothing' | 'hash only' | 'other';
+  inPlace: 'wanted' | 'as before' | 'previous' | 'nothing' | 'hash only' | 'other';
   /** The writes of a second look at the same state. By default, there are none. */
   again?: readonly Write[];
   /** Checks further results. */

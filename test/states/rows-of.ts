@@ -1,13 +1,13 @@
-import type { Group, StageName, StateRow } from './row.ts';
+import type { StateRow } from './row.ts';
 
 type Outcome = 'writes' | 'condition' | 'events' | 'requeue' | 'inPlace';
 
-/** A row in its file. It has only what differs from the defaults; `group` and `stage` are set once for all rows. */
+/** A row in its file. It has only what differs from the defaults; `rowsOf` adds what all rows share. */
 type ShortRow = Omit<StateRow, Outcome | 'group'> & Partial<Pick<StateRow, Outcome | 'group'>>;
 
 /** Completes rows. By default, the operator changes nothing, and a new condition is one write. */
 export function rowsOf(
-  shared: { group: Group; stage?: StageName },
+  shared: Pick<StateRow, 'group' | 'stage' | 'hasOwnOperator'>,
   rows: readonly ShortRow[],
 ): readonly StateRow[] {
   return rows.map((row) => ({
@@ -38,6 +38,9 @@ export const UPDATED = {
   events: ['Normal AuditPolicyConfigMapUpdated'],
   inPlace: 'wanted',
 } as const;
+
+/** An update to a content that another cluster of the namespace has already. */
+export const FOLLOWED = { ...UPDATED, writes: ['patch ConfigMap', 'apply HelmRelease', 'status'] } as const;
 
 /** A repair: the operator writes the deployed content again. */
 export const REPAIRED = {

@@ -1,12 +1,15 @@
-import { type Clock, sleepOn, systemClock } from '../../src/runtime/clock.ts';
+import { type Clock, sleepOn, systemClock, type Timer } from '../../src/runtime/clock.ts';
 
-/** The machine's clock with a wall time that can be put forward, so that a test need not wait for deadlines. */
+/** The machine's clock, which a test can put forward instead of waiting for a deadline. */
 export class ShiftedClock implements Clock {
   #shiftMs = 0;
+  /** Each function restarts one pending timer with the time that it has left. */
+  readonly #restarts = new Set<() => void>();
 
-  /** Sets the difference to the machine's wall time. */
+  /** Puts wall time and monotonic time forward. Timers that become due fire in the next turn of the event loop. */
   shift(byMs: number): void {
-    this.#shiftMs = byMs;
+    this.#shiftMs += byMs;
+    for (const restart of this.#restarts) restart();
   }
 
   now(): number {
@@ -14,11 +17,27 @@ export class ShiftedClock implements Clock {
   }
 
   monotonic(): number {
-    return systemClock.monotonic();
+    return systemClock.monotonic() + this.#shiftMs;
   }
 
-  setTimeout(callback: () => void, delayMs: number): ReturnType<Clock['setTimeout']> {
-    return systemClock.setTimeout(callback, delayMs);
+  setTimeout(callback: () => void, delayMs: number): Timer {
+    const dueAt = this.monotonic() + delayMs;
+    const fire = (): void => {
+      this.#restarts.delete(restart);
+      callback();
+    };
+    let timer = systemClock.setTimeout(fire, delayMs);
+    const restart = (): void => {
+      timer.cancel();
+      timer = systemClock.setTimeout(fire, dueAt - this.monotonic());
+    };
+    this.#restarts.add(restart);
+    return {
+      cancel: () => {
+        this.#restarts.delete(restart);
+        timer.cancel();
+      },
+    };
   }
 
   sleep(delayMs: number, signal?: AbortSignal): Promise<void> {

@@ -28,20 +28,17 @@ export class Stage {
   /** The clusters that the simulated Flux skips. */
   readonly still = new Set<string>();
   readonly isWithoutPolicyStatus: boolean;
-  /** The interval at which the operator looks again at a state that no watch shows. */
-  readonly lookAgainMs: number;
   readonly rollDeadlineMs: number;
   readonly #flux: RunningStandIn | undefined;
-  readonly #prepareNamespace: StageOptions['prepareNamespace'];
+  readonly #options: StageOptions;
 
   private constructor(s: Scenario, clock: ShiftedClock, options: StageOptions) {
     const { prepareNamespace, isWithoutFlux, isWithoutPolicyStatus = false } = options;
     this.isWithoutPolicyStatus = isWithoutPolicyStatus;
     this.rollDeadlineMs = options.operator?.settings?.rollDeadlineMs ?? DEFAULT_SETTINGS.rollDeadlineMs;
-    this.lookAgainMs = options.operator?.settings?.lookAgainMs ?? DEFAULT_SETTINGS.lookAgainMs;
     this.s = s;
     this.clock = clock;
-    this.#prepareNamespace = prepareNamespace;
+    this.#options = options;
     this.#flux =
       isWithoutFlux === true
         ? undefined
@@ -71,11 +68,17 @@ export class Stage {
     return new Stage(s, clock, options);
   }
 
+  /** Starts a stage with the same settings in another namespace of the shared server. */
+  another(): Promise<Stage> {
+    return Stage.start('own', this.#options);
+  }
+
   /** Returns the namespace for a row: a new one, or the same for all rows. */
   async namespace(prefix: string): Promise<string> {
-    if (this.#prepareNamespace === undefined) return this.s.namespace;
+    const { prepareNamespace } = this.#options;
+    if (prepareNamespace === undefined) return this.s.namespace;
     const namespace = await createNamespace(this.s.api, prefix);
-    await this.#prepareNamespace(namespace);
+    await prepareNamespace(namespace);
     return namespace;
   }
 

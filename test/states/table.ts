@@ -7,6 +7,7 @@ import { delivery } from './rows/delivery.ts';
 import { kcm } from './rows/kcm.ts';
 import { lives } from './rows/lives.ts';
 import { missing } from './rows/missing.ts';
+import { nodes } from './rows/nodes.ts';
 import { ownership } from './rows/ownership.ts';
 import { refused } from './rows/refused.ts';
 import { remote } from './rows/remote.ts';
@@ -27,6 +28,7 @@ export const STATES: readonly StateRow[] = [
   ...bounded,
   ...waves,
   ...controlPlanes,
+  ...nodes,
   ...tampered,
   ...ownership,
   ...rivals,

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Api, KubeObject } from '../support/api.ts';
-import { ControlPlanes } from '../support/control-planes.ts';
+import { ControlPlanes, type ControlPlaneKind } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { deploymentManifest, policyManifest, releaseManifest } from '../support/fleet.ts';
-import { isSettled } from '../support/flux-status.ts';
+import { nextStatus } from '../support/flux-status.ts';
 import { asArray, asRecord, dig } from '../support/json.ts';
 import {
   auditPolicies,
@@ -18,6 +19,10 @@ import type { Scenario } from '../support/scenario.ts';
 import { Journal } from './journal.ts';
 import type { StateRow } from './row.ts';
 import type { Stage } from './stage.ts';
+
+/** Real time in which the operator ends its silent watches. If it needs more, the row only takes a little longer. */
+const SILENT_WATCH_MS = 20;
+const WATCH_BACKOFF_MS = 2_000;
 
 type Json = Record<string, unknown>;
 
@@ -112,21 +117,46 @@ export class World {
   async seen(): Promise<void> {
     const hash = String((await this.inPlace()).hash);
     await this.planes.create(this.name, 'K0sControlPlane', 3, hash);
-    await this.untilNoted(`${hash}/done/`);
-  }
-
-  /** Waits until the ConfigMap's note of the last change begins with this text. */
-  untilNoted(change: string): Promise<void> {
-    return eventually(async () => {
+    await eventually(async () => {
       const annotations = (await this.configMap())?.metadata.annotations;
-      expect(annotations?.['auditpolicy.dev/changes']).toMatch(new RegExp(`^${change}`));
+      expect(annotations?.['auditpolicy.dev/verified']).toBe(hash);
     });
   }
 
-  /** Lets Cluster API report that it has not reached the API server for some minutes, since a moment after the last change. */
+  /**
+   * Simulates the start of a rollout: Helm gives the control plane the hash in the values, the provider creates the first
+   * new node, and Flux is Ready without waiting for it.
+   */
+  async beginRollout(kind: ControlPlaneKind = 'K0sControlPlane'): Promise<void> {
+    await this.planes.followValues(this.name, kind, await this.release());
+    await this.planes.step(this.name, { steps: 2 });
+    await this.s.flux.settle(this.namespace, this.name);
+  }
+
+  /** Lets the provider go on until all nodes are replaced, or until one with the hash `bad` does not start. */
+  async replaceNodes(bad?: string): Promise<void> {
+    await this.planes.step(this.name, { isBad: (hash) => bad !== undefined && hash === bad });
+  }
+
+  /** Lets Cluster API report for some minutes that it does not reach the API server. */
   async loseApiServer(minutes: number): Promise<void> {
-    await this.ageValues(minutes + 1);
-    await this.planes.lost(this.name, minutes);
+    await this.planes.down(this.name);
+    await this.later(minutes);
+  }
+
+  /**
+   * Lets time pass for the operator, so that its timers fire. Only for a row that has its own operator. That measures
+   * each duration from the moment when it saw a state, so it first gets to see the present state of this cluster.
+   */
+  async later(minutes: number): Promise<void> {
+    const journal = new Journal(this);
+    await this.touch();
+    await eventually(() => expect(journal.outcomes()).not.toEqual([]));
+    await this.idle();
+    this.#stage.clock.shift(minutes * 60_000);
+    // The watches seem to have been silent all that time, so the operator opens them again after a back-off.
+    await sleep(SILENT_WATCH_MS);
+    this.#stage.clock.shift(WATCH_BACKOFF_MS);
   }
 
   createPolicy(rules: unknown = this.first, annotations: Json = {}): Promise<KubeObject> {
@@ -165,12 +195,6 @@ export class World {
     await this.createDeployment(spec);
     await this.until('True', 'Succeeded');
     await this.settled();
-  }
-
-  /** Does the same as `delivered`, but dates the delivery a minute back, because the API server stores times in whole seconds. */
-  async deliveredEarlier(values: Json = {}): Promise<void> {
-    await this.delivered(values);
-    await this.ageValues(1);
   }
 
   /** Creates a policy, a settled release, and a cluster that names no policy yet. */
@@ -237,36 +261,14 @@ export class World {
     this.afterwards(() => still.delete(this.name));
   }
 
-  /**
-   * Dates the operator's last write of the values back. Shifting the operator's clock would not help: it follows the
-   * server's, so later writes would seem older, too.
-   */
-  async ageValues(minutes: number): Promise<void> {
-    const before = await this.release();
-    if (!isSettled(before)) await this.#ageHistory(before, minutes);
-    await eventually(async () => {
-      const release = await this.release();
-      // The API server ignores an update that changes only these times.
-      const annotations = { ...release.metadata.annotations, touched: 'yes' };
-      const managedFields = (release.metadata.managedFields ?? []).map((entry) =>
-        entry.manager === 'audit-policy-operator'
-          ? { ...entry, time: new Date(Date.now() - minutes * 60_000).toISOString().replace(/\.\d+Z$/, 'Z') }
-          : entry,
-      );
-      await this.api.replace(this.paths.release, {
-        ...release,
-        metadata: { ...release.metadata, annotations, managedFields },
-      });
-    });
-  }
-
-  /** Dates Flux' last deployment back, so that it is before that write and not after it. */
-  async #ageHistory({ status }: KubeObject, minutes: number): Promise<void> {
-    const history = asArray(dig(status, 'history') ?? [], 'history').map((each) => ({
-      ...asRecord(each, 'history[]'),
-      lastDeployed: new Date(Date.now() - (minutes + 1) * 60_000).toISOString(),
+  /** Lets Flux fail with a message of Helm. */
+  async failUpgrade(outcome: 'failed' | 'stalled', words: string): Promise<void> {
+    const status = nextStatus(await this.release(), outcome, new Date());
+    const conditions = asArray(status.conditions, 'conditions').map((each) => ({
+      ...asRecord(each, 'condition'),
+      message: `Helm upgrade failed for release ${this.name} ${words}`,
     }));
-    await this.api.patchStatus(this.paths.release, { history }, { fieldManager: 'helm-controller' });
+    await this.api.patchStatus(this.paths.release, { ...status, conditions });
   }
 
   release(): Promise<KubeObject> {
@@ -305,17 +307,17 @@ export class World {
     });
   }
 
-  /**
-   * Returns the rendered text of the row's first content, and its hash. Checks the hash against the one that the
-   * operator reports.
-   */
+  /** Returns `firstInPlace`, and checks its hash against the one that the operator reports. */
   async rendered(): Promise<{ hash: string; content: string }> {
     const said = await this.policyHash(this.policy);
-    const [user] = this.first.map(({ users }) => String(users));
-    const content = `apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\nrules:\n- level: Metadata\n  users:\n  - ${user}\n`;
-    const hash = sha256Hex(content).slice(0, 8);
-    if (said !== undefined) expect(hash).toBe(said);
-    return { hash, content };
+    if (said !== undefined) expect(this.firstInPlace.hash).toBe(said);
+    return this.firstInPlace;
+  }
+
+  /** The rendered text of the row's first content, and its hash. */
+  get firstInPlace(): { hash: string; content: string } {
+    const content = `apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\nrules:\n- level: Metadata\n  users:\n  - ${this.id}\n`;
+    return { hash: sha256Hex(content).slice(0, 8), content };
   }
 
   async condition(): Promise<Json | undefined> {

@@ -59,11 +59,11 @@ export const FAULTS: readonly FaultRow[] = [
     id: 'F10',
     what: 'The clock of the machine is wrong, or a time stamp is invalid.',
     answer:
-      'The operator uses the time of the API server. It ignores time stamps that are invalid or in the future.',
+      'The operator measures deadlines with its monotonic clock, and takes time stamps from the API server. It ignores time stamps that are invalid or in the future.',
   },
   {
     id: 'F11',
-    what: 'The ConfigMap is deleted during a change, with its notes on that change.',
+    what: 'The ConfigMap is deleted during a change, with its rollout record.',
     answer:
       'The operator creates it again, without another rollout. The next change still waits, and a failure still halts the others.',
   },
@@ -76,7 +76,7 @@ export const FAULTS: readonly FaultRow[] = [
     id: 'F13',
     what: 'The operator is upgraded or downgraded, even during an edit.',
     answer:
-      'It writes no HelmRelease, and only notes into ConfigMaps. It keeps fields, labels and annotations that it does not know. A release without waves starts changes that wait, unless paused.',
+      'It writes no HelmRelease, and only annotations on its own objects. It keeps fields, labels and annotations that it does not know. A release without waves starts changes that wait, unless paused.',
   },
   {
     id: 'F14',
@@ -109,13 +109,13 @@ export const FAULTS: readonly FaultRow[] = [
     id: 'F19',
     what: 'The upgrade fails, and Flux restores the old values of the release.',
     answer:
-      'The condition reports the failure, and no other cluster is halted. Where only Flux can be seen, a correction does not wait.',
+      'The condition quotes Flux. The rollback halts the revision, unless it is promoted already. A correction does not wait.',
   },
   {
     id: 'F20',
     what: 'A rollout never ends.',
     answer:
-      'It counts as failed after its deadline, if nodes are not new. That cluster accepts other content, and no other cluster gets this one.',
+      'If nodes are being replaced, it fails at its deadline, and the revision is halted. If it has reached no node, the operator reverts it, and another cluster becomes the canary.',
   },
   {
     id: 'F21',
@@ -151,8 +151,9 @@ export const FAULTS: readonly FaultRow[] = [
   },
   {
     id: 'F27',
-    what: 'A quota is exhausted, a namespace is being deleted, or a right is missing in one namespace.',
-    answer: 'The condition has the message of the API server. All other clusters continue.',
+    what: 'A quota is exhausted, a namespace is being deleted, or a permission is missing in one namespace.',
+    answer:
+      'The condition has the message of the API server, or names the permission. All other clusters continue.',
   },
   {
     id: 'F28',
@@ -187,22 +188,45 @@ export const FAULTS: readonly FaultRow[] = [
     id: 'F33',
     what: 'An API server stops answering during a change.',
     answer:
-      'The condition says so after 4 minutes. The change then counts as failed, for an only node after 15 minutes.',
+      'The condition says so once Cluster API reports it. The rollout fails 4 minutes later, with a single node 15 minutes later.',
   },
   {
     id: 'F34',
-    what: 'The operator is down while a content breaks the first cluster.',
-    answer: 'The next process finds the failure, and no other cluster gets the content.',
+    what: 'The operator is down while a revision breaks the canary.',
+    answer: 'The next process finds the failure, and no other cluster gets the revision.',
   },
   {
     id: 'F35',
-    what: 'Many clusters change at once, and the same content breaks all of them.',
-    answer: 'One note halts the content. The operator then writes nothing more.',
+    what: 'Many clusters change at once, and the same revision breaks all of them.',
+    answer: 'One annotation halts the revision. The operator then writes nothing more.',
   },
   {
     id: 'F36',
     what: 'Flux waits for the nodes, and its timeout ends before they are replaced.',
     answer: 'The control plane decides: the change goes on while Flux tries again, and halts nobody.',
+  },
+  {
+    id: 'F37',
+    what: 'The canary is deleted during its rollout.',
+    answer:
+      'The revision may have broken it, so the other clusters wait until a person chooses a new canary.',
+  },
+  {
+    id: 'F38',
+    what: 'The same bad revision stands in several namespaces.',
+    answer:
+      'A halt holds in all of them. Other namespaces learn neither the name of the cluster nor its error.',
+  },
+  {
+    id: 'F39',
+    what: 'Nothing reports a problem, because Cluster API is paused, a provider does not run, or a HelmRelease has lost its status.',
+    answer: 'A change does not start there, or does not count as done. The condition says what it waits for.',
+  },
+  {
+    id: 'F40',
+    what: 'A new node does not start, and the provider waits for it even after the policy is corrected.',
+    answer:
+      'The correction is delivered at once. When the provider has it, the condition shows the command that deletes the Machine or pod.',
   },
   {
     id: 'A1',

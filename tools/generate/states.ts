@@ -9,9 +9,11 @@ const ABOUT: Partial<Record<(typeof GROUPS)[number], string>> = {
     'A change waits for a rollout in progress, but not for a failed one.',
   'Limited changes': 'Only a few clusters change at the same time, and in these rows only one.',
   'Waves and halts':
-    'A policy that breaks a cluster reaches no other one. In every row, the cluster is in wave 1, and another cluster of the same policy is in wave 0.',
+    'A policy that breaks a cluster reaches no other one. Unless a row says otherwise, the cluster is in wave 1, and the canary is in wave 0.',
   'The control plane':
     'With Cluster API, the control plane shows whether it is healthy and reads its policy.',
+  'The nodes are not replaced':
+    'Flux is Ready long before the nodes are. A rollout is done only when the provider reports that all nodes run the revision.',
   'Somebody changes the ConfigMap':
     'The operator restores the content that the values name, byte for byte. It does not restore the desired content while that must wait.',
   'Other writers of the values':
@@ -62,6 +64,7 @@ function stateTable(rows: readonly StateRow[]): string {
 const IN_PLACE: Record<StateRow['inPlace'], string> = {
   wanted: 'the desired policy',
   'as before': 'as before',
+  previous: 'the previous revision',
   nothing: 'nothing',
   'hash only': 'values as before, no ConfigMap',
   other: 'the content of the other writer',

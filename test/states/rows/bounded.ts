@@ -22,11 +22,8 @@ async function queued(w: World): Promise<World> {
   return other;
 }
 
-/** The cluster that occupies the place. It can be shared because these rows are played one by one. */
-let slow: World | undefined;
-
 /** Rows about the limit of clusters that change at the same time. They are played with a limit of one. */
-export const bounded = rowsOf({ group }, [
+export const bounded = rowsOf({ group, hasOwnOperator: true }, [
   {
     id: 'queued',
     given: 'Somebody edits the policy while `--max-concurrent-changes` clusters are changing.',
@@ -60,25 +57,42 @@ export const bounded = rowsOf({ group }, [
     matrix: ['F19'],
     given: 'Then the roll deadline (30 minutes) passes.',
     arrange: async (w) => {
-      slow = await queued(w);
+      const slow = await queued(w);
       await w.s.flux.stall(w.namespace, slow.name);
       await slow.until('False', 'RolloutFailed');
     },
-    // In production, the operator looks again by a timer. The test makes the operator's write older instead.
-    act: async () => slow?.ageValues(31),
+    act: (w) => w.later(31),
     ...UPDATED,
   },
   {
     id: 'place-of-a-hung-one',
     matrix: ['F18'],
     given:
-      'Or one of those clusters is suspended or hangs until the roll deadline has passed. It keeps its place, because Flux may begin at any time.',
+      'Or Flux hangs in the upgrade of one of those clusters until the roll deadline has passed. It keeps its place, because its nodes may be changing.',
     arrange: async (w) => {
-      slow = await queued(w);
+      const slow = await queued(w);
+      await w.s.flux.begin(w.namespace, slow.name);
     },
     act: async (w) => {
-      await slow?.ageValues(31);
+      await w.later(31);
+      await (await w.neighbour('here')).until('Unknown', 'RollingOut');
       await w.touch();
+    },
+  },
+  {
+    id: 'place-of-a-suspended-one',
+    matrix: ['F18'],
+    given:
+      'Or somebody has suspended one of those clusters before Flux began. At the roll deadline, the operator reverts that change.',
+    arrange: async (w) => {
+      const slow = await queued(w);
+      await slow.patchRelease({ spec: { suspend: true } });
+    },
+    act: (w) => w.later(31),
+    ...UPDATED,
+    proves: async (w) => {
+      const slow = await w.neighbour('here');
+      expect(await slow.inPlace()).toEqual(slow.firstInPlace);
     },
   },
   {

@@ -1,10 +1,11 @@
 import { CREATED, REPAIRED, rowsOf } from '../rows-of.ts';
 import type { World } from '../world.ts';
 import { takenOver } from './ownership.ts';
-import { reverted } from './rivals.ts';
+import { givenUp } from './rivals.ts';
 
 const group = 'The reference is cleared';
-const RETENTION_PASSED_MS = 61 * 60_000;
+const RETENTION_PASSED_MINUTES = 61;
+const WEBHOOK_DENIAL = 'admission webhook denied the request: clusterConfiguration: cannot be removed';
 
 /** Clears the reference while Flux is paused, so that the release has not settled without the reference. */
 async function clearedUnsettled(w: World): Promise<void> {
@@ -54,9 +55,9 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'retention-passed',
     given: 'Flux has finished without the reference, and the retention (1 hour) has passed.',
-    laterMs: RETENTION_PASSED_MS,
+    hasOwnOperator: true,
     arrange: (w) => cleared(w),
-    act: (w) => w.touch(),
+    act: (w) => w.later(RETENTION_PASSED_MINUTES),
     writes: ['delete ConfigMap'],
     condition: 'none',
     events: ['Normal AuditPolicyConfigMapDeleted'],
@@ -67,12 +68,12 @@ export const clearedRows = rowsOf({ group }, [
     id: 'retention-passed-edited',
     matrix: ['F31'],
     given: 'The same, but somebody has changed the content of the ConfigMap during the retention.',
-    laterMs: RETENTION_PASSED_MS,
+    hasOwnOperator: true,
     arrange: async (w) => {
       await cleared(w);
       await w.patchConfigMap({ data: { policy: 'x' } });
     },
-    act: (w) => w.touch(),
+    act: (w) => w.later(RETENTION_PASSED_MINUTES),
     writes: ['delete ConfigMap'],
     condition: 'none',
     events: ['Normal AuditPolicyConfigMapDeleted'],
@@ -82,10 +83,26 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'retention-unsettled',
     given: 'The retention has passed, but Flux has not finished, so a node may still mount the ConfigMap.',
-    laterMs: RETENTION_PASSED_MS,
+    hasOwnOperator: true,
     arrange: clearedUnsettled,
-    act: (w) => w.touch(),
-    condition: 'none',
+    act: (w) => w.later(RETENTION_PASSED_MINUTES),
+    writes: ['patch ConfigMap', 'status'],
+    condition: { status: 'Unknown', reason: 'RollingOut', says: ['Flux has not finished it in time'] },
+  },
+  {
+    id: 'removal-fails',
+    given:
+      'Flux cannot apply the values without the reference, because a webhook of the provider refuses them.',
+    arrange: clearedUnsettled,
+    act: (w) => w.failUpgrade('stalled', `${'cannot patch "control-plane": '.repeat(10)}${WEBHOOK_DENIAL}`),
+    condition: {
+      status: 'False',
+      reason: 'RolloutFailed',
+      says: ['The removal of the policy: Flux could not roll it out', WEBHOOK_DENIAL],
+    },
+    events: ['Warning RolloutFailed'],
+    requeue: 'at the roll deadline',
+    inPlace: 'nothing',
   },
   {
     id: 'named-again',
@@ -127,7 +144,7 @@ export const clearedRows = rowsOf({ group }, [
     id: 'cleared-suspended',
     given: 'The HelmRelease is suspended.',
     arrange: async (w) => {
-      await w.deliveredEarlier();
+      await w.delivered();
       await w.patchRelease({ spec: { suspend: true } });
       await w.idle();
     },
@@ -143,7 +160,7 @@ export const clearedRows = rowsOf({ group }, [
     given:
       'The same, and somebody changes the ConfigMap. The operator repairs it, because the values still name it.',
     arrange: async (w) => {
-      await w.deliveredEarlier();
+      await w.delivered();
       await w.patchRelease({ spec: { suspend: true } });
       await w.idle();
       await w.setReference(null);
@@ -252,12 +269,7 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'cleared-after-reverts',
     given: 'Another writer has already removed the reference, so only the ConfigMap is left.',
-    arrange: async (w) => {
-      await w.delivered();
-      await reverted(w, 2);
-      await w.putValues({});
-      await w.until('False', 'Reverted');
-    },
+    arrange: givenUp,
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'status'],
     condition: 'none',

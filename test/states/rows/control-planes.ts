@@ -2,40 +2,15 @@ import { objectPath } from '../../../src/kube/resources.ts';
 import { controlPlaneVersions } from '../../../src/plan/observed/control-plane-kinds.ts';
 import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
-import { crds } from '../../support/kinds.ts';
-import { CREATED, UPDATED, rowsOf } from '../rows-of.ts';
+import { crds, roleBindings } from '../../support/kinds.ts';
+import { CANARY, CANARY_UPDATED, delivering, rolledOut, rollingOut, running } from '../rollouts.ts';
+import { rowsOf } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'The control plane';
-const stage = 'rollout';
 const K0S = 'K0sControlPlane';
-/** The operator notes and reports the result once it sees the control plane. */
-const CREATED_AND_JUDGED = [...CREATED.writes, 'patch ConfigMap', 'status'] as const;
-
-/** Creates a running cluster that names no policy yet. */
-async function running(w: World, kind: ControlPlaneKind = K0S, nodes = 3): Promise<void> {
-  await w.createPolicy();
-  await w.createRelease();
-  await w.settled();
-  await w.planes.create(w.name, kind, nodes);
-  await w.createDeployment({ auditPolicy: null });
-}
-
-/** Simulates a rollout: Flux has upgraded the chart, and the provider replaces the nodes. */
-async function rollOut(w: World, kind: ControlPlaneKind = K0S, nodes = 3): Promise<void> {
-  w.pauseFlux();
-  await w.setReference();
-  await w.untilWanted();
-  await w.planes.rolled(w.name, kind, false, nodes);
-  await w.planes.render(w.name, kind, await w.policyHash());
-  await w.s.flux.settle(w.namespace, w.name);
-}
-
-async function rollingOut(w: World, kind?: ControlPlaneKind, nodes?: number): Promise<void> {
-  await running(w, kind, nodes);
-  await rollOut(w, kind, nodes);
-  await w.until('Unknown', 'RollingOut');
-}
+/** The operator records the end of the rollout, removes the name of the canary, and reports the result. */
+const ENDED = ['patch ConfigMap', 'patch ControllerRevision', 'status'] as const;
 
 /** Simulates a chart that sets no audit log. */
 async function renderWithoutLog(w: World): Promise<void> {
@@ -65,107 +40,81 @@ async function serveKamaji({ api }: World, version: string): Promise<void> {
   await eventually(() => api.list(`/apis/${group}/${version}/${plural}`));
 }
 
-async function rolledOut(w: World): Promise<void> {
-  await rollingOut(w);
-  await w.planes.rolled(w.name, K0S, true);
-  await w.until('True', 'Succeeded');
-}
-
 async function unwell(w: World): Promise<void> {
   await rolledOut(w);
   await w.planes.rolled(w.name, K0S, false);
 }
 
+/** Delivers a policy, and lets Flux apply a chart that does not change the control plane. */
+async function ignored(w: World, kind: ControlPlaneKind = K0S): Promise<void> {
+  await delivering(w, kind);
+  await w.s.flux.settle(w.namespace, w.name);
+}
+
 async function notConsumed(w: World): Promise<void> {
-  await running(w);
-  await w.setReference();
+  await ignored(w);
+  await w.later(1);
   await w.until('False', 'NotConsumed');
+}
+
+async function paused(w: World): Promise<void> {
+  await rolledOut(w);
+  await w.planes.pause(w.name, 'control-plane-annotation');
 }
 
 const consentNeeded = (w: World) => running(w, K0S, 1);
 
 /** Rows with Cluster API, where the control plane itself shows whether it is healthy and reads its policy. */
-export const controlPlanes = rowsOf({ group, stage }, [
+export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
   {
     id: 'rolling-out',
-    given: 'The policy is delivered, and the control-plane nodes are being replaced.',
+    given:
+      'The policy is delivered, and the control-plane nodes are being replaced. The cluster is the canary of this revision.',
     arrange: running,
-    act: (w) => rollOut(w),
-    ...CREATED,
+    act: async (w) => {
+      await w.setReference();
+      await w.untilWanted();
+      await w.beginRollout();
+    },
+    writes: CANARY,
     condition: { status: 'Unknown', reason: 'RollingOut' },
-    requeue: 'at the roll deadline',
+    events: ['Normal AuditPolicyConfigMapCreated'],
+    requeue: 'within 1m',
+    inPlace: 'wanted',
   },
   {
     id: 'rolled-out',
-    given: 'Then all nodes are new and ready.',
-    arrange: (w) => rollingOut(w),
-    act: (w) => w.planes.rolled(w.name, K0S, true),
-    writes: ['patch ConfigMap', 'status'],
+    given: 'Then the provider reports that all nodes run it.',
+    arrange: rollingOut,
+    act: (w) => w.replaceNodes(),
+    writes: ENDED,
     condition: { status: 'True', reason: 'Succeeded', says: ['The control plane reads it.'] },
-    inPlace: 'wanted',
-  },
-  {
-    id: 'rolled-out-late',
-    matrix: ['F20'],
-    given: 'The nodes are not ready at the roll deadline, which is 30 minutes for each node.',
-    laterMs: 31 * 60_000,
-    arrange: (w) => rollingOut(w),
-    act: (w) => w.touch(),
-    writes: ['patch ControllerRevision', 'patch ConfigMap', 'status'],
-    condition: { status: 'False', reason: 'RolloutFailed', says: ['has not finished in 30 minutes'] },
-    events: ['Warning RolloutFailed'],
-    inPlace: 'wanted',
-  },
-  {
-    id: 'api-server-lost',
-    matrix: ['F33'],
-    given: 'Or the API server stops answering after the change, for 4 minutes.',
-    arrange: (w) => rollingOut(w),
-    act: (w) => w.loseApiServer(5),
-    writes: ['patch ControllerRevision', 'patch ConfigMap', 'status'],
-    condition: {
-      status: 'False',
-      reason: 'RolloutFailed',
-      says: ['the rollout has failed (its API server has not answered since'],
-    },
-    events: ['Warning RolloutFailed'],
-    inPlace: 'wanted',
-  },
-  {
-    id: 'only-api-server-lost',
-    matrix: ['F33'],
-    given: 'The same, but the control plane has only one node, whose replacement takes longer.',
-    arrange: (w) => rollingOut(w, 'RKE2ControlPlane', 1),
-    act: (w) => w.loseApiServer(5),
-    condition: { status: 'Unknown', reason: 'RollingOut', says: ['Its API server has not answered since'] },
-    requeue: 'after 10m',
     inPlace: 'wanted',
   },
   {
     id: 'nothing-recorded',
     given: 'The chart makes the control plane read the policy, but sets neither a log path nor a webhook.',
-    arrange: (w) => running(w),
-    act: async (w) => {
-      w.pauseFlux();
-      await w.setReference();
-      await w.untilWanted();
+    arrange: async (w) => {
+      await delivering(w);
       await renderWithoutLog(w);
+      await w.planes.step(w.name, { steps: 2 });
       await w.s.flux.settle(w.namespace, w.name);
     },
-    writes: CREATED_AND_JUDGED,
+    act: (w) => w.replaceNodes(),
+    writes: ENDED,
     condition: { status: 'False', reason: 'NothingRecorded', says: ['neither audit-log-path nor'] },
-    events: ['Normal AuditPolicyConfigMapCreated', 'Warning PolicyNotConsumed'],
+    events: ['Warning PolicyNotConsumed'],
     inPlace: 'wanted',
   },
   {
     id: 'not-consumed',
-    given: 'The chart of the cluster ignores `audit.policyRef`.',
-    arrange: running,
-    act: (w) => w.setReference(),
-    writes: CREATED_AND_JUDGED,
+    given: 'The chart of the cluster ignores `audit.policyRef`, and Flux has finished a minute ago.',
+    arrange: ignored,
+    act: (w) => w.later(1),
+    writes: ENDED,
     condition: { status: 'False', reason: 'NotConsumed', says: ['it has no audit-policy-file'] },
-    events: ['Normal AuditPolicyConfigMapCreated', 'Warning PolicyNotConsumed'],
-    requeue: 'within 5m',
+    events: ['Warning PolicyNotConsumed'],
+    requeue: 'after 5m',
     inPlace: 'wanted',
   },
   {
@@ -174,7 +123,7 @@ export const controlPlanes = rowsOf({ group, stage }, [
     arrange: notConsumed,
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'NotConsumed', says: ['waits until this is corrected'] },
-    requeue: 'within 5m',
+    requeue: 'after 5m',
   },
   {
     id: 'managed-control-plane',
@@ -196,21 +145,14 @@ export const controlPlanes = rowsOf({ group, stage }, [
   {
     id: 'unknown-control-plane',
     given: 'The operator does not know the kind of the control plane, and sees only its nodes.',
-    arrange: (w) => running(w, 'OtherControlPlane'),
-    act: (w) => w.setReference(),
-    writes: [
-      'create ControllerRevision',
-      'create ConfigMap',
-      'apply HelmRelease',
-      'status',
-      'patch ConfigMap',
-    ],
+    arrange: (w) => ignored(w, 'OtherControlPlane'),
+    act: (w) => w.later(1),
+    writes: ENDED,
     condition: {
       status: 'True',
       reason: 'Succeeded',
       says: ['OtherControlPlane "unknown-control-plane": a kind that the operator does not read'],
     },
-    events: ['Normal AuditPolicyConfigMapCreated'],
     inPlace: 'wanted',
   },
   {
@@ -218,16 +160,15 @@ export const controlPlanes = rowsOf({ group, stage }, [
     given: 'The API server serves the control plane only in a version that the operator does not know.',
     arrange: async (w) => {
       await serveKamaji(w, 'v9');
-      await running(w, 'KamajiControlPlane');
+      await ignored(w, 'KamajiControlPlane');
     },
-    act: (w) => w.setReference(),
-    writes: CREATED_AND_JUDGED,
+    act: (w) => w.later(1),
+    writes: ENDED,
     condition: {
       status: 'True',
       reason: 'Succeeded',
       says: ['not served in a version that the operator reads (v1alpha2, v1alpha1)'],
     },
-    events: ['Normal AuditPolicyConfigMapCreated'],
     inPlace: 'wanted',
   },
   {
@@ -264,13 +205,68 @@ export const controlPlanes = rowsOf({ group, stage }, [
       await w.editPolicy();
       await w.until('False', 'ControlPlaneUnwell');
     },
-    act: async (w) => {
-      await w.planes.rolled(w.name, K0S, true);
-      await w.untilWanted();
-      await w.planes.rolled(w.name, K0S, false);
+    act: (w) => w.planes.rolled(w.name, K0S, true),
+    ...CANARY_UPDATED,
+  },
+  {
+    id: 'control-plane-paused',
+    matrix: ['F39'],
+    given: 'Somebody edits the policy while the Cluster or its control plane is paused in Cluster API.',
+    arrange: paused,
+    act: (w) => w.editPolicy(),
+    condition: {
+      status: 'False',
+      reason: 'ControlPlanePaused',
+      says: ['K0sControlPlane "control-plane-paused": paused in Cluster API', 'stays deployed'],
     },
-    ...UPDATED,
-    condition: { status: 'Unknown', reason: 'RollingOut' },
+    requeue: 'after 1m',
+  },
+  {
+    id: 'control-plane-resumed',
+    given: 'Then the pause ends.',
+    arrange: async (w) => {
+      await paused(w);
+      await w.editPolicy();
+      await w.until('False', 'ControlPlanePaused');
+    },
+    act: async (w) => {
+      await w.planes.pause(w.name, undefined);
+      await w.later(1);
+    },
+    ...CANARY_UPDATED,
+  },
+  {
+    id: 'status-lost',
+    matrix: ['F39'],
+    given:
+      'Somebody edits the policy of a running cluster whose HelmRelease has no status, as after a restore from a backup.',
+    arrange: async (w) => {
+      await rolledOut(w);
+      const { status = {} } = await w.release();
+      await w.api.patchStatus(
+        w.paths.release,
+        Object.fromEntries(Object.keys(status).map((key) => [key, null])),
+      );
+    },
+    act: (w) => w.editPolicy(),
+    condition: { status: 'False', reason: 'HelmReleasePending', says: ['stays deployed'] },
+  },
+  {
+    id: 'no-permission',
+    matrix: ['F27'],
+    given: 'Somebody edits the policy, but RBAC does not let the operator list Machines.',
+    stage: 'whole',
+    hasOwnOperator: false,
+    arrange: async (w) => {
+      await rolledOut(w);
+      await w.api.delete(roleBindings(w.namespace, 'writer'));
+    },
+    act: (w) => w.editPolicy(),
+    condition: {
+      status: 'False',
+      reason: 'RollInProgress',
+      says: ['lacks the permission to list machines.cluster.x-k8s.io', 'stays deployed'],
+    },
     requeue: 'after 1m',
   },
   {
@@ -288,12 +284,11 @@ export const controlPlanes = rowsOf({ group, stage }, [
       'Then the ClusterDeployment gets annotation `auditpolicy.dev/change-now` with the hash that waits.',
     arrange: async (w) => {
       await consentNeeded(w);
-      w.pauseFlux();
       await w.setReference();
       await w.until('False', 'ConsentNeeded');
     },
     act: async (w) => w.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() }),
-    writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
+    writes: CANARY,
     condition: { status: 'Unknown', reason: 'RollingOut' },
     events: ['Warning SingleControlPlane'],
     requeue: 'after 1m',

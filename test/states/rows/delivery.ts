@@ -84,7 +84,7 @@ export const delivery = rowsOf({ group }, [
   },
   {
     id: 'operator-restarted',
-    isAlone: true,
+    hasOwnOperator: true,
     given: 'The operator restarts, or another replica takes over.',
     arrange: (w) => w.delivered(),
     act: (w) => w.s.restartOperator(),

@@ -1,20 +1,18 @@
-import { nextStatus } from '../../support/flux-status.ts';
-import { asArray, asRecord, dig } from '../../support/json.ts';
+import { dig } from '../../support/json.ts';
 import { CREATED, UPDATED, rowsOf } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'The HelmRelease is suspended or busy';
 
-/** Lets Flux fail with the message of the real Helm's schema check. */
-async function refuseValues(w: World): Promise<void> {
-  const status = nextStatus(await w.release(), 'failed', new Date());
-  const words =
-    "with chart strict@1.0.0: values don't meet the specifications of the schema(s) in the following chart(s):\nstrict:\n- at '/audit': additional properties 'policyRef' not allowed";
-  const conditions = asArray(status.conditions, 'conditions').map((each) => ({
-    ...asRecord(each, 'condition'),
-    message: `Helm upgrade failed for release ${w.name} ${words}`,
-  }));
-  await w.api.patchStatus(w.paths.release, { ...status, conditions });
+/** The message of the real Helm's schema check. */
+const SCHEMA_ERROR =
+  "with chart strict@1.0.0: values don't meet the specifications of the schema(s) in the following chart(s):\nstrict:\n- at '/audit': additional properties 'policyRef' not allowed";
+
+/** Delivers a policy. Then another writer changes the values, and Flux does not get to them. */
+async function pending(w: World): Promise<void> {
+  await w.delivered();
+  w.pauseFlux();
+  await w.patchRelease({ spec: { values: { other: 1 } } });
 }
 
 /** Delivers a policy and edits it. The values name the second content, and Flux has not rolled it out. */
@@ -58,7 +56,7 @@ export const restless = rowsOf({ group }, [
     id: 'suspended-in-place',
     matrix: ['F18'],
     given: 'Somebody suspends the HelmRelease while the desired policy is deployed.',
-    arrange: (w) => w.deliveredEarlier(),
+    arrange: (w) => w.delivered(),
     act: (w) => w.patchRelease({ spec: { suspend: true } }),
     condition: { status: 'True', reason: 'Succeeded', says: ['Flux does not roll changes out'] },
   },
@@ -67,7 +65,7 @@ export const restless = rowsOf({ group }, [
     matrix: ['F18'],
     given: 'Somebody edits the policy while the HelmRelease is suspended.',
     arrange: async (w) => {
-      await w.deliveredEarlier();
+      await w.delivered();
       await w.patchRelease({ spec: { suspend: true } });
       await w.idle();
     },
@@ -150,19 +148,55 @@ export const restless = rowsOf({ group }, [
   },
   {
     id: 'never-rolled',
+    matrix: ['F20'],
     given:
-      'Or Flux does not finish before the roll deadline (30 minutes). The edit still waits, because Flux may begin the earlier one at any time.',
+      'Flux has not tried an edit at the roll deadline (30 minutes). The operator reverts it, or it would start at a time that nobody chose.',
+    hasOwnOperator: true,
+    arrange: rolling,
+    act: (w) => w.later(31),
+    writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
+    condition: { status: 'False', reason: 'HelmReleasePending' },
+    events: ['Warning RolloutReverted'],
+    inPlace: 'previous',
+  },
+  {
+    id: 'never-finished',
+    given: 'Or Flux has begun, and does not finish. Nodes may be changing, so the operator reverts nothing.',
+    hasOwnOperator: true,
     arrange: async (w) => {
       await rolling(w);
-      await w.setReference(w.otherPolicy);
-      await w.until('False', 'RollInProgress');
+      await w.s.flux.begin(w.namespace, w.name);
     },
-    act: (w) => w.ageValues(31),
+    act: (w) => w.later(31),
+    writes: ['patch ConfigMap', 'status'],
+    condition: {
+      status: 'Unknown',
+      reason: 'RollingOut',
+      says: ['The state of its nodes is unknown.', 'that helm-controller runs'],
+    },
+  },
+  {
+    id: 'release-pending',
+    given: 'Somebody edits the policy while Flux has not tried the present values of the HelmRelease.',
+    arrange: pending,
+    act: (w) => w.editPolicy(),
     condition: {
       status: 'False',
-      reason: 'RollInProgress',
-      says: ['Flux has not brought it to the control plane.', 'and force it', 'change-now'],
+      reason: 'HelmReleasePending',
+      says: ['Flux has not tried its present values', 'stays deployed'],
     },
+  },
+  {
+    id: 'release-tried',
+    given: 'Then Flux applies them.',
+    arrange: async (w) => {
+      await pending(w);
+      await w.editPolicy();
+      await w.until('False', 'HelmReleasePending');
+    },
+    act: (w) => w.s.flux.settle(w.namespace, w.name),
+    ...UPDATED,
+    requeue: 'at the roll deadline',
   },
   {
     id: 'upgrade-failed',
@@ -191,12 +225,16 @@ export const restless = rowsOf({ group }, [
     id: 'remediated',
     matrix: ['F19'],
     given:
-      'The upgrade fails, and Flux restores the old values. The release is deployed, but without the desired policy.',
+      'The upgrade times out, and Flux rolls the release back. The operator halts the revision, because no cluster runs it yet.',
     arrange: rolling,
     act: (w) => w.s.flux.remediate(w.namespace, w.name),
-    condition: { status: 'False', reason: 'RolloutFailed' },
+    writes: ['patch ControllerRevision', 'patch ConfigMap', 'status'],
+    condition: {
+      status: 'False',
+      reason: 'RolloutFailed',
+      says: ['Flux has rolled it back', 'timed out waiting for the condition', 'raise spec.timeout'],
+    },
     events: ['Warning RolloutFailed'],
-    requeue: 'at the roll deadline',
     proves: async (w) => {
       const { status } = await w.release();
       expect(dig(status, 'history', 0, 'status')).toBe('deployed');
@@ -213,10 +251,11 @@ export const restless = rowsOf({ group }, [
       await w.setReference();
       await w.until('True', 'Succeeded');
     },
-    act: refuseValues,
+    act: (w) => w.failUpgrade('failed', SCHEMA_ERROR),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
     condition: { status: 'False', reason: 'ValuesRefused', says: ["additional properties 'policyRef'"] },
     events: ['Warning AuditPolicyConfigMapError'],
+    requeue: 'at the roll deadline',
     inPlace: 'nothing',
   },
   {

@@ -8,12 +8,29 @@ const group = 'Other writers of the values';
  * Lets another writer replace all values `times` times, without the operator's keys. Waits each time until the operator
  * has restored them.
  */
-export async function reverted(w: World, times: number): Promise<void> {
+async function reverted(w: World, times: number): Promise<void> {
   for (let turn = 0; turn < times; turn += 1) {
     await w.putValues({});
     await w.untilWanted();
     await w.idle();
   }
+}
+
+/** Delivers a policy, which another writer then removes `times` times. Flux does not apply the next values. */
+async function beforeFlux(w: World, times = 0): Promise<void> {
+  await w.delivered();
+  await reverted(w, times);
+  await w.settled();
+  w.pauseFlux();
+}
+
+/** Lets another writer remove the reference until the operator stops, and Flux apply the values without it. */
+export async function givenUp(w: World): Promise<void> {
+  await w.delivered();
+  await reverted(w, 2);
+  await w.putValues({ theirs: 1 });
+  await w.until('False', 'Reverted');
+  await w.settled();
 }
 
 /** Applies a HelmRelease with these values, as a GitOps tool does. */
@@ -51,10 +68,11 @@ export const rivals = rowsOf({ group }, [
     id: 'taken-by-force',
     matrix: ['F17'],
     given: 'Another manager forces its own reference over ours.',
-    arrange: (w) => w.delivered(),
+    arrange: beforeFlux,
     act: (w) => applied(w, { audit: { policyRef: { hash: 'deadbeef' } } }, true),
     condition: { status: 'False', reason: 'FieldConflict', says: ['is owned by "kustomize-controller"'] },
     events: ['Warning AuditPolicyConfigMapError'],
+    requeue: 'at the roll deadline',
     inPlace: 'other',
     proves: async (w) => expect((await w.inPlace()).hash).toBe('deadbeef'),
   },
@@ -90,10 +108,7 @@ export const rivals = rowsOf({ group }, [
     id: 'reverted-again',
     matrix: ['F16'],
     given: 'The same for the third time. The operator stops and names the writer.',
-    arrange: async (w) => {
-      await w.delivered();
-      await reverted(w, 2);
-    },
+    arrange: (w) => beforeFlux(w, 2),
     act: (w) => w.putValues({ theirs: 1 }),
     condition: {
       status: 'False',
@@ -101,25 +116,36 @@ export const rivals = rowsOf({ group }, [
       says: ['The last known writer of spec.values is "rival"', '3 times'],
     },
     events: ['Warning AuditPolicyConfigMapError'],
+    requeue: 'at the roll deadline',
     inPlace: 'nothing',
   },
   {
-    id: 'reverted-fail-over',
-    isAlone: true,
-    matrix: ['F16'],
-    given: 'Then another replica takes over. The count survives.',
+    id: 'reverted-applied',
+    given:
+      'Then Flux applies the values of that writer. The operator records that the cluster has no policy.',
     arrange: async (w) => {
-      await w.delivered();
-      await reverted(w, 2);
+      await beforeFlux(w, 2);
       await w.putValues({ theirs: 1 });
       await w.until('False', 'Reverted');
     },
+    act: (w) => w.s.flux.settle(w.namespace, w.name),
+    writes: ['patch ConfigMap'],
+    inPlace: 'nothing',
+    proves: async (w) =>
+      expect((await w.configMap())?.metadata.annotations?.['auditpolicy.dev/changes']).toMatch(/^none\//),
+  },
+  {
+    id: 'reverted-fail-over',
+    hasOwnOperator: true,
+    matrix: ['F16'],
+    given: 'Then another replica takes over. The count survives.',
+    arrange: givenUp,
     act: (w) => w.s.restartOperator(),
     inPlace: 'nothing',
   },
   {
     id: 'reverted-once-then-fail-over',
-    isAlone: true,
+    hasOwnOperator: true,
     matrix: ['F16'],
     given: 'Another replica takes over after the first rewrite. It has one left.',
     arrange: async (w) => {
@@ -127,21 +153,19 @@ export const rivals = rowsOf({ group }, [
       await reverted(w, 1);
       await w.s.restartOperator();
       await reverted(w, 1);
+      await w.settled();
+      w.pauseFlux();
     },
     act: (w) => w.putValues({ theirs: 1 }),
     condition: { status: 'False', reason: 'Reverted', says: ['3 times'] },
     events: ['Warning AuditPolicyConfigMapError'],
+    requeue: 'at the roll deadline',
     inPlace: 'nothing',
   },
   {
     id: 'reverted-edited',
     given: 'The operator has stopped, and then somebody edits the policy. The count begins again.',
-    arrange: async (w) => {
-      await w.delivered();
-      await reverted(w, 2);
-      await w.putValues({ theirs: 1 });
-      await w.until('False', 'Reverted');
-    },
+    arrange: givenUp,
     act: (w) => w.editPolicy(),
     ...UPDATED,
     events: ['Normal AuditPolicyConfigMapCreated'],
@@ -150,12 +174,7 @@ export const rivals = rowsOf({ group }, [
     id: 'reverted-annotation-removed',
     given:
       'The operator has stopped, and then somebody removes annotation `auditpolicy.dev/reverted` from the ConfigMap.',
-    arrange: async (w) => {
-      await w.delivered();
-      await reverted(w, 2);
-      await w.putValues({ theirs: 1 });
-      await w.until('False', 'Reverted');
-    },
+    arrange: givenUp,
     act: (w) => w.patchConfigMap({ metadata: { annotations: { 'auditpolicy.dev/reverted': null } } }),
     ...CREATED,
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
@@ -163,7 +182,7 @@ export const rivals = rowsOf({ group }, [
   {
     id: 'other-hash-by-update',
     given: 'Another writer replaces our hash by an update.',
-    arrange: (w) => w.delivered(),
+    arrange: beforeFlux,
     act: (w) =>
       w.api.mergePatch(
         helmReleases(w.namespace, w.name),
@@ -172,6 +191,7 @@ export const rivals = rowsOf({ group }, [
       ),
     condition: { status: 'False', reason: 'FieldConflict', says: ['is owned by "rival"'] },
     events: ['Warning AuditPolicyConfigMapError'],
+    requeue: 'at the roll deadline',
     inPlace: 'other',
     proves: async (w) => expect((await w.inPlace()).hash).toBe('deadbeef'),
   },

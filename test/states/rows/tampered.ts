@@ -178,7 +178,7 @@ export const tampered = rowsOf({ group }, [
     given:
       'Somebody changes the content while an edit waits for a suspended HelmRelease. The deployed content is restored.',
     arrange: async (w) => {
-      await w.deliveredEarlier();
+      await w.delivered();
       await w.patchRelease({ spec: { suspend: true } });
       await w.idle();
       await w.editPolicy();

@@ -1,13 +1,22 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../support/eventually.ts';
-import { UPDATED, rowsOf } from '../rows-of.ts';
+import { FOLLOWED, rowsOf } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'Waves and halts';
-const stage = 'rollout';
 const K0S = 'K0sControlPlane';
 const PAUSED = { 'auditpolicy.dev/paused': 'true' };
 const RELEASED = { 'auditpolicy.dev/paused': null };
+
+/** The other cluster ends the halt, records its success and stops being the canary. The first write wakes the row's cluster. */
+const HALT_ENDED = {
+  ...FOLLOWED,
+  writes: ['patch ControllerRevision', ...FOLLOWED.writes],
+  racing: ['patch ControllerRevision', 'status'],
+  proves: async (w: World) => {
+    const { metadata } = await w.api.get(await w.revisionPath());
+    expect(metadata.annotations).not.toHaveProperty(['auditpolicy.dev/broke']);
+  },
+} as const;
 
 /** Puts the row's cluster into wave 1, and another cluster with the same policy into wave 0. Returns the other one. */
 async function twoWaves(w: World, policy: Record<string, string> = {}): Promise<World> {
@@ -37,17 +46,17 @@ async function seenFirst(w: World): Promise<World> {
   await w.editPolicy();
   await first.untilWanted();
   await w.until('False', 'ChangeQueued');
-  await changeNodes(first);
+  await first.beginRollout();
   return first;
 }
 
-/** Simulates a rollout: Flux has upgraded the chart, and the provider replaces the nodes. */
-async function changeNodes(cluster: World): Promise<void> {
-  await cluster.planes.rolled(cluster.name, K0S, false);
-  await cluster.planes.render(cluster.name, K0S, await cluster.policyHash());
-}
-
 const breakFirst = (w: World) => w.partner().loseApiServer(5);
+
+async function deleteFirst(w: World): Promise<void> {
+  const first = w.partner();
+  await first.deleteDeployment();
+  await w.api.delete(first.paths.release);
+}
 
 async function halted(w: World): Promise<void> {
   await seenFirst(w);
@@ -55,7 +64,7 @@ async function halted(w: World): Promise<void> {
   await w.until('False', 'ChangeHalted');
 }
 
-/** Lets another cluster of the same wave begin to change to a content that no cluster has proved. */
+/** Lets another cluster of the same wave begin to change, as the canary of a new revision. */
 async function tried(w: World): Promise<World> {
   await w.delivered();
   const first = await w.partner().joined();
@@ -67,7 +76,7 @@ async function tried(w: World): Promise<World> {
   return first;
 }
 
-async function waitsForProof(w: World): Promise<void> {
+async function waitsForCanary(w: World): Promise<void> {
   await tried(w);
   await w.annotateDeployment(RELEASED);
   await w.until('False', 'ChangeQueued');
@@ -77,7 +86,7 @@ async function waitsForProof(w: World): Promise<void> {
  * Rows about changes in waves. A new content goes to one cluster after the other, and no further when it breaks one.
  * The number of concurrent changes has no limit here.
  */
-export const waves = rowsOf({ group, stage }, [
+export const waves = rowsOf({ group, hasOwnOperator: true }, [
   {
     id: 'wave',
     given:
@@ -101,8 +110,7 @@ export const waves = rowsOf({ group, stage }, [
     given: 'Then the lower wave finishes.',
     arrange: secondWave,
     act: settleFirst,
-    ...UPDATED,
-    writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
+    ...FOLLOWED,
   },
   {
     id: 'wave-soaks',
@@ -161,8 +169,7 @@ export const waves = rowsOf({ group, stage }, [
       'Or the ClusterDeployment gets annotation `auditpolicy.dev/change-now` with the hash, which starts the change.',
     arrange: halted,
     act: async (w) => w.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() }),
-    ...UPDATED,
-    writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
+    ...FOLLOWED,
   },
   {
     id: 'halted-new',
@@ -174,7 +181,7 @@ export const waves = rowsOf({ group, stage }, [
       await first.seen();
       await w.editPolicy();
       await first.untilWanted();
-      await changeNodes(first);
+      await first.beginRollout();
       await first.loseApiServer(5);
       await first.until('False', 'RolloutFailed');
       w.pauseFlux();
@@ -190,8 +197,7 @@ export const waves = rowsOf({ group, stage }, [
     given: 'Or somebody repairs the broken cluster.',
     arrange: halted,
     act: (w) => w.planes.rolled(`${w.id}-partner`, K0S, true),
-    ...UPDATED,
-    writes: ['patch ControllerRevision', 'patch ConfigMap', 'apply HelmRelease', 'status'],
+    ...HALT_ENDED,
   },
   {
     id: 'halt-ends-elsewhere',
@@ -205,15 +211,12 @@ export const waves = rowsOf({ group, stage }, [
       other.pauseFlux();
       await other.createDeployment();
       await other.until('False', 'ChangeHalted');
-      // The API server stores times in whole seconds.
-      await sleep(1000);
       await other.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() });
       await other.untilWanted();
-      await changeNodes(other);
+      await other.beginRollout();
     },
     act: (w) => w.planes.rolled(`${w.id}-other`, K0S, true),
-    ...UPDATED,
-    writes: ['patch ControllerRevision', 'patch ConfigMap', 'apply HelmRelease', 'status'],
+    ...HALT_ENDED,
   },
   {
     id: 'queued-paused',
@@ -229,27 +232,26 @@ export const waves = rowsOf({ group, stage }, [
   },
   {
     id: 'first',
-    given: 'Another cluster of the same wave changes to a content that no cluster has proved yet.',
+    given: 'Another cluster of the same wave is the canary of a revision that is not promoted yet.',
     arrange: tried,
     act: (w) => w.annotateDeployment(RELEASED),
     condition: {
       status: 'False',
       reason: 'ChangeQueued',
-      says: ['Another cluster gets this policy first, to prove it (--canary).'],
+      says: ['Another cluster gets this policy first, as the canary (--canary).'],
     },
   },
   {
     id: 'first-finishes',
     given: 'Then that cluster finishes.',
-    arrange: waitsForProof,
+    arrange: waitsForCanary,
     act: settleFirst,
-    ...UPDATED,
-    writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
+    ...FOLLOWED,
   },
   {
     id: 'first-fails-in-flux',
     given: 'Or Flux fails there. This proves nothing and halts nothing.',
-    arrange: waitsForProof,
+    arrange: waitsForCanary,
     act: async (w) => {
       await w.s.flux.stall(w.namespace, `${w.id}-partner`);
       await w.partner().until('False', 'RolloutFailed');
@@ -259,10 +261,58 @@ export const waves = rowsOf({ group, stage }, [
   {
     id: 'first-is-stuck',
     given:
-      'Or Flux does not finish there before the roll deadline. Nobody waits for that cluster any longer.',
-    arrange: waitsForProof,
-    act: (w) => w.partner().ageValues(31),
-    ...UPDATED,
-    writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
+      'Or Flux has not tried it there at the roll deadline. The operator reverts that change, and this cluster becomes the canary.',
+    arrange: waitsForCanary,
+    act: (w) => w.partner().later(31),
+    ...FOLLOWED,
+    proves: async (w) => expect(await w.partner().inPlace()).toEqual(w.firstInPlace),
+  },
+  {
+    id: 'canary-deleted',
+    matrix: ['F37'],
+    given: 'Somebody deletes the canary while its nodes are replaced. The revision may have broken it.',
+    arrange: seenFirst,
+    act: deleteFirst,
+    condition: {
+      status: 'False',
+      reason: 'ChangeQueued',
+      says: ['Its canary was deleted before the result was known', 'auditpolicy.dev/change-now'],
+    },
+  },
+  {
+    id: 'canary-chosen',
+    matrix: ['F37'],
+    given:
+      'Then somebody chooses this cluster as the new canary, by annotation `auditpolicy.dev/change-now`.',
+    arrange: async (w) => {
+      await seenFirst(w);
+      await deleteFirst(w);
+      await eventually(async () => expect((await w.condition())?.message).toContain('canary was deleted'));
+    },
+    act: async (w) => w.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() }),
+    ...FOLLOWED,
+  },
+  {
+    id: 'halted-elsewhere',
+    matrix: ['F38'],
+    given:
+      'The same revision has failed on a cluster in another namespace. The operator copies the halt, but no name or text.',
+    stage: 'whole',
+    hasOwnOperator: false,
+    arrange: async (w) => {
+      await w.delivered();
+      const other = await w.neighbour('elsewhere');
+      await other.delivered();
+      other.pauseFlux();
+      await other.editPolicy(w.second);
+      await other.untilWanted();
+      await w.s.flux.remediate(other.namespace, other.name);
+      await other.until('False', 'RolloutFailed');
+    },
+    act: (w) => w.editPolicy(),
+    writes: ['create ControllerRevision', 'patch ControllerRevision', 'status'],
+    condition: { status: 'False', reason: 'ChangeHalted', says: ['it broke a cluster in another namespace'] },
+    events: ['Warning ChangeHalted'],
+    proves: async (w) => expect((await w.condition())?.message).not.toMatch(/neighbour|Flux/),
   },
 ]);

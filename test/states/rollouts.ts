@@ -1,0 +1,60 @@
+import type { ControlPlaneKind } from '../support/control-planes.ts';
+import { UPDATED } from './rows-of.ts';
+import type { World } from './world.ts';
+
+/** The writes of a first delivery to a canary. The revision gets its name before the values are written. */
+export const CANARY = [
+  'create ControllerRevision',
+  'patch ControllerRevision',
+  'create ConfigMap',
+  'apply HelmRelease',
+  'status',
+] as const;
+
+/** An update that starts on a canary. */
+export const CANARY_UPDATED = {
+  ...UPDATED,
+  writes: [
+    'create ControllerRevision',
+    'patch ControllerRevision',
+    'patch ConfigMap',
+    'apply HelmRelease',
+    'status',
+  ],
+  condition: { status: 'Unknown', reason: 'RollingOut' },
+  requeue: 'after 1m',
+} as const;
+
+/** Creates a running cluster that names no policy yet. From then on, the row simulates Flux itself. */
+export async function running(
+  w: World,
+  kind: ControlPlaneKind = 'K0sControlPlane',
+  nodes = 3,
+): Promise<void> {
+  await w.createPolicy();
+  await w.createRelease();
+  await w.settled();
+  w.pauseFlux();
+  await w.planes.create(w.name, kind, nodes);
+  await w.createDeployment({ auditPolicy: null });
+}
+
+/** Lets a running cluster name its first policy. Flux has not tried the values yet. */
+export async function delivering(w: World, kind?: ControlPlaneKind, nodes?: number): Promise<void> {
+  await running(w, kind, nodes);
+  await w.setReference();
+  await w.until('Unknown', 'RollingOut');
+}
+
+/** Starts the rollout of a first policy. Flux is Ready, and the provider has begun to replace the nodes. */
+export async function rollingOut(w: World, kind?: ControlPlaneKind, nodes?: number): Promise<void> {
+  await delivering(w, kind, nodes);
+  await w.beginRollout(kind);
+}
+
+/** Creates a cluster whose nodes all run the first content. */
+export async function rolledOut(w: World, kind?: ControlPlaneKind): Promise<void> {
+  await rollingOut(w, kind);
+  await w.replaceNodes();
+  await w.until('True', 'Succeeded');
+}

@@ -1,0 +1,197 @@
+import { collectionPath } from '../../../src/kube/resources.ts';
+import { controlPlaneVersions } from '../../../src/plan/observed/control-plane-kinds.ts';
+import type { ControlPlaneKind } from '../../support/control-planes.ts';
+import { capiClusters } from '../../support/kinds.ts';
+import { specOf } from '../../support/provider/specs.ts';
+import { CANARY_UPDATED, delivering, rolledOut, rollingOut } from '../rollouts.ts';
+import { rowsOf } from '../rows-of.ts';
+import type { World } from '../world.ts';
+
+const group = 'The nodes are not replaced';
+const KUBEADM = 'KubeadmControlPlane';
+const HOSTED = 'K0smotronControlPlane';
+
+/** The operator halts the revision before it records the failure, because that record lets other clusters start. */
+const FAILED = {
+  writes: ['patch ControllerRevision', 'patch ConfigMap', 'status'],
+  events: ['Warning RolloutFailed'],
+  requeue: 'after 5m',
+} as const;
+
+/** Rolls out a policy with which the first new node does not start. */
+async function broken(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
+  await rollingOut(w, kind);
+  await w.replaceNodes(w.firstInPlace.hash);
+}
+
+/** Corrects that policy. The provider has the correction, and still waits for the broken node. */
+async function corrected(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
+  await broken(w, kind);
+  await w.idle();
+  await w.editPolicy();
+  await w.untilWanted();
+  await w.beginRollout(kind);
+}
+
+/** Creates a new cluster with its policy. Helm has made the objects of Cluster API, and no provider has written a status. */
+async function installed(w: World): Promise<void> {
+  const { api, name, namespace } = w;
+  w.pauseFlux();
+  await w.createPolicy();
+  await w.createRelease();
+  await w.createDeployment();
+  await w.untilWanted();
+  const [version] = controlPlaneVersions(HOSTED);
+  await api.create(collectionPath(version, namespace), {
+    apiVersion: `${version.group}/${version.version}`,
+    kind: HOSTED,
+    metadata: { name },
+    spec: specOf(HOSTED, name, 3, w.firstInPlace.hash),
+  });
+  await api.create(capiClusters(namespace), {
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    kind: 'Cluster',
+    metadata: { name, labels: { 'helm.toolkit.fluxcd.io/name': name } },
+    spec: { controlPlaneRef: { apiGroup: version.group, kind: HOSTED, name } },
+  });
+  await w.s.flux.settle(namespace, name);
+}
+
+/** Rows about rollouts that Flux has applied, and that the provider does not finish. */
+export const nodes = rowsOf({ group, hasOwnOperator: true }, [
+  {
+    id: 'new-node',
+    given:
+      'The first new Machine does not start, and the old ones keep serving. After a minute, the condition names it.',
+    arrange: broken,
+    act: (w) => w.later(1),
+    condition: { status: 'Unknown', reason: 'RollingOut', says: ['waits for Machine "new-node-m3" since'] },
+    requeue: 'after 1m',
+    // The provider would make the next Machine from the same revision.
+    proves: async (w) => expect((await w.condition())?.message).not.toContain('kubectl delete'),
+  },
+  {
+    id: 'rolled-out-late',
+    matrix: ['F20'],
+    given: 'Then the roll deadline passes, which is 30 minutes for each node.',
+    arrange: broken,
+    act: (w) => w.later(31),
+    ...FAILED,
+    condition: {
+      status: 'False',
+      reason: 'RolloutFailed',
+      says: ['has not finished in 30 minutes', 'Machine "rolled-out-late-m3"', 'Correct the policy.'],
+    },
+  },
+  {
+    id: 'superseded',
+    matrix: ['F40'],
+    given: 'Or somebody corrects the policy. The correction does not wait for the deadline.',
+    arrange: broken,
+    act: (w) => w.editPolicy(),
+    ...CANARY_UPDATED,
+  },
+  {
+    id: 'old-node',
+    matrix: ['F40'],
+    given:
+      'Then the provider has the correction, but still waits for that Machine. The condition has the command that deletes it.',
+    arrange: corrected,
+    act: (w) => w.later(1),
+    condition: { status: 'Unknown', reason: 'RollingOut', says: ['has an earlier revision'] },
+    requeue: 'after 1m',
+    proves: async (w) =>
+      expect((await w.condition())?.message).toContain(
+        `"kubectl delete machine -n ${w.namespace} old-node-m3"`,
+      ),
+  },
+  {
+    id: 'old-pod',
+    matrix: ['F40'],
+    given: 'The same with a pod of a hosted control plane.',
+    arrange: (w) => corrected(w, HOSTED),
+    act: (w) => w.later(1),
+    condition: { status: 'Unknown', reason: 'RollingOut', says: ['has an earlier revision'] },
+    requeue: 'after 1m',
+    proves: async (w) =>
+      expect((await w.condition())?.message).toContain(
+        `"kubectl delete pod -n ${w.namespace} kmc-old-pod-2"`,
+      ),
+  },
+  {
+    id: 'healed',
+    matrix: ['F40'],
+    given: 'Then somebody deletes the Machine, and the provider replaces all nodes.',
+    arrange: async (w) => {
+      await corrected(w);
+      await w.planes.deleteNode(w.name, 'healed-m3');
+    },
+    act: (w) => w.replaceNodes(w.firstInPlace.hash),
+    writes: ['patch ConfigMap', 'patch ControllerRevision', 'status'],
+    condition: { status: 'True', reason: 'Succeeded' },
+    inPlace: 'wanted',
+  },
+  {
+    id: 'api-server-lost',
+    matrix: ['F33'],
+    given: 'The API server stops answering during a rollout, for 4 minutes.',
+    arrange: rollingOut,
+    act: (w) => w.loseApiServer(4),
+    ...FAILED,
+    condition: {
+      status: 'False',
+      reason: 'RolloutFailed',
+      says: ['the rollout has failed (its API server has not answered since'],
+    },
+  },
+  {
+    id: 'only-api-server-lost',
+    matrix: ['F33'],
+    given: 'The same, but the control plane has only one node, whose replacement takes longer.',
+    arrange: (w) => rollingOut(w, 'RKE2ControlPlane', 1),
+    act: (w) => w.loseApiServer(5),
+    condition: { status: 'Unknown', reason: 'RollingOut', says: ['Its API server has not answered since'] },
+    requeue: 'after 1m',
+  },
+  {
+    id: 'provider-idle',
+    matrix: ['F39'],
+    given:
+      'Flux is Ready and all conditions are True, but the provider does not run, so no node has changed.',
+    arrange: async (w) => {
+      await delivering(w);
+      await w.planes.idle(w.name);
+      await w.beginRollout();
+    },
+    act: (w) => w.later(2),
+    condition: { status: 'Unknown', reason: 'RollingOut', says: ['its provider has not begun'] },
+    requeue: 'after 1m',
+  },
+  {
+    id: 'no-nodes',
+    given: 'Flux has installed a new cluster, but its control plane has no node yet.',
+    arrange: installed,
+    act: (w) => w.later(2),
+    condition: { status: 'Unknown', reason: 'RollingOut', says: ['reports no nodes'] },
+    requeue: 'after 1m',
+  },
+  {
+    id: 'removal-rolling',
+    given: 'Somebody clears the reference. Flux is Ready, but the old nodes still run the policy.',
+    arrange: rolledOut,
+    act: async (w) => {
+      await w.setReference(null);
+      await w.until('Unknown', 'RollingOut');
+      await w.beginRollout();
+    },
+    writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
+    condition: {
+      status: 'Unknown',
+      reason: 'RollingOut',
+      says: ['The removal of the policy has not reached all'],
+    },
+    events: ['Normal AuditPolicyCleared'],
+    requeue: 'within 1m',
+    inPlace: 'nothing',
+  },
+]);
