@@ -48,7 +48,7 @@ class Cluster {
   async apply(change: () => Promise<unknown>): Promise<unknown> {
     const before = await this.hash();
     await change();
-    await eventually(async () => expect(await this.hash()).not.toBe(before));
+    await untilOtherHash(this, before);
     await this.planes.followValues(this.name, KIND, await this.fleet.release(this.name));
     await fluxStandIn(api).settle(this.namespace, this.name);
     return this.hash();
@@ -57,25 +57,29 @@ class Cluster {
   run(...args: string[]) {
     return runOn(sharedKubeconfig(), [...args, '-n', this.namespace]);
   }
+}
 
-  /** Waits until `status` shows this state and text, and returns its exit code. */
-  untilStatus(state: string, text = ''): Promise<number> {
-    const message = expect.stringContaining(text) as unknown;
-    return eventually(
-      async () => {
-        const ended = await this.run('status', '-o', 'json');
-        expect(parsed(ended).clusters).toEqual([expect.objectContaining({ state, message })]);
-        return ended.code;
-      },
-      { intervalMs: 200 },
-    );
-  }
+async function untilOtherHash(cluster: Cluster, before: unknown): Promise<void> {
+  await eventually(async () => expect(await cluster.hash()).not.toBe(before));
+}
 
-  untilCondition(text: string): Promise<void> {
-    return eventually(async () =>
-      expect(JSON.stringify((await this.fleet.deployment(this.name)).status)).toContain(text),
-    );
-  }
+/** Waits until `status` shows this state and text, and returns its exit code. */
+function untilStatus(cluster: Cluster, state: string, text = ''): Promise<number> {
+  const message = expect.stringContaining(text) as unknown;
+  return eventually(
+    async () => {
+      const ended = await cluster.run('status', '-o', 'json');
+      expect(parsed(ended).clusters).toEqual([expect.objectContaining({ state, message })]);
+      return ended.code;
+    },
+    { intervalMs: 200 },
+  );
+}
+
+function untilCondition({ fleet: objects, name }: Cluster, text: string): Promise<void> {
+  return eventually(async () =>
+    expect(JSON.stringify((await objects.deployment(name)).status)).toContain(text),
+  );
 }
 
 /** Starts one operator for clusters that all run their policy. */
@@ -93,7 +97,7 @@ async function start<const Names extends readonly string[]>(...names: Names) {
     await planes.create(name, KIND);
     await cluster.apply(() => cluster.fleet.createDeployment(name, { auditPolicy: 'p' }));
     await planes.step(name);
-    await cluster.untilCondition('Succeeded');
+    await untilCondition(cluster, 'Succeeded');
   }
   return clusters as { [Index in keyof Names]: Cluster };
 }
@@ -104,20 +108,20 @@ test('status -A names the cluster that has halted another namespace, and the com
   const isBad = (hash: string | undefined) => hash === bad;
   await tenant.fleet.editPolicy('p', rulesOf('bad'));
   await canary.planes.step(canary.name, { isBad });
-  await canary.untilStatus('RollingOut', 'The provider waits for Machine');
+  await untilStatus(canary, 'RollingOut', 'The provider waits for Machine');
   skippedMs += 31 * 60_000;
-  await canary.untilStatus('RollOutFailed');
-  await tenant.untilStatus('ChangeHalted', 'it broke a cluster in another namespace.');
+  await untilStatus(canary, 'RollOutFailed');
+  await untilStatus(tenant, 'ChangeHalted', 'it broke a cluster in another namespace.');
 
   await canary.apply(() => canary.fleet.editPolicy('p', rulesOf('corrected')));
   await canary.planes.step(canary.name, { isBad });
-  await canary.untilStatus('RollingOut', 'kubectl delete');
+  await untilStatus(canary, 'RollingOut', 'kubectl delete');
   const { out } = await canary.run('status');
   const [, machine = ''] =
     new RegExp(`"kubectl delete machine -n ${canary.namespace} (\\S+)"`).exec(out) ?? [];
   await canary.planes.deleteNode(canary.name, machine);
   await canary.planes.step(canary.name, { isBad });
-  expect(await canary.untilStatus('InPlace')).toBe(0);
+  expect(await untilStatus(canary, 'InPlace')).toBe(0);
 
   const all = await runOn(sharedKubeconfig(), ['status', '-A', tenant.name, '-o', 'wide']);
   expect(all.out).toContain(
@@ -134,20 +138,20 @@ test('status names a change that waits for a pause or for Flux, with exit code 1
   const [c] = await start('c');
   await c.planes.pause('c', 'spec');
   await c.fleet.editPolicy('p', rulesOf('second'));
-  expect(await c.untilStatus('ControlPlanePaused', 'paused in Cluster API')).toBe(1);
+  expect(await untilStatus(c, 'ControlPlanePaused', 'paused in Cluster API')).toBe(1);
   await api.mergePatch(helmReleases(c.namespace, 'c'), { spec: { values: { other: 1 } } });
   await c.planes.pause('c', undefined);
-  expect(await c.untilStatus('HelmReleasePending', 'Flux has not tried')).toBe(1);
+  expect(await untilStatus(c, 'HelmReleasePending', 'Flux has not tried')).toBe(1);
 });
 
 test('status sees the end of a rollout that a stopped operator still reports', async () => {
   const [c] = await start('c');
   await c.apply(() => c.fleet.editPolicy('p', rulesOf('second')));
-  await c.untilCondition('RollingOut');
+  await untilCondition(c, 'RollingOut');
   await operator?.stop();
-  expect(await c.untilStatus('RollingOut')).toBe(1);
+  expect(await untilStatus(c, 'RollingOut')).toBe(1);
   await c.planes.step('c');
-  expect(await c.untilStatus('InPlace')).toBe(0);
+  expect(await untilStatus(c, 'InPlace')).toBe(0);
 });
 
 test('a removal is Clearing or failed, with exit code 1, until the nodes run no policy', async () => {
@@ -155,14 +159,14 @@ test('a removal is Clearing or failed, with exit code 1, until the nodes run no 
   const flux = fluxStandIn(api);
   await c.fleet.setReference('c', null);
   await eventually(async () => expect(await c.hash()).toBeUndefined());
-  expect(await c.untilStatus('Clearing')).toBe(1);
+  expect(await untilStatus(c, 'Clearing')).toBe(1);
   await flux.stall(c.namespace, 'c');
-  expect(await c.untilStatus('RollOutFailed', 'The removal of the policy: Flux could not')).toBe(1);
+  expect(await untilStatus(c, 'RollOutFailed', 'The removal of the policy: Flux could not')).toBe(1);
   await c.planes.render('c', KIND, undefined);
   await flux.settle(c.namespace, 'c');
-  expect(await c.untilStatus('Clearing', 'has not reached all control-plane nodes')).toBe(1);
+  expect(await untilStatus(c, 'Clearing', 'has not reached all control-plane nodes')).toBe(1);
   await c.planes.step('c');
-  expect(await c.untilStatus('Cleared')).toBe(0);
+  expect(await untilStatus(c, 'Cleared')).toBe(0);
 });
 
 test.each(['stopped', 'running'])(

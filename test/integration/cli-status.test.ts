@@ -37,6 +37,13 @@ async function rollOut(name: string, hash: string, isWhole = true): Promise<void
   await s.flux.settle(s.namespace, name);
 }
 
+async function rollOutRemoval(name: string): Promise<void> {
+  await eventually(async () => expect(await s.hash(name)).toBeUndefined());
+  await planes.render(name, KIND, undefined);
+  await planes.rolled(name, KIND, true);
+  await eventually(async () => expect((await status(name)).code).toBe(0), { intervalMs: 200 });
+}
+
 beforeAll(async () => {
   let skippedMs = 0;
   const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs };
@@ -64,10 +71,7 @@ beforeAll(async () => {
     s.fleet.setReference('cleared', null),
   ]);
   await s.waitFor('deaf', 'False', 'NotConsumed');
-  await eventually(async () => expect(await s.hash('cleared')).toBeUndefined());
-  await planes.render('cleared', KIND, undefined);
-  await planes.rolled('cleared', KIND, true);
-  await eventually(async () => expect((await status('cleared')).code).toBe(0), { intervalMs: 200 });
+  await rollOutRemoval('cleared');
   await s.waitUntilSettled('cleared');
   await s.pauseFlux();
   // This cluster gets the edit first. Its success lets the others follow.
