@@ -11,7 +11,7 @@ import type { HelmRelease, PolicyRef } from './observed/helm-release.ts';
 import { repairInPlace } from './repair.ts';
 import { begin, keptRecord } from './rollout/record-writes.ts';
 import { releasedMs } from './rollout/record.ts';
-import { REMOVING_TEXT, rolloutReport } from './rollout/report.ts';
+import { resumeWarning, REMOVING_TEXT, rolloutReport } from './rollout/report.ts';
 import type { Action, Plan, RecordWrite } from './types.ts';
 
 const NOTHING: Plan = { actions: [], condition: 'remove', events: [] };
@@ -47,7 +47,8 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
     return { ...NOTHING, condition: clusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message) };
   }
   if (helmRelease.suspended) {
-    const message = sentences(stays, 'The HelmRelease is suspended. Resume it.', quorumWarning);
+    const action = resumeWarning(cluster) ?? 'Resume it.';
+    const message = sentences(stays, 'The HelmRelease is suspended.', action, quorumWarning);
     return wait(cluster, 'HelmReleaseSuspended', message);
   }
   const isOnlyOurs = appliesPolicyRef(helmRelease) && otherOwners.length === 0;

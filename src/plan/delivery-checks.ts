@@ -9,6 +9,7 @@ import { nameOwners, sentences } from './messages.ts';
 import type { ClusterAuditPolicy } from './observed/audit-policy.ts';
 import type { HelmRelease } from './observed/helm-release.ts';
 import { holdSentence, propagationOf } from './policy-status.ts';
+import { resumeWarning } from './rollout/report.ts';
 import type { FailedCheck } from './types.ts';
 import { unsupportedMessage } from './version.ts';
 
@@ -106,7 +107,8 @@ function suspended(delivery: Delivery): FailedCheck | undefined {
   if (!delivery.helmRelease.suspended) return undefined;
   const { desired, helmRelease, policy, quorumWarning } = delivery;
   const problem = `HelmRelease "${helmRelease.name}": suspended.`;
-  const action = `Resume it to deliver policy "${policy.name}" (hash ${desired.hash}).`;
+  const action =
+    resumeWarning(delivery) ?? `Resume it to deliver policy "${policy.name}" (hash ${desired.hash}).`;
   return { reason: 'HelmReleaseSuspended', message: sentences(problem, action, quorumWarning) };
 }
 

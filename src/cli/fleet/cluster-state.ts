@@ -9,7 +9,7 @@ import { isRecord } from '../../plan/failure.ts';
 import { misspelledReference, sentences } from '../../plan/messages.ts';
 import { isFinished } from '../../plan/observed/changes.ts';
 import type { HelmRelease } from '../../plan/observed/helm-release.ts';
-import { rolloutReport } from '../../plan/rollout/report.ts';
+import { resumeWarning, rolloutReport } from '../../plan/rollout/report.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../../plan/types.ts';
 import { targetVersion } from '../../plan/version.ts';
 import { formatVersion } from '../../policy/kubernetes-version.ts';
@@ -19,7 +19,7 @@ import {
   reportedCondition,
   type ControlPlaneFacts,
 } from './control-plane-facts.ts';
-import { resumeWarning, withHalts } from './halts.ts';
+import { withHalts } from './halts.ts';
 
 /** The writer of a cluster: the operator (`writer`), KCM (`observer`), or none, because the CRD drops the reference (`impossible`). */
 export type Mode = 'writer' | 'observer' | 'impossible';

@@ -1,6 +1,6 @@
 import { ELSEWHERE, type KeptRevision } from '../../plan/observed/revision.ts';
 import { desiredHash, summarize } from '../../plan/rollout/fleet.ts';
-import { hasFluxApplied, recordOf, valuesHash } from '../../plan/rollout/record.ts';
+import { recordOf } from '../../plan/rollout/record.ts';
 import type { Observed, RevisionState } from '../../plan/types.ts';
 
 function stateOf(hash: string, marked: readonly KeptRevision[] = []): RevisionState {
@@ -23,14 +23,6 @@ export function withHalts(observed: Observed): Observed {
     ...(recorded === undefined ? {} : { recorded: stateOf(recorded, markedRevisions) }),
   };
   return { ...observed, fleet };
-}
-
-/** Warns against resuming a HelmRelease if Flux would then apply a halted revision; undefined if it would not. */
-export function resumeWarning(observed: Observed): string | undefined {
-  const hash = valuesHash(observed);
-  if (stateOf(hash, observed.markedRevisions).halt === undefined || hasFluxApplied(observed))
-    return undefined;
-  return `Do not resume it yet: Flux would apply hash ${hash}, which has broken a cluster.`;
 }
 
 /**

@@ -9,6 +9,8 @@ import { recordOf } from './record.ts';
 export interface Timers {
   /** The values that they belong to. */
   subject: string;
+  /** The end of the last outage of the management cluster, epoch milliseconds. */
+  unreachableUntil: number | undefined;
   step: number;
   startedMs: number;
   apiServerLostMs: number | undefined;
@@ -32,21 +34,28 @@ export function advance(
   if (record === undefined || helmRelease === undefined) return undefined;
   const { attemptedGeneration, generation, settled, uid } = helmRelease;
   // No rollout can go on during an outage of the management cluster, so all durations begin again after it.
-  const subject = `${uid}/${generation}/${record.hash}/${unreachableUntil ?? ''}`;
-  const last = before?.subject === subject ? before : undefined;
+  const subject = `${uid}/${generation}/${record.hash}`;
+  const same = before?.subject === subject ? before : undefined;
+  const last = same?.unreachableUntil === unreachableUntil ? same : undefined;
   const { nodes, spec } = observationOf(observed, record, settings);
   const isApplied = spec === 'revision' || (spec === 'unknown' && attemptedGeneration === generation);
   const step = !isApplied ? STEPS.written : nodes === 'changing' ? STEPS.begun : STEPS.applied;
   const { updated = countUpdated(capiCluster?.nodes ?? {}), waitsFor } = nodesOf(observed) ?? {};
   const isSameNode = last?.waitsFor?.name === waitsFor?.name;
+  // Nothing wakes a cluster when an outage ends, so this observation may come much later.
+  const outageEndMs = monotonicMs - Math.max(0, now - (unreachableUntil ?? now));
   return {
     subject,
+    unreachableUntil,
     // Behind a broken node of an earlier revision, the rollout has not begun yet.
     step: nodes === 'blocked' ? step : Math.max(step, last?.step ?? step),
-    startedMs: last !== undefined && step <= last.step ? last.startedMs : monotonicMs,
+    startedMs:
+      same !== undefined && step <= same.step
+        ? (last?.startedMs ?? Math.max(same.startedMs, outageEndMs))
+        : monotonicMs,
     apiServerLostMs: capiCluster?.apiServerLost && (last?.apiServerLostMs ?? monotonicMs),
     settledMs: settled && !capiCluster?.isTopologyPending ? (last?.settledMs ?? monotonicMs) : undefined,
-    updatedNodes: Math.max(last?.updatedNodes ?? 0, step === STEPS.begun ? updated : 0),
+    updatedNodes: Math.max(same?.updatedNodes ?? 0, step === STEPS.begun ? updated : 0),
     waitsFor: isSameNode ? last?.waitsFor : waitsFor && { name: waitsFor.name, sinceMs: now },
   };
 }

@@ -17,6 +17,8 @@ import {
 } from '../evidence.ts';
 import { sentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../observed/changes.ts';
+import type { Observed } from '../types.ts';
+import { hasFluxApplied, markedRevision, valuesHash } from './record.ts';
 
 /** The condition of a rollout that has not ended well. */
 export interface RolloutReport {
@@ -202,6 +204,14 @@ function resumeAdvice(cluster: Assessment): string {
   return cluster.fleet?.recorded?.halt === undefined
     ? 'Resume it.'
     : `The revision is halted, so do not resume it yet. ${correctionAdvice(cluster)}`;
+}
+
+/** Warns against resuming a HelmRelease if Flux would then apply a halted revision; undefined if it would not. */
+export function resumeWarning(observed: Observed): string | undefined {
+  const hash = valuesHash(observed);
+  const halt = observed.fleet?.recorded?.halt ?? markedRevision(observed, hash)?.halt;
+  if (halt === undefined || hasFluxApplied(observed)) return undefined;
+  return `Do not resume it yet: Flux would apply hash ${hash}, which has broken a cluster.`;
 }
 
 function pauseSentence(cluster: Assessment): string | undefined {

@@ -94,6 +94,8 @@ test('nobody is told to resume a HelmRelease that would apply a halted revision'
   const suspended = delivered(metadata.hash, { status: ROLLING, spec: { suspend: true } });
   expect(planRelease({ ...inPlace, helmRelease: suspended, markedRevisions: [halted(metadata)] })).toEqual({
     type: 'left',
-    why: 'the HelmRelease is suspended. Do not resume it yet: Flux would apply hash da099788, which has broken a cluster.',
+    why: expect.stringContaining(
+      'is suspended. Do not resume it yet: Flux would apply hash da099788',
+    ) as unknown,
   });
 });

@@ -15,7 +15,6 @@ import type { ClusterDeployment } from '../../../plan/observed/cluster-deploymen
 import { obstacleOf } from '../../../plan/rollout/report.ts';
 import type { Action, Observed } from '../../../plan/types.ts';
 import { describeActions } from '../../fleet/cluster-state.ts';
-import { resumeWarning } from '../../fleet/halts.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 
 /** The result for one cluster. */
@@ -197,8 +196,6 @@ export function planRelease(observed: Observed): Step {
   // Phases and halts are the operator's to record: it measures the deadlines.
   const actions = planned.filter((action) => !isRecord(action));
   if (actions.length > 0) return { type: 'write', actions };
-  const warning = helmRelease?.suspended ? resumeWarning(cleared) : undefined;
-  if (warning !== undefined) return { type: 'left', why: `the HelmRelease is suspended. ${warning}` };
   if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
     const why = WAITS[condition.reason];
     if (why !== undefined && !helmRelease?.suspended) {
