@@ -199,7 +199,7 @@ function unhealthy(cluster: Assessment, change: Change): FailedCheck | undefined
     message: sentences(
       problem,
       `${named(change)} waits until the control plane is healthy.`,
-      nodeSentence(cluster, isFinished(cluster.rollout.phase)) ?? wayOut(change),
+      nodeSentence(cluster, isFinished(cluster.rollout.phase) && hasFluxTried(cluster)) ?? wayOut(change),
     ),
     requeueAfterMs: cluster.settings.lookAgainMs,
   };
@@ -214,13 +214,16 @@ function idle(cluster: Assessment, change: Change): FailedCheck | undefined {
       message: `${paused}: paused in Cluster API. ${named(change)} waits until the pause ends.`,
       requeueAfterMs: settings.lookAgainMs,
     };
-  if (helmRelease === undefined || helmRelease.attemptedGeneration === helmRelease.generation)
-    return undefined;
+  if (helmRelease === undefined || hasFluxTried(cluster)) return undefined;
   const { name, waitsFor } = helmRelease;
   return {
     reason: 'HelmReleasePending',
     message: `HelmRelease "${name}": Flux has not tried its present values${waitsFor ? ` (${waitsFor})` : ''}. ${named(change)} waits until it has.`,
   };
+}
+
+function hasFluxTried({ helmRelease }: Assessment): boolean {
+  return helmRelease?.attemptedGeneration === helmRelease?.generation;
 }
 
 function singleNode(cluster: Assessment, change: Change): FailedCheck | undefined {

@@ -68,7 +68,7 @@ export type Ownership = 'ours' | 'adoptable' | 'foreign';
  * - the values that we wrote name it;
  * - it has our label, and the deployed or desired bytes;
  * - it has our label and the uid of the ClusterDeployment, and the values name it;
- * - it has our label and the uid or an owner of this cluster, and we have kept its bytes.
+ * - it has our label and the uid or an owner of this cluster, and bytes that we have kept or that its rollout record names.
  *
  * It is adoptable when KCM made it and it has exactly the desired bytes.
  */
@@ -86,7 +86,8 @@ export function ownership(configMap: PolicyConfigMap, observed: Observed): Owner
     // Objects that are created again have other uids, and the same names.
     const names = [deployment.name, desiredOwner(observed).name];
     const isOwned = configMap.owners.some((owner) => isMounter(owner) && names.includes(owner.name));
-    const isKept = (isMarked || isOwned) && hasKeptBytes(configMap, observed);
+    const isKept =
+      (isMarked || isOwned) && (hasKeptBytes(configMap, observed) || hasRecordedBytes(configMap));
     return isDesired || isDeployed || (isMarked && isNamed) || isKept ? 'ours' : 'foreign';
   }
   const isMadeByKcm = configMap.managedByKcm || isDeployed;
@@ -99,6 +100,11 @@ function hasKeptBytes(configMap: PolicyConfigMap, { keptRevisions }: Observed): 
   return (
     keptRevisions.includes(sha256) || (releasedAt !== undefined && keptRevisions.includes(annotatedSha256))
   );
+}
+
+/** Whether a ConfigMap is as a rollout has left it. Its ControllerRevision may be deleted, and nothing creates that again. */
+function hasRecordedBytes({ annotatedSha256, changes, sha256 }: PolicyConfigMap): boolean {
+  return sha256 === annotatedSha256 && changes.some(({ hash }) => sha256?.startsWith(hash));
 }
 
 /** Reports whether a ConfigMap holds these bytes and nothing else. */

@@ -91,7 +91,7 @@ export const CHECKS: readonly Check[] = [
   {
     name: 'rollout-model',
     script: 'rollout-model.ts',
-    what: 'the same rules hold in 5,000 random histories, in memory',
+    what: 'the promises of a rollout hold in 20,000 random histories, in memory',
     isSeeded: true,
     minutes: '7 min',
   },

@@ -76,6 +76,8 @@ export class Applier {
     cache.deployments.follow(({ key, after }) => {
       if (after === undefined) this.#unfinished.delete(key);
     }, until);
+    // A revision that the watch shows has our label, so the watch had only been late.
+    cache.revisions.follow(({ key }) => this.#unlabelled.delete(key), until);
   }
 
   /** Reports whether this process has sent values of a cluster without a confirmation that they were written. */

@@ -1,5 +1,5 @@
 import type { ReasonDoc } from '../../api/reasons.ts';
-import { acceptedPolicy, isObserver, ownership } from '../deployed-state.ts';
+import { acceptedPolicy, appliesPolicyRef, isObserver, ownership } from '../deployed-state.ts';
 import { canBeSeen, isInstalled, VISIBILITY, visibilityOf, type Visibility } from '../evidence.ts';
 import { isFinished, NO_POLICY } from '../observed/changes.ts';
 import { ELSEWHERE, type Canary, type KeptRevision } from '../observed/revision.ts';
@@ -52,7 +52,7 @@ export function memberOf(observed: Observed, planned?: Planned): Member | undefi
   const record = recordOf(observed);
   const desired = desiredHash(observed);
   const visibility = visibilityOf(observed);
-  const { hash = NO_POLICY, stateBefore } = record ?? {};
+  const { hash = NO_POLICY, stateBefore = isBeingRestored(observed) ? 'well' : undefined } = record ?? {};
   const state = record === undefined || !canRecordEnd(observed, record) ? 'applied' : record.state;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.refusal === undefined;
   const isStuck = state === 'stuck' && stateBefore === 'well';
@@ -86,6 +86,12 @@ export function memberOf(observed: Observed, planned?: Planned): Member | undefi
 /** Whether the revision of a record replaced one that was still rolling out. */
 export function hasSuperseded(record: RolloutRecord | undefined): boolean {
   return record?.earlier[0]?.state === 'rolling';
+}
+
+/** Whether the ConfigMap is deleted or has lost its label, and the next plan restores it. A rollout keeps its slot meanwhile. */
+function isBeingRestored({ configMap, deployment, helmRelease, policy }: Observed): boolean {
+  const isWritable = !deployment.paused && !deployment.dryRun && policy?.paused !== true;
+  return configMap === undefined && isWritable && helmRelease !== undefined && appliesPolicyRef(helmRelease);
 }
 
 /** Whether the cluster has the operator's ConfigMap, or will get it back. Otherwise its rollout would never end for the others. */

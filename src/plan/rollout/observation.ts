@@ -72,8 +72,9 @@ function nodeStateOf(
   if (isLost && record.stateBefore === 'well' && (elapsed?.apiServerLostMs ?? 0) >= downLimitMs(observed))
     return 'down';
   if (nodes === undefined && (showsPolicy || observed.evidence?.nodes === 'silent')) return 'unreported';
-  // If the previous rollout had finished, a node that never started was made for this one.
-  const isCorrection = spec === 'revision' && !isFinished(record.earlier[0]?.state ?? 'done');
+  // If the cluster was healthy and its previous rollout had finished, a node that never started was made for this one.
+  const wasBroken = record.stateBefore === 'unwell' || !isFinished(record.earlier[0]?.state ?? 'done');
+  const isCorrection = spec === 'revision' && wasBroken;
   if (isCorrection && nodes?.waitsFor?.state === 'leftover') return 'blocked';
   if (isLost || (nodes ? !nodes.isSteady : healthProblem(observed) !== undefined)) return 'changing';
   if (nodes ? nodes.hasOutdated || spec === 'other' : isProviderPaused(observed)) return 'unchanged';

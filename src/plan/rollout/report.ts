@@ -226,13 +226,18 @@ function whyUnknown(cluster: Assessment): string {
 }
 
 function idleSentence(cluster: Assessment): string {
-  const { capiCluster, deployment, helmRelease } = cluster;
   const idle = `${controlPlaneName(cluster)} names it, but its provider has not begun. Check that the provider runs.`;
+  return sentences(idle, wakeAdvice(cluster));
+}
+
+/** k0smotron does not notice the end of a pause. Any new annotation makes it reconcile. */
+function wakeAdvice(cluster: Assessment): string | undefined {
+  const { capiCluster, deployment, fleet, helmRelease } = cluster;
   const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
-  if (!isHosted(cluster) || !isObjectName(name)) return idle;
-  // k0smotron does not notice the end of a pause. Any new annotation makes it reconcile.
+  if (!isHosted(cluster) || !isObjectName(name) || pausedObject(cluster) || fleet?.recorded?.halt)
+    return undefined;
   const command = `kubectl annotate --overwrite ${kind.toLowerCase()} -n ${deployment.namespace} ${name} auditpolicy.dev/wake=${helmRelease?.generation ?? 0}`;
-  return `${idle} After a pause, wake it with "${command}".`;
+  return `After a pause, wake it with "${command}".`;
 }
 
 /**
@@ -249,7 +254,10 @@ export function nodeSentence(
   const { createdMs = elapsed?.waitingSinceMs, kind, lastName, name, state } = waitsFor;
   const node = lastName === undefined ? `${kind} "${name}"` : `one of the pods "${name}" to "${lastName}"`;
   if (!isSpecGood || state !== 'leftover' || pausedObject(cluster) !== undefined)
-    return `The provider waits for ${node}${createdMs === undefined ? '' : ` since ${timeText(createdMs)}`}.`;
+    return sentences(
+      `The provider waits for ${node}${createdMs === undefined ? '' : ` since ${timeText(createdMs)}`}.`,
+      state === 'old' ? wakeAdvice(cluster) : undefined,
+    );
   if (lastName !== undefined)
     return `The provider waits for ${node}, which have an earlier revision. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;

@@ -2,8 +2,8 @@ import { playHistory } from './rollout-model/history.ts';
 import { isException } from './rollout-model/promises.ts';
 
 /** Seeds of histories that have found faults. `npm run test:long -- --only rollout-model` plays many more. */
-const FOUND_FAULTS = [84, 426, 506, 516, 528];
-const COUNT = 60;
+const FOUND_FAULTS = [] as number[];
+const COUNT = 100;
 
 test(`${COUNT} random histories of edits, failures and outages break no promise of a rollout`, async () => {
   const found = new Map<string, number[]>();

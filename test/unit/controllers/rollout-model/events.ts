@@ -54,7 +54,7 @@ const pauseClusterApi: Event = ({ pick }, cluster) => {
 };
 const suspend: Event = (_, cluster) => void (cluster.isSuspended = !cluster.isSuspended);
 const removeReference: Event = ({ model }, cluster) => model.removeReference(cluster);
-const remove: Event = ({ model }, cluster) => (model.clusters.size > 5 ? model.remove(cluster) : undefined);
+const remove: Event = ({ model }, cluster) => (model.clusters.size > 4 ? model.remove(cluster) : undefined);
 
 function restore(from: 'backup' | 'git'): Event {
   return ({ model, promises, upTo }, { namespace }) => {

@@ -54,7 +54,7 @@ export async function playHistory(
     isFragile: chance(0.3),
     isRuinable: chance(0.4),
     isWeak: chance(0.4),
-    minutes: 2 + upTo(8),
+    minutes: 1 + upTo(5),
     waits: chance(0.25),
     retries: chance(0.3),
     rollbacks: chance(0.15) ? 1 + upTo(2) : 0,
@@ -64,7 +64,7 @@ export async function playHistory(
     // The history begins with a healthy fleet that runs its policies. The first deliveries are forced and quick.
     model.edit('p', { rules: 'rules-0' });
     model.edit('q', { rules: 'second' });
-    const traits = Array.from({ length: 8 }, randomTraits);
+    const traits = Array.from({ length: 6 }, randomTraits);
     const fleet = traits.map((own, id) => {
       const policy = upTo(4) === 0 ? 'q' : 'p';
       const wish = {
@@ -78,8 +78,8 @@ export async function playHistory(
     while (model.now < 6) await minute();
     for (const [id, cluster] of fleet.entries()) cluster.traits = traits[id] ?? cluster.traits;
 
-    for (const until = model.now + 60 + upTo(240); model.now < until; await minute()) {
-      if (!chance(0.08)) continue;
+    for (const until = model.now + 40 + upTo(120); model.now < until; await minute()) {
+      if (!chance(0.14)) continue;
       const [name, event] = pick(Object.entries(EVENTS));
       const cluster = pick(clusters());
       log(`${name} (${cluster.name})`);
@@ -110,7 +110,7 @@ export async function playHistory(
       repair(play, cluster);
       Object.assign(cluster, { isSuspended: false, missingUntil: 0, refusesUntil: 0, idleUntil: 0 });
       cluster.plane = { ...cluster.plane, pause: undefined };
-      cluster.traits = { ...cluster.traits, rollbacks: 0, waits: false };
+      cluster.traits = { ...cluster.traits, ...QUICK, rollbacks: 0 };
       model.wish(cluster.name, { isPaused: false });
       model.unreadableUntil.delete(cluster.name);
     }

@@ -41,12 +41,12 @@ export class MemoryApi implements Transport {
     const path = full.replace(/\/status$/, '');
     const answer = (found: unknown): KubeResponse => ({ status: 200, headers: {}, body: found });
     if (this.writesLeft <= 0) throw new KubeError({ code: 'Network', message: path });
+    if (path.includes('/events')) return answer(body);
     const found = this.objects.get(path) ?? this.read(path, String(query?.labelSelector ?? ''));
     if (method === 'GET') {
       if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
       return answer(found);
     }
-    if (path.endsWith('/events')) return answer(body);
     this.writesLeft -= 1;
     this.writes.push({ path: full, body });
     if (method === 'POST') {

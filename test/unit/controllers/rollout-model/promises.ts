@@ -1,7 +1,7 @@
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
 
-export const LIMIT = 3;
+export const LIMIT = 2;
 
 /** Ways to break the promises of a rollout. */
 export type Breach =
@@ -157,8 +157,9 @@ export class Promises {
       this.report('a dead node is not named within two minutes', detail());
     const [, advised] = /kubectl delete \w+ -n \S+ ([^"]+)"/.exec(message) ?? [];
     const node = plane.nodes.find((each) => each.name === advised);
-    const isWrong =
-      node !== undefined && (node.state === 'ready' || node.revision.hash === plane.target.hash);
+    // The counts of a StatefulSet cannot tell whether its unready pod has the old revision or, after an undo, the new one.
+    const isNew = node?.revision.hash === plane.target.hash && cluster.traits.kind !== 'hosted';
+    const isWrong = node !== undefined && (node.state === 'ready' || isNew);
     if (lasts('advice', isVisible && isWrong, 6))
       this.report('a message advises to delete a node too early, or the wrong one', detail());
   }
