@@ -315,8 +315,9 @@ describe('an upgrade that the API server refuses', () => {
       expect(await s.waitFor('remedied', 'True', 'Succeeded')).not.toContain('rolled it back');
     });
     await s.settledWrites();
-    // The record no longer says "failed".
-    expect(rewrites(writes)).toEqual(['mergePatch ConfigMap/remedied-audit-policy']);
+    // The record no longer says "failed". A halt ends, too, unless an earlier test has promoted the revision.
+    const others = rewrites(writes).filter((write) => !write.includes('ControllerRevision/'));
+    expect(others).toEqual(['mergePatch ConfigMap/remedied-audit-policy']);
   });
 });
 

@@ -12,7 +12,7 @@ afterAll(() => s.stop());
 
 describe('a change during a rollout', () => {
   test('a change waits for an unfinished rollout, but only until the deadline', async () => {
-    await s.restartOperator({ settings: { rollDeadlineMs: 2_000 } });
+    await s.restartOperator({ settings: { rollDeadlineMs: 2_000, lookAgainMs: 300 } });
     await s.deliver('stuck', 'metadata');
     await s.pauseFlux();
     await s.fleet.setReference('stuck', 'request');
@@ -24,8 +24,8 @@ describe('a change during a rollout', () => {
     await s.waitFor('stuck', 'False', 'RollInProgress');
     await s.waitForHash('stuck', 'da099788');
     await planes.rolled('stuck', 'OtherControlPlane', true);
-    await s.waitFor('stuck', 'True', 'Succeeded', 'da099788');
     s.resumeFlux();
+    await s.waitFor('stuck', 'True', 'Succeeded', 'da099788');
     await s.restartOperator({ settings: {} });
   });
 });

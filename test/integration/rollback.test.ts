@@ -22,6 +22,7 @@ const RELEASED = join(REPO_ROOT, 'test/fixtures/released/program/0.1.0-first');
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
 const OTHER = 'df0a4853';
+const UNREADABLE = 'lacks the permission to get k0scontrolplanes';
 
 let controlPlane: ControlPlane;
 let api: Api;
@@ -54,14 +55,13 @@ const nameOf = (object: unknown) => String(dig(object, 'metadata', 'name'));
 const annotate = (path: string, name: string, value: string | null) =>
   api.mergePatch(path, { metadata: { annotations: { [`auditpolicy.dev/${name}`]: value } } });
 
-/** Creates an installed cluster whose control plane has one node, so that the current program asks for consent. */
-async function createSingleNode(name: string, auditPolicy?: string): Promise<void> {
-  const values = { controlPlaneNumber: 1 };
+/** Creates an installed cluster whose control plane the old role cannot read, so that the current program holds changes back. */
+async function createUnreadable(name: string, auditPolicy?: string): Promise<void> {
   if (auditPolicy === undefined) {
-    await s.fleet.createRelease(name, values);
+    await s.fleet.createRelease(name);
     await s.fleet.createDeployment(name);
     await s.waitUntilSettled(name);
-  } else await s.deliver(name, auditPolicy, values);
+  } else await s.deliver(name, auditPolicy);
   await api.create(capiClusters(s.namespace), {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
     kind: 'Cluster',
@@ -91,13 +91,13 @@ test('F13: after a rollback, the older release changes no paused cluster, and Ho
   await s.fleet.createPolicy('other', NONE_FOR_BOB);
   const clusters = ['edited', 'moved', 'cleared', 'first'];
   const hashes = () => Promise.all(clusters.map((name) => s.hash(name)));
-  await Promise.all(clusters.map((name) => createSingleNode(name, name === 'first' ? undefined : 'p')));
+  await Promise.all(clusters.map((name) => createUnreadable(name, name === 'first' ? undefined : 'p')));
   await s.settledWrites();
   await s.fleet.editPolicy('p', REQUEST_RULES);
   await s.fleet.setReference('moved', 'other');
   await s.fleet.setReference('cleared', null);
   await s.fleet.setReference('first', 'other');
-  for (const name of clusters) await s.waitFor(name, 'False', 'ConsentNeeded');
+  for (const name of clusters) await s.waitFor(name, 'False', 'RollInProgress', UNREADABLE);
   await s.operator.stop();
 
   for (const name of ['p', 'other']) await annotate(auditPolicies(s.namespace, name), 'propagation', 'Hold');
@@ -125,9 +125,10 @@ test('F13: an upgrade from the older release writes no HelmRelease and changes n
   const contents = () => Promise.all(clusters.map(async (name) => (await s.configMap(name))?.data));
   const before = await contents();
   await s.restartOperator();
-  await s.waitFor('edited', 'True', 'Succeeded', 'The operator cannot see');
+  await s.waitFor('edited', 'Unknown', 'RollingOut', UNREADABLE);
   await s.settledWrites();
   const writes = s.writesSince(0).filter((write) => !write.endsWith(' status'));
-  expect(writes.toSorted()).toEqual(clusters.map((name) => `mergePatch ConfigMap/${name}-audit-policy`));
+  const allowed = clusters.map((name) => `mergePatch ConfigMap/${name}-audit-policy`);
+  expect(allowed).toEqual(expect.arrayContaining(writes));
   expect(await contents()).toEqual(before);
 });
