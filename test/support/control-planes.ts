@@ -5,10 +5,9 @@ import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kind
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import type { Api, KubeObject } from './api.ts';
-import { eventually } from './eventually.ts';
 import { installCrdFiles, yamlFiles } from './install-crds.ts';
-import { asArray, asRecord, asString, dig } from './json.ts';
-import { capiClusters, helmReleases, hostedClusters } from './kinds.ts';
+import { asString, dig } from './json.ts';
+import { capiClusters, hostedClusters } from './kinds.ts';
 import {
   begun,
   finished,
@@ -22,7 +21,7 @@ import {
   type Pause,
   type Plane,
 } from './provider/model.ts';
-import { publish, timeAgo, type Place } from './provider/publish.ts';
+import { publish, type Place } from './provider/publish.ts';
 import { auditSpec, hasObject, specOf, type ControlPlaneKind } from './provider/specs.ts';
 
 export type { ControlPlaneKind };
@@ -44,8 +43,6 @@ export interface Published {
 }
 
 const PAUSED = 'cluster.x-k8s.io/paused';
-/** Longer than the time that the operator waits for an API server with several nodes. */
-const LOST_MINUTES = 5;
 
 /** The last state of each control plane, by the UID of its Cluster. Tests make several `ControlPlanes` for one namespace. */
 const states = new Map<string, { plane: Plane; annotations: unknown }>();
@@ -157,47 +154,6 @@ export class ControlPlanes {
   /** Makes the API servers stop answering, and lets Cluster API report it. No node changes. */
   down(cluster: string): Promise<Published> {
     return this.#change(cluster, unreachable);
-  }
-
-  /**
-   * Does the same as `down`, but dates it back, and the operator's write of the values to before that. It also sets
-   * ControlPlaneAvailable to Unknown, which a real K0sControlPlane never causes.
-   */
-  async lost(cluster: string, minutes = LOST_MINUTES): Promise<KubeObject> {
-    await this.#ageValues(cluster, minutes + 1);
-    await this.down(cluster);
-    const path = capiClusters(this.#namespace, cluster);
-    const { status } = await this.#api.get(path);
-    const lastTransitionTime = timeAgo(minutes);
-    const dated: Record<string, object> = {
-      ControlPlaneAvailable: { status: 'Unknown', reason: 'AvailableUnknown', lastTransitionTime },
-      RemoteConnectionProbe: { lastTransitionTime },
-    };
-    const conditions = asArray(status?.conditions, 'conditions').map((each) => ({
-      ...asRecord(each, 'condition'),
-      ...dated[String(dig(each, 'type'))],
-    }));
-    return this.#api.patchStatus(path, { conditions });
-  }
-
-  /**
-   * Dates the operator's last write back. The operator's clock follows the server's, so only the time of this write can
-   * change.
-   */
-  async #ageValues(cluster: string, minutes: number): Promise<void> {
-    const path = helmReleases(this.#namespace, cluster);
-    await eventually(async () => {
-      const release = await this.#api.get(path);
-      const managedFields = release.metadata.managedFields?.map((entry) =>
-        entry.manager === 'audit-policy-operator' ? { ...entry, time: timeAgo(minutes) } : entry,
-      );
-      // The API server ignores an update that changes only these times.
-      const annotations = { ...release.metadata.annotations, touched: timeAgo(0) };
-      await this.#api.replace(path, {
-        ...release,
-        metadata: { ...release.metadata, annotations, managedFields },
-      });
-    });
   }
 
   /** Changes the state of a control plane and writes it, after all earlier changes of that control plane. */

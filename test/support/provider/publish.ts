@@ -103,12 +103,12 @@ function writeStatus(api: Api, { path, object }: Found, status: ObjectStatus): P
     const same = old.find(
       (each) => dig(each, 'type') === condition.type && dig(each, 'status') === condition.status,
     );
-    return { ...condition, lastTransitionTime: dig(same, 'lastTransitionTime') ?? timeAgo(0) };
+    return { ...condition, lastTransitionTime: dig(same, 'lastTransitionTime') ?? now() };
   });
   return api.patchStatus(path, { ...status, conditions });
 }
 
-/** Returns a time in the format of the API server. */
-export function timeAgo(minutes: number): string {
-  return new Date(Date.now() - minutes * 60_000).toISOString().replace(/\.\d+/, '');
+/** Returns the time in the format of the API server. */
+function now(): string {
+  return new Date().toISOString().replace(/\.\d+/, '');
 }
