@@ -131,8 +131,13 @@ export function withoutWords(end: EndState, history: History): unknown {
     );
   // Version 0.1.0 did not record changes.
   const noted = JSON.stringify(maps, (key, value: unknown) => (key === CHANGES ? undefined : value));
+  const kept = JSON.parse(noted) as Json;
+  // Before version 0.3.0, a removal of the policy did not record the HelmRelease.
+  delete asRecord(dig(kept, 'cleared-audit-policy', 'annotations'), 'annotations')[
+    'auditpolicy.dev/helmrelease-before'
+  ];
   const state = {
-    maps: JSON.parse(noted) as Json,
+    maps: kept,
     releases,
     revisions,
     deployments: reasons(deployments),
