@@ -126,7 +126,9 @@ function failureAdvice(cluster: Assessment): (string | undefined)[] {
       ? 'Repair the cluster, or name a policy again.'
       : `${correctionAdvice(cluster)} This cluster gets the correction first.`;
   const quote = helmRelease?.failure && `Flux says: ${helmRelease.failure}.`;
-  if (flux !== 'rolledBack') return [quote, nodeSentence(cluster), correct];
+  // While Flux retries, its words come and go with each attempt, and each new message is a write.
+  if (flux !== 'rolledBack')
+    return [helmRelease?.isRetried ? undefined : quote, nodeSentence(cluster), correct];
   const timeout = helmRelease?.isTimeout
     ? `If the nodes only need more time, raise spec.timeout of HelmRelease "${helmRelease.name}".`
     : undefined;
