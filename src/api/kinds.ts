@@ -38,11 +38,6 @@ export const MACHINE_VERSIONS: readonly [Resource, ...Resource[]] = [
   namespaced(`${CAPI_GROUP}/v1beta2`, 'machines', 'Machine'),
   namespaced(`${CAPI_GROUP}/v1beta1`, 'machines', 'Machine'),
 ];
-/** The hosted control planes of k0smotron. Newest first. */
-export const K0SMOTRON_CLUSTER_VERSIONS: readonly [Resource, ...Resource[]] = [
-  namespaced('k0smotron.io/v1beta2', 'clusters', 'Cluster'),
-  namespaced('k0smotron.io/v1beta1', 'clusters', 'Cluster'),
-];
 
 export const CONFIG_MAPS = namespaced('v1', 'configmaps', 'ConfigMap');
 export const EVENTS = namespaced('v1', 'events', 'Event');

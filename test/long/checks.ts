@@ -93,7 +93,7 @@ export const CHECKS: readonly Check[] = [
     script: 'rollout-model.ts',
     what: 'the promises of a rollout hold in 20,000 random histories, in memory',
     isSeeded: true,
-    minutes: '7 min',
+    minutes: '45 min',
   },
   {
     name: 'fail-over',

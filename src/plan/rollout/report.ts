@@ -1,6 +1,6 @@
 import { ANNOTATION_REQUESTED_AT, isObjectName } from '../../api/names.ts';
 import type { Reason } from '../../api/reasons.ts';
-import { timeText } from '../../text/format.ts';
+import { count, timeText } from '../../text/format.ts';
 import type { Assessment } from '../assess.ts';
 import {
   canBeSeen,
@@ -105,7 +105,7 @@ export function failureCause(cluster: Assessment): string {
   const lost = lostClause(cluster);
   if (lost !== undefined) return `its ${lost}`;
   return nodes === 'changing'
-    ? `it has not finished in ${Math.round(deadlineMs / 60_000)} minutes`
+    ? `it has not finished in ${count(Math.round(deadlineMs / 60_000), 'minute')}`
     : 'it has not reached all nodes';
 }
 
@@ -174,7 +174,7 @@ export function obstacleOf(cluster: Assessment): string | undefined {
   const { capiCluster, elapsed, helmRelease, rollout, settings } = cluster;
   const { nodes, phase, spec } = rollout;
   if (helmRelease?.suspended && spec !== 'revision')
-    return `HelmRelease "${helmRelease.name}" is suspended. ${resumeAdvice(cluster)}`;
+    return `HelmRelease "${helmRelease.name}" is suspended. ${resumeWarning(cluster) ?? 'Resume it.'}`;
   if (helmRelease?.waitsFor !== undefined && spec !== 'revision')
     return `Flux has not tried it: ${helmRelease.waitsFor}.`;
   const paused = pauseSentence(cluster);
@@ -199,13 +199,6 @@ export function obstacleOf(cluster: Assessment): string | undefined {
     unknown,
     `Flux has not finished it in time. Check HelmRelease "${helmRelease?.name ?? ''}", and that helm-controller runs.`,
   );
-}
-
-/** A cluster that is resumed starts the revision in its values. */
-function resumeAdvice(cluster: Assessment): string {
-  return cluster.fleet?.recorded?.halt === undefined
-    ? 'Resume it.'
-    : `The revision is halted, so do not resume it yet. ${correctionAdvice(cluster)}`;
 }
 
 /** Warns against resuming a HelmRelease if Flux would then apply a halted revision; undefined if it would not. */

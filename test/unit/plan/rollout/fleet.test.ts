@@ -122,3 +122,8 @@ test.each<[boolean, string, Observed]>([
 ])('counts against the concurrency limit is %s: %s', (takesSlot, _, given) =>
   expect(memberOf(given)?.takesSlot).toBe(takesSlot),
 );
+
+test('a cluster that failed with the last edit does not take the place of a deleted canary', () => {
+  const failed = cluster(healthy(), { record: [`${OLD}/failed`], desired: NEW });
+  expect(gate(member('ns/c', failed), [], CANARY)).toBe('lostCanary');
+});

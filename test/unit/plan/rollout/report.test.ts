@@ -63,7 +63,7 @@ test.each<[string, Observed, string]>([
   [
     'suspended with a halted revision that cannot be reverted',
     cluster(healthy(), { ...suspended, ...halted, record: [`${NEW}/rolling`, `${OLD}/failed`] }),
-    `${ROLLING} HelmRelease "c" is suspended. The revision is halted, so do not resume it yet. Correct the policy.`,
+    `${ROLLING} HelmRelease "c" is suspended. Do not resume it yet: Flux would apply hash ${NEW}, which has broken a cluster.`,
   ],
   [
     'a missing permission',
