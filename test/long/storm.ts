@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
+import { HELM_RELEASES } from '../../src/api/kinds.ts';
+import { metaOf } from '../../src/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type KubeObject } from '../support/api.ts';
@@ -16,19 +18,33 @@ import { installCrds } from '../support/install-crds.ts';
 import { installRbac, OPERATOR_NAMESPACE, operatorKubeconfig } from '../support/install-rbac.ts';
 import { dig } from '../support/json.ts';
 import * as paths from '../support/kinds.ts';
+import { createTestClient, startReflector, stopReflectors } from '../support/kube-client.ts';
+import { asObject } from '../support/kube-object.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { buildProgram, OperatorProcess } from '../support/operator-process.ts';
 import { untilQuiet } from '../support/quiet.ts';
+import { ChangeLog, KINDS, mostAtOnce } from './storm/changes.ts';
 
 /**
  * Disturbs a fleet in many ways at once. Users edit, rename and delete, vandals tamper, and two replicas of the built program are killed,
- * frozen and cut off. After each round, the fleet must match a model that knows only the changes of the users.
- * `node test/long/storm.ts [--seed N] [--calm]`; `--calm` spares the processes, so that their memory shows a whole life.
+ * frozen and cut off. After each round, the fleet must match a model that knows only the changes of the users. At no time may more
+ * clusters change than the concurrency limit allows.
+ * `node test/long/storm.ts [--seed N] [--clusters N] [--rounds N] [--calm]`; `--calm` spares the processes, so that their memory shows a
+ * whole life.
  */
-const { values: args } = parseArgs({ options: { seed: { type: 'string' }, calm: { type: 'boolean' } } });
+const { values: args } = parseArgs({
+  options: {
+    seed: { type: 'string' },
+    clusters: { type: 'string' },
+    rounds: { type: 'string' },
+    calm: { type: 'boolean' },
+  },
+});
 const SEED = Number(args.seed ?? process.env.AUDIT_POLICY_TEST_SEED ?? Math.trunc(Math.random() * 2 ** 31));
-const CLUSTERS = Number(process.env.AUDIT_POLICY_TEST_CLUSTERS ?? 300);
-const ROUNDS = Number(process.env.AUDIT_POLICY_TEST_ROUNDS ?? 4);
+const CLUSTERS = Number(args.clusters ?? process.env.AUDIT_POLICY_TEST_CLUSTERS ?? 300);
+const ROUNDS = Number(args.rounds ?? process.env.AUDIT_POLICY_TEST_ROUNDS ?? 4);
+/** The default of `--max-concurrent-changes`. */
+const LIMIT = Math.max(10, Math.floor(CLUSTERS / 100));
 const POLICIES = 12;
 const LANES = 8;
 const IDLE_MS = 30_000;
@@ -91,11 +107,8 @@ interface Cluster {
   policy: string | null;
   /** Whether the cluster had a policy at the end of the last round, and no user has removed it since. */
   mustKeep: boolean;
-  /**
-   * Shows whether the current HelmRelease was ever without a reference (`without`), or the ClusterDeployment was created again (`remade`).
-   * After both, the operator treats its own ConfigMap as foreign, so the storm does only one of them.
-   */
-  past: 'plain' | 'without' | 'remade';
+  /** Whether a vandal has removed the reference from the present HelmRelease. The operator restores it only a few times. */
+  hasLostReference: boolean;
 }
 
 interface Deployed {
@@ -114,6 +127,20 @@ const namespace = await createNamespace(api, 'storm');
 const users = fleet(api, namespace);
 const flux = fluxStandIn(api).run({ namespace, intervalMs: 500, upgradeMs: 100 });
 
+/** Whether Cluster API knows a cluster, also while its HelmRelease has no status. It knows every second one of the first fleet. */
+const hasCluster = (name: string) => /[02468]$/.test(name);
+const changeLog = new ChangeLog(hasCluster);
+const direct = createTestClient(controlPlane.kubeconfig, 'witness');
+startReflector({
+  listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace }),
+  project: (raw) => {
+    changeLog.note(asObject(raw));
+    return metaOf(raw);
+  },
+}).store.subscribe(({ after, key }) => {
+  if (after === undefined) changeLog.noteDeletion(key.slice(namespace.length + 1));
+});
+
 const lease = ['--leader-elect', '--lease-duration', '6s', '--renew-deadline', '4s', '--retry-period', '1s'];
 const start = () =>
   new OperatorProcess(program, proxy.kubeconfig, namespace, [
@@ -131,14 +158,22 @@ let least = 0;
 /** Returns the operators' writes, except those of Events and the Lease. */
 const written = () => proxy.writes.filter(({ kind }) => kind !== 'events' && kind !== 'leases');
 
-async function create(cluster: Cluster): Promise<void> {
-  await users.createRelease(cluster.name, { replicas: 3 });
-  await users.createDeployment(cluster.name, { auditPolicy: cluster.policy });
+async function create({ name, policy }: Cluster): Promise<void> {
+  if (hasCluster(name))
+    await api.create(paths.capiClusters(namespace), {
+      apiVersion: 'cluster.x-k8s.io/v1beta2',
+      kind: 'Cluster',
+      metadata: { name, labels: { 'helm.toolkit.fluxcd.io/name': name } },
+      spec: { paused: false },
+    });
+  await users.createRelease(name, { replicas: 3 });
+  await users.createDeployment(name, { auditPolicy: policy });
 }
 
 async function remove({ name }: Cluster): Promise<void> {
   await api.delete(paths.clusterDeployments(namespace, name));
   await api.delete(paths.helmReleases(namespace, name));
+  if (hasCluster(name)) await api.delete(paths.capiClusters(namespace, name));
 }
 
 async function setPolicy(name: string, content: Content | 'deleted'): Promise<void> {
@@ -181,22 +216,21 @@ async function change(
     case 'refer':
     case 'clear':
       cluster.policy = step.do === 'clear' ? null : `p${step.policy}`;
-      if (step.do === 'clear') Object.assign(cluster, { mustKeep: false, past: 'without' });
+      if (step.do === 'clear') cluster.mustKeep = false;
       await users.setReference(cluster.name, cluster.policy);
       return;
     case 'rename':
       await remove(cluster);
-      Object.assign(cluster, { name: `${cluster.name}x`, mustKeep: false, past: 'plain' });
+      Object.assign(cluster, { name: `${cluster.name}x`, mustKeep: false, hasLostReference: false });
       return create(cluster);
     case 'remakeDeployment':
-      if (cluster.past === 'without') return;
-      cluster.past = 'remade';
-      await api.delete(paths.clusterDeployments(namespace, cluster.name));
-      await users.createDeployment(cluster.name, { auditPolicy: cluster.policy });
-      return;
+      return changeLog.whileOrphaned(cluster.name, async () => {
+        await api.delete(paths.clusterDeployments(namespace, cluster.name));
+        return users.createDeployment(cluster.name, { auditPolicy: cluster.policy });
+      });
     case 'remakeRelease':
       await api.delete(release);
-      Object.assign(cluster, { mustKeep: false, past: 'plain' });
+      Object.assign(cluster, { mustKeep: false, hasLostReference: false });
       await users.createRelease(cluster.name, { replicas: 1 });
       return;
     case 'deleteMap':
@@ -206,10 +240,10 @@ async function change(
     case 'stripMap':
       return vandalise(cluster, { metadata: { labels: null, ownerReferences: null } });
     case 'dropReference':
-      if (cluster.past !== 'plain') return;
+      if (cluster.hasLostReference) return;
       // While the policy is refused or missing, the operator does not put the reference back.
-      Object.assign(cluster, { past: 'without', mustKeep: false });
-      await api.mergePatch(release, { spec: { values: { audit: null } } });
+      Object.assign(cluster, { hasLostReference: true, mustKeep: false });
+      changeLog.noteForeignWrite(await api.mergePatch(release, { spec: { values: { audit: null } } }));
       return;
     case 'editRelease':
       await api.mergePatch(release, { spec: { values: { replicas: step.pauseMs } } });
@@ -240,7 +274,8 @@ async function strike({
 
 /** Deletes the objects of owners that no longer exist, like the garbage collector of a real cluster. */
 async function collectGarbage(): Promise<void> {
-  const uids = new Set((await api.list(paths.helmReleases(namespace))).map(({ metadata }) => metadata.uid));
+  const lists = [paths.helmReleases, paths.capiClusters].map((kind) => api.list(kind(namespace)));
+  const uids = new Set((await Promise.all(lists)).flat().map(({ metadata }) => metadata.uid));
   for (const { metadata } of await api.list(paths.configMaps(namespace))) {
     const { uid, resourceVersion, ownerReferences: owners = [] } = metadata;
     if (owners.length === 0 || owners.some((owner) => uids.has(String(dig(owner, 'uid'))))) continue;
@@ -308,6 +343,23 @@ async function settle(): Promise<void> {
   before = now;
 }
 
+/** Prints how many clusters were changing at one time, and checks those that the limit applies to. */
+function checkLimit(): void {
+  const changes = changeLog.changes();
+  const ofKind = (kind: string) => changes.filter((change) => change.kind === kind);
+  for (const kind of KINDS)
+    console.log(
+      `${kind}: ${ofKind(kind).length} changes, at most ${mostAtOnce(ofKind(kind)).length} at once`,
+    );
+  console.log(`all kinds: at most ${mostAtOnce(changes).length} at once`);
+  const most = mostAtOnce(ofKind('limited'));
+  assert.notEqual(most.length, 0, 'the watch has seen no change');
+  const lines = most.map(
+    ({ begin, end, hash, name }) => `${name} to ${String(hash)}, versions ${begin} to ${end}`,
+  );
+  assert.ok(most.length <= LIMIT, `${most.length} clusters were changing at once\n${lines.join('\n')}`);
+}
+
 const started = performance.now();
 const seconds = () => `${((performance.now() - started) / 1000).toFixed(0).padStart(5)} s`;
 async function printMemory(): Promise<void> {
@@ -325,7 +377,7 @@ console.log(`seed ${SEED}, ${CLUSTERS} clusters, ${ROUNDS} rounds`);
 try {
   for (let i = 0; i < POLICIES; i++) await setPolicy(`p${i}`, i % 2 === 0 ? 'metadata' : 'request');
   for (let i = 0; i < CLUSTERS; i++) {
-    clusters.push({ name: `c${i}`, policy: `p${i % POLICIES}`, mustKeep: false, past: 'plain' });
+    clusters.push({ name: `c${i}`, policy: `p${i % POLICIES}`, mustKeep: false, hasLostReference: false });
     await create(clusters[i]!);
   }
   await settle();
@@ -355,6 +407,7 @@ try {
     await settle();
     console.log(`${seconds()}  round ${round} has settled as wished`);
   }
+  checkLimit();
   const length = await untilQuiet(api, COUNTS_MS, () => written().length);
   await sleep(IDLE_MS);
   const late = written().slice(length);
@@ -378,6 +431,8 @@ try {
 } finally {
   clearInterval(memory);
   await Promise.all(replicas.map((replica) => replica.kill()));
+  await stopReflectors();
+  direct.close();
   await flux.stop();
   await proxy.close();
   api.close();

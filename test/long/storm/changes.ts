@@ -1,0 +1,118 @@
+import type { KubeObject } from '../../support/api.ts';
+import { dig } from '../../support/json.ts';
+
+/**
+ * How the concurrency limit treats a change of `audit.policyRef`.
+ * - `limited`: it needs a free slot
+ * - `installation`: the first reference in a HelmRelease without a Cluster. The operator may have read it before Flux installed it.
+ * - `restoration`: the operator writes a reference again that another writer has removed
+ * - `orphaned`: the ClusterDeployment was deleted meanwhile, which frees its slot
+ */
+export const KINDS = ['limited', 'installation', 'restoration', 'orphaned'] as const;
+export type Kind = (typeof KINDS)[number];
+
+/** The time from the operator's write until Flux has applied it, in resource versions. All kinds share their order. */
+export interface Change {
+  name: string;
+  hash: unknown;
+  kind: Kind;
+  begin: number;
+  end: number;
+}
+
+interface ReleaseState {
+  name: string;
+  uid: string;
+  version: number;
+  generation: number;
+  appliedGeneration: number;
+  hash: unknown;
+}
+
+/** Finds the operator's changes in the history of the HelmReleases. It reads none of the operator's own records. */
+export class ChangeLog {
+  readonly #states = new Map<string, ReleaseState[]>();
+  readonly #deletions = new Map<string, number>();
+  readonly #foreignWrites = new Set<number>();
+  readonly #orphaned: { name: string; begin: number; end: number }[] = [];
+  readonly #hasCluster: (name: string) => boolean;
+  #version = 0;
+
+  /** @param hasCluster whether Cluster API knows a cluster */
+  constructor(hasCluster: (name: string) => boolean) {
+    this.#hasCluster = hasCluster;
+  }
+
+  /** Adds a state of a HelmRelease. Must be called for every state, in their order. */
+  note(release: KubeObject): void {
+    const { generation = 0, name, uid } = release.metadata;
+    this.#version = versionOf(release);
+    const states = this.#states.get(name) ?? [];
+    this.#states.set(name, states);
+    states.push({
+      name,
+      uid,
+      version: this.#version,
+      generation,
+      appliedGeneration: Number(dig(release, 'status', 'observedGeneration') ?? 0),
+      hash: dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash'),
+    });
+  }
+
+  /** Records that the watch has shown the deletion of a HelmRelease. */
+  noteDeletion(name: string): void {
+    const last = this.#states.get(name)?.at(-1);
+    if (last !== undefined) this.#deletions.set(last.uid, this.#version);
+  }
+
+  /** Records that this state of a HelmRelease does not come from the operator. */
+  noteForeignWrite(release: KubeObject): void {
+    this.#foreignWrites.add(versionOf(release));
+  }
+
+  /** Runs a function that deletes a ClusterDeployment and returns its successor. */
+  async whileOrphaned(name: string, recreate: () => Promise<KubeObject>): Promise<void> {
+    const begin = this.#version;
+    this.#orphaned.push({ name, begin, end: versionOf(await recreate()) });
+  }
+
+  changes(): Change[] {
+    return [...this.#states.values()].flatMap((states) => this.#changesOf(states));
+  }
+
+  #changesOf(states: readonly ReleaseState[]): Change[] {
+    const changes: Change[] = [];
+    const written = new Set<string>();
+    for (const [index, { generation, hash, name, uid, version: begin }] of states.entries()) {
+      const before = states[index - 1];
+      if (before?.uid !== uid || before.hash === hash || this.#foreignWrites.has(begin)) continue;
+      const last = states
+        .slice(index)
+        .find((next) => next.uid === uid && (next.hash !== hash || next.appliedGeneration >= generation));
+      const end = last?.version ?? this.#deletions.get(uid) ?? Infinity;
+      let kind: Kind = 'limited';
+      if (this.#orphaned.some((gap) => gap.name === name && gap.begin < end && begin < gap.end))
+        kind = 'orphaned';
+      if (hash !== undefined && changes.at(-1)?.hash === hash) kind = 'restoration';
+      if (!written.has(uid) && !this.#hasCluster(name)) kind = 'installation';
+      written.add(uid);
+      changes.push({ name, hash, kind, begin, end });
+    }
+    return changes;
+  }
+}
+
+/** Returns the largest group of changes that were in progress at one time. */
+export function mostAtOnce(changes: readonly Change[]): Change[] {
+  let most: Change[] = [];
+  let open: Change[] = [];
+  for (const change of changes.toSorted((a, b) => a.begin - b.begin)) {
+    open = [...open.filter(({ end }) => end > change.begin), change];
+    if (open.length > most.length) most = open;
+  }
+  return most;
+}
+
+function versionOf({ metadata }: KubeObject): number {
+  return Number(metadata.resourceVersion);
+}
