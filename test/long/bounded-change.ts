@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
 import { metaOf } from '../../src/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
@@ -19,12 +20,14 @@ import { buildProgram, OperatorProcess } from '../support/operator-process.ts';
 import { ChangesSeen } from './bounded-change/changes-seen.ts';
 
 /**
- * Tests F15 in full with the built program and its default of `--max-concurrent-changes`: `node test/long/bounded-change.ts`. One policy of
- * 1,000 clusters is edited. During a second edit, the program is killed and started again several times. A watch sees every state of the
- * API server in order. The exit status is 1 if more clusters than allowed change in any of these states.
+ * Tests F15 in full with the built program and its default of `--max-concurrent-changes`. One policy of 1,000 clusters is edited. During a
+ * second edit, the program is killed and started again several times. A watch sees every state of the API server in order. The exit status
+ * is 1 if more clusters than allowed change in any of these states.
+ * `node test/long/bounded-change.ts [--clusters N]`
  */
-const CLUSTERS = 1_000;
-const MOST = 10;
+const { values } = parseArgs({ options: { clusters: { type: 'string', default: '1000' } } });
+const CLUSTERS = Number(values.clusters);
+const MOST = Math.max(10, Math.floor(CLUSTERS / 100));
 const KILLS = 5;
 /** Memory target of docs/performance.md. */
 const MEMORY_TARGET_MIB = 200;

@@ -12,6 +12,7 @@ import { installControlPlaneCrds, type ControlPlaneKind } from '../support/contr
 import { eventually } from '../support/eventually.ts';
 import { FaultProxy } from '../support/fault-proxy/index.ts';
 import { deploymentManifest, fleet, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts';
+import { fluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrds } from '../support/install-crds.ts';
 import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
 import { asArray, asRecord, dig } from '../support/json.ts';
@@ -161,6 +162,8 @@ try {
     const wave = { 'auditpolicy.dev/wave': String(waveOf(name)) };
     await api.create(clusterDeployments(namespace), deploymentManifest(name, { auditPolicy: 'p' }, wave));
     await clusters.createRelease(name);
+    // Cluster API knows the cluster, so its first policy waits until Flux has tried the values.
+    await fluxStandIn(api).settle(namespace, name);
   });
   await allHave('da099788');
   console.log(`${count} clusters have their first policy`);
