@@ -74,8 +74,7 @@ export class EvidenceReader {
     const known = this.#known.get(deployment.key);
     const last = known?.subject === subject ? { ...observed, evidence: known.evidence } : undefined;
     // A change waits for the nodes of an unhealthy control plane, so they are followed until it is healthy.
-    const isWaiting =
-      desiredHash(observed) !== valuesHash(observed) && healthProblem(this.lastKnown(observed)) !== undefined;
+    const isWaiting = desiredHash(observed) !== valuesHash(observed) && healthProblem(observed) !== undefined;
     if (last !== undefined && !isBeforeWrite && !isWaiting && isAtRest(last)) return last;
     const record = recordOf(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);

@@ -78,12 +78,14 @@ export async function playHistory(
     while (model.now < 6) await minute();
     for (const [id, cluster] of fleet.entries()) cluster.traits = traits[id] ?? cluster.traits;
 
-    for (const until = model.now + 40 + upTo(120); model.now < until; await minute()) {
-      if (!chance(0.14)) continue;
-      const [name, event] = pick(Object.entries(EVENTS));
-      const cluster = pick(clusters());
-      log(`${name} (${cluster.name})`);
-      event(play, cluster);
+    for (const until = model.now + 40 + upTo(120); model.now < until;) {
+      if (chance(0.14)) {
+        const [name, event] = pick(Object.entries(EVENTS));
+        const cluster = pick(clusters());
+        log(`${name} (${cluster.name})`);
+        event(play, cluster);
+      }
+      await minute();
     }
 
     // No more events happen. The operator must come to rest, even if clusters are broken.

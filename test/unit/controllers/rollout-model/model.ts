@@ -340,8 +340,10 @@ function watchInto(cache: ClusterStore): MemoryApi['onChange'] {
   const sinks = new Map(
     mapPlannedKinds(cache, ([{ plural }], store, project) => [
       plural,
-      (key: string, object: JsonObject | undefined) =>
-        void (object ? store.upsert(project(object)) : store.remove(key)),
+      (key: string, object: JsonObject | undefined) => {
+        if (object) store.upsert(project(object));
+        else store.remove(key);
+      },
     ]),
   );
   return (path, object) => {
