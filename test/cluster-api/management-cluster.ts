@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBinaries } from '../control-plane/build.ts';
 import { upstreamCrds } from '../control-plane/crds.ts';
@@ -19,6 +20,8 @@ export interface ManagementCluster {
   /** A client with administrator's permissions. */
   readonly api: Api;
   readonly managers: Readonly<Record<ManagerName, Manager>>;
+  /** Keeps helm-controller from running during `action`, so that no new values are applied. Calls may overlap. */
+  whileFluxIsFrozen(action: () => Promise<void>): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -47,10 +50,22 @@ export async function startManagementCluster(dataDir: string): Promise<Managemen
     managers[files.name] = await installManager(files, controlPlane, api);
   await Promise.all(Object.values(managers).map((manager) => manager.start()));
   const helmController = await startHelmController(controlPlane);
+  const fluxPid = Number(readFileSync(join(controlPlane.dir, 'helm-controller.pid'), 'utf8'));
+  let freezes = 0;
   return {
     controlPlane,
     api,
     managers,
+    async whileFluxIsFrozen(action) {
+      freezes += 1;
+      process.kill(fluxPid, 'SIGSTOP');
+      try {
+        await action();
+      } finally {
+        freezes -= 1;
+        if (freezes === 0) process.kill(fluxPid, 'SIGCONT');
+      }
+    },
     async stop() {
       api.close();
       await Promise.all([helmController, ...Object.values(managers)].map((program) => program.stop()));

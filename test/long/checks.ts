@@ -56,9 +56,9 @@ export const CHECKS: readonly Check[] = [
   {
     name: 'cluster-api',
     script: 'cluster-api.ts',
-    what: 'under the real Cluster API, each Machine gets the right policy and flags; needs Linux',
+    what: 'under the real Cluster API, Machines get the right policy, and a bad edit breaks one cluster; needs Linux',
     isSeeded: false,
-    minutes: '13 min',
+    minutes: '25 min',
   },
   {
     name: 'true-durations',

@@ -22,7 +22,11 @@ import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
 const MAX_CONCURRENT_SCENARIOS = 5;
 
 /** Runs a scenario in a namespace of its own, prints its record, and returns whether it passed. */
-async function run(management: ManagementCluster, scenario: Scenario): Promise<boolean> {
+async function run(
+  management: ManagementCluster,
+  scenario: Scenario,
+  untilAlone: () => Promise<void>,
+): Promise<boolean> {
   const file = join(management.controlPlane.dir, `scenario-${scenario.name}.log`);
   const started = performance.now();
   const record = (text: string): void => {
@@ -33,7 +37,7 @@ async function run(management: ManagementCluster, scenario: Scenario): Promise<b
   let hasPassed = true;
   try {
     await fleet.start(scenario.operator);
-    await scenario.run(fleet);
+    await scenario.run(fleet, untilAlone);
   } catch (error) {
     hasPassed = false;
     record(inspect(error));
@@ -47,16 +51,15 @@ async function run(management: ManagementCluster, scenario: Scenario): Promise<b
 /** Returns the names of the scenarios that failed. */
 async function runAll(management: ManagementCluster, scenarios: readonly Scenario[]): Promise<string[]> {
   const failed: string[] = [];
-  const drain = async (queue: Scenario[]): Promise<void> => {
+  const queue = [...scenarios];
+  const workers: Promise<void>[] = Array.from({ length: MAX_CONCURRENT_SCENARIOS }, async (_, own) => {
+    const untilAlone = async (): Promise<void> => {
+      await Promise.all(workers.toSpliced(own, 1));
+    };
     for (let next = queue.shift(); next !== undefined; next = queue.shift())
-      if (!(await run(management, next))) failed.push(next.name);
-  };
-  const shared = scenarios.filter(({ isExclusive }) => isExclusive !== true);
-  await Promise.all(Array.from({ length: MAX_CONCURRENT_SCENARIOS }, () => drain(shared)));
-  for (const scenario of scenarios.filter(({ isExclusive }) => isExclusive === true)) {
-    await drain([scenario]);
-    await Promise.all(Object.values(management.managers).map((manager) => manager.start()));
-  }
+      if (!(await run(management, next, untilAlone))) failed.push(next.name);
+  });
+  await Promise.all(workers);
   return failed;
 }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { parse } from 'yaml';
+import { CLUSTER_CONDITION, type Reason } from '../../../src/api/reasons.ts';
 import { pathOf, referenceTo } from '../../cluster-api/kinds.ts';
 import type { Node } from '../../cluster-api/kubeadm.ts';
 import type { KubeObject } from '../../support/api.ts';
@@ -35,6 +36,7 @@ export interface Machine {
 }
 
 const AUDIT_DIR = '/etc/kubernetes/audit/';
+const NODE_CONDITIONS = ['Available', 'MachinesReady', 'MachinesUpToDate'];
 
 /** A cluster as its user manages it: a ClusterDeployment and a HelmRelease. */
 export class Cluster {
@@ -86,9 +88,9 @@ export class Cluster {
     await this.#patchDeployment({ spec: { auditPolicy: null } });
   }
 
-  /** Annotates the ClusterDeployment. */
-  async annotate(key: string, value: string): Promise<void> {
-    this.#record(`annotate with ${key}=${value}`);
+  /** Annotates the ClusterDeployment; null removes the annotation. */
+  async annotate(key: string, value: string | null): Promise<void> {
+    this.#record(value === null ? `remove the annotation ${key}` : `annotate with ${key}=${value}`);
     await this.#patchDeployment({ metadata: { annotations: { [key]: value } } });
   }
 
@@ -127,6 +129,40 @@ export class Cluster {
   /** Returns the hash that the operator has written into the values of the HelmRelease. */
   async hashInValues(): Promise<unknown> {
     return dig(await this.#release(), 'spec', 'values', 'audit', 'policyRef', 'hash');
+  }
+
+  /** Returns the generation of the HelmRelease, which every write of the values raises. */
+  async releaseGeneration(): Promise<number | undefined> {
+    return (await this.#release()).metadata.generation;
+  }
+
+  async untilValuesName({ hash }: Revision): Promise<void> {
+    await until(async () => assert.equal(await this.hashInValues(), hash, `the values of ${this.name}`));
+    this.#record(`the values name hash ${hash}`);
+  }
+
+  async untilFluxIsReady(): Promise<void> {
+    await until(async () => assertTrue(await this.#release(), 'Ready'));
+  }
+
+  /** Checks that the Cluster's conditions on its control plane are True, however old they are. */
+  async assertLooksHealthy(): Promise<void> {
+    const cluster = await this.#fleet.api.get(pathOf('Cluster', this.#fleet.namespace, this.name));
+    for (const type of NODE_CONDITIONS.map((each) => `ControlPlane${each}`))
+      assert.equal(dig(conditionOf(cluster, type), 'status'), 'True', `${type} of Cluster ${this.name}`);
+  }
+
+  /** Waits until the operator's condition has this reason and message, and records it. */
+  async untilCondition(reason: Reason, message = /^/): Promise<void> {
+    const path = clusterDeployments(this.#fleet.namespace, this.name);
+    const found = await until(async () => {
+      const condition = conditionOf(await this.#fleet.api.get(path), CLUSTER_CONDITION);
+      const text = `${String(dig(condition, 'reason'))}: ${String(dig(condition, 'message'))}`;
+      assert.ok(text.startsWith(`${reason}:`), `${this.name} is not ${reason}, but ${text}`);
+      assert.match(text, message);
+      return text;
+    });
+    this.#record(found);
   }
 
   async machines(): Promise<Machine[]> {
@@ -171,7 +207,7 @@ export class Cluster {
     const machines = await until(async () => {
       assertTrue(await this.#release(), 'Ready');
       const controlPlane = await this.#controlPlane();
-      for (const type of ['Available', 'MachinesReady', 'MachinesUpToDate']) assertTrue(controlPlane, type);
+      for (const type of NODE_CONDITIONS) assertTrue(controlPlane, type);
       assert.equal(controlPlane.status?.readyReplicas, this.#options.replicas, 'ready Machines');
       return await this.assertMachinesHave(revision);
     });
@@ -223,11 +259,14 @@ export class Cluster {
   }
 }
 
+function conditionOf({ status }: KubeObject, type: string): unknown {
+  return asArray(status?.conditions ?? [], 'conditions').find((each) => dig(each, 'type') === type);
+}
+
 /** Checks that a condition is True for the current generation of its object. */
-function assertTrue({ kind, metadata, status }: KubeObject, type: string): void {
-  const condition = asArray(status?.conditions ?? [], 'conditions').find(
-    (each) => dig(each, 'type') === type,
-  );
+function assertTrue(object: KubeObject, type: string): void {
+  const { kind, metadata } = object;
+  const condition = conditionOf(object, type);
   const actual = [dig(condition, 'status'), dig(condition, 'observedGeneration')];
   const message = `${kind} at generation ${metadata.generation}: ${type} is ${JSON.stringify(condition)}`;
   assert.deepEqual(actual, ['True', metadata.generation], message);

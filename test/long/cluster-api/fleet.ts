@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { dirname } from 'node:path';
+import { promisify } from 'node:util';
 import { type Kind, pathOf, referenceTo } from '../../cluster-api/kinds.ts';
 import { KubeadmStandIn, WAITING_MACHINE } from '../../cluster-api/kubeadm.ts';
 import type { ManagementCluster } from '../../cluster-api/management-cluster.ts';
@@ -7,6 +10,7 @@ import { policyManifest } from '../../support/fleet.ts';
 import { type ChartServer, serveChart } from '../../support/flux-charts.ts';
 import { asString } from '../../support/json.ts';
 import { auditPolicies, namespaces } from '../../support/kinds.ts';
+import { ensureTools } from '../../tools/build.ts';
 import { type Operator, type OperatorOptions, startOperator } from './operator.ts';
 import { STEP_TIMEOUT_SECONDS, until } from './until.ts';
 
@@ -79,7 +83,7 @@ export class Fleet {
     await this.api.apply(pathOf(kind, this.namespace, name), { apiVersion, kind, metadata, spec }, options);
   }
 
-  /** Creates or edits the policy. No Machine starts with the revision that is named FATAL. */
+  /** Creates or edits the policy. No Machine starts with a revision whose name contains FATAL. */
   async writePolicy(name: string): Promise<Revision> {
     // The second user has characters that YAML, Helm or a shell could change on the way.
     const rules = [{ level: 'None', users: [name, 'zoë "$x": #1'] }, { level: 'Metadata' }];
@@ -98,6 +102,26 @@ export class Fleet {
   command(...args: string[]): ReturnType<Operator['command']> {
     assert.ok(this.#operator, 'the fleet has not been started');
     return this.#operator.command(...args);
+  }
+
+  /** Records the output of `status`, and returns the commands in it. Those that only show the manual are left out. */
+  async advice(): Promise<string[]> {
+    const { output } = await this.command('status');
+    this.record(`$ kubectl audit-policy status\n${output}`);
+    return output.match(/(?<=")kubectl\s(?!audit-policy docs)[^"]+/g) ?? [];
+  }
+
+  /** Pastes each command that `status` prints into a shell. */
+  async followAdvice(): Promise<void> {
+    const { dir, kubeconfig } = this.management.controlPlane;
+    const env = { HOME: dir, KUBECONFIG: kubeconfig, PATH: dirname((await ensureTools()).kubectl) };
+    const commands = await this.advice();
+    assert.notDeepEqual(commands, [], 'status prints no command');
+    for (const command of commands) {
+      const timeout = STEP_TIMEOUT_SECONDS * 1000;
+      const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { env, timeout });
+      this.record(`$ ${command}\n${stdout.trimEnd()}`);
+    }
   }
 
   /** Waits as a user's pipeline does, until `status --watch` ends with exit code 0. */

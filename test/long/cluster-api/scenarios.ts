@@ -1,26 +1,30 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ANNOTATION_CHANGE_NOW } from '../../../src/api/names.ts';
 import { FATAL } from '../../cluster-api/kubeadm.ts';
 import { Cluster } from './cluster.ts';
 import { applyClass } from './cluster-class.ts';
 import type { Chart, Fleet, Revision } from './fleet.ts';
 import type { OperatorOptions } from './operator.ts';
+import { pausedBeyondDeadline, silentCanary } from './silent-canary.ts';
+import { QUIET_MS } from './until.ts';
 
 export interface Scenario {
   /** The name for `--scenario`, and of its namespace. */
   name: string;
   what: string;
   operator?: OperatorOptions;
-  /** Whether it runs alone, because it stops or idles a manager. All managers are restarted afterwards. */
-  isExclusive?: boolean;
-  run(fleet: Fleet): Promise<void>;
+  /** @param untilAlone resolves when all other scenarios have ended, so that a manager may be stopped. Only one scenario may call it. */
+  run(fleet: Fleet, untilAlone: () => Promise<void>): Promise<void>;
 }
 
-/** Time for Cluster API to start a rollout that must not happen. A slower machine can hide one, but not fail the test. */
-const QUIET_MS = 30_000;
-
 export const SCENARIOS: readonly Scenario[] = [
+  {
+    name: 'silence',
+    what: 'a bad edit stays with a canary that is paused, or whose controller is idle or down, and a correction heals it',
+    // With such a minute, an operator that took silence for health would promote the revision within QUIET_MS.
+    operator: { minuteSeconds: 20, args: ['--roll-deadline', '24h'] },
+    run: silentCanary,
+  },
   {
     name: 'kubeadm',
     what: 'the life of a cluster of the kubeadm chart',
@@ -33,6 +37,12 @@ export const SCENARIOS: readonly Scenario[] = [
       await applyClass(fleet, { rollout: { strategy: { type: 'RollingUpdate' } } });
       await life(fleet, 'clusterclass');
     },
+  },
+  {
+    name: 'long-pause',
+    what: 'a canary that stays paused loses the bad edit to another cluster, and only that one breaks',
+    operator: { minuteSeconds: 20, args: ['--roll-deadline', '1m'] },
+    run: pausedBeyondDeadline,
   },
   {
     name: 'existing-class',
@@ -58,25 +68,25 @@ async function life(fleet: Fleet, chart: Chart): Promise<void> {
     await cluster.untilStatus(state);
   };
   /** Also checks that `status` reports success no earlier than the last Machine has the revision. */
-  const rollsOut = async (revision: Revision): Promise<void> => {
+  const rollsOut = async (revision: Revision | undefined, state: string): Promise<void> => {
     await fleet.untilStatusSucceeds();
     await cluster.assertMachinesHave(revision);
-    await reaches(revision, 'InPlace');
+    await reaches(revision, state);
   };
   await reaches(undefined, 'NoPolicy');
 
   const first = await fleet.writePolicy('first');
   await cluster.setPolicy();
-  await rollsOut(first);
+  await rollsOut(first, 'InPlace');
 
   const edited = await fleet.writePolicy('edited');
-  await rollsOut(edited);
+  await rollsOut(edited, 'InPlace');
 
   await cluster.upgrade('v1.35.0');
   await reaches(edited, 'InPlace');
 
   await cluster.clearPolicy();
-  await reaches(undefined, 'Cleared');
+  await rollsOut(undefined, 'Cleared');
 
   await cluster.upgrade('v1.36.0');
   await reaches(undefined, 'Cleared');
@@ -117,7 +127,6 @@ async function healthCheck(fleet: Fleet): Promise<void> {
 
   // The revision is a new one, because Cluster API needs no health check for a return to the first.
   const corrected = await fleet.writePolicy('corrected');
-  await cluster.annotate(ANNOTATION_CHANGE_NOW, corrected.hash);
   const machines = await cluster.untilRuns(corrected);
   const remediations = machines.flatMap(
     ({ object }) => object.metadata.annotations?.['controlplane.cluster.x-k8s.io/remediation-for'] ?? [],

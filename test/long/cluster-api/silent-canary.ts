@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ANNOTATION_PAUSED } from '../../../src/api/names.ts';
+import { FATAL } from '../../cluster-api/kubeadm.ts';
+import { Cluster } from './cluster.ts';
+import type { Fleet, Revision } from './fleet.ts';
+import {
+  ANNOTATED_CLUSTER,
+  ANNOTATED_CONTROL_PLANE,
+  IDLE_PROVIDER,
+  PAUSED_CLUSTER,
+  type Silence,
+  STOPPED_CORE,
+  STOPPED_PROVIDER,
+} from './silences.ts';
+import { QUIET_MS, until } from './until.ts';
+
+/** Two clusters with the same policy. */
+interface Pair {
+  fleet: Fleet;
+  canary: Cluster;
+  other: Cluster;
+}
+
+/** Takes one fleet through every silence. No deadline ends meanwhile, so each correction supersedes an open rollout. */
+export async function silentCanary(fleet: Fleet, untilAlone: () => Promise<void>): Promise<void> {
+  const first = await fleet.writePolicy('first');
+  // The canary has three nodes, because a correction supersedes no rollout on a single one.
+  const pair = await install(fleet, first, 3);
+  const { canary, other } = pair;
+
+  await breakSilently(pair, PAUSED_CLUSTER, `${FATAL}-1`);
+  await undo(pair, first);
+  await breakSilently(pair, ANNOTATED_CONTROL_PLANE, `${FATAL}-2`);
+  await undo(pair, first);
+  await breakSilently(pair, ANNOTATED_CLUSTER, `${FATAL}-3`);
+  const corrected = await correct(fleet, canary, other);
+
+  await untilAlone();
+  for (const [index, silence] of [IDLE_PROVIDER, STOPPED_PROVIDER, STOPPED_CORE].entries()) {
+    await breakSilently(pair, silence, `${FATAL}-${index + 4}`);
+    await undo(pair, corrected);
+  }
+}
+
+/** Keeps the canary paused beyond its deadline, so that the other cluster takes its place. */
+export async function pausedBeyondDeadline(fleet: Fleet): Promise<void> {
+  const first = await fleet.writePolicy('first');
+  const pair = await install(fleet, first, 1);
+  const { canary: paused, other } = pair;
+
+  await editSilently(pair, PAUSED_CLUSTER, FATAL);
+  const broken = await other.untilBroken();
+  await paused.untilValuesName(first);
+  await paused.untilFluxIsReady();
+  await PAUSED_CLUSTER.end(paused, fleet.management.managers);
+  await other.untilCondition('RolloutFailed', new RegExp(`waits for Machine "${broken.name}"`));
+  await paused.untilCondition('ChangeHalted', new RegExp(`it broke cluster "${other.name}"`));
+  await sleep(QUIET_MS);
+  await paused.untilRuns(first);
+
+  await correct(fleet, other, paused);
+  const failed = [...fleet.kubeadm.nodes].filter(([, { fault }]) => fault !== undefined);
+  assert.deepEqual(Object.keys(Object.fromEntries(failed)), [broken.name], 'Machines that did not start');
+}
+
+async function install(fleet: Fleet, revision: Revision, replicas: number): Promise<Pair> {
+  // Helm does not wait for the Machines, so Flux reports success during a silence, too.
+  const options = { hasPolicy: true, release: { upgrade: { disableWait: true } } };
+  const canary = await Cluster.install(fleet, 'a', { ...options, replicas });
+  const other = await Cluster.install(fleet, 'b', options);
+  await canary.untilRuns(revision);
+  await other.untilRuns(revision);
+  await fleet.untilStatusSucceeds();
+  return { fleet, canary, other };
+}
+
+/**
+ * Writes a bad revision, and silences the canary after the operator has written its values and before Flux applies them.
+ * An earlier pause would only make the operator choose another canary.
+ */
+async function editSilently({ fleet, canary, other }: Pair, silence: Silence, name: string): Promise<void> {
+  const { management } = fleet;
+  await until(() => canary.assertLooksHealthy());
+  fleet.record(`SILENCE: ${silence.what}`);
+  // The operator skips the other cluster for a moment, or either one could become the canary.
+  await other.annotate(ANNOTATION_PAUSED, 'true');
+  await other.untilCondition('Paused');
+  await management.whileFluxIsFrozen(async () => {
+    await canary.untilValuesName(await fleet.writePolicy(name));
+    await silence.begin(canary, management.managers);
+  });
+  await other.annotate(ANNOTATION_PAUSED, null);
+}
+
+/** Checks that a bad revision stays with the canary, during a silence and after it, and that the operator names the Machine. */
+async function breakSilently(pair: Pair, silence: Silence, name: string): Promise<void> {
+  const { fleet, canary, other } = pair;
+  const generation = await other.releaseGeneration();
+  const assertOtherWaits = async (): Promise<void> => {
+    assert.equal(await other.releaseGeneration(), generation, `the values of ${other.name} have changed`);
+    await other.untilCondition('ChangeQueued', /as the canary/);
+  };
+
+  await editSilently(pair, silence, name);
+  if (!silence.failsFlux) await canary.untilFluxIsReady();
+  await sleep(QUIET_MS);
+  await canary.assertLooksHealthy();
+  await assertOtherWaits();
+  await canary.untilCondition(silence.failsFlux ? 'RolloutFailed' : 'RollingOut', silence.message);
+
+  fleet.record('the silence ends');
+  await silence.end(canary, fleet.management.managers);
+  if (silence.failsFlux) await fleet.followAdvice();
+  const broken = await canary.untilBroken();
+  await canary.untilCondition(
+    'RollingOut',
+    new RegExp(`yet\\. The provider waits for Machine "${broken.name}"`),
+  );
+  await assertOtherWaits();
+}
+
+/** Returns to the last good revision, which needs no further help. */
+async function undo({ fleet, canary, other }: Pair, good: Revision): Promise<void> {
+  const generation = await other.releaseGeneration();
+  await fleet.writePolicy(good.name);
+  await canary.untilRuns(good);
+  await canary.untilCondition('Succeeded');
+  assert.equal(await other.releaseGeneration(), generation, `the values of ${other.name} have changed`);
+}
+
+/** Writes a new, good revision, heals the broken cluster as `status` says, and checks that the revision reaches both. */
+async function correct(fleet: Fleet, broken: Cluster, healthy: Cluster): Promise<Revision> {
+  const machine = await broken.untilBroken();
+  // Until the correction, a replacement of the Machine would break, too.
+  assert.deepEqual(await fleet.advice(), []);
+
+  const corrected = await fleet.writePolicy('corrected');
+  await broken.untilValuesName(corrected);
+  await broken.untilCondition('RollingOut', new RegExp(`Machine "${machine.name}" has an earlier revision`));
+  assert.notEqual(await healthy.hashInValues(), corrected.hash, 'the broken cluster must go first');
+  await fleet.followAdvice();
+
+  await fleet.untilStatusSucceeds();
+  for (const cluster of [broken, healthy]) {
+    await cluster.assertMachinesHave(corrected);
+    await cluster.untilRuns(corrected);
+  }
+  return corrected;
+}
