@@ -7,7 +7,7 @@ import { planCluster } from '../../plan/cluster.ts';
 import { acceptedPolicy, isDelivered, ownership, isObserver } from '../../plan/deployed-state.ts';
 import { isRecord } from '../../plan/failure.ts';
 import { misspelledReference, sentences } from '../../plan/messages.ts';
-import { isFinished } from '../../plan/observed/changes.ts';
+import { isFinished, NO_POLICY as NO_HASH } from '../../plan/observed/changes.ts';
 import type { HelmRelease } from '../../plan/observed/helm-release.ts';
 import { resumeWarning, rolloutReport } from '../../plan/rollout/report.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../../plan/types.ts';
@@ -203,7 +203,9 @@ function judgeCleared(cluster: Assessment): Judgement {
     const message = `The cluster names no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
     return actions.every(isRecord) ? NO_POLICY : { ok: false, state: 'Clearing', message };
   }
-  if (!isFinished(rollout.phase))
+  // The ConfigMap may have been read before the operator's writes and the values after them. Then the phase is that of the policy.
+  const isRemovalRecorded = rollout.changes[0]?.hash === NO_HASH || rollout.record === undefined;
+  if (!isRemovalRecorded || !isFinished(rollout.phase))
     return {
       ok: false,
       state: 'Clearing',

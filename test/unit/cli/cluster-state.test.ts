@@ -92,6 +92,18 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     given: { ...cleared, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
     ok: false,
   },
+  // The ConfigMap was read before the operator recorded the removal, and the HelmRelease after it had written the values.
+  {
+    state: 'Clearing',
+    given: {
+      ...cleared,
+      configMap: configMap(metadata, {
+        annotations: { 'auditpolicy.dev/changes': `${metadata.hash}/done/2026-11-01T11:55:00Z` },
+      }),
+      helmRelease: helmRelease({ status: ROLLING }),
+    },
+    ok: false,
+  },
   { state: 'Cleared', given: { ...cleared, helmRelease: helmRelease() }, ok: true },
   {
     state: 'Deleting',
