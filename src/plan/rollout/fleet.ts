@@ -212,10 +212,14 @@ export function gateOf(own: Member, fleet: FleetIndex, settings: PlanSettings): 
   // The others wait for these clusters, so they must not wait for the others.
   const isCanary = canaries.some((canary) => isNamed(canary, own));
   const goesFirst = isCanary || isNext(own);
+  const needsCanary = usesCanary(settings) && !isPromoted && desired !== NO_POLICY;
+  const isTried = inProgress.some((member) => member.key !== key);
+  // A lost canary needs a person, so the clusters of all waves report it.
+  const isLost = !isCanary && canaries.some((canary) => !isNamed(canary, fleet.member(canary.key)));
+  if (needsCanary && isLost && !isTried) return 'lostCanary';
   if (!goesFirst && lowestWave < wave) return 'wave';
-  if (!usesCanary(settings) || isPromoted || desired === NO_POLICY) return undefined;
-  if (inProgress.some((member) => member.key !== key)) return 'canary';
-  if (!isCanary && canaries.some((canary) => !isNamed(canary, fleet.member(canary.key)))) return 'lostCanary';
+  if (!needsCanary) return undefined;
+  if (isTried) return 'canary';
   if (goesFirst) return undefined;
   const willTry = (member?: Member) => member?.isWaiting === true && member.desired === desired;
   return canaries.some((canary) => willTry(fleet.member(canary.key))) || unfinished.some(isNext)

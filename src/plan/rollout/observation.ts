@@ -72,13 +72,21 @@ function nodeStateOf(
   if (isLost && record.stateBefore === 'well' && (elapsed?.apiServerLostMs ?? 0) >= downLimitMs(observed))
     return 'down';
   if (nodes === undefined && (showsPolicy || observed.evidence?.nodes === 'silent')) return 'unreported';
-  // If the cluster was healthy and its previous rollout had finished, a node that never started was made for this one.
-  const wasBroken = record.stateBefore === 'unwell' || !isFinished(record.earlier[0]?.state ?? 'done');
-  const isCorrection = spec === 'revision' && wasBroken;
+  const isCorrection = spec === 'revision' && mayHaveBeenBroken(observed, record);
   if (isCorrection && nodes?.waitsFor?.state === 'leftover') return 'blocked';
   if (isLost || (nodes ? !nodes.isSteady : healthProblem(observed) !== undefined)) return 'changing';
   if (nodes ? nodes.hasOutdated || spec === 'other' : isProviderPaused(observed)) return 'unchanged';
   return showsPolicy ? 'updated' : 'unknown';
+}
+
+/** If the cluster was healthy and its previous rollout had finished, a node that never started was made for the present one. */
+function mayHaveBeenBroken(
+  { configMap }: Observed,
+  { earlier: [previous], stateBefore }: RolloutRecord,
+): boolean {
+  if (previous !== undefined) return stateBefore === 'unwell' || !isFinished(previous.state);
+  // A record without `release` was made anew after its ConfigMap was lost, so its history is unknown.
+  return stateBefore === 'unwell' || configMap?.release === undefined;
 }
 
 function fluxOf(

@@ -227,7 +227,10 @@ export class SimulatedCluster {
       if (hasRested && isSame('ownReport') && isSame('clusterReport')) this.#atRest = this.plane;
       else this.plane = next;
     }
-    if (this.runs(this.names)) this.ran.add(this.names);
+    const hasAll = this.plane.nodes.every(
+      ({ revision, state }) => state === 'ready' && (revision.hash ?? NONE) === this.names,
+    );
+    if (hasAll && this.plane.nodes.length === this.plane.replicas) this.ran.add(this.names);
     const dead = this.deadNode;
     if (dead === undefined || dead === wasDead) return undefined;
     this.isSick ||= this.traits.isFragile && this.traits.isRuinable;

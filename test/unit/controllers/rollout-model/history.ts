@@ -1,5 +1,5 @@
 import { randomFrom } from '../../../support/random.ts';
-import { KINDS, type Kind, type SimulatedCluster, type Traits } from './cluster.ts';
+import { KINDS, NONE, type Kind, type SimulatedCluster, type Traits } from './cluster.ts';
 import { edit, EVENTS, repair, type Play } from './events.ts';
 import { RolloutModel } from './model.ts';
 import { chooseCanary, followAdvice } from './person.ts';
@@ -124,10 +124,11 @@ export async function playHistory(
       if (minutes % 100 === 0) chooseCanary(model, promises, clusters().filter(isMissing));
     }
     for (const cluster of clusters().filter(isMissing))
-      promises.report(
-        'a good revision never arrives',
-        `${cluster.name} has ${cluster.values}: ${model.condition(cluster).message}`,
-      );
+      if (model.wanted(cluster.name) !== NONE || !promises.isForgotten(cluster))
+        promises.report(
+          'a good revision never arrives',
+          `${cluster.name} has ${cluster.values}: ${model.condition(cluster).message}`,
+        );
   } finally {
     await model.kill();
   }

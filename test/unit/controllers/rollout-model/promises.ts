@@ -23,6 +23,7 @@ const EXCEPTIONS = [
   'a second cluster breaks, because people took the revision out of the canary',
   'a good revision waits for a person, because its canary was deleted',
   'a good revision waits for a person, because it was halted',
+  'a removal is no longer followed, because its record was lost',
 ] as const;
 export type Exception = (typeof EXCEPTIONS)[number];
 
@@ -94,6 +95,14 @@ export class Promises {
     else if (!isRepeated && values !== NONE) this.#ordinary.delete(cluster);
   }
 
+  /** Whether nothing shows any longer that an unfinished cluster ever had a policy. */
+  isForgotten(cluster: SimulatedCluster): boolean {
+    const isForgotten = cluster.values === NONE && this.#model.record(cluster).state === '';
+    if (isForgotten)
+      this.report('a removal is no longer followed, because its record was lost', cluster.name);
+    return isForgotten;
+  }
+
   /** Checks the promises that must hold in every minute. */
   check(): void {
     const changing: string[] = [];
@@ -106,7 +115,7 @@ export class Promises {
       // A rollout that is called failed or that Flux has given up frees its slot, although its provider may go on later.
       if (hasStopped || cluster.flux.state === 'gave up' || this.#model.record(cluster).state === 'failed') {
         if (hash !== undefined) this.#ordinary.set(cluster, { hash, isRepeated: true });
-      } else if (isReplacing && !isRepeated) changing.push(cluster.name);
+      } else if (isReplacing && !isRepeated && !this.isForgotten(cluster)) changing.push(cluster.name);
     }
     if (changing.length > LIMIT) this.report('more clusters change than the limit allows', changing.join());
   }
