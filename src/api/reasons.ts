@@ -14,8 +14,8 @@ export interface ReasonDoc {
    * - `refused`: somebody must correct something
    */
   stage: 'delivered' | 'waits' | 'delayed' | 'refused';
-  /** The event that lets a waiting change go on: a free place, the end of a rollout, or an annotation. */
-  waitsFor: 'turn' | 'end' | 'release' | 'nothing';
+  /** The event that lets a waiting change go on: a free slot, the end of a rollout or of a pause in Cluster API, or an annotation. */
+  waitsFor: 'turn' | 'end' | 'pause' | 'release' | 'nothing';
   /** Whether the values get the deployed policy back if another writer removes it in the meantime. */
   keepsPolicy: boolean;
   /** The problem. */
@@ -182,10 +182,10 @@ const table = {
   ControlPlanePaused: {
     status: 'False',
     stage: 'delayed',
-    waitsFor: 'nothing',
+    waitsFor: 'pause',
     keepsPolicy: true,
     meaning:
-      'A change waits, because the Cluster or its control plane is paused in Cluster API. Other clusters go first.',
+      'A change waits, because the Cluster or its control plane is paused in Cluster API. Other clusters of its wave go first. Higher waves wait for it until the roll deadline.',
     remedy: 'End the pause when its reason is gone. The change is delivered automatically then.',
   },
   ChangeHeld: {

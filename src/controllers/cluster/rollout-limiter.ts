@@ -43,7 +43,7 @@ export class RolloutLimiter {
   /** The input of the plans in progress. Their policies may be edited meanwhile. */
   readonly #planning = new Map<string, { desired: string | undefined; gate: Gate | undefined }>();
   readonly #planned = new Map<string, Planned>();
-  readonly #soaks = new Map<string, Timer>();
+  readonly #holds = new Map<string, Timer>();
 
   constructor(options: RolloutLimiterOptions) {
     const { cache, settings, until } = options;
@@ -70,7 +70,7 @@ export class RolloutLimiter {
       kcmWasPresent = cache.kcmPresent;
       this.#update(cache.deployments.keys());
     }, until);
-    until?.addEventListener('abort', () => this.#soaks.forEach((timer) => timer.cancel()), { once: true });
+    until?.addEventListener('abort', () => this.#holds.forEach((timer) => timer.cancel()), { once: true });
   }
 
   /** Describes the other clusters, for the plan of this one. */
@@ -115,11 +115,18 @@ export class RolloutLimiter {
     this.#planning.delete(key);
     if (waitsFor === 'turn') this.#waiting.set(key, planning?.gate);
     else this.#waiting.delete(key);
-    if (planning !== undefined && waitsFor !== undefined)
-      this.#planned.set(key, { desired: planning.desired, waitsFor });
+    if (planning !== undefined && waitsFor !== undefined) this.#plan(key, planning.desired, waitsFor);
     // To check all waiting clusters after every reconcile would take minutes for a large fleet.
     const hasChanged = this.#updateMember(key);
     this.#wakeNext(hasChanged || wasWoken ? this.#waiting.keys() : waitsFor === 'turn' ? [key] : []);
+  }
+
+  #plan(key: string, desired: string | undefined, waitsFor: Planned['waitsFor']): void {
+    const { clock, settings } = this.#options;
+    const last = this.#planned.get(key);
+    const deadlineMs =
+      (last?.desired === desired ? last?.deadlineMs : undefined) ?? clock.now() + settings.rollDeadlineMs;
+    this.#planned.set(key, { desired, waitsFor, deadlineMs });
   }
 
   /** One event can concern the whole fleet, so the waiting clusters are woken once, at its end. */
@@ -135,12 +142,12 @@ export class RolloutLimiter {
     const starting = this.#starting.get(key);
     const member = found && starting !== undefined ? { ...found, starting, takesSlot: true } : found;
     if (member === undefined) this.#planned.delete(key);
-    // A soak ends without an event.
-    this.#soaks.get(key)?.cancel();
-    this.#soaks.delete(key);
-    if (member?.soaksUntilMs !== undefined) {
-      const delayMs = Math.max(MIN_WAIT_MS, member.soaksUntilMs - clock.now());
-      this.#soaks.set(
+    // A soak, and the time that a pause may take, end without an event.
+    this.#holds.get(key)?.cancel();
+    this.#holds.delete(key);
+    if (member?.holdsUntilMs !== undefined) {
+      const delayMs = Math.max(MIN_WAIT_MS, member.holdsUntilMs - clock.now());
+      this.#holds.set(
         key,
         clock.setTimeout(() => this.#update([key]), delayMs),
       );

@@ -27,8 +27,8 @@ export interface Member {
   takesSlot: boolean;
   /** The revisions that it has finished, and how much of that was seen. */
   proofs: ReadonlyMap<string, Visibility>;
-  /** When its soak ends, epoch milliseconds; undefined if it does not soak. */
-  soaksUntilMs: number | undefined;
+  /** Higher waves wait for it until this time, because it soaks or is paused in Cluster API. Epoch milliseconds. */
+  holdsUntilMs: number | undefined;
   /** The revision whose values are being written now. */
   starting?: string;
 }
@@ -37,6 +37,8 @@ export interface Member {
 export interface Planned {
   desired: string | undefined;
   waitsFor: ReasonDoc['waitsFor'];
+  /** One roll deadline after its first plan for this revision, epoch milliseconds. */
+  deadlineMs?: number;
 }
 
 /** Returns the hash that a cluster should run, or `none`; undefined while its policy is missing or refused. */
@@ -79,7 +81,7 @@ export function memberOf(observed: Observed, planned?: Planned): Member | undefi
     // A cluster that was broken before takes no slot, or it would block the correction of the others.
     takesSlot: (isRolling && (stateBefore === 'well' || hasSuperseded(record))) || (isStuck && !hasGivenUp),
     proofs: proofsOf(record, visibility),
-    soaksUntilMs: isDesired ? soakEnd(observed, record) : undefined,
+    holdsUntilMs: isDesired ? soakEnd(observed, record) : pauseEnd(observed, waitsFor, planned),
   };
 }
 
@@ -131,6 +133,12 @@ export function soakEnd({ now, policy }: Observed, record: RolloutRecord | undef
   return now < untilMs ? untilMs : undefined;
 }
 
+/** A short pause of the first wave must not make a later wave the canary, and a long one must not stop the fleet. */
+function pauseEnd({ now }: Observed, waitsFor: Planned['waitsFor'], planned?: Planned): number | undefined {
+  const { deadlineMs = now } = planned ?? {};
+  return waitsFor === 'pause' && now < deadlineMs ? deadlineMs : undefined;
+}
+
 /** Returns every revision whose summary depends on a member. */
 export function revisionsOf({ desired, proofs, recorded, starting }: Member): Set<string> {
   return new Set([desired, recorded, starting, ...proofs.keys()].filter((hash) => hash !== undefined));
@@ -166,7 +174,7 @@ export function summarize(
     if (desired !== hash) continue;
     if (isWaiting && phase !== 'ended') unfinished.push(member);
     if (isWaiting || isInProgress) bestPossible = Math.max(bestPossible, visibility);
-    if (isWaiting || phase === 'rolling' || member.soaksUntilMs !== undefined)
+    if (isWaiting || phase === 'rolling' || member.holdsUntilMs !== undefined)
       lowestWave = Math.min(lowestWave, wave);
   }
   const ends = marked.flatMap(({ haltEndedMs }) => haltEndedMs ?? []);

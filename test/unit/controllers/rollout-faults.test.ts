@@ -187,3 +187,16 @@ test('F19: a policy that Flux brings at a later attempt is rolling out, and has 
   expect([...seen]).toEqual(expect.arrayContaining(['RolloutFailed', 'then RollingOut', 'then Succeeded']));
   expect([...seen]).not.toContain('then RolloutFailed');
 });
+
+test('F39: a first wave that is paused in Cluster API holds the next one until the deadline', async () => {
+  await start();
+  const [paused, ...others] = clusters;
+  for (const { name } of others) model.wish(name, { wave: 1 });
+  paused!.plane = { ...paused!.plane, pause: 'spec' };
+  await pass(1);
+  edit('breaks all');
+  await pass(29);
+  expect(reasons()).toEqual(['ChangeQueued', 'ChangeQueued', 'ChangeQueued', 'ControlPlanePaused']);
+  await pass(90);
+  expect(reasons()).toEqual(['ChangeHalted', 'ChangeHalted', 'ChangeHalted', 'RolloutFailed']);
+});

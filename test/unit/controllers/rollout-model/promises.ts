@@ -91,7 +91,8 @@ export class Promises {
       this.excuse(before, 'a second cluster breaks, because people took the revision out of the canary');
     // Restoring a reference that another writer has removed is no new change.
     const isRepeated = model.wasReapplied(cluster);
-    if (isOrdinary) this.#ordinary.set(cluster, { hash: values, isRepeated });
+    const isSame = isRepeated && this.#ordinary.get(cluster)?.hash === values;
+    if (isOrdinary || isSame) this.#ordinary.set(cluster, { hash: values, isRepeated });
     else if (!isRepeated && values !== NONE) this.#ordinary.delete(cluster);
   }
 

@@ -60,7 +60,7 @@ describe('the gate of a healthy cluster, beside a cluster in another namespace',
     ['lostCanary', 'the canary was recreated under its name', other(waiting(), { uid: 'new' }), CANARY],
     ['none', 'the canary has got another policy', other(waiting(FIX)), CANARY],
     ['wave', 'it waits in a lower wave', other(waiting(), { wave: -1 }), undefined],
-    ['wave', 'it soaks in a lower wave', other(verified, { wave: -1, soaksUntilMs: 1 }), undefined],
+    ['wave', 'it soaks in a lower wave', other(verified, { wave: -1, holdsUntilMs: 1 }), undefined],
     ['none', 'it is done in a lower wave', other(verified, { wave: -1 }), undefined],
   ])('%s: %s', (expected, _, others, canary) =>
     expect(gate(member('ns/c', waiting()), others, canary)).toBe(expected),
