@@ -17,8 +17,8 @@ import { isFinished, isOpen, NO_POLICY } from './observed/changes.ts';
 import { ELSEWHERE } from './observed/revision.ts';
 import { propagationOf } from './policy-status.ts';
 import { isUntouched } from './rollout/observation.ts';
+import { isBrokenBy } from './rollout/record.ts';
 import { correctionAdvice, nodeSentence, obstacleOf, whyNotConsumed } from './rollout/report.ts';
-import { isBrokenBy } from './rollout/revision-writes.ts';
 import type { FailedCheck, PlanSettings } from './types.ts';
 
 /** A write of the values that rolls a running control plane: an edit, another reference, a first delivery or a clearing. */
@@ -199,7 +199,8 @@ function unhealthy(cluster: Assessment, change: Change): FailedCheck | undefined
     message: sentences(
       problem,
       `${named(change)} waits until the control plane is healthy.`,
-      nodeSentence(cluster, isFinished(cluster.rollout.phase) && hasFluxTried(cluster)) ?? wayOut(change),
+      nodeSentence(cluster, isFinished(cluster.rollout.phase) && hasFluxTried(cluster)),
+      wayOut(change),
     ),
     requeueAfterMs: cluster.settings.lookAgainMs,
   };

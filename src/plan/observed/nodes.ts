@@ -208,13 +208,15 @@ function pendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingN
     state: isCurrent ? state : 'old',
   });
   const isUpdating = at(raw, 'status', 'currentRevision') !== at(raw, 'status', 'updateRevision');
-  if (isUpdating && updated > 0) return pod(present - updated, 'new');
-  // Pods above the untouched ones come from a revision that was superseded before it had finished.
+  // Pods above the untouched ones that are not updated come from a revision that was superseded before it had finished.
   const untouched = count('currentReplicas');
-  if (untouched < present && count('readyReplicas') < present) {
-    const lastName = pod(present - 1, 'leftover').name;
-    return { ...pod(untouched, 'leftover'), ...(untouched < present - 1 && { lastName }) };
-  }
+  const anyAbove = untouched < present - 1 && { lastName: pod(present - 1, 'new').name };
+  if (isUpdating && updated > 0)
+    return untouched + updated < present
+      ? { ...pod(untouched, 'new'), ...anyAbove }
+      : pod(present - updated, 'new');
+  if (untouched < present && count('readyReplicas') < present)
+    return { ...pod(untouched, 'leftover'), ...anyAbove };
   if (isUpdating) return undefined;
   return present < desired || desired === 1 ? pod(present - 1, 'new') : undefined;
 }

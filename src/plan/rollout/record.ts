@@ -8,7 +8,7 @@ import {
 import { canBeSeen, isManaged } from '../evidence.ts';
 import { NO_POLICY, type RecordEntry } from '../observed/changes.ts';
 import type { PolicyConfigMap } from '../observed/config-map.ts';
-import type { KeptRevision } from '../observed/revision.ts';
+import type { Halt, KeptRevision } from '../observed/revision.ts';
 import type { Observed } from '../types.ts';
 
 /** The revision that the operator wrote last to a cluster, and how far it came. All other clusters decide by this record alone. */
@@ -93,6 +93,12 @@ function withUnrecorded(observed: Observed, earlier: readonly RecordEntry[]): re
 /** Returns the kept revision with this hash in the cluster's namespace, if it has a halt or a canary. */
 export function markedRevision({ markedRevisions }: Observed, hash: string): KeptRevision | undefined {
   return markedRevisions?.find(({ sha256 }) => sha256.startsWith(hash));
+}
+
+/** Whether a halt names this cluster. One that was created again under the same name is another cluster. */
+export function isBrokenBy({ configMap, deployment, helmRelease }: Observed, halt: Halt): boolean {
+  const isSame = configMap?.before === undefined || configMap.before.uid === helmRelease?.uid;
+  return halt.namespace === deployment.namespace && halt.cluster === deployment.name && isSame;
 }
 
 /** Whether Flux has applied the values that the operator wrote last, even if it is busy with a later change or suspended now. */

@@ -17,8 +17,9 @@ import {
 } from '../evidence.ts';
 import { sentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../observed/changes.ts';
+import type { HelmRelease } from '../observed/helm-release.ts';
 import type { Observed } from '../types.ts';
-import { hasFluxApplied, markedRevision, valuesHash } from './record.ts';
+import { hasFluxApplied, isBrokenBy, markedRevision, valuesHash } from './record.ts';
 
 /** The condition of a rollout that has not ended well. */
 export interface RolloutReport {
@@ -125,14 +126,26 @@ function failureAdvice(cluster: Assessment): (string | undefined)[] {
     record?.hash === NO_POLICY
       ? 'Repair the cluster, or name a policy again.'
       : `${correctionAdvice(cluster)} This cluster gets the correction first.`;
-  const quote = helmRelease?.failure && `Flux says: ${helmRelease.failure}.`;
+  if (helmRelease?.failure === undefined) return [nodeSentence(cluster), correct];
+  const { isRetried, isTimeout, name } = helmRelease;
   // While Flux retries, its words come and go with each attempt, and each new message is a write.
-  if (flux !== 'rolledBack')
-    return [helmRelease?.isRetried ? undefined : quote, nodeSentence(cluster), correct];
-  const timeout = helmRelease?.isTimeout
-    ? `If the nodes only need more time, raise spec.timeout of HelmRelease "${helmRelease.name}".`
-    : undefined;
-  return [quote, timeout, correct];
+  const quote = isRetried && flux !== 'rolledBack' ? undefined : `Flux says: ${helmRelease.failure}.`;
+  const facts = [quote, flux === 'rolledBack' ? undefined : nodeSentence(cluster)];
+  // Only the cluster that a revision has broken may try it again.
+  const { halt } = cluster.fleet?.recorded ?? {};
+  if (halt !== undefined && !isBrokenBy(cluster, halt)) return [...facts, correct];
+  if (isTimeout && flux === 'rolledBack')
+    return [
+      ...facts,
+      `If the nodes only need more time, raise spec.timeout of HelmRelease "${name}".`,
+      correct,
+    ];
+  if (isTimeout || isRetried) return [...facts, correct];
+  return [
+    ...facts,
+    correct,
+    `If the policy was not the cause, remove that cause and run "${retryCommand(helmRelease)}".`,
+  ];
 }
 
 /** Says how to replace a bad revision. KCM's CRD allows no edit. */
@@ -146,16 +159,19 @@ function fluxAdvice(cluster: Assessment): (string | undefined)[] {
   const { fleet, helmRelease } = cluster;
   // Another attempt would apply a revision that is known to be bad.
   if (helmRelease === undefined || fleet?.recorded?.halt !== undefined) return [correctionAdvice(cluster)];
-  const { isRetried, isTimeout, lastReset = '', name, namespace } = helmRelease;
+  const { isRetried, isTimeout, name } = helmRelease;
   if (isTimeout)
     return [
       `Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "${name}" if they need more time.`,
     ];
   if (isRetried) return ['Remove the cause. Flux tries again automatically.'];
-  // Flux acts only if both annotations have the same value, and one that it has not seen last.
+  return [`Remove the cause, then let Flux try again with "${retryCommand(helmRelease)}".`];
+}
+
+/** Flux acts only if both annotations have the same value, and one that it has not seen last. */
+function retryCommand({ lastReset = '', name, namespace }: HelmRelease): string {
   const value = `retry-${Number(/^retry-(\d{1,9})$/.exec(lastReset)?.[1] ?? 0) + 1}`;
-  const command = `kubectl annotate --overwrite helmrelease -n ${namespace} ${name} ${ANNOTATION_REQUESTED_AT}=${value} reconcile.fluxcd.io/resetAt=${value}`;
-  return [`Remove the cause, then let Flux try again with "${command}".`];
+  return `kubectl annotate --overwrite helmrelease -n ${namespace} ${name} ${ANNOTATION_REQUESTED_AT}=${value} reconcile.fluxcd.io/resetAt=${value}`;
 }
 
 /** Explains why a control plane does not use the revision that Flux has applied. */
@@ -248,13 +264,14 @@ export function nodeSentence(
   if (waitsFor === undefined) return cluster.evidence?.missingPermission && whyUnread(cluster);
   const { createdMs = elapsed?.waitingSinceMs, kind, lastName, name, state } = waitsFor;
   const node = lastName === undefined ? `${kind} "${name}"` : `one of the pods "${name}" to "${lastName}"`;
+  // Deleting a pod that is not ready does no harm, so the person can decide what the counts leave open.
+  if (lastName !== undefined && state !== 'old')
+    return `The provider waits for ${node}. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
   if (!isSpecGood || state !== 'leftover' || pausedObject(cluster) !== undefined)
     return sentences(
       `The provider waits for ${node}${createdMs === undefined ? '' : ` since ${timeText(createdMs)}`}.`,
       state === 'old' ? wakeAdvice(cluster) : undefined,
     );
-  if (lastName !== undefined)
-    return `The provider waits for ${node}, which have an earlier revision. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;
   return `${node} has an earlier revision and has not started, and the provider waits for it. Delete it with "${command}".`;
 }

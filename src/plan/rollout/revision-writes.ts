@@ -4,7 +4,7 @@ import { isFinished, isOpen } from '../observed/changes.ts';
 import { ELSEWHERE, type Halt } from '../observed/revision.ts';
 import type { Action, RevisionState } from '../types.ts';
 import { hasSuperseded, usesCanary } from './fleet.ts';
-import { markedRevision, type RolloutRecord } from './record.ts';
+import { isBrokenBy, markedRevision, type RolloutRecord } from './record.ts';
 import { failureCause } from './report.ts';
 
 /** The record has whole seconds. */
@@ -79,12 +79,6 @@ function haltEnd(cluster: Assessment, record: RolloutRecord, halt: Halt): number
   const hasEndedLater = halt.cluster === ELSEWHERE && (changes[0]?.sinceMs ?? 0) > sinceMs;
   const isForced = !isFinished(record.state) && cluster.deployment.changeNow === record.hash;
   return hasBegunLater || hasEndedLater || isForced ? Math.max(cluster.now, sinceMs) : undefined;
-}
-
-/** Whether a halt names this cluster. One that was created again under the same name is another cluster. */
-export function isBrokenBy({ configMap, deployment, helmRelease }: Assessment, halt: Halt): boolean {
-  const isSame = configMap?.before === undefined || configMap.before.uid === helmRelease?.uid;
-  return halt.namespace === deployment.namespace && halt.cluster === deployment.name && isSame;
 }
 
 /** Completes a halt of version 0.1.0, which has no time, and removes a halt that has ended in another namespace. */

@@ -36,12 +36,15 @@ export function chooseCanary(
     .toSorted((a, b) => Number(b.canBeSeen) - Number(a.canBeSeen));
   for (const cluster of candidates) {
     const { message, reason } = model.condition(cluster);
-    const isLost = message.includes('choose one new canary');
-    if (!isLost && reason !== 'ChangeHalted') continue;
-    promises.report(
-      `a good revision waits for a person, because ${isLost ? 'its canary was deleted' : 'it was halted'}`,
-      `${cluster.name}: ${message}`,
-    );
+    const isUnrecorded = reason === 'ControlPlaneUnwell' && model.record(cluster).state === '';
+    const causes = [
+      ['its canary was deleted', message.includes('choose one new canary')],
+      ['it was halted', reason === 'ChangeHalted'],
+      ['the record of a broken cluster was lost', isUnrecorded],
+    ] as const;
+    const [cause] = causes.find(([, isTrue]) => isTrue) ?? [];
+    if (cause === undefined) continue;
+    promises.report(`a good revision waits for a person, because ${cause}`, `${cluster.name}: ${message}`);
     model.wish(cluster.name, { changeNow: model.wanted(cluster.name) });
     return;
   }

@@ -24,6 +24,7 @@ const EXCEPTIONS = [
   'a good revision waits for a person, because its canary was deleted',
   'a good revision waits for a person, because it was halted',
   'a removal is no longer followed, because its record was lost',
+  'a good revision waits for a person, because the record of a broken cluster was lost',
 ] as const;
 export type Exception = (typeof EXCEPTIONS)[number];
 

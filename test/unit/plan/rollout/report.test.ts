@@ -212,3 +212,11 @@ describe('a removal', () => {
     expect(messageOf(given)).toContain(`${cause}). ${RETRY('retry-1')}`);
   });
 });
+
+test('after a rollback that a webhook caused, only the cluster of the halt is told how to let Flux try again', () => {
+  const flux = givenUp('failed calling webhook', true);
+  const haltedIn = (key: string) =>
+    messageOf(cluster(healthy(), { flux, fleet: fleet({ recorded: haltedBy(key) }) }));
+  expect(haltedIn('ns/c')).toContain('reconcile.fluxcd.io/resetAt=retry-1');
+  expect(haltedIn('ns/other')).not.toContain('resetAt');
+});
