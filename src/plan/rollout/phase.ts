@@ -105,7 +105,8 @@ function nextPhase(observed: Observed, record: RolloutRecord, observation: Obser
   if (isFinished(state)) {
     if (isDisplaced) return state;
     if (flux === 'rolledBack' && spec === 'other') return 'notConsumed';
-    const isContradicted = visibilityOf(observed) === VISIBILITY.policy && nodesOf(observed)?.hasOutdated;
+    const runsAnother = nodesOf(observed)?.hasOutdated === true || (spec === 'other' && flux === 'open');
+    const isContradicted = visibilityOf(observed) === VISIBILITY.policy && runsAnother;
     if (isVerified || !isContradicted) return state;
   }
   // An installation can fail for many reasons, and take longer than a rollout.

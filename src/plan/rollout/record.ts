@@ -122,7 +122,8 @@ export function isRolledBack({ configMap, helmRelease }: Observed): boolean {
   if (failure === undefined || newest === undefined || newest.isAttempt) return false;
   const { before, release } = configMap ?? {};
   if (release === undefined || before?.uid !== uid) return isRemediated === true;
-  return newest.digest === release.digest && newest.version > release.version;
+  // If Flux was still working on earlier values at the time of the write, it rolls back to those, which have another digest.
+  return newest.version > release.version && (newest.digest === release.digest || isRemediated === true);
 }
 
 /** Clocks of two replicas differ by less than this. */

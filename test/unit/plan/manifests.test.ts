@@ -175,7 +175,7 @@ describe('the ConfigMap', () => {
         annotations: {
           'auditpolicy.dev/done': `${hash}/2026-11-01T12:00:00.000Z`,
           'auditpolicy.dev/verified': hash,
-          'auditpolicy.dev/release': null,
+          'auditpolicy.dev/release': '0',
           'auditpolicy.dev/changes': `${hash}/done/2026-11-01T12:00:00Z none/applied/2026-11-01T11:59:00Z`,
         },
       },

@@ -41,6 +41,7 @@ export function chooseCanary(
       ['its canary was deleted', message.includes('choose one new canary')],
       ['it was halted', reason === 'ChangeHalted'],
       ['the record of a broken cluster was lost', isUnrecorded],
+      ['nobody saw what broke the cluster', reason === 'ControlPlaneUnwell' && !cluster.canBeSeen],
     ] as const;
     const [cause] = causes.find(([, isTrue]) => isTrue) ?? [];
     if (cause === undefined) continue;

@@ -25,6 +25,7 @@ const EXCEPTIONS = [
   'a good revision waits for a person, because it was halted',
   'a removal is no longer followed, because its record was lost',
   'a good revision waits for a person, because the record of a broken cluster was lost',
+  'a good revision waits for a person, because nobody saw what broke the cluster',
 ] as const;
 export type Exception = (typeof EXCEPTIONS)[number];
 
