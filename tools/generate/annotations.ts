@@ -23,6 +23,8 @@ import {
   ANNOTATION_WAVE,
   ANNOTATION_WELL,
   FIELD_MANAGER,
+  LABEL_CAPI_CLUSTER,
+  LABEL_CAPI_CONTROL_PLANE,
   LABEL_FLUX_NAME,
   LABEL_FLUX_NAMESPACE,
   LABEL_HASH,
@@ -184,6 +186,8 @@ const BY_OTHERS: readonly Row[] = [
     'KCM made the ConfigMap. Without KCM, the operator adopts it if it holds exactly the desired policy.',
   ],
   [ANNOTATION_CAPI_PAUSED, 'Cluster API Cluster, control plane', 'any', 'No change starts on this cluster.'],
+  [LABEL_CAPI_CLUSTER, 'Machine', 'a name', 'The Cluster that the Machine belongs to.'],
+  [LABEL_CAPI_CONTROL_PLANE, 'Machine', 'any', 'The Machine is a node of the control plane.'],
   [LABEL_FLUX_NAME, 'Cluster API Cluster', 'a name', 'The ClusterDeployment that the Cluster belongs to.'],
   [LABEL_FLUX_NAMESPACE, 'Cluster API Cluster', 'a namespace', 'The namespace of that ClusterDeployment.'],
 ];

@@ -10,6 +10,7 @@ import { readPage } from '../pages.ts';
 export const GUIDES: Readonly<Record<string, string>> = {
   install: 'install the operator and the kubectl plugin',
   'control-planes': 'switch auditing on, and find the log',
+  'cluster-class': 'deliver policies to clusters from a ClusterClass',
   policies: 'write, check and compare policies',
   gitops: 'deliver policies with Flux from a repository',
   rollouts: 'change a policy on a few clusters at a time',
