@@ -187,6 +187,12 @@ export function appliesPolicyRef({ policyRefOwners }: HelmRelease): boolean {
   return policyRefOwners.some(({ manager, applies }) => manager === FIELD_MANAGER && applies);
 }
 
+/** Whether the hash in the values is the one that the operator wrote last, so that no other writer has replaced it. */
+export function hasOwnHash(helmRelease: HelmRelease | undefined): boolean {
+  if (helmRelease === undefined || !appliesPolicyRef(helmRelease)) return false;
+  return otherOwners(helmRelease).every(({ keys }) => !keys.includes('hash'));
+}
+
 /** Returns the other managers that own keys of the reference. */
 export function otherOwners(helmRelease: HelmRelease | undefined): PolicyRefOwner[] {
   return (helmRelease?.policyRefOwners ?? []).filter(({ manager }) => manager !== FIELD_MANAGER);

@@ -1,7 +1,7 @@
 import { configMapName } from '../api/names.ts';
 import type { Assessment } from './assess.ts';
 import { MAX_REWRITES } from './defaults.ts';
-import { holdsExactly } from './deployed-state.ts';
+import { hasOwnHash, holdsExactly } from './deployed-state.ts';
 import { isFinished } from './observed/changes.ts';
 import type { PolicyConfigMap } from './observed/config-map.ts';
 import { begin, keptRecord } from './rollout/record-writes.ts';
@@ -76,6 +76,8 @@ export function putBackReverted(cluster: Assessment): Action[] {
   const { configMap, helmRelease, owner, reverted } = cluster;
   if (helmRelease === undefined || helmRelease.deleting || helmRelease.suspended) return [];
   if (configMap === undefined || reverted === undefined || reverted.reverts.count > MAX_REWRITES) return [];
+  // Nobody has replaced anything: the operator was killed before it wrote these values, so they must wait for their turn.
+  if (hasOwnHash(helmRelease)) return [];
   const hash = reverted.sha256.slice(0, 8);
   const content = contentOf(hash, cluster);
   if (content?.sha256 !== reverted.sha256) return [];

@@ -69,11 +69,11 @@ function nodeStateOf(
   const isNews =
     record.stateBefore !== 'unwell' || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
   const isLost = capiCluster?.apiServerLost !== undefined && isNews;
+  const isCorrection = spec === 'revision' && mayHaveBeenBroken(observed, record);
+  if (isCorrection && nodes?.waitsFor?.state === 'leftover') return 'blocked';
   if (isLost && record.stateBefore === 'well' && (elapsed?.apiServerLostMs ?? 0) >= downLimitMs(observed))
     return 'down';
   if (nodes === undefined && (showsPolicy || observed.evidence?.nodes === 'silent')) return 'unreported';
-  const isCorrection = spec === 'revision' && mayHaveBeenBroken(observed, record);
-  if (isCorrection && nodes?.waitsFor?.state === 'leftover') return 'blocked';
   if (isLost || (nodes ? !nodes.isSteady : healthProblem(observed) !== undefined)) return 'changing';
   if (nodes ? nodes.hasOutdated || spec === 'other' : isProviderPaused(observed)) return 'unchanged';
   return showsPolicy ? 'updated' : 'unknown';

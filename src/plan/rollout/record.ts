@@ -1,10 +1,4 @@
-import {
-  appliesPolicyRef,
-  awaitsValues,
-  deployedPolicyRef,
-  isObserver,
-  otherOwners,
-} from '../deployed-state.ts';
+import { awaitsValues, deployedPolicyRef, hasOwnHash, isObserver } from '../deployed-state.ts';
 import { canBeSeen, isManaged } from '../evidence.ts';
 import { NO_POLICY, type RecordEntry } from '../observed/changes.ts';
 import type { PolicyConfigMap } from '../observed/config-map.ts';
@@ -53,7 +47,7 @@ export function valuesHash(observed: Observed): string {
 
 /** Returns the stored entries, corrected for writes that were interrupted or that an older operator did not record. */
 function entriesOf(observed: Observed): readonly RecordEntry[] {
-  const { configMap, helmRelease } = observed;
+  const { configMap } = observed;
   const stored = configMap?.changes ?? [];
   const hash = valuesHash(observed);
   if (stored[0]?.hash === hash) return stored;
@@ -62,10 +56,7 @@ function entriesOf(observed: Observed): readonly RecordEntry[] {
   // KCM keeps the annotations of a ConfigMap that it takes over, and records nothing.
   if (stored.length === 0 || intended === hash || isObserver(observed))
     return withUnrecorded(observed, stored);
-  const areValuesOurs =
-    helmRelease !== undefined &&
-    appliesPolicyRef(helmRelease) &&
-    otherOwners(helmRelease).every(({ keys }) => !keys.includes('hash'));
+  const areValuesOurs = hasOwnHash(observed.helmRelease);
   if (!awaitsValues(observed) && !areValuesOurs) return stored;
   // The ConfigMap is written before the values, and this write of the values never happened.
   const earlier = stored.slice(1);

@@ -26,6 +26,7 @@ const EXCEPTIONS = [
   'a removal is no longer followed, because its record was lost',
   'a good revision waits for a person, because the record of a broken cluster was lost',
   'a good revision waits for a person, because nobody saw what broke the cluster',
+  'a second cluster breaks, because a person has replaced a deleted canary',
 ] as const;
 export type Exception = (typeof EXCEPTIONS)[number];
 
@@ -91,6 +92,9 @@ export class Promises {
       cluster.names === before || cluster.plane.nodes.some(({ revision }) => revision.hash === before);
     if (hasReached && !model.isHalted(before))
       this.excuse(before, 'a second cluster breaks, because people took the revision out of the canary');
+    const isGone = (victim: SimulatedCluster) => model.clusters.get(victim.name) !== victim;
+    if (isForced && [...(this.#victims.get(values) ?? [])].some(isGone))
+      this.excuse(values, 'a second cluster breaks, because a person has replaced a deleted canary');
     // Restoring a reference that another writer has removed is no new change.
     const isRepeated = model.wasReapplied(cluster);
     const isSame = isRepeated && this.#ordinary.get(cluster)?.hash === values;
