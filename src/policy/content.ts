@@ -51,6 +51,11 @@ export interface PolicyContent {
   problems: readonly Problem[];
   /** The readable part of an invalid policy. Use it only to find more errors. */
   draft?: AuditPolicy;
+  /**
+   * The policy that a kube-apiserver runs although we refuse the text: it ignores unknown fields, and older versions read older
+   * apiVersions. Absent if the policy is accepted, or if no kube-apiserver starts with it.
+   */
+  running?: AuditPolicy;
   /** Finds positions in the source text. Paths are relative to the policy. */
   locate?: Locate;
 }

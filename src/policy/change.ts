@@ -1,0 +1,50 @@
+import type { Path } from './yaml/tree.ts';
+
+/**
+ * One step of a correction. Paths are relative to the policy, such as `['rules', 2, 'verbs', 0]`, and each step sees the result of
+ * the step before it.
+ */
+export type Change =
+  /** Sets a field, or replaces an item of a list by any number of items. Without values, it removes the field or the item. */
+  | { kind: 'replace'; at: Path; values: readonly unknown[] }
+  /** Inserts an item into a list, so that it gets this index. The comment stands above it. */
+  | { kind: 'insert'; at: Path; value: unknown; comment?: string }
+  /** Gives a field another name. */
+  | { kind: 'rename'; at: Path; name: string }
+  /** Moves an item of a list, with its comments, before an earlier item. */
+  | { kind: 'move'; at: Path; before: number };
+
+export function replaceAt(at: Path, ...values: readonly unknown[]): Change {
+  return { kind: 'replace', at, values };
+}
+
+export function insertAt(at: Path, value: unknown, comment?: string): Change {
+  return { kind: 'insert', at, value, ...(comment === undefined ? {} : { comment }) };
+}
+
+/** Returns a copy of a policy with the changes. */
+export function withChanges<T extends object>(policy: T, changes: readonly Change[]): T {
+  const changed = structuredClone(policy);
+  for (const change of changes) {
+    const last = change.at.at(-1) ?? '';
+    const owner = change.at
+      .slice(0, -1)
+      .reduce<object>((value, key) => Reflect.get(value, key) as object, changed);
+    if (Array.isArray(owner)) changeList(owner, Number(last), change);
+    else changeField(owner, last, change);
+  }
+  return changed;
+}
+
+function changeList(list: unknown[], index: number, change: Change): void {
+  if (change.kind === 'replace') list.splice(index, 1, ...structuredClone(change.values));
+  if (change.kind === 'insert') list.splice(index, 0, structuredClone(change.value));
+  if (change.kind === 'move') list.splice(change.before, 0, ...list.splice(index, 1));
+}
+
+function changeField(owner: object, key: string | number, change: Change): void {
+  if (change.kind === 'rename') Reflect.set(owner, change.name, Reflect.get(owner, key));
+  if (change.kind === 'replace' && change.values.length > 0)
+    Reflect.set(owner, key, structuredClone(change.values[0]));
+  else Reflect.deleteProperty(owner, key);
+}
