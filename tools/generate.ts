@@ -10,7 +10,6 @@ import { conditionsPage } from './generate/conditions.ts';
 import { detectionsPage } from './generate/detections.ts';
 import { errorsPage } from './generate/errors.ts';
 import { eventsPage } from './generate/events.ts';
-import { faultsPage } from './generate/faults.ts';
 import { examplePolicies } from './generate/example-policies.ts';
 import { metricsPage } from './generate/metrics.ts';
 import { policySchemas } from './generate/policy-schemas.ts';
@@ -18,8 +17,6 @@ import { presetsPage } from './generate/presets.ts';
 import { lintCorpusPage } from './generate/lint-counts.ts';
 import { lintRulesPage } from './generate/lint-rules.ts';
 import { reportsPage } from './generate/reports.ts';
-import { statesPage } from './generate/states.ts';
-import { typosPage } from './generate/typos.ts';
 
 /**
  * Generates the files below. `npm run generate` writes them. `npm run generate -- --check` only compares them, and
@@ -35,13 +32,10 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   'docs/reference/detections.md': detectionsPage,
   'docs/reference/errors.md': errorsPage,
   'docs/reference/events.md': eventsPage,
-  'docs/reference/faults.md': faultsPage,
   'docs/reference/lint-rules.md': lintRulesPage,
   'docs/reference/presets.md': presetsPage,
   'docs/reference/metrics.md': metricsPage,
   'docs/reference/reports.md': reportsPage,
-  'docs/reference/states.md': statesPage,
-  'docs/reference/typos.md': typosPage,
   ...examplePolicies,
   ...policySchemas,
   'test/corpus/lint/README.md': lintCorpusPage,

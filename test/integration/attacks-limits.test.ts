@@ -13,7 +13,7 @@ const METADATA_HASH = 'da099788';
 const REQUEST_HASH = '61d03756';
 const THEIRS = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\n';
 
-/** Attacks that a tenant can still do, from docs/reference/faults.md, and the admission policy that prevents them. */
+/** Attacks that a tenant can still do, from SECURITY.md, and the admission policy that prevents them. */
 let s: Scenario;
 let tenant: Api;
 beforeAll(async () => {

@@ -2,7 +2,7 @@ import type { EventReason } from '../../src/api/events.ts';
 import type { Reason } from '../../src/api/reasons.ts';
 import type { World } from './world.ts';
 
-/** The groups of the table, in the order of docs/reference/states.md. */
+/** The groups of the table. */
 export const GROUPS = [
   'Delivery',
   'Something is missing',

@@ -18,7 +18,7 @@ import { stopped } from './rows/stopped.ts';
 import { tampered } from './rows/tampered.ts';
 import { waves } from './rows/waves.ts';
 
-/** Every state that a cluster can be in. The tests play these rows, and docs/reference/states.md is generated from them. */
+/** Every state that a cluster can be in. The tests play these rows. */
 export const STATES: readonly StateRow[] = [
   ...delivery,
   ...missing,

@@ -1,4 +1,4 @@
-/** Mistakes in a ClusterAuditPolicy. A test plays each one, and docs/reference/typos.md is generated from the table. */
+/** Mistakes in a ClusterAuditPolicy. test/integration/webhook-typos.test.ts sends each one to a real API server. */
 
 /** The part that finds a mistake, if any. */
 export type Caught =

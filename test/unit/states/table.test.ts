@@ -2,7 +2,6 @@ import { EVENTS } from '../../../src/api/events.ts';
 import { REASONS } from '../../../src/api/reasons.ts';
 import { titleOf } from '../../states/describe.ts';
 import { STATES } from '../../states/table.ts';
-import { statesPage } from '../../../tools/generate/states.ts';
 
 describe('the state table', () => {
   test('has a unique id for each row, which can be the name of a cluster', () => {
@@ -51,10 +50,5 @@ describe('the state table', () => {
   test('begins the title of a test with the ids of its matrix rows', () => {
     const row = STATES.find(({ id }) => id === 'owner-stripped');
     expect(row && titleOf(row)).toMatch(/^F12: owner-stripped: /);
-  });
-
-  test('is completely on the page', () => {
-    const page = statesPage();
-    expect(STATES.filter(({ given }) => !page.includes(`| ${given} |`)).map(({ id }) => id)).toEqual([]);
   });
 });
