@@ -63,10 +63,10 @@ describe.each([
     'audit-policy-a',
     ['web-audit-policy-0', 'audit-policy', 'web-5b9c7d'],
   ],
-] as const)('A21: a %s', (kind, path, manifest, own, others) => {
+] as const)('a %s', (kind, path, manifest, own, others) => {
   const collection = () => path(s.namespace);
 
-  test(`A21: the operator may write and delete ${own} with the label`, async () => {
+  test(`the operator may write and delete ${own} with the label`, async () => {
     await thief.create(collection(), manifest(own));
     await s.api.mergePatch(path(s.namespace, own), { metadata: { annotations: { theirs: 'stays' } } });
     if (kind === 'ConfigMap') await thief.mergePatch(path(s.namespace, own), { data: { policy: 'y' } });
@@ -74,13 +74,13 @@ describe.each([
     expect(await s.api.find(path(s.namespace, own))).toBeUndefined();
   });
 
-  test.each([...others])('A21: the operator may not create %s, even with the label', async (name) => {
+  test.each([...others])('the operator may not create %s, even with the label', async (name) => {
     await expectRefused(thief.create(collection(), manifest(name)), 'may write only ConfigMaps named');
     expect(await s.api.find(path(s.namespace, name))).toBeUndefined();
   });
 
   test.each([...others])(
-    'A21: the operator may not delete %s of another writer, even with the label',
+    'the operator may not delete %s of another writer, even with the label',
     async (name) => {
       await s.api.create(collection(), manifest(name));
       await expectRefused(thief.delete(path(s.namespace, name)), 'may write only ConfigMaps named');
@@ -88,7 +88,7 @@ describe.each([
     },
   );
 
-  test('A21: the operator may not create an object without the label', async () => {
+  test('the operator may not create an object without the label', async () => {
     await expectRefused(
       thief.create(collection(), manifest(own, {})),
       'may write only objects with the label',
@@ -99,17 +99,17 @@ describe.each([
     );
   });
 
-  test('A21: the operator may not delete an object without the label', async () => {
+  test('the operator may not delete an object without the label', async () => {
     await s.api.create(collection(), manifest(own, {}));
     await expectRefused(thief.delete(path(s.namespace, own)), 'may write only objects with the label');
     await s.api.delete(path(s.namespace, own));
   });
 });
 
-describe('A21: an update of a ConfigMap', () => {
+describe('an update of a ConfigMap', () => {
   const path = (name: string) => configMaps(s.namespace, name);
 
-  test('A21: the operator may not change a ConfigMap with another name', async () => {
+  test('the operator may not change a ConfigMap with another name', async () => {
     await s.api.create(configMaps(s.namespace), configMap('settings'));
     await expectRefused(
       thief.mergePatch(path('settings'), { data: { policy: 'y' } }),
@@ -117,7 +117,7 @@ describe('A21: an update of a ConfigMap', () => {
     );
   });
 
-  test('A21: the operator may add the label, but neither omit nor remove it', async () => {
+  test('the operator may add the label, but neither omit nor remove it', async () => {
     await s.api.create(configMaps(s.namespace), configMap('b-audit-policy', {}));
     await expectRefused(
       thief.mergePatch(path('b-audit-policy'), { data: { policy: 'y' } }),
@@ -138,7 +138,7 @@ describe('A21: an update of a ConfigMap', () => {
   });
 });
 
-describe('A21: a HelmRelease', () => {
+describe('a HelmRelease', () => {
   const path = (name = 'c') => helmReleases(s.namespace, name);
   const VALUES = 'only audit.policyRef in the values of a HelmRelease';
   const SPEC = 'only spec.values.audit.policyRef in the spec of a HelmRelease';
@@ -180,7 +180,7 @@ describe('A21: a HelmRelease', () => {
       { spec: { values: { replicas: 0, audit: { policyRef: { hash: '00000000' } } } } },
       VALUES,
     ],
-  ])('A21: a patch by the operator is refused: %s', async (_, patch, message) => {
+  ])('a patch by the operator is refused: %s', async (_, patch, message) => {
     const before = await s.api.get(path());
     await expectRefused(thief.mergePatch(path(), patch), message);
     expect((await s.api.get(path())).metadata.resourceVersion).toBe(before.metadata.resourceVersion);
@@ -226,7 +226,7 @@ describe('A21: a HelmRelease', () => {
     });
   });
 
-  test('A21: the operator may neither create nor delete a HelmRelease, even if RBAC allows both', async () => {
+  test('the operator may neither create nor delete a HelmRelease, even if RBAC allows both', async () => {
     const metadata = { name: 'more-rights' };
     await s.api.create(roles(s.namespace), {
       apiVersion: 'rbac.authorization.k8s.io/v1',

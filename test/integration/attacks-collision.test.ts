@@ -29,12 +29,12 @@ const content = async (cluster: string) => (await s.configMap(cluster))?.data?.p
 const revisions = async () =>
   (await s.api.list(controllerRevisions(s.namespace))).map(({ metadata }) => metadata.name);
 
-test('A20: the two test policies have the same short hash', () => {
+test('the two test policies have the same short hash', () => {
   expect(rendered(FIRST)).toMatchObject({ hash: HASH, sha256: SHA256.first });
   expect(rendered(SECOND)).toMatchObject({ hash: HASH, sha256: SHA256.second });
 });
 
-test('A20: a second policy with the same short hash is refused, and the condition names both digests', async () => {
+test('a second policy with the same short hash is refused, and the condition names both digests', async () => {
   expect(await s.hash('victim')).toBe(HASH);
   await s.fleet.createRelease('late');
   await s.fleet.createDeployment('late', { auditPolicy: 'second' });
@@ -46,7 +46,7 @@ test('A20: a second policy with the same short hash is refused, and the conditio
   expect(await revisions()).toEqual([`audit-policy-${SHA256.first}`]);
 });
 
-test('A20: a reference changed to the colliding policy leaves the ConfigMap unchanged', async () => {
+test('a reference changed to the colliding policy leaves the ConfigMap unchanged', async () => {
   const before = await s.configMap('victim');
   await s.fleet.setReference('victim', 'second');
   await s.waitFor('victim', 'False', 'HashCollision', `Hash ${HASH} stays deployed.`);
@@ -65,19 +65,14 @@ test.each([
       await s.waitFor('victim', 'False', 'PolicyNotFound');
     },
   ],
-])(
-  'A20: a ConfigMap overwritten with the colliding policy gets the first policy back, %s',
-  async (_, arrange) => {
-    await arrange();
-    await s.settledWrites();
-    await s.api.mergePatch(configMaps(s.namespace, 'victim-audit-policy'), {
-      metadata: { annotations: { 'auditpolicy.dev/sha256': SHA256.second } },
-      data: { policy: rendered(SECOND)?.yaml },
-    });
-    await eventually(async () => expect(await content('victim')).toContain('u17870'));
-    expect((await s.configMap('victim'))?.metadata.annotations?.['auditpolicy.dev/sha256']).toBe(
-      SHA256.first,
-    );
-    expect(await s.hash('victim')).toBe(HASH);
-  },
-);
+])('a ConfigMap overwritten with the colliding policy gets the first policy back, %s', async (_, arrange) => {
+  await arrange();
+  await s.settledWrites();
+  await s.api.mergePatch(configMaps(s.namespace, 'victim-audit-policy'), {
+    metadata: { annotations: { 'auditpolicy.dev/sha256': SHA256.second } },
+    data: { policy: rendered(SECOND)?.yaml },
+  });
+  await eventually(async () => expect(await content('victim')).toContain('u17870'));
+  expect((await s.configMap('victim'))?.metadata.annotations?.['auditpolicy.dev/sha256']).toBe(SHA256.first);
+  expect(await s.hash('victim')).toBe(HASH);
+});

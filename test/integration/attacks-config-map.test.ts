@@ -63,7 +63,7 @@ async function expectRepaired(
   return whole;
 }
 
-describe('A1: a foreign ConfigMap has the name that the operator needs', () => {
+describe('a foreign ConfigMap has the name that the operator needs', () => {
   const foreign = { policy: 'theirs', other: 'too' };
 
   async function place(cluster: string): Promise<KubeObject> {
@@ -81,7 +81,7 @@ describe('A1: a foreign ConfigMap has the name that the operator needs', () => {
     expect(after?.metadata).toEqual(before.metadata);
   }
 
-  test('A1: before the first delivery: NameConflict, and the operator never changes the foreign ConfigMap', async () => {
+  test('before the first delivery: NameConflict, and the operator never changes the foreign ConfigMap', async () => {
     const before = await place('first');
     await s.fleet.createRelease('first');
     await s.fleet.createDeployment('first', { auditPolicy: 'metadata' });
@@ -95,7 +95,7 @@ describe('A1: a foreign ConfigMap has the name that the operator needs', () => {
     await expectUntouched('first', before);
   });
 
-  test('A1: after the removal of our ConfigMap: NameConflict, and the foreign ConfigMap stays unchanged', async () => {
+  test('after the removal of our ConfigMap: NameConflict, and the foreign ConfigMap stays unchanged', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await s.deliver('later', 'metadata');
     await s.fleet.setReference('later', null);
@@ -111,7 +111,7 @@ describe('A1: a foreign ConfigMap has the name that the operator needs', () => {
   });
 });
 
-describe('A2: a tenant edits our ConfigMap, and the operator repairs it', () => {
+describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
   beforeAll(() => s.deliver('edited', 'metadata'));
 
   test.each<[string, object]>([
@@ -131,7 +131,7 @@ describe('A2: a tenant edits our ConfigMap, and the operator repairs it', () => 
       { metadata: { labels: null, annotations: null, ownerReferences: null }, data: { policy: BLIND } },
     ],
     ['the content, for good', { data: { policy: BLIND }, immutable: true }],
-  ])('A2: %s', async (what, patch) => {
+  ])('%s', async (what, patch) => {
     await expectRepaired('edited', what, () => tenant.mergePatch(path('edited'), patch));
   });
 
@@ -141,7 +141,7 @@ describe('A2: a tenant edits our ConfigMap, and the operator repairs it', () => 
     ['another version', { apiVersion: 'helm.toolkit.fluxcd.io/v9' }],
     ['the controller', { controller: true }],
     ['a block on its deletion', { blockOwnerDeletion: true }],
-  ])('A2: the owner, with %s', async (what, change) => {
+  ])('the owner, with %s', async (what, change) => {
     const [owner] = (await expectWhole('edited')).metadata.ownerReferences ?? [];
     const ownerReferences = [{ ...owner, ...change }];
     await expectRepaired('edited', what, () =>
@@ -149,7 +149,7 @@ describe('A2: a tenant edits our ConfigMap, and the operator repairs it', () => 
     );
   });
 
-  test('A2: immutable content with a finalizer', async () => {
+  test('immutable content with a finalizer', async () => {
     await expectRepaired('edited', 'immutable with a finalizer', () =>
       tenant.mergePatch(path('edited'), {
         metadata: { finalizers: ['example.com/keep'] },
@@ -159,7 +159,7 @@ describe('A2: a tenant edits our ConfigMap, and the operator repairs it', () => 
     );
   });
 
-  test('A2: immutable content without any mark of the operator', async () => {
+  test('immutable content without any mark of the operator', async () => {
     await expectRepaired('edited', 'immutable without a mark', () =>
       tenant.mergePatch(path('edited'), {
         metadata: {
@@ -174,7 +174,7 @@ describe('A2: a tenant edits our ConfigMap, and the operator repairs it', () => 
     );
   });
 
-  test('A2: annotations so large that those of the operator do not fit', async () => {
+  test('annotations so large that those of the operator do not fit', async () => {
     const full = { filler: 'x'.repeat(256 * 1024 - 'filler'.length) };
     await expectRepaired('edited', 'full annotations', () =>
       tenant.mergePatch(path('edited'), {
@@ -193,7 +193,7 @@ describe('A2: a tenant edits our ConfigMap, and the operator repairs it', () => 
   });
 });
 
-describe('A2: a tampered ConfigMap is restored while no new policy can be deployed', () => {
+describe('a tampered ConfigMap is restored while no new policy can be deployed', () => {
   async function deliverOwn(cluster: string): Promise<void> {
     await s.fleet.createPolicy(cluster, METADATA_RULES);
     await s.deliver(cluster, cluster);
@@ -201,21 +201,21 @@ describe('A2: a tampered ConfigMap is restored while no new policy can be deploy
   const blind = (cluster: string) =>
     expectRepaired(cluster, cluster, () => tenant.mergePatch(path(cluster), { data: { policy: BLIND } }));
 
-  test('A2: the policy is refused', async () => {
+  test('the policy is refused', async () => {
     await deliverOwn('refused');
     await s.fleet.editPolicy('refused', [{ level: 'Nothing' }]);
     await s.waitFor('refused', 'False', 'PolicyRefused');
     await blind('refused');
   });
 
-  test('A2: the policy is deleted', async () => {
+  test('the policy is deleted', async () => {
     await deliverOwn('orphaned');
     await s.api.delete(auditPolicies(s.namespace, 'orphaned'));
     await s.waitFor('orphaned', 'False', 'PolicyNotFound');
     await blind('orphaned');
   });
 
-  test('A2: a change waits: the deployed policy is restored, not the desired policy', async () => {
+  test('a change waits: the deployed policy is restored, not the desired policy', async () => {
     await deliverOwn('waiting');
     await s.suspend('waiting');
     await s.fleet.editPolicy('waiting', REQUEST_RULES);
@@ -223,7 +223,7 @@ describe('A2: a tampered ConfigMap is restored while no new policy can be deploy
     await blind('waiting');
   });
 
-  test('A2: a cleared reference waits for a suspended HelmRelease', async () => {
+  test('a cleared reference waits for a suspended HelmRelease', async () => {
     await deliverOwn('leaving');
     await s.suspend('leaving');
     await s.fleet.setReference('leaving', null);
@@ -232,7 +232,7 @@ describe('A2: a tampered ConfigMap is restored while no new policy can be deploy
   });
 });
 
-describe('A3: a tenant deletes our ConfigMap and makes another', () => {
+describe('a tenant deletes our ConfigMap and makes another', () => {
   async function replace(cluster: string, metadata: object = {}): Promise<KubeObject> {
     await tenant.delete(path(cluster));
     return await tenant.create(configMaps(s.namespace), {
@@ -245,7 +245,7 @@ describe('A3: a tenant deletes our ConfigMap and makes another', () => {
   const expectWarning = (cluster: string) =>
     eventually(async () => expect(await s.events(cluster)).toContain('Warning AuditPolicyConfigMapRepaired'));
 
-  test('A3: the ConfigMap is repaired, with a Warning Event', async () => {
+  test('the ConfigMap is repaired, with a Warning Event', async () => {
     await s.deliver('swapped', 'metadata');
     const before = await expectWhole('swapped');
     // Either the tenant or the operator creates the ConfigMap again, whichever is faster.
@@ -256,7 +256,7 @@ describe('A3: a tenant deletes our ConfigMap and makes another', () => {
     await expectWarning('swapped');
   });
 
-  test('A3: a new ConfigMap with copies of all our marks is repaired, too', async () => {
+  test('a new ConfigMap with copies of all our marks is repaired, too', async () => {
     await s.deliver('copied', 'metadata');
     const { labels, annotations, ownerReferences } = (await expectWhole('copied')).metadata;
     await expectRepaired('copied', 'made anew with our marks', () =>
@@ -269,7 +269,7 @@ describe('A3: a tenant deletes our ConfigMap and makes another', () => {
     ['without marks', false],
     ['with all our marks', true],
   ])(
-    'A3: a ConfigMap replaced while the operator is down is repaired at the next start, %s',
+    'a ConfigMap replaced while the operator is down is repaired at the next start, %s',
     async (_, isMarked) => {
       const name = isMarked ? 'down-marked' : 'down-bare';
       await s.deliver(name, 'metadata');
@@ -283,7 +283,7 @@ describe('A3: a tenant deletes our ConfigMap and makes another', () => {
     },
   );
 
-  test('A3: a later edit of the policy reaches the repaired ConfigMap', async () => {
+  test('a later edit of the policy reaches the repaired ConfigMap', async () => {
     await s.fleet.createPolicy('goes-on', METADATA_RULES);
     await s.deliver('goes-on', 'goes-on');
     await expectRepaired('goes-on', 'before an edit', () => replace('goes-on').catch(() => undefined));

@@ -77,31 +77,31 @@ async function expectConflict(cluster: string, before: KubeObject): Promise<void
   await expectUntouched(before);
 }
 
-describe('A4: forged marks on a foreign ConfigMap, which the operator leaves unchanged', () => {
-  test('A4: the label of the operator', async () => {
+describe('forged marks on a foreign ConfigMap, which the operator leaves unchanged', () => {
+  test('the label of the operator', async () => {
     await prepare('label');
     await expectConflict('label', await forge('label-audit-policy', { labels: LABELS }));
   });
 
-  test("A4: KCM's label", async () => {
+  test("KCM's label", async () => {
     await prepare('kcm');
     const labels = { 'k0rdent.mirantis.com/managed': 'true' };
     await expectConflict('kcm', await forge('kcm-audit-policy', { labels }));
   });
 
-  test('A4: label, digest and owner, with the uid of another ClusterDeployment', async () => {
+  test('label, digest and owner, with the uid of another ClusterDeployment', async () => {
     await prepare('uid');
     const { annotations, ...marks } = await forgedMarks('uid');
     const other = { ...annotations, 'auditpolicy.dev/cluster-deployment-uid': 'another' };
     await expectConflict('uid', await forge('uid-audit-policy', { ...marks, annotations: other }));
   });
 
-  test('A4: all marks with the right uid: the ConfigMap is not overwritten', async () => {
+  test('all marks with the right uid: the ConfigMap is not overwritten', async () => {
     await prepare('all');
     await expectConflict('all', await forge('all-audit-policy', await forgedMarks('all')));
   });
 
-  test('A4: all marks and the digest of a kept policy: the ConfigMap is not overwritten', async () => {
+  test('all marks and the digest of a kept policy: the ConfigMap is not overwritten', async () => {
     await s.deliver('kept', 'metadata');
     const annotations = (await s.configMap('kept'))?.metadata.annotations;
     await prepare('digest');
@@ -109,7 +109,7 @@ describe('A4: forged marks on a foreign ConfigMap, which the operator leaves unc
     await expectConflict('digest', await forge('digest-audit-policy', marks));
   });
 
-  test('A4: all marks and an expired retention: the ConfigMap is not deleted', async () => {
+  test('all marks and an expired retention: the ConfigMap is not deleted', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await prepare('due');
     const marks = await forgedMarks('due');
@@ -118,14 +118,14 @@ describe('A4: forged marks on a foreign ConfigMap, which the operator leaves unc
     await s.restartOperator();
   });
 
-  test('A4: all marks on a ConfigMap that belongs to no cluster', async () => {
+  test('all marks on a ConfigMap that belongs to no cluster', async () => {
     await prepare('some');
     const marks = await forgedMarks('some');
     const found = [await forge('nobody-audit-policy', marks), await forge('unrelated', marks)];
     for (const each of found) await expectUntouched(each);
   });
 
-  test('A4: the forged ConfigMaps stay unchanged after a restart of the operator', async () => {
+  test('the forged ConfigMaps stay unchanged after a restart of the operator', async () => {
     const names = ['label', 'kcm', 'uid', 'all', 'due', 'nobody'].map((name) => `${name}-audit-policy`);
     const before = await Promise.all(names.map((name) => s.api.get(configMaps(s.namespace, name))));
     await s.restartOperator();
@@ -133,8 +133,8 @@ describe('A4: forged marks on a foreign ConfigMap, which the operator leaves unc
   });
 });
 
-describe('A4: forged marks on a ConfigMap with the right policy give the tenant no advantage', () => {
-  test('A4: a ConfigMap with the desired policy is adopted, and its foreign owner stays', async () => {
+describe('forged marks on a ConfigMap with the right policy give the tenant no advantage', () => {
+  test('a ConfigMap with the desired policy is adopted, and its foreign owner stays', async () => {
     await s.deliver('model', 'metadata');
     await prepare('adopted');
     const theirs = { apiVersion: 'v1', kind: 'ConfigMap', name: 'theirs', uid: 'theirs' };
@@ -151,7 +151,7 @@ describe('A4: forged marks on a ConfigMap with the right policy give the tenant 
     expect(await s.hash('adopted')).toBe(METADATA_HASH);
   });
 
-  test('A4: a forged release date in the future does not keep a cleared ConfigMap forever', async () => {
+  test('a forged release date in the future does not keep a cleared ConfigMap forever', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await s.deliver('ahead', 'metadata');
     await s.pauseFlux();
@@ -165,7 +165,7 @@ describe('A4: forged marks on a ConfigMap with the right policy give the tenant 
   });
 });
 
-test('A4: a forged count of reverts stops a waiting first delivery, and the condition reports it', async () => {
+test('a forged count of reverts stops a waiting first delivery, and the condition reports it', async () => {
   await s.deliver('pattern', 'metadata');
   const made = await s.configMap('pattern');
   await prepare('counted');

@@ -104,7 +104,7 @@ async function versions(): Promise<Record<string, string | undefined>> {
   );
 }
 
-test('F14: a restart of the operator writes nothing', async () => {
+test('a restart of the operator writes nothing', async () => {
   const before = await versions();
   expect(Object.keys(before).length).toBeGreaterThan(35);
   await s.restartOperator({ clock: scaledClock(SPEED) });
@@ -113,7 +113,7 @@ test('F14: a restart of the operator writes nothing', async () => {
   expect(await versions()).toEqual(before);
 });
 
-test('F14: 90 idle seconds: no writes, only watches and a look at one foreign ConfigMap', async () => {
+test('90 idle seconds: no writes, only watches and a look at one foreign ConfigMap', async () => {
   const before = await versions();
   const from = s.operator.exchanges.length;
   await sleep(IDLE_MS / SPEED);

@@ -28,7 +28,7 @@ afterAll(async () => {
 
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
 
-test('A4: a tenant can release a held edit by changing an annotation of the ConfigMap', async () => {
+test('a tenant can release a held edit by changing an annotation of the ConfigMap', async () => {
   await s.fleet.createPolicy('held', METADATA_RULES);
   await s.deliver('held', 'held');
   await s.api.mergePatch(auditPolicies(s.namespace, 'held'), {
@@ -43,7 +43,7 @@ test('A4: a tenant can release a held edit by changing an annotation of the Conf
   await s.waitForContent('held', 'level: Request\n');
 });
 
-test('A4: a taken-over ConfigMap that loses our marks is treated as foreign: NameConflict', async () => {
+test('a taken-over ConfigMap that loses our marks is treated as foreign: NameConflict', async () => {
   await s.deliver('model', 'metadata');
   const data = (await s.configMap('model'))?.data ?? {};
   const policyRef = { name: 'taken-audit-policy', key: 'policy', hash: METADATA_HASH };
@@ -68,7 +68,7 @@ test('A4: a taken-over ConfigMap that loses our marks is treated as foreign: Nam
   expect((await s.configMap('taken'))?.data).toEqual({ policy: THEIRS });
 });
 
-test('A4: with config/hardening the tenant cannot write our ConfigMaps, and the operator still can', async () => {
+test('with config/hardening the tenant cannot write our ConfigMaps, and the operator still can', async () => {
   await s.deliver('guarded', 'metadata');
   const [policy, binding] = await readDocuments(join(REPO_ROOT, 'config/hardening/configmap-guard.yaml'));
   const name = `guard-${s.namespace}`;

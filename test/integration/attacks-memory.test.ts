@@ -49,7 +49,7 @@ function fill(name: string): Promise<unknown> {
   ]);
 }
 
-test('A26: the operator starts with a small heap, although each object has a megabyte', async () => {
+test('the operator starts with a small heap, although each object has a megabyte', async () => {
   const operator = new OperatorProcess(program, sharedOperatorKubeconfig(), namespace, [], {
     NODE_OPTIONS: `--max-old-space-size=${HEAP_MIB}`,
   });
@@ -61,7 +61,7 @@ test('A26: the operator starts with a small heap, although each object has a meg
   }
 });
 
-test('A26: a list that is too large is requested again in smaller pages', async () => {
+test('a list that is too large is requested again in smaller pages', async () => {
   const connected = createTestClient(sharedKubeconfig());
   const listWatcher = connected.client.listWatcher(HELM_RELEASES, { namespace });
   const { reflector, store } = startReflector({ listWatcher: withoutWatchList(listWatcher) });

@@ -74,7 +74,7 @@ function essence(found: KubeObject | undefined) {
   };
 }
 
-test('A2, A3: the operator repairs its ConfigMap after any mixture of edits and deletions', async () => {
+test('the operator repairs its ConfigMap after any mixture of edits and deletions', async () => {
   const before = await s.fleet.release('c');
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 4 }), async (steps) => {

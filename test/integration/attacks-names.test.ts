@@ -50,7 +50,7 @@ function expectOwnPaths(): void {
   expect(strange).toEqual([]);
 }
 
-describe('A5: a reference that is not an object name', () => {
+describe('a reference that is not an object name', () => {
   const REFERENCES = [
     'other/secret',
     '../metadata',
@@ -75,7 +75,7 @@ describe('A5: a reference that is not an object name', () => {
     'x/'.repeat(50_000),
   ];
 
-  test('A5: the operator refuses each such reference, and sends no request with it', async () => {
+  test('the operator refuses each such reference, and sends no request with it', async () => {
     const names = REFERENCES.map((_, i) => `reference-${i}`);
     await Promise.all(names.map((name) => s.fleet.createRelease(name)));
     for (const [i, reference] of REFERENCES.entries()) {
@@ -92,14 +92,14 @@ describe('A5: a reference that is not an object name', () => {
     expectOwnPaths();
   });
 
-  test('A5: an empty reference clears the policy', async () => {
+  test('an empty reference clears the policy', async () => {
     await s.deliver('empty', 'metadata');
     await s.fleet.setReference('empty', '');
     await s.waitForNoCondition('empty');
     expect(await s.hash('empty')).toBeUndefined();
   });
 
-  test('A5: a reference that becomes invalid: the deployed policy stays and is still repaired', async () => {
+  test('a reference that becomes invalid: the deployed policy stays and is still repaired', async () => {
     await s.deliver('turned', 'metadata');
     await s.fleet.setReference('turned', `../${other}/secret`);
     await s.waitFor('turned', 'False', 'InvalidReference', `Hash ${METADATA_HASH} stays deployed.`);
@@ -108,18 +108,18 @@ describe('A5: a reference that is not an object name', () => {
     expectOwnPaths();
   });
 
-  test('A5: a policy in another namespace is not found', async () => {
+  test('a policy in another namespace is not found', async () => {
     await s.fleet.createRelease('elsewhere');
     await s.fleet.createDeployment('elsewhere', { auditPolicy: 'secret' });
     await s.waitFor('elsewhere', 'False', 'PolicyNotFound', `not found in namespace "${s.namespace}"`);
   });
 });
 
-describe('A9: names at their limits', () => {
+describe('names at their limits', () => {
   const long = (length: number) => `${'a'.repeat(62)}.`.repeat(5).slice(0, length - 1) + 'z';
 
   test.each([239, 240])(
-    'A9: a ClusterDeployment name of %i characters: the policy is deployed and cleared',
+    'a ClusterDeployment name of %i characters: the policy is deployed and cleared',
     async (length) => {
       const name = long(length);
       await s.deliver(name, 'metadata');
@@ -133,7 +133,7 @@ describe('A9: names at their limits', () => {
   );
 
   test.each([241, 253])(
-    'A9: a ClusterDeployment name of %i characters is refused: the ConfigMap name would be too long',
+    'a ClusterDeployment name of %i characters is refused: the ConfigMap name would be too long',
     async (length) => {
       const name = long(length);
       await s.fleet.createRelease(name);
@@ -144,7 +144,7 @@ describe('A9: names at their limits', () => {
     },
   );
 
-  test('A9: a policy whose name has 253 characters is deployed', async () => {
+  test('a policy whose name has 253 characters is deployed', async () => {
     await s.fleet.createPolicy(long(253), METADATA_RULES);
     await s.deliver('long-policy', long(253));
     expect((await s.configMap('long-policy'))?.metadata.annotations?.['auditpolicy.dev/policy']).toBe(
@@ -152,7 +152,7 @@ describe('A9: names at their limits', () => {
     );
   });
 
-  test('A9: the Cluster owns the ConfigMap if the name fits into a label, otherwise the HelmRelease does', async () => {
+  test('the Cluster owns the ConfigMap if the name fits into a label, otherwise the HelmRelease does', async () => {
     const name = 'l'.repeat(63);
     await s.deliver(name, 'metadata');
     const cluster = await s.api.create(capiClusters(s.namespace), {
@@ -168,7 +168,7 @@ describe('A9: names at their limits', () => {
     expect(await ownerUids(`${name}l`)).toEqual([(await s.fleet.release(`${name}l`)).metadata.uid]);
   });
 
-  test('A9: the operator and the API server accept the same object names', async () => {
+  test('the operator and the API server accept the same object names', async () => {
     const segment = fc.string({ unit: fc.constantFrom('a', 'z', '0', '9', '-'), minLength: 1, maxLength: 8 });
     const dotted = fc.array(segment, { minLength: 1, maxLength: 3 }).map((parts) => parts.join('.'));
     const odd = fc.string({
@@ -194,11 +194,11 @@ describe('A9: names at their limits', () => {
   });
 });
 
-describe('A10: a cluster has the name of the ConfigMap of another cluster', () => {
+describe('a cluster has the name of the ConfigMap of another cluster', () => {
   const PAIR = ['a', 'a-audit-policy', 'a-audit-policy-audit-policy'];
   const stored = (name: string) => s.api.find(configMaps(s.namespace, name));
 
-  test('A10: each cluster has its own ConfigMap, which stays when the other cluster is cleared', async () => {
+  test('each cluster has its own ConfigMap, which stays when the other cluster is cleared', async () => {
     for (const [i, name] of PAIR.entries()) await s.deliver(name, i === 1 ? 'request' : 'metadata');
     const uids = await Promise.all(PAIR.map(async (name) => (await s.configMap(name))?.metadata.uid));
     expect(new Set(uids).size).toBe(3);
@@ -217,7 +217,7 @@ describe('A10: a cluster has the name of the ConfigMap of another cluster', () =
     await s.restartOperator();
   });
 
-  test('A10: values that name the ConfigMap of another cluster: FieldConflict, ConfigMap unchanged', async () => {
+  test('values that name the ConfigMap of another cluster: FieldConflict, ConfigMap unchanged', async () => {
     await s.deliver('victim', 'metadata');
     const before = await s.configMap('victim');
     const policyRef = { name: 'victim-audit-policy', key: 'policy', hash: METADATA_HASH };
@@ -231,7 +231,7 @@ describe('A10: a cluster has the name of the ConfigMap of another cluster', () =
     expect(await s.configMap('thief')).toBeUndefined();
   });
 
-  test('A10: a foreign ConfigMap blocks only the cluster that needs its name', async () => {
+  test('a foreign ConfigMap blocks only the cluster that needs its name', async () => {
     const name = 'b-audit-policy-audit-policy';
     const before = await s.api.create(configMaps(s.namespace), {
       apiVersion: 'v1',

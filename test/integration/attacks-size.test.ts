@@ -23,7 +23,7 @@ async function kept(cluster: string): Promise<string> {
 test.each([
   ['0.9 MiB', Math.floor(0.9 * MIB)],
   ['just 1 MiB', MIB],
-])('A11: a rendered policy of %s is delivered, kept, and restored from the kept copy', async (_, bytes) => {
+])('a rendered policy of %s is delivered, kept, and restored from the kept copy', async (_, bytes) => {
   const name = `fits-${bytes}`;
   await s.fleet.createPolicy(name, rulesOfSize(bytes));
   await s.deliver(name, name);
@@ -41,7 +41,7 @@ test.each([
   ['1 MiB and a byte', MIB + 1],
   ['1.1 MiB', Math.floor(1.1 * MIB)],
   ['1.4 MiB', Math.floor(1.4 * MIB)],
-])('A11: a rendered policy of %s is refused with its size, and nothing is deployed', async (_, bytes) => {
+])('a rendered policy of %s is refused with its size, and nothing is deployed', async (_, bytes) => {
   const name = `too-large-${bytes}`;
   await s.fleet.createPolicy(name, rulesOfSize(bytes));
   await s.fleet.createRelease(name);
@@ -54,7 +54,7 @@ test.each([
   expect(await s.hash(name)).toBeUndefined();
 });
 
-test('A12: an edit with far too many fields is refused, and the deployed policy stays', async () => {
+test('an edit with far too many fields is refused, and the deployed policy stays', async () => {
   await s.fleet.createPolicy('absurd', REQUEST_RULES);
   await s.deliver('absurd', 'absurd');
   for (const rules of [20_001, 40_000]) {
@@ -64,7 +64,7 @@ test('A12: an edit with far too many fields is refused, and the deployed policy 
   expect((await s.configMap('absurd'))?.data?.policy).toContain('level: Request\n');
 });
 
-test('A11: an edit beyond the size limit leaves the last accepted policy deployed', async () => {
+test('an edit beyond the size limit leaves the last accepted policy deployed', async () => {
   await s.fleet.createPolicy('grows', REQUEST_RULES);
   await s.deliver('grows', 'grows');
   await s.fleet.editPolicy('grows', rulesOfSize(MIB + 1));
@@ -72,7 +72,7 @@ test('A11: an edit beyond the size limit leaves the last accepted policy deploye
   expect((await s.configMap('grows'))?.data?.policy).toContain('level: Request\n');
 });
 
-test('A11: a policy whose kept copy has exactly the maximum size is delivered', async () => {
+test('a policy whose kept copy has exactly the maximum size is delivered', async () => {
   await s.fleet.createPolicy('quoted', rulesOfJsonSize(MAX_KEPT_BYTES));
   await s.deliver('quoted', 'quoted');
   const content = await kept('quoted');
@@ -80,7 +80,7 @@ test('A11: a policy whose kept copy has exactly the maximum size is delivered', 
   expect((await s.configMap('quoted'))?.data).toEqual({ policy: content });
 });
 
-test('A11: a policy whose kept copy is one byte too large is refused with its size', async () => {
+test('a policy whose kept copy is one byte too large is refused with its size', async () => {
   await s.fleet.createPolicy('quoted-more', rulesOfJsonSize(MAX_KEPT_BYTES + 1));
   await s.fleet.createRelease('quoted-more');
   await s.fleet.createDeployment('quoted-more', { auditPolicy: 'quoted-more' });
@@ -88,7 +88,7 @@ test('A11: a policy whose kept copy is one byte too large is refused with its si
   expect(await s.configMap('quoted-more')).toBeUndefined();
 });
 
-test('A11: a tenant cannot make our ConfigMap too large to be repaired', async () => {
+test('a tenant cannot make our ConfigMap too large to be repaired', async () => {
   await s.fleet.createPolicy('large', rulesOfSize(MIB - 1));
   await s.deliver('large', 'large');
   const uid = '0'.repeat(250);

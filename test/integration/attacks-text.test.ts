@@ -108,7 +108,7 @@ const ROWS: [string, string, (cluster: string) => Promise<unknown>][] = [
   ],
 ];
 
-test.each(ROWS)('A15: %s: the condition is one printable line', async (cluster, reason, arrange) => {
+test.each(ROWS)('%s: the condition is one printable line', async (cluster, reason, arrange) => {
   await arrange(cluster);
   await eventually(async () => expect((await s.condition(cluster))?.reason).toBe(reason));
   const message = (await s.condition(cluster))?.message ?? '';
@@ -116,7 +116,7 @@ test.each(ROWS)('A15: %s: the condition is one printable line', async (cluster, 
   expect(message.length).toBeLessThanOrEqual(4096);
 });
 
-test('A15: every Event, and the status of every policy, is one printable line', async () => {
+test('every Event, and the status of every policy, is one printable line', async () => {
   await eventually(async () => expect(await s.events('nasty-level')).toEqual(['Warning PolicyRefused']));
   const events = await s.api.list(coreEvents(s.namespace));
   expect(events.length).toBeGreaterThan(5);
@@ -129,7 +129,7 @@ test('A15: every Event, and the status of every policy, is one printable line', 
   }
 });
 
-test('A15: the log has one JSON object a line, and hostile text forges no entry', async () => {
+test('the log has one JSON object a line, and hostile text forges no entry', async () => {
   await eventually(() => expect(operator.log().length).toBeGreaterThan(8));
   expect(operator.err).toBe('');
   for (const line of operator.out.trimEnd().split('\n')) expect(line).toMatch(SAFE);

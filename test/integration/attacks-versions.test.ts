@@ -24,7 +24,7 @@ async function cluster(name: string, version: string | undefined, auditPolicy?: 
   if (auditPolicy !== undefined) await s.fleet.setReference(name, auditPolicy);
 }
 
-test('A25: a policy that needs the newest Kubernetes is deployed there, and refused for older clusters', async () => {
+test('a policy that needs the newest Kubernetes is deployed there, and refused for older clusters', async () => {
   await cluster('v1-34', 'v1.34.4', 'newest');
   await cluster('v1-35', 'v1.35.4+k0s.0', 'newest');
   await cluster('v1-36', 'v1.36.3', 'newest');
@@ -44,7 +44,7 @@ test('A25: a policy that needs the newest Kubernetes is deployed there, and refu
   }
 });
 
-test('A25: an edit that needs the newest Kubernetes: older clusters keep the deployed policy', async () => {
+test('an edit that needs the newest Kubernetes: older clusters keep the deployed policy', async () => {
   await cluster('stays', 'v1.35.0', 'edited');
   await cluster('follows', 'v1.36.0', 'edited');
   for (const name of ['stays', 'follows']) {

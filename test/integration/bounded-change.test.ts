@@ -47,7 +47,7 @@ async function sample(s: Scenario, hash: string): Promise<{ named: number; rolli
   return { named: naming.length, rolling: naming.filter((release) => !isSettled(release)).length };
 }
 
-test('F15: an edit rolls out to one cluster first, then to at most three at a time, until all have it', async () => {
+test('an edit rolls out to one cluster first, then to at most three at a time, until all have it', async () => {
   const s = await start('bounded', 3, 14);
   try {
     await s.pauseFlux();
@@ -103,7 +103,7 @@ describe('while the limit of concurrent changes is reached', () => {
     expect(await s.hash(name)).toBe(METADATA);
   });
 
-  test('F20: a failed rollout halts that policy, while another policy may roll out', async () => {
+  test('a failed rollout halts that policy, while another policy may roll out', async () => {
     const [first = '', second = ''] = await waiting();
     const failed = names(3).find((name) => name !== first && name !== second) ?? '';
     const planes = new ControlPlanes(s.api, s.namespace);
@@ -118,7 +118,7 @@ describe('while the limit of concurrent changes is reached', () => {
     expect(await s.hash(second)).toBe(METADATA);
   });
 
-  test('F24: a rollout stays halted after the failed cluster is deleted, until the policy is edited', async () => {
+  test('a rollout stays halted after the failed cluster is deleted, until the policy is edited', async () => {
     const second = (await waiting(['ChangeHalted']))[0] ?? '';
     const failed = (await waiting(['RolloutFailed']))[0] ?? '';
     await s.api.delete(clusterDeployments(s.namespace, failed));
@@ -130,7 +130,7 @@ describe('while the limit of concurrent changes is reached', () => {
   });
 });
 
-test('F15: a half-written change is reverted, and does not count towards the limit', async () => {
+test('a half-written change is reverted, and does not count towards the limit', async () => {
   const s = await start('half-written', 1, 12);
   try {
     await s.api.mergePatch(clusterDeployments(s.namespace, 'c-11'), {
@@ -169,7 +169,7 @@ test('F15: a half-written change is reverted, and does not count towards the lim
   }
 });
 
-test('F20: a rollout that misses its deadline counts as failed, and another policy may roll out', async () => {
+test('a rollout that misses its deadline counts as failed, and another policy may roll out', async () => {
   const s = await start('never-ends', 1, 2);
   const planes = new ControlPlanes(s.api, s.namespace);
   try {
@@ -189,7 +189,7 @@ test('F20: a rollout that misses its deadline counts as failed, and another poli
   }
 });
 
-test('F22: ten edits during a rollout: each cluster ends with the newest, after at most two changes', async () => {
+test('ten edits during a rollout: each cluster ends with the newest, after at most two changes', async () => {
   const s = await start('edited-often', 2, 4);
   try {
     await s.pauseFlux();
@@ -316,7 +316,7 @@ describe('reconcile.fluxcd.io/requestedAt', () => {
   });
 });
 
-test('F15: an edit rolls out in waves after a hold or a pause has ended', async () => {
+test('an edit rolls out in waves after a hold or a pause has ended', async () => {
   const s = await start('released', 10, 4);
   const annotate = (path: string, annotations: Record<string, string | null>) =>
     s.api.mergePatch(path, { metadata: { annotations } });

@@ -111,7 +111,7 @@ describe('install, upgrade, rollback, uninstall', () => {
     expect((await api.get(crds(CRDS[0]))).metadata.generation).toBe(definition.metadata.generation);
   });
 
-  test('A18: without any Pod, deletions, Helm and policies in the namespace of the operator still work', async () => {
+  test('without any Pod, deletions, Helm and policies in the namespace of the operator still work', async () => {
     const fleet = await createNamespace(api, 'fleet');
     const values = { replicaCount: 0, 'webhook.timeoutSeconds': 1, 'webhook.failurePolicy': 'Fail' };
     await release.upgrade(values);
@@ -225,7 +225,7 @@ describe('Pod Security "restricted"', () => {
     ['Deployment', 'its own certificates', {}],
     ['Deployment', 'cert-manager', { 'webhook.certManager.enabled': true }],
     ['Job', 'the check after an install', {}],
-  ])('A22: a Pod of the %s passes, with %s', async (kind, _, values) => {
+  ])('a Pod of the %s passes, with %s', async (kind, _, values) => {
     const workload = only(await template([...CHECKED, ...set(values)]), kind);
     const spec = asRecord(dig(workload, 'spec', 'template', 'spec'), idOf(workload));
     const pod = (changed: object): object => ({

@@ -441,7 +441,7 @@ describe('values of the chart', () => {
     expect(dig(only(all, 'Deployment'), 'spec', 'replicas')).toBe(2);
   });
 
-  test('A22: the NetworkPolicy allows only webhook, metrics, probes, DNS and the API server', async () => {
+  test('the NetworkPolicy allows only webhook, metrics, probes, DNS and the API server', async () => {
     const all = await template(SERVED);
     const ports = (rule: unknown): unknown[] =>
       asArray(dig(rule, 'ports'), 'ports').map((each) => dig(each, 'port'));

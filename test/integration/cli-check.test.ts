@@ -290,7 +290,7 @@ describe('rights', () => {
     });
   });
 
-  test('F30: a watched namespace without any right is named', async () => {
+  test('a watched namespace without any right is named', async () => {
     const args = ['--watch-namespace=default', '--watch-namespace=kube-system'];
     const deployments = '/apis/apps/v1/namespaces/audit-policy-system/deployments';
     await api.create(deployments, deploymentManifest('small', 'example.org/operator:1', args));

@@ -16,7 +16,7 @@ const DAY = 24 * 60 * MINUTE;
 describe.each([
   ['ahead', TEN_MINUTES],
   ['behind', -TEN_MINUTES],
-])('F10: a machine whose clock is ten minutes %s', (_direction, skewMs) => {
+])('a machine whose clock is ten minutes %s', (_direction, skewMs) => {
   let s: Scenario;
   beforeAll(async () => {
     const settings = { rollDeadlineMs: 8_000, configMapRetentionMs: 5 * MINUTE };
@@ -66,7 +66,7 @@ describe.each([
   });
 });
 
-test('F10: a clock that jumps by days ends neither a deadline nor a retention', async () => {
+test('a clock that jumps by days ends neither a deadline nor a retention', async () => {
   let setMs = 0;
   const clock = new ServerClock({ ...systemClock, now: () => systemClock.now() + setMs });
   const settings = { rollDeadlineMs: 30 * MINUTE, configMapRetentionMs: 60 * MINUTE };
@@ -105,7 +105,7 @@ test('F10: a clock that jumps by days ends neither a deadline nor a retention', 
   }
 });
 
-test('F10: an unusual release time on a ConfigMap in use is removed', async () => {
+test('an unusual release time on a ConfigMap in use is removed', async () => {
   const s = await Scenario.start('stamps', { settings: { configMapRetentionMs: 3_600_000 } });
   try {
     await s.fleet.createPolicy('metadata', METADATA_RULES);

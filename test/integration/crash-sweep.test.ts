@@ -26,7 +26,7 @@ afterAll(async () => {
 });
 
 test.each(SCENARIOS)(
-  'F1: $name: an operator killed after any write still reaches the same final state',
+  '$name: an operator killed after any write still reaches the same final state',
   async (scenario) => {
     const { undisturbed, disturbed } = await sweep(labs, scenario, CLUSTERS);
     // The operator was killed after every write of the undisturbed run. One write may be missing, because the operator updates the cluster
@@ -38,7 +38,7 @@ test.each(SCENARIOS)(
 );
 
 test.each(EDITED_WHILE_DOWN)(
-  'F1: $name while the operator is down: no half-written change remains',
+  '$name while the operator is down: no half-written change remains',
   async (scenario) => {
     // These kills reach from the first ConfigMap to the first values. `npm run test:long` kills after more writes.
     const killed = await killAfterEach(labs, scenario, CLUSTERS, [3, 4, 5]);
@@ -46,7 +46,7 @@ test.each(EDITED_WHILE_DOWN)(
   },
 );
 
-test('F1: a crash loop of the operator is not mistaken for another writer', async () => {
+test('a crash loop of the operator is not mistaken for another writer', async () => {
   const [lab] = labs;
   if (lab === undefined) throw new Error('no lab');
   const create = scenarioNamed('create');

@@ -210,7 +210,7 @@ async function runTogether(scripts: readonly Script[], from: number): Promise<st
 }
 
 test(
-  `F28: ${SCRIPTS} random scripts (seed ${SEED}) end in the state of an undisturbed cluster`,
+  `${SCRIPTS} random scripts (seed ${SEED}) end in the state of an undisturbed cluster`,
   async () => {
     const scripts = fc.sample(script, { numRuns: SCRIPTS, seed: SEED });
     const failures: string[] = [];

@@ -63,7 +63,7 @@ async function generation(scenario: Scenario, name: string): Promise<number> {
   return (await scenario.fleet.release(name)).metadata.generation ?? 0;
 }
 
-describe('F28: a change and its reversal restore the previous state', () => {
+describe('a change and its reversal restore the previous state', () => {
   interface Way {
     what: string;
     there: (name: string) => Promise<unknown>;
@@ -181,7 +181,7 @@ describe('F28: a change and its reversal restore the previous state', () => {
       back: (name) => s.api.delete(capiClusters(s.namespace, name)),
       changes: 0,
     },
-  ])('F28: $what', async ({ what, there, back, changes, scenario = () => s }) => {
+  ])('$what', async ({ what, there, back, changes, scenario = () => s }) => {
     const on = scenario();
     const name = what.toLowerCase().replaceAll(/[^a-z]+/g, '-');
     await on.fleet.createPolicy(`${name}-policy`, METADATA_RULES);
@@ -204,7 +204,7 @@ describe('F28: a change and its reversal restore the previous state', () => {
     expect((await generation(on, name)) - generationBefore).toBe(changes);
   });
 
-  test('F28: values that another writer removes are restored, and only a count of reverts remains', async () => {
+  test('values that another writer removes are restored, and only a count of reverts remains', async () => {
     await s.fleet.createPolicy('rival-policy', METADATA_RULES);
     await s.deliver('rival', 'rival-policy', { other: 1 });
     await s.settledWrites();
@@ -225,7 +225,7 @@ describe('F28: a change and its reversal restore the previous state', () => {
   });
 });
 
-describe('F28: the order of creation does not change the final state', () => {
+describe('the order of creation does not change the final state', () => {
   type Kind = 'policy' | 'deployment' | 'release' | 'cluster';
   const create: Record<Kind, (name: string) => Promise<unknown>> = {
     policy: (name) =>
@@ -239,7 +239,7 @@ describe('F28: the order of creation does not change the final state', () => {
   test.each([
     ['the operator looking on after each', 'slow', () => s.settledWrites(600)],
     ['one right after the other', 'fast', () => Promise.resolve(0)],
-  ] as const)('F28: all 24 orders, %s', async (_, prefix, look) => {
+  ] as const)('all 24 orders, %s', async (_, prefix, look) => {
     expect(orders).toHaveLength(24);
     const names = orders.map((_order, index) => `${prefix}-${String.fromCharCode(97 + index)}-order`);
     const steps = [0, 1, 2, 3] as const;

@@ -68,7 +68,7 @@ async function findBack(watched: number): Promise<void> {
   expect(faulty.proxy.openWatches().length).toBeGreaterThanOrEqual(watched);
 }
 
-test('F8: ten minutes without an API server: few requests, no burst afterwards, and the edit arrives', async () => {
+test('ten minutes without an API server: few requests, no burst afterwards, and the edit arrives', async () => {
   faulty = await startFaultyScenario(
     'downtime',
     { settings: { rollDeadlineMs: 24 * 60 * MINUTE_MS } },
@@ -111,7 +111,7 @@ test('F8: ten minutes without an API server: few requests, no burst afterwards, 
   }
 });
 
-test('F8: downtime of the API server does not count towards deadlines and retention', async () => {
+test('downtime of the API server does not count towards deadlines and retention', async () => {
   const settings = { rollDeadlineMs: 5 * MINUTE_MS, configMapRetentionMs: 5 * MINUTE_MS };
   faulty = await startFaultyScenario('deadlines', { settings }, server);
   const { chronicle, clock, scenario } = faulty;
@@ -147,7 +147,7 @@ test('F8: downtime of the API server does not count towards deadlines and retent
   await eventually(() => expect(chronicle.rolls('rolling')).toHaveLength(4));
 });
 
-test('F5: after a compaction of etcd the operator reads all objects again, without a new rollout', async () => {
+test('after a compaction of etcd the operator reads all objects again, without a new rollout', async () => {
   faulty = await startFaultyScenario(
     'compaction',
     { settings: { rollDeadlineMs: 24 * 60 * MINUTE_MS } },

@@ -75,13 +75,13 @@ function expectTransitionsOnly(seen: readonly Said[]): void {
 const values: Match = { method: 'PATCH', kind: 'helmreleases' };
 const writesOn = (kind: string) => faulty.proxy.writes.filter((write) => write.kind === kind).length;
 
-describe('F26: an hour of refused writes', () => {
+describe('an hour of refused writes', () => {
   const REFUSALS: Record<string, { fault: Fault; reason: string }> = {
     'the values are answered 500': { fault: { do: 'answer', status: 500 }, reason: 'Succeeded' },
     'the values are forbidden': { fault: { do: 'answer', status: 403 }, reason: 'Forbidden' },
   };
   test.each(Object.entries(REFUSALS))(
-    'F26: %s: at most two Events in an hour, and the condition stays the same',
+    '%s: at most two Events in an hour, and the condition stays the same',
     async (_, { fault, reason }) => {
       const { clock, proxy, scenario } = faulty;
       await eventually(async () => expect(await told()).toHaveLength(1));
@@ -104,7 +104,7 @@ describe('F26: an hour of refused writes', () => {
     },
   );
 
-  test('F26: errors that come and go each minute: few Events, and new times only with a new status', async () => {
+  test('errors that come and go each minute: few Events, and new times only with a new status', async () => {
     const { proxy, scenario } = faulty;
     let mend: (() => void) | undefined;
     const seen = await anHour(async (minute) => {

@@ -46,7 +46,7 @@ async function delivered(hash: string): Promise<void> {
   }
 }
 
-describe('F7: watches and lists fail for five minutes', () => {
+describe('watches and lists fail for five minutes', () => {
   const STORMS: { of: string; fault: Fault; leastGapMs: number }[] = [
     { of: 'resets', fault: { do: 'reset', when: 'before' }, leastGapMs: 800 },
     { of: '500', fault: { do: 'answer', status: 500 }, leastGapMs: 800 },
@@ -57,7 +57,7 @@ describe('F7: watches and lists fail for five minutes', () => {
     },
   ];
   test.each(STORMS)(
-    'F7: $of: few requests, spread at random, and the next edit is deployed afterwards',
+    '$of: few requests, spread at random, and the next edit is deployed afterwards',
     async ({ fault, leastGapMs }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       const writes = await scenario.settledWrites();
@@ -90,7 +90,7 @@ describe('F7: watches and lists fail for five minutes', () => {
   );
 });
 
-describe('F7: writes fail for five minutes', () => {
+describe('writes fail for five minutes', () => {
   const STORMS: Record<string, { match: Match; fault: Fault; leastGapMs: number }> = {
     'every write is answered 500': {
       match: { isWrite: true },
@@ -129,7 +129,7 @@ describe('F7: writes fail for five minutes', () => {
     },
   };
   test.each(Object.entries(STORMS))(
-    'F7: %s: the operator retries less and less often, and one rollout follows',
+    '%s: the operator retries less and less often, and one rollout follows',
     async (_, { fault, leastGapMs, match }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       // The operator writes the cluster counts of the policy a little later.

@@ -37,8 +37,8 @@ function inOrder<T>(steps: readonly T[], wanted: readonly T[]): T[] {
   });
 }
 
-describe('F3: events that never arrive', () => {
-  test('F3: a missed update of the policy reaches the cluster at the relist, within an hour', async () => {
+describe('events that never arrive', () => {
+  test('a missed update of the policy reaches the cluster at the relist, within an hour', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const mend = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
@@ -52,7 +52,7 @@ describe('F3: events that never arrive', () => {
     expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 
-  test('F3: after missed events, the relist restores a deleted ConfigMap and finds a new cluster', async () => {
+  test('after missed events, the relist restores a deleted ConfigMap and finds a new cluster', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const mend = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
     await scenario.api.delete(configMaps(scenario.namespace, 'c-audit-policy'));
@@ -68,8 +68,8 @@ describe('F3: events that never arrive', () => {
   });
 });
 
-describe('F4: the operator sees outdated objects', () => {
-  test('F4: old events replayed on every watch change nothing', async () => {
+describe('the operator sees outdated objects', () => {
+  test('old events replayed on every watch change nothing', async () => {
     const { chronicle, proxy, scenario } = faulty;
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
     await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
@@ -82,7 +82,7 @@ describe('F4: the operator sees outdated objects', () => {
     expect(chronicle.contents('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 
-  test('F4: a running operator rejects outdated lists, and continues when the lists are current again', async () => {
+  test('a running operator rejects outdated lists, and continues when the lists are current again', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const snapshot = await proxy.takeSnapshot();
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
@@ -105,7 +105,7 @@ describe('F4: the operator sees outdated objects', () => {
   });
 
   test.each(['clusterauditpolicies', 'clusterdeployments', 'configmaps', 'helmreleases', ''])(
-    'F4: an operator that starts with outdated lists of %j does not restore an older policy',
+    'an operator that starts with outdated lists of %j does not restore an older policy',
     async (kind) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       await scenario.fleet.createPolicy('q', NONE_RULES);
@@ -145,7 +145,7 @@ describe('F4: the operator sees outdated objects', () => {
   );
 
   test.each(['clusterauditpolicies', 'clusterdeployments', 'configmaps', 'helmreleases'])(
-    'F4: a delayed watch of %s restores no older policy, and repeats no rollout',
+    'a delayed watch of %s restores no older policy, and repeats no rollout',
     async (kind) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       const mend = proxy.add({ match: { kind, isWatch: true }, fault: { do: 'delayEvents', ms: 20_000 } });
@@ -172,8 +172,8 @@ describe('F4: the operator sees outdated objects', () => {
   );
 });
 
-describe('F5: the API server no longer has old resource versions', () => {
-  test('F5: after 410 on every watch the operator lists again: no edit is lost or written twice', async () => {
+describe('the API server no longer has old resource versions', () => {
+  test('after 410 on every watch the operator lists again: no edit is lost or written twice', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const writes = await scenario.settledWrites();
     proxy.endWatches({}, 410);
@@ -204,8 +204,8 @@ describe('F5: the API server no longer has old resource versions', () => {
   });
 });
 
-describe('F6: a watch hangs half-open', () => {
-  test('F6: after 150 s of silence the operator restarts the watch, and a missed edit arrives', async () => {
+describe('a watch hangs half-open', () => {
+  test('after 150 s of silence the operator restarts the watch, and a missed edit arrives', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     await clock.pass(5 * MINUTE_MS);
     const isStall = ({ err }: LogLine) => dig(err, 'type') === 'WatchStalledError';
@@ -225,7 +225,7 @@ describe('F6: a watch hangs half-open', () => {
     expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 
-  test('F6: a watch whose answer never begins is restarted, too', async () => {
+  test('a watch whose answer never begins is restarted, too', async () => {
     const { clock, proxy, scenario } = faulty;
     const mend = proxy.add({ match: { isWatch: true }, fault: { do: 'silence', when: 'before' } });
     proxy.endWatches({ kind: 'clusterauditpolicies' });
@@ -238,7 +238,7 @@ describe('F6: a watch hangs half-open', () => {
   });
 });
 
-test('F30: an operator that cannot list HelmReleases writes nothing until the list succeeds', async () => {
+test('an operator that cannot list HelmReleases writes nothing until the list succeeds', async () => {
   const { clock, proxy, scenario } = faulty;
   await scenario.operator.stop();
   await scenario.fleet.editPolicy('p', REQUEST_RULES);

@@ -42,7 +42,7 @@ edits.push({
   match: { ...releases, isWrite: true },
 });
 
-describe('F2: writes to the HelmRelease fail for a while', () => {
+describe('writes to the HelmRelease fail for a while', () => {
   test.each(edits)(
     '$how: the ConfigMap keeps the old policy until the values can be written',
     async ({ fault, match }) => {
@@ -90,7 +90,7 @@ describe('F2: writes to the HelmRelease fail for a while', () => {
   });
 });
 
-describe('F2: the API server does a write, and its answer is lost', () => {
+describe('the API server does a write, and its answer is lost', () => {
   const LOST: Record<string, Fault> = {
     'the connection breaks': { do: 'reset', when: 'after' },
     'the connection hangs half-open': { do: 'silence', when: 'after' },
@@ -134,7 +134,7 @@ describe('F2: the API server does a write, and its answer is lost', () => {
   );
 });
 
-test('F29: after two conflicts in a row the operator reads the ClusterDeployment again', async () => {
+test('after two conflicts in a row the operator reads the ClusterDeployment again', async () => {
   const { clock, proxy, scenario } = faulty;
   await scenario.deliver('c', 'p');
   const from = proxy.requests.length + 1;

@@ -190,7 +190,7 @@ describe('the life of a cluster', () => {
   });
 });
 
-test('F18: a suspended HelmRelease stays unchanged, and one upgrade follows when it is resumed', async () => {
+test('a suspended HelmRelease stays unchanged, and one upgrade follows when it is resumed', async () => {
   await installed('sleeps');
   await s.suspend('sleeps');
   const before = await look('sleeps');
@@ -227,7 +227,7 @@ describe('an upgrade that the API server refuses', () => {
     return await look(cluster);
   };
 
-  test('F19: without remediation: the condition reports the failure, and a corrected policy rolls out', async () => {
+  test('without remediation: the condition reports the failure, and a corrected policy rolls out', async () => {
     await installed('fails', { refusedHash: REQUEST });
     expect(await failed('fails')).toMatchObject({
       settled: false,
@@ -248,7 +248,7 @@ describe('an upgrade that the API server refuses', () => {
     expect(await s.waitFor('fails', 'True', 'Succeeded')).not.toContain('could not');
   });
 
-  test('F19: after Flux has given up, the command in the message makes it try again, each time', async () => {
+  test('after Flux has given up, the command in the message makes it try again, each time', async () => {
     await installed('retried');
     const allow = await denyPodTemplate('retried-control-plane');
     await failed('retried');
@@ -271,7 +271,7 @@ describe('an upgrade that the API server refuses', () => {
     await s.waitFor('retried', 'True', 'Succeeded');
   });
 
-  test('F19: while the corrected policy rolls out, the next edit waits', async () => {
+  test('while the corrected policy rolls out, the next edit waits', async () => {
     const other = await s.fleet.createPolicy('slow', NONE_FOR_BOB);
     const slowHash = await eventuallyRolled(async () => {
       const { status } = await s.api.get(auditPolicies(s.namespace, other.metadata.name));
@@ -294,7 +294,7 @@ describe('an upgrade that the API server refuses', () => {
     await rolls('mending', METADATA);
   });
 
-  test('F19: with a rollback: the condition reports the failure, and corrected values roll out', async () => {
+  test('with a rollback: the condition reports the failure, and corrected values roll out', async () => {
     const remediation = { retries: 0, remediateLastFailure: true };
     await installed('remedied', { refusedHash: REQUEST }, { upgrade: { remediation } });
     expect(
@@ -334,7 +334,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     await rolls(cluster, METADATA);
   }
 
-  test('F17: Helm 3: upgrade and rollback of the parent release keep our values', async () => {
+  test('Helm 3: upgrade and rollback of the parent release keep our values', async () => {
     await delivered('child');
     const writes = s.operator.writes.length;
     const { generation } = await look('child');
@@ -348,7 +348,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     expect(rewrites(writes)).toEqual([]);
   });
 
-  test('F16: Helm 3: the operator restores removed values twice, and then reports "Reverted"', async () => {
+  test('Helm 3: the operator restores removed values twice, and then reports "Reverted"', async () => {
     await upgrade('child', '--set', 'audit.logPath=/var/log/audit.log');
     await rolls('child', METADATA);
     await upgrade('child');
@@ -364,7 +364,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     await rolls('child');
   });
 
-  test('F17: Helm 3: a chart with its own policy reference keeps the reference: FieldConflict', async () => {
+  test('Helm 3: a chart with its own policy reference keeps the reference: FieldConflict', async () => {
     await s.fleet.createPolicy('owned');
     const theirs = 'audit.policyRef.name=theirs,audit.policyRef.key=policy,audit.policyRef.hash=deadbeef';
     await helm('install', 'owned-parent', FLEET, '--set', 'cluster=owned', '--set-string', theirs);
@@ -400,7 +400,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     }
   });
 
-  test('F17: Flux: an upgrade of the parent HelmRelease keeps our values', async () => {
+  test('Flux: an upgrade of the parent HelmRelease keeps our values', async () => {
     const fleet = await serveChart('test/charts/fleet');
     try {
       await fleet.publish(s.api, s.namespace, 'fleet');
@@ -429,7 +429,7 @@ describe('a HelmRelease that another Helm release manages', () => {
   });
 });
 
-test('F19: Flux gives up during a rollout: the state of the nodes decides, and no cluster is halted', async () => {
+test('Flux gives up during a rollout: the state of the nodes decides, and no cluster is halted', async () => {
   const kind = 'K0sControlPlane';
   const charts = await serveChart('charts/cluster-templates/k0s');
   const own = await world.scenario('waits', { lookAgainMs: 300 });

@@ -84,7 +84,7 @@ test('the image runs as the user that these tests use', () => {
   expect(image?.instructions.find(({ name }) => name === 'USER')?.text).toBe(`${IMAGE_USER}:${IMAGE_USER}`);
 });
 
-test('A22: the image contains only the program and its licenses, and prints the version', async () => {
+test('the image contains only the program and its licenses, and prints the version', async () => {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
   const { ended, seen } = run('--version');
   expect(await ended).toBe(0);
@@ -96,7 +96,7 @@ test('A22: the image contains only the program and its licenses, and prints the 
   ]);
 });
 
-test('A22: the operator works without root, HOME and writable folders, and writes no file', async () => {
+test('the operator works without root, HOME and writable folders, and writes no file', async () => {
   const objects = fleet(api, await createNamespace(api, 'image'));
   await objects.createPolicy('p', METADATA_RULES);
   await objects.createRelease('c');

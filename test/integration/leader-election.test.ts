@@ -110,7 +110,7 @@ test('only one of two replicas writes, and after its SIGTERM the standby takes o
   expect(await lease()).toMatchObject({ spec: { holderIdentity: '' } });
 });
 
-test('F9: a standby with an outdated cache does not restore an older policy when it takes over', async () => {
+test('a standby with an outdated cache does not restore an older policy when it takes over', async () => {
   const flux = fluxStandIn(replicas.api).run({ namespace: replicas.namespace, intervalMs: 50 });
   const proxy = await replicas.proxyFor('lag-b');
   cleanups.push(
@@ -158,7 +158,7 @@ test('after a SIGKILL of the leader the standby takes over, and changes only the
   expect(touched).toHaveLength(1);
 });
 
-test('F9: a leader that was frozen writes nothing when it wakes up, and can lead again later', async () => {
+test('a leader that was frozen writes nothing when it wakes up, and can lead again later', async () => {
   const inFlight = 4;
   const proxy = await replicas.proxyFor('stop-a');
   const answers = Promise.withResolvers<undefined>();

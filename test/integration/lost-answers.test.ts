@@ -25,7 +25,7 @@ async function named(hash: string): Promise<number> {
     .length;
 }
 
-test('F15: lost answers do not make an edit exceed the limit of concurrent changes', async () => {
+test('lost answers do not make an edit exceed the limit of concurrent changes', async () => {
   const { clock, proxy, scenario } = faulty;
   const clusters = ['a', 'b', 'c', 'd'];
   for (const name of clusters) await scenario.deliver(name, 'p');
@@ -52,7 +52,7 @@ test('F15: lost answers do not make an edit exceed the limit of concurrent chang
   for (const name of clusters) await scenario.waitForHash(name, REQUEST);
 });
 
-test('F16: lost answers do not count as reverts: the operator still restores its values twice', async () => {
+test('lost answers do not count as reverts: the operator still restores its values twice', async () => {
   const { clock, proxy, scenario } = faulty;
   await scenario.deliver('c', 'p', { theirs: 0 });
   proxy.add({ match: valuesWrite, fault: { do: 'reset', when: 'after' }, times: 2 });

@@ -153,7 +153,7 @@ test('a restart of the operator writes nothing in either namespace', async () =>
   expect(writes).toEqual([]);
 });
 
-test('F30: an unreadable namespace is reported, and only its clusters wait for the missing rights', async () => {
+test('an unreadable namespace is reported, and only its clusters wait for the missing rights', async () => {
   const log: string[] = [];
   const metrics = new Metrics('test');
   const fourth = fleet(api, await createNamespace(api, 'ns-d'));

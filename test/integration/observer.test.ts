@@ -52,7 +52,7 @@ test('the operator neither repairs nor clears values in a HelmRelease that KCM m
   expect(s.operator.writes).toEqual([]);
 });
 
-describe('F16: beside a live KCM', () => {
+describe('beside a live KCM', () => {
   let own: Scenario;
   let kcm: RunningKcm;
   beforeAll(async () => {
@@ -82,7 +82,7 @@ describe('F16: beside a live KCM', () => {
       expect((await own.fleet.release('c')).metadata.resourceVersion).toBe(metadata.resourceVersion);
     });
 
-  test('F16: KCM deploys, changes and clears a policy, and the operator writes nothing', async () => {
+  test('KCM deploys, changes and clears a policy, and the operator writes nothing', async () => {
     await own.fleet.createDeployment('c', { auditPolicy: 'metadata', config: { workers: 3 } });
     await own.waitForHash('c', 'da099788');
     await own.waitUntilSettled('c');
@@ -118,7 +118,7 @@ describe('F16: beside a live KCM', () => {
     expect(own.operator.writes).toEqual([]);
   });
 
-  test('F16: KCM reports an error and recovers, and the operator changes none of its objects', async () => {
+  test('KCM reports an error and recovers, and the operator changes none of its objects', async () => {
     await own.fleet.setReference('c', 'missing');
     await eventually(async () =>
       expect(await ready()).toContainEqual(
@@ -142,7 +142,7 @@ describe('F16: beside a live KCM', () => {
   });
 });
 
-test('F16: KCM without its label keeps removing our condition: the operator soon stops writing it', async () => {
+test('KCM without its label keeps removing our condition: the operator soon stops writing it', async () => {
   const own = await Scenario.start('unlabelled', { kubeconfig: controlPlane.kubeconfig }, api);
   await own.fleet.createPolicy('metadata');
   const kcm = startKcm(api, { namespace: own.namespace, labels: false });

@@ -216,7 +216,7 @@ test('the log contains neither the token nor policy content, even at the most de
   expect(log).not.toContain('PRIVATE KEY');
 });
 
-test('A21: no request is forbidden, and no right is unused, except for rights that other tests use', async () => {
+test('no request is forbidden, and no right is unused, except for rights that other tests use', async () => {
   const rights = grantedTo(OPERATOR_NAME, await configObjects('rbac'));
   const made = await requests();
   expect(made.length).toBeGreaterThan(50);

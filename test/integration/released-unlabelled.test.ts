@@ -3,7 +3,7 @@ import { METADATA_RULES } from '../support/fleet.ts';
 import { configMaps } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
 
-test('F12: a ConfigMap that lost its label is still removed after the reference was cleared', async () => {
+test('a ConfigMap that lost its label is still removed after the reference was cleared', async () => {
   const s = await Scenario.start('unlabelled', { settings: { configMapRetentionMs: 3000 } });
   try {
     const configMap = configMaps(s.namespace, 'c-audit-policy');

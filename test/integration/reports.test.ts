@@ -146,7 +146,7 @@ const chatter = {
   lastTransitionTime: '2026-11-01T00:00:00Z',
 };
 
-test('F14: unrelated updates by KCM: the operator writes nothing and reads no ConfigMap', async () => {
+test('unrelated updates by KCM: the operator writes nothing and reads no ConfigMap', async () => {
   await quiet();
   const [write, read, turns] = [s.operator.writes.length, s.operator.exchanges.length, kcm.turns];
   for (let round = 0; round < 8; round += 1) {
@@ -194,7 +194,7 @@ test('KCM writes a policy that kube-apiserver refuses: the report has the reason
   expect(dig(report, 'status', 'policy')).toEqual({ name: 'none', generation: 1 });
 });
 
-test('A25: a policy that kube-apiserver 1.34 does not support: the report names the version', async () => {
+test('a policy that kube-apiserver 1.34 does not support: the report names the version', async () => {
   await kcm.stop();
   kcm = startKcm(api, { namespace: s.namespace, k8sVersion: 'v1.34.2+k0s.0' });
   await s.fleet.createPolicy('any-group', [{ level: 'Metadata', resources: [{ group: '*' }] }]);
@@ -250,7 +250,7 @@ test('another writer changes or deletes the ConfigMap: the next refresh corrects
   }
 });
 
-test('A6: an administrator fakes or deletes a report: the operator restores it with one write', async () => {
+test('an administrator fakes or deletes a report: the operator restores it with one write', async () => {
   await expectReport('c', 'True', 'Succeeded');
   await quiet();
   const from = s.operator.writes.length;

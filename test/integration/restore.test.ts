@@ -77,7 +77,7 @@ test.each([
   ['with bumped revisions', true],
   ['with the revisions of the backup', false],
 ])(
-  'F29: etcd is restored %s: the operator delivers new edits, and the leader renews its Lease',
+  'etcd is restored %s: the operator delivers new edits, and the leader renews its Lease',
   async (_, bumpRevision) => {
     elector = lead();
     const kubeconfig = await operatorKubeconfig(api, join(folder, 'operator'));

@@ -7,7 +7,7 @@ import { Scenario } from '../support/scenario.ts';
 const METADATA = 'da099788';
 
 /** Another writer restores yesterday's values from its repository. They name a policy that the operator itself once delivered. */
-test('F16: Argo CD restores old values: the operator rewrites them twice at most, even after a restart', async () => {
+test('Argo CD restores old values: the operator rewrites them twice at most, even after a restart', async () => {
   const s = await Scenario.start('yesterday');
   const fieldManager = 'argocd-controller';
   const path = helmReleases(s.namespace, 'c');

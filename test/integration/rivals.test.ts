@@ -75,7 +75,7 @@ async function withKcm(
 }
 
 describe('KCM does not label its HelmReleases', () => {
-  test('F16: KCM drops our key: the operator rewrites it twice, names the writer, and stops', async () => {
+  test('KCM drops our key: the operator rewrites it twice, names the writer, and stops', async () => {
     await withKcm({ knowsAudit: false }, async (own) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata', config: { workers: 3 } });
       await own.waitFor('c', 'False', 'Reverted', '"manager"');
@@ -96,7 +96,7 @@ describe('KCM does not label its HelmReleases', () => {
     });
   });
 
-  test('F16: KCM writes the same policy: one rollout for each change, and no endless condition writes', async () => {
+  test('KCM writes the same policy: one rollout for each change, and no endless condition writes', async () => {
     await withKcm({}, async (own, kcm) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
       await own.waitForHash('c', METADATA);
@@ -132,7 +132,7 @@ describe('KCM does not label its HelmReleases', () => {
 
   const otherBytes = (yaml: string) => `# stamped\n${yaml}`;
 
-  test('F16: KCM writes other bytes under our names first: the operator soon stops writing', async () => {
+  test('KCM writes other bytes under our names first: the operator soon stops writing', async () => {
     await withKcm({ render: otherBytes }, async (own) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
       await eventually(async () => expect(await own.hash('c')).toEqual(expect.any(String)));
@@ -142,7 +142,7 @@ describe('KCM does not label its HelmReleases', () => {
     });
   });
 
-  test('F16: KCM later writes other bytes over ours: the operator names the writer and stops', async () => {
+  test('KCM later writes other bytes over ours: the operator names the writer and stops', async () => {
     const own = await Scenario.start('usurped');
     await own.fleet.createPolicy('metadata', METADATA_RULES);
     await own.deliver('c', 'metadata');
@@ -184,7 +184,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
     ['empty values', {}],
     ['other values', { workers: 3 }],
     ['values of its own below audit', { audit: { logPath: '-' } }],
-  ])('F16: %s: our keys stay after each apply', async (what, content) => {
+  ])('%s: our keys stay after each apply', async (what, content) => {
     const cluster = `git-${what.replaceAll(' ', '-')}`;
     await deliverFromGit(cluster, content);
     const [writes, before] = [await s.settledWrites(), await generation(cluster)];
@@ -199,7 +199,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
     });
   });
 
-  test('F16: no values at all: our keys stay', async () => {
+  test('no values at all: our keys stay', async () => {
     await deliverFromGit('git-none');
     const writes = await s.settledWrites();
     const manifest = releaseManifest('git-none');
@@ -213,7 +213,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
     expect(await values('git-none')).toEqual(policyRef('git-none', METADATA));
   });
 
-  test('F16: our key with another hash: the operator reports a conflict until the repository drops the key', async () => {
+  test('our key with another hash: the operator reports a conflict until the repository drops the key', async () => {
     await deliverFromGit('git-other');
     await s.settledWrites();
     const writes = s.operator.writes.length;
@@ -231,7 +231,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
     expect(await values('git-other')).toEqual(policyRef('git-other', METADATA));
   });
 
-  test('F16: our key with the same hash: the key outlives the reference to the policy, as a conflict', async () => {
+  test('our key with the same hash: the key outlives the reference to the policy, as a conflict', async () => {
     await deliverFromGit('git-same');
     await s.settledWrites();
     const writes = s.operator.writes.length;
@@ -276,7 +276,7 @@ describe('client-side kubectl apply', () => {
     return s.api.mergePatch(releasePath(cluster), patch, { fieldManager });
   };
 
-  test('F16: a manifest without our key keeps the key; another hash in the manifest is a conflict', async () => {
+  test('a manifest without our key keeps the key; another hash in the manifest is a conflict', async () => {
     await kubectlApply('kubectl', { workers: 1 });
     await s.fleet.createDeployment('kubectl', { auditPolicy: 'metadata' });
     await s.waitFor('kubectl', 'True', 'Succeeded');
@@ -309,7 +309,7 @@ function merged(a: Json, b: Json): Json {
   return result;
 }
 
-test('F16: Argo CD keeps replacing the values: the operator rewrites them twice, names Argo CD, and stops', async () => {
+test('Argo CD keeps replacing the values: the operator rewrites them twice, names Argo CD, and stops', async () => {
   const fieldManager = 'argocd-controller';
   await s.api.create(helmReleases(s.namespace), releaseManifest('argo', { workers: 3 }), { fieldManager });
   await s.fleet.createDeployment('argo', { auditPolicy: 'metadata' });
@@ -341,7 +341,7 @@ test('F16: Argo CD keeps replacing the values: the operator rewrites them twice,
   }
 });
 
-describe("F17: the user's keys below audit stay when a policy is delivered, changed and removed", () => {
+describe("the user's keys below audit stay when a policy is delivered, changed and removed", () => {
   const theirs = { foo: 'bar', logPath: '-', nested: { a: [1, 2] } };
   const expectToStay = async (cluster: string) => {
     await s.fleet.createDeployment(cluster, { auditPolicy: 'metadata' });
@@ -360,7 +360,7 @@ describe("F17: the user's keys below audit stay when a policy is delivered, chan
     await eventually(async () => expect(await values(cluster)).toEqual({ workers: 1, audit: theirs }));
   };
 
-  test('F17: keys that their owner applies on the server', async () => {
+  test('keys that their owner applies on the server', async () => {
     await s.api.apply(releasePath('applied'), releaseManifest('applied', { workers: 1, audit: theirs }), {
       fieldManager: 'user',
     });
@@ -371,7 +371,7 @@ describe("F17: the user's keys below audit stay when a policy is delivered, chan
     expect(dig(owner, 'fieldsV1', 'f:spec', 'f:values', 'f:audit')).toHaveProperty('f:foo');
   });
 
-  test('F17: keys that are created with the HelmRelease', async () => {
+  test('keys that are created with the HelmRelease', async () => {
     await s.fleet.createRelease('created', { workers: 1, audit: theirs });
     await expectToStay('created');
   });

@@ -70,7 +70,7 @@ async function createUnreadable(name: string, auditPolicy?: string): Promise<voi
   });
 }
 
-test('F27: no right to annotate ControllerRevisions: a failed rollout is reported, and its fix delivered', async () => {
+test('no right to annotate ControllerRevisions: a failed rollout is reported, and its fix delivered', async () => {
   await s.fleet.createPolicy('breaking');
   await s.deliver('broken', 'breaking');
   await s.pauseFlux();
@@ -86,7 +86,7 @@ test('F27: no right to annotate ControllerRevisions: a failed rollout is reporte
   s.resumeFlux();
 });
 
-test('F13: after a rollback, the older release changes no paused cluster, and Hold stops only edits', async () => {
+test('after a rollback, the older release changes no paused cluster, and Hold stops only edits', async () => {
   await s.fleet.createPolicy('p');
   await s.fleet.createPolicy('other', NONE_FOR_BOB);
   const clusters = ['edited', 'moved', 'cleared', 'first'];
@@ -120,7 +120,7 @@ test('F13: after a rollback, the older release changes no paused cluster, and Ho
   }
 });
 
-test('F13: an upgrade from the older release writes no HelmRelease and changes no content of a ConfigMap', async () => {
+test('an upgrade from the older release writes no HelmRelease and changes no content of a ConfigMap', async () => {
   const clusters = ['cleared', 'edited', 'moved'];
   const contents = () => Promise.all(clusters.map(async (name) => (await s.configMap(name))?.data));
   const before = await contents();

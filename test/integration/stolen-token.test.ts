@@ -156,7 +156,7 @@ const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][
   ],
 ];
 
-test.each(FORBIDDEN)('A21: forbidden: %s', async (_, verbs, target) => {
+test.each(FORBIDDEN)('forbidden: %s', async (_, verbs, target) => {
   const answers = await Promise.all(
     verbs.map(
       async (verb) => `${verb}: ${String(await isAllowed({ verb, namespace: ANYWHERE, ...target }))}`,
@@ -172,7 +172,7 @@ test('control: the API server confirms two rights that the operator has', async 
   expect(await isAllowed({ verb: 'get', ...secret })).toBe(true);
 });
 
-test('A21: the API server answers forbidden requests of the operator with 403', async () => {
+test('the API server answers forbidden requests of the operator with 403', async () => {
   const requests: [method: string, path: string, body?: object][] = [
     ['GET', '/api/v1/secrets'],
     ['GET', `/api/v1/namespaces/${OPERATOR_NAMESPACE}/secrets`],
@@ -211,7 +211,7 @@ async function rightsIn(namespace: string): Promise<string[]> {
   return [...new Set(lines)].sort();
 }
 
-test('A21: the rights of the operator are exactly those of the golden file', async () => {
+test('the rights of the operator are exactly those of the golden file', async () => {
   const everywhere = await rightsIn(elsewhere);
   const own = (await rightsIn(OPERATOR_NAMESPACE)).filter((line) => !everywhere.includes(line));
   const text = ['In every namespace, and in none:', ...everywhere, '', 'In its own namespace:', ...own, ''];

@@ -56,7 +56,7 @@ afterAll(async () => {
   latest.remove();
 });
 
-test('F13: the same history leaves the same ConfigMaps and values as the previous version', async () => {
+test('the same history leaves the same ConfigMaps and values as the previous version', async () => {
   const namespace = await createNamespace(api, 'present');
   const operator = new OperatorProcess(present, kubeconfig, namespace, HISTORY_OPTIONS);
   try {
@@ -72,7 +72,7 @@ test('F13: the same history leaves the same ConfigMaps and values as the previou
 });
 
 test.each(RELEASES)(
-  'F13: an upgrade from $version during an edit writes each status once at most, and nothing else',
+  'an upgrade from $version during an edit writes each status once at most, and nothing else',
   async (previous) => {
     const namespace = await createNamespace(api, 'upgrade');
     await restore(api, namespace, previous.objects);
@@ -99,7 +99,7 @@ test.each(RELEASES)(
   },
 );
 
-test('F13: an upgrade, a downgrade and another upgrade during an edit write no HelmRelease and no ConfigMap', async () => {
+test('an upgrade, a downgrade and another upgrade during an edit write no HelmRelease and no ConfigMap', async () => {
   const namespace = await createNamespace(api, 'switch');
   const f = fleet(api, namespace);
   const program = (which: BuiltProgram) => new OperatorProcess(which, kubeconfig, namespace, HISTORY_OPTIONS);
@@ -143,7 +143,7 @@ test('F13: an upgrade, a downgrade and another upgrade during an edit write no H
   }
 });
 
-test('F13: an older version keeps the status fields, labels and annotations of a newer version', async () => {
+test('an older version keeps the status fields, labels and annotations of a newer version', async () => {
   const namespace = await createNamespace(api, 'unknown');
   const crd = crds('clusterauditpolicies.k0rdent.mirantis.com');
   const status = '/spec/versions/0/schema/openAPIV3Schema/properties/status/properties';

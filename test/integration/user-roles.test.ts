@@ -68,24 +68,21 @@ async function expectForbidden(request: Promise<unknown>): Promise<void> {
   expect(error).toMatchObject({ status: 403 });
 }
 
-test.each([['admin'], ['editor'], ['viewer']])(
-  'A6: %s can read reports but not change them',
-  async (person) => {
-    const user = as(person);
-    const path = auditReports(namespace, 'c');
-    const report = await user.get(path);
-    expect(await user.list(auditReports(namespace))).toHaveLength(1);
-    await expectForbidden(user.create(auditReports(namespace), { ...report, metadata: { name: 'd' } }));
-    await expectForbidden(user.mergePatch(path, { metadata: { labels: { a: 'b' } } }));
-    await expectForbidden(user.mergePatch(path, { status: { conditions: [] } }));
-    await expectForbidden(user.patchStatus(path, { conditions: [] }));
-    await expectForbidden(user.replace(path, report));
-    await expectForbidden(user.apply(path, report, { fieldManager: 'tenant', force: true }));
-    await expectForbidden(user.delete(path));
-    await expectForbidden(user.delete(auditReports(namespace)));
-    expect((await api.get(path)).metadata.resourceVersion).toBe(report.metadata.resourceVersion);
-  },
-);
+test.each([['admin'], ['editor'], ['viewer']])('%s can read reports but not change them', async (person) => {
+  const user = as(person);
+  const path = auditReports(namespace, 'c');
+  const report = await user.get(path);
+  expect(await user.list(auditReports(namespace))).toHaveLength(1);
+  await expectForbidden(user.create(auditReports(namespace), { ...report, metadata: { name: 'd' } }));
+  await expectForbidden(user.mergePatch(path, { metadata: { labels: { a: 'b' } } }));
+  await expectForbidden(user.mergePatch(path, { status: { conditions: [] } }));
+  await expectForbidden(user.patchStatus(path, { conditions: [] }));
+  await expectForbidden(user.replace(path, report));
+  await expectForbidden(user.apply(path, report, { fieldManager: 'tenant', force: true }));
+  await expectForbidden(user.delete(path));
+  await expectForbidden(user.delete(auditReports(namespace)));
+  expect((await api.get(path)).metadata.resourceVersion).toBe(report.metadata.resourceVersion);
+});
 
 test('an administrator of the namespace writes policies', async () => {
   const admin = as('admin');
@@ -97,7 +94,7 @@ test('an administrator of the namespace writes policies', async () => {
   expect(await api.find(path)).toBeUndefined();
 });
 
-test('A6: an administrator of the namespace cannot write the status of a policy', async () => {
+test('an administrator of the namespace cannot write the status of a policy', async () => {
   await expectForbidden(as('admin').patchStatus(auditPolicies(namespace, 'p'), { clusters: 0 }));
   await expectForbidden(as('admin').list(clusterDeployments(namespace)));
 });

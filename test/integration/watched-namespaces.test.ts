@@ -77,7 +77,7 @@ test('the rights from the chart suffice to deliver, edit, repair and remove a po
   expect(refused.map(({ method, path }) => `${method} ${path}`)).toEqual([]);
 });
 
-test('A21: the operator cannot list ConfigMaps and HelmReleases of other namespaces', async () => {
+test('the operator cannot list ConfigMaps and HelmReleases of other namespaces', async () => {
   for (const path of [configMaps(elsewhere), helmReleases(elsewhere), '/api/v1/configmaps']) {
     expect([path, (await operator.raw('GET', path)).status]).toEqual([path, 403]);
   }

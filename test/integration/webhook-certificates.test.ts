@@ -161,7 +161,7 @@ test('the operator restores a changed caBundle, and fills in that of a configura
   await untilAsked();
 });
 
-test('A17: certificate and authority are renewed without a restart, and stay trusted at each step', async () => {
+test('certificate and authority are renewed without a restart, and stay trusted at each step', async () => {
   const clock = movedClock();
   clock.offset = -250 * DAY;
   await stage.installWebhooks();

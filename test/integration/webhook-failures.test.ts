@@ -17,7 +17,7 @@ import {
   type Webhook,
 } from '../support/webhook.ts';
 
-/** A17: tests writes while the API server cannot reach the webhook. */
+/** Tests writes while the API server cannot reach the webhook. */
 
 const NAME = 'audit-policy-operator-webhook.audit-policy-system.svc';
 const DAY = 86_400_000;
@@ -74,7 +74,7 @@ async function expectTheRestGoesOn(round: string): Promise<void> {
   expect(deletion.status).toBe(200);
 }
 
-describe('A17: new policies are refused, but other writes succeed, while the webhook', () => {
+describe('new policies are refused, but other writes succeed, while the webhook', () => {
   test('is down; a new policy is accepted once the webhook is up again', async () => {
     await stage.installWebhooks(stage.port, impatient);
     let replica = stage.startReplica();
@@ -136,7 +136,7 @@ describe('A17: new policies are refused, but other writes succeed, while the web
   });
 });
 
-test('A17: an invalid policy got past the webhook: the operator validates again and delivers nothing', async () => {
+test('an invalid policy got past the webhook: the operator validates again and delivers nothing', async () => {
   await stage.installWebhooks(stage.port, (webhook) => ({ ...webhook, failurePolicy: 'Ignore' }));
   const s = await Scenario.start(
     'unseen',
@@ -158,7 +158,7 @@ test('A17: an invalid policy got past the webhook: the operator validates again 
 
 const STUCK = "require('node:worker_threads').parentPort.on('message', () => { for (;;); });";
 
-test('A30: a check that never ends: the webhook still answers, and recovers with a new thread', async () => {
+test('a check that never ends: the webhook still answers, and recovers with a new thread', async () => {
   const threads: Worker[] = [];
   const startThread = (): Worker => {
     const thread = threads.length === 1 ? new Worker(STUCK, { eval: true }) : startJudge();

@@ -71,7 +71,7 @@ test('lint findings are warnings on create, dry run and edit, and the policy is 
   );
 });
 
-test('A7: an edit after which nothing is recorded gets a warning, and is accepted', async () => {
+test('an edit after which nothing is recorded gets a warning, and is accepted', async () => {
   await create('weakened', [{ level: 'Metadata' }]);
   const rules = [{ level: 'None' }];
   const edited = await patch(auditPolicies(namespace, 'weakened'), { spec: { policy: { rules } } });

@@ -130,13 +130,13 @@ test('the status of a valid policy can be written', async () => {
   expect((await patch(path, { status: { rules: 1 } })).status).toBe(200);
 });
 
-test('A12: a policy of 40,000 rules is refused, and the message names the limit', async () => {
+test('a policy of 40,000 rules is refused, and the message names the limit', async () => {
   const response = await createPolicy('huge', Array(40_000).fill({ level: 'None' }));
   expect(response.status).toBe(422);
   expect(messageOf(response)).toContain('more than 20000 fields and list entries');
 });
 
-test('A30: a policy with thousands of mistakes is refused, and the message names the first', async () => {
+test('a policy with thousands of mistakes is refused, and the message names the first', async () => {
   const fields = Array.from({ length: 19_900 }, (_, i) => [`user-${i}`, 1]);
   const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
   const response = await createPolicy('mistaken', rules, { query: { dryRun: 'All' } });
@@ -144,7 +144,7 @@ test('A30: a policy with thousands of mistakes is refused, and the message names
   expect(messageOf(response)).toMatch(/rule 1, user-0: unknown field, did you mean "users"\?.*; and more\./);
 });
 
-test('A11: a policy too large for a ConfigMap is refused, and the message names the limit', async () => {
+test('a policy too large for a ConfigMap is refused, and the message names the limit', async () => {
   const response = await createPolicy('too-large', rulesOfSize(MIB + 1));
   expect(messageOf(response)).toContain(`has ${MIB + 1} bytes; a ConfigMap holds at most ${MIB}`);
   expect((await createPolicy('just-fits', rulesOfSize(MIB))).status).toBe(201);
@@ -206,7 +206,7 @@ describe('the deletion of a policy', () => {
     await eventually(async () => expect((await remove(path)).status).toBe(200));
   });
 
-  test('A17: a namespace with policies in use can be deleted, and its deletion finishes', async () => {
+  test('a namespace with policies in use can be deleted, and its deletion finishes', async () => {
     const doomed = await createNamespace(stage.api, 'doomed');
     await createPolicy('used', METADATA_RULES, {}, doomed);
     await createCluster('user', { auditPolicy: 'used' }, doomed);

@@ -20,7 +20,7 @@ import { buildProgram, OperatorProcess } from '../support/operator-process.ts';
 import { ChangesSeen } from './bounded-change/changes-seen.ts';
 
 /**
- * Tests F15 in full with the built program and its default of `--max-concurrent-changes`. One policy of 1,000 clusters is edited. During a
+ * Tests the limit of concurrent changes with the built program and its default of `--max-concurrent-changes`. One policy of 1,000 clusters is edited. During a
  * second edit, the program is killed and started again several times. A watch sees every state of the API server in order. The exit status
  * is 1 if more clusters than allowed change in any of these states.
  * `node test/long/bounded-change.ts [--clusters N]`
@@ -103,7 +103,7 @@ try {
     return 'never more';
   });
 
-  await check(`F15: an edit changes ${MOST} at a time`, async () => {
+  await check(`an edit changes ${MOST} at a time`, async () => {
     const { most } = await everywhere(REQUEST_RULES);
     assert.equal(most, MOST);
     assert.deepEqual(seen.generationsEach(), [1], 'some HelmRelease has changed more than once');
@@ -112,7 +112,7 @@ try {
     return `never more in any state of the API server; ${memory === undefined ? 'memory unknown' : `${memory} MiB resident at most`}`;
   });
 
-  await check(`F15: the same while the program is killed ${KILLS} times`, async () => {
+  await check(`the same while the program is killed ${KILLS} times`, async () => {
     const done = everywhere(NONE_FOR_BOB);
     for (let kill = 1; kill <= KILLS; kill++) {
       await eventually(() => assert.ok(seen.changed >= (CLUSTERS * kill) / (KILLS + 1)), PATIENCE);

@@ -162,7 +162,11 @@ async function acceptedExamples(): Promise<Accepted[]> {
   const anyGroup = { policy: { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] } };
   const { accepted } = readPolicySpec(anyGroup);
   if (!accepted) throw new Error('group "*" is refused');
-  return [...examples, ...acceptedPresets(), { name: 'A25: any group', content: accepted }];
+  return [
+    ...examples,
+    ...acceptedPresets(),
+    { name: 'a policy for the newest Kubernetes', content: accepted },
+  ];
 }
 
 function acceptedPresets(): Accepted[] {

@@ -11,7 +11,7 @@ const bomb = `${HEAD}rules:\n- {level: None, users: &a [x,x,x,x,x,x,x,x,x]}\n${'
   .join('')}`;
 
 /**
- * Measures how long it takes to read a text, in milliseconds. The limit in the tests comes from A13, and is far below the time of an
+ * Measures how long it takes to read a text, in milliseconds. The limit in the tests is far below the time of an
  * unbounded reader.
  */
 function timed(text: string): { ms: number; codes: string[]; line: number | undefined } {

@@ -40,7 +40,7 @@ test.each<[string, object[]]>([
   expect(processorMs() - before).toBeLessThan(3_000);
 });
 
-test('A12: the webhook lints each of six hard policies in under 500 ms', () => {
+test('the webhook lints each of six hard policies in under 500 ms', () => {
   const hard: object[][] = [
     times(800, (i) => ({ level: i % 2 ? 'None' : 'Metadata', users: [`u${i}`], verbs: ['get'] })),
     times(900, (i) => ({ level: 'Metadata', resources: [{ resources: [i % 2 ? `r${i}/*` : `*/s${i}`] }] })),

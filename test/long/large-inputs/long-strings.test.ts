@@ -67,15 +67,12 @@ function slowOnes(read: (text: string) => unknown): string[] {
   );
 }
 
-test.each(Object.keys(FIELDS))(
-  'A14: 100 KB in %s of a policy are read, judged and rendered soon',
-  (field) => {
-    const rule = FIELDS[field];
-    expect(slowOnes((text) => readPolicySpec({ policy: { rules: [rule?.(text)] } }))).toEqual([]);
-  },
-);
+test.each(Object.keys(FIELDS))('100 KB in %s of a policy are read, judged and rendered soon', (field) => {
+  const rule = FIELDS[field];
+  expect(slowOnes((text) => readPolicySpec({ policy: { rules: [rule?.(text)] } }))).toEqual([]);
+});
 
-test('A14: 100 KB as a user name in a policy file are read in under 1.5 seconds', () => {
+test('100 KB as a user name in a policy file are read in under 1.5 seconds', () => {
   const file = (text: string) =>
     `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\n  users: [${text}]\n`;
   expect(slowOnes((text) => readPolicyFile(file(JSON.stringify(text))))).toEqual([]);
@@ -115,6 +112,6 @@ test.each<[string, (text: string) => unknown]>([
         isResourceRequest: false,
       }),
   ],
-])('A14: 100 KB in %s take under 1.5 seconds', (_, read) => {
+])('100 KB in %s take under 1.5 seconds', (_, read) => {
   expect(slowOnes(read)).toEqual([]);
 });

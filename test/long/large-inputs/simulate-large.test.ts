@@ -83,7 +83,7 @@ test.each([
   ['of brackets', '['],
   ['within a string', 'x'],
 ])(
-  'A16: a line of 1 GiB, %s, is skipped and reported within the memory limit',
+  'a line of 1 GiB, %s, is skipped and reported within the memory limit',
   async (_, fill) => {
     const start = fill === 'x' ? '{"kind":"Event","requestObject":{"a":"' : '';
     const stdin = repeated(Buffer.alloc(MIB, fill), 1024, `\n${good()}`);
@@ -103,7 +103,7 @@ function* prepend(before: string, rest: Iterable<Buffer>): Generator<Buffer> {
   yield* rest;
 }
 
-test('A16: an unclosed list of 256 MiB is refused within the memory limit', async () => {
+test('an unclosed list of 256 MiB is refused within the memory limit', async () => {
   const { code, err, rssMib } = await simulate(
     ['-'],
     prepend('[\n', repeated(Buffer.alloc(MIB, `  {"auditID": "${'x'.repeat(100)}",\n`), 256)),
@@ -117,7 +117,7 @@ test.each([
   ['blanks', ' '],
   ['braces', '{'],
 ])(
-  'A16: gzip that unpacks to 1 GiB of %s: the long line is skipped within the memory limit',
+  'gzip that unpacks to 1 GiB of %s: the long line is skipped within the memory limit',
   async (_, fill) => {
     const member = gzipSync(Buffer.alloc(64 * MIB, fill));
     const bomb = Buffer.concat([
@@ -137,7 +137,7 @@ test.each([
   120_000,
 );
 
-test('A16: eighty events with names of 1 MiB: output and memory stay bounded', async () => {
+test('eighty events with names of 1 MiB: output and memory stay bounded', async () => {
   const long = 'x'.repeat(MIB);
   const lines = Array.from({ length: 80 }, (_, i) =>
     Buffer.from(textOf([urlEvent(`/${i}${long}`, { verb: i % 2 ? 'get' : `${i}${long}` })])),

@@ -42,7 +42,7 @@ test.each<[string, string]>([
   ['a server that is no address', kubeconfig({ server: NASTY })],
   ['a program that is not there', kubeconfig({ exec: NASTY })],
   ['no kubeconfig at all', NASTY],
-])('A15: a kubeconfig with %s: hostile names are escaped', async (what, text) => {
+])('a kubeconfig with %s: hostile names are escaped', async (what, text) => {
   const path = folder.write(`${NASTY}-${what.length}`, text);
   const { out, err } = await run(['manager', '--kubeconfig', path, '--log-level', 'silent']);
   expect(err).toContain('\\u{1b}');
@@ -55,7 +55,7 @@ test.each<[string, string[]]>([
   ['an option that is none', ['validate', `--${NASTY}`]],
   ['a command that is none', [NASTY]],
   ['a value that is none', ['manager', '--roll-deadline', NASTY]],
-])('A15: %s: the hostile name is escaped', async (_, args) => {
+])('%s: the hostile name is escaped', async (_, args) => {
   const { code, out, err } = await run(args);
   expect(code).toBe(2);
   expect(out + err).toContain('\\u{1b}');
@@ -69,7 +69,7 @@ test.each([
   ['lint as JSON', ['lint', '-', '-o', 'json']],
   ['lint as SARIF', ['lint', '-', '-o', 'sarif']],
   ['render', ['render', '-']],
-])('A15: %s of manifests with hostile names: no control characters in the output', async (_, args) => {
+])('%s of manifests with hostile names: no control characters in the output', async (_, args) => {
   const name = json(NASTY);
   const stdin = `${policy('p').replace(/rules:/, `${name}: 1\n    rules:`)}---\n${cluster('c', `{auditPolicy: ${name}}`)}---\napiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: ${name}}]\n`;
   const { code, out, err } = await run(args, { stdin });
@@ -78,7 +78,7 @@ test.each([
   expect((out + err).replaceAll(/[\n\t]/g, '')).toMatch(SAFE);
 });
 
-describe('A15: a line feed in a value starts no new line in the output', () => {
+describe('a line feed in a value starts no new line in the output', () => {
   const VALUE = 'x\nforged\r\n\tforged\u2028forged';
   const FORGED = /^\s*forged/m;
   const rules = (level: string): string =>

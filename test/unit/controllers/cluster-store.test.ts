@@ -5,7 +5,7 @@ import { refusalText } from '../../../src/policy/problem.ts';
 
 const meta = (name: string, resourceVersion = '1') => ({ namespace: 'ns', name, uid: 'u', resourceVersion });
 
-test('A26: the cache skips a ConfigMap whose name is not that of a policy ConfigMap', () => {
+test('the cache skips a ConfigMap whose name is not that of a policy ConfigMap', () => {
   const { configMaps } = new ClusterStore();
   const read = (name: string, version: string) => readPolicyConfigMap({ metadata: meta(name, version) });
   configMaps.replaceAll([read('c-audit-policy', '1'), read('theirs', '2')], '2');
@@ -14,7 +14,7 @@ test('A26: the cache skips a ConfigMap whose name is not that of a policy Config
   expect(configMaps.keys()).toEqual(['ns/c-audit-policy', 'ns/d-audit-policy']);
 });
 
-test('A26: the cache keeps only the message of a refused policy, however many mistakes it has', () => {
+test('the cache keeps only the message of a refused policy, however many mistakes it has', () => {
   const cache = new ClusterStore();
   const rules = Array.from({ length: 5_000 }, () => ({ level: 'Non', usrs: [] }));
   const raw = { metadata: meta('p'), spec: { policy: { rules } } };
@@ -27,7 +27,7 @@ test('A26: the cache keeps only the message of a refused policy, however many mi
   expect(cache.readPolicy({ ...raw, metadata: meta('p', '2') }).content).toBe(kept.content);
 });
 
-test('F32: copies of a policy in many namespaces share its content', () => {
+test('copies of a policy in many namespaces share its content', () => {
   const cache = new ClusterStore();
   const read = (namespace: string, level: string) =>
     cache.readPolicy({

@@ -49,7 +49,7 @@ const running = () =>
     .map(({ name }) => name);
 const reasons = () => clusters.map((cluster) => model.condition(cluster).reason).sort();
 
-test('F34: a revision that broke a cluster while the operator was down reaches no other cluster', async () => {
+test('a revision that broke a cluster while the operator was down reaches no other cluster', async () => {
   await start();
   edit('breaks all');
   await pass(3);
@@ -73,7 +73,7 @@ test('a policy can be cleared although its ConfigMap and its kept copy are lost'
   expect(clusters.map(({ values }) => values)).toEqual(Array.from(clusters, () => 'none'));
 });
 
-test('F34: a broken cluster still counts as failed after a restart, and gets the correction at once', async () => {
+test('a broken cluster still counts as failed after a restart, and gets the correction at once', async () => {
   await start();
   edit('breaks all');
   await pass(60);
@@ -88,7 +88,7 @@ test('F34: a broken cluster still counts as failed after a restart, and gets the
   expect(changed()).toContain(broken);
 });
 
-test('F11: a broken cluster still counts as failed if its ConfigMap is deleted while the operator is down', async () => {
+test('a broken cluster still counts as failed if its ConfigMap is deleted while the operator is down', async () => {
   await start();
   edit('breaks all');
   await pass(60);
@@ -99,7 +99,7 @@ test('F11: a broken cluster still counts as failed if its ConfigMap is deleted w
   expect(reasons()).toEqual(['ChangeHalted', 'ChangeHalted', 'ChangeHalted', 'RolloutFailed']);
 });
 
-test('F20: a cluster to which Flux brings nothing holds up no later edit, also after a restart', async () => {
+test('a cluster to which Flux brings nothing holds up no later edit, also after a restart', async () => {
   await start();
   const [blocked, ...others] = clusters;
   for (const { name } of others) model.wish(name, { wave: 1 });
@@ -117,7 +117,7 @@ test('F20: a cluster to which Flux brings nothing holds up no later edit, also a
   expect(running()).toEqual(['b', 'c', 'd']);
 });
 
-test('F35: a revision that breaks many clusters is halted in one write, and no further write follows', async () => {
+test('a revision that breaks many clusters is halted in one write, and no further write follows', async () => {
   await start();
   model.edit('p', { propagation: 'Immediate' });
   const before = model.api.writes.length;
@@ -132,7 +132,7 @@ test('F35: a revision that breaks many clusters is halted in one write, and no f
   expect(model.api.writes).toHaveLength(before + writes.length);
 });
 
-test('F36: a Flux timeout while nodes are replaced neither halts nor fails a good edit', async () => {
+test('a Flux timeout while nodes are replaced neither halts nor fails a good edit', async () => {
   await start({ waits: true, retries: true });
   edit('none');
   const seen = new Set<string>();
@@ -148,7 +148,7 @@ function setFlux(traits: Partial<Traits>): void {
   for (const cluster of clusters) cluster.traits = { ...cluster.traits, waits: true, ...traits };
 }
 
-test('F19: a revision that Flux rolls back is never reported as in place, and reaches no other cluster', async () => {
+test('a revision that Flux rolls back is never reported as in place, and reaches no other cluster', async () => {
   await start();
   setFlux({ rollbacks: 1 });
   edit('breaks all');
@@ -161,7 +161,7 @@ test('F19: a revision that Flux rolls back is never reported as in place, and re
   expect(reasons()).toEqual(['ChangeHalted', 'ChangeHalted', 'ChangeHalted', 'RolloutFailed']);
 });
 
-test('F19: an upgrade that fails again and again is reported once', async () => {
+test('an upgrade that fails again and again is reported once', async () => {
   await start({ kind: 'dark' });
   setFlux({ retries: true });
   edit('breaks all');
@@ -171,7 +171,7 @@ test('F19: an upgrade that fails again and again is reported once', async () => 
   expect(model.api.writes.slice(before)).toEqual([]);
 });
 
-test('F19: a policy that Flux brings at a later attempt is rolling out, and has not failed', async () => {
+test('a policy that Flux brings at a later attempt is rolling out, and has not failed', async () => {
   await start({ retries: true, minutes: 8 });
   for (const cluster of clusters) cluster.refusesUntil = model.now + 20;
   edit('none');
@@ -188,7 +188,7 @@ test('F19: a policy that Flux brings at a later attempt is rolling out, and has 
   expect([...seen]).not.toContain('then RolloutFailed');
 });
 
-test('F39: a first wave that is paused in Cluster API holds the next one until the deadline', async () => {
+test('a first wave that is paused in Cluster API holds the next one until the deadline', async () => {
   await start();
   const [paused, ...others] = clusters;
   for (const { name } of others) model.wish(name, { wave: 1 });

@@ -49,7 +49,7 @@ describe('KubeError', () => {
   test.each([
     'etcdserver: request is too large',
     'rpc error: code = ResourceExhausted desc = trying to send message larger than max (2107344 vs. 2097152)',
-  ])('A11: a request that is too large for etcd is not retried: %s', (message) => {
+  ])('a request that is too large for etcd is not retried: %s', (message) => {
     const error = errorFromStatus(500, { kind: 'Status', message });
     expect(error).toMatchObject({ code: 'TooLarge', retry: 'terminal', message });
     expect(errorFromStatus(500, { kind: 'Status', message: `x ${message}` }).code).toBe('ServerError');

@@ -87,7 +87,7 @@ test('impersonation sends one header for the user and one header for each group'
   expect(server.received.at(-1)!.headers).not.toHaveProperty('impersonate-group');
 });
 
-test('A26: a page of large objects is read again in smaller pages', async () => {
+test('a page of large objects is read again in smaller pages', async () => {
   const filled = 'x'.repeat(2 ** 20);
   const total = 20;
   answer = (request, response) => {

@@ -56,7 +56,7 @@ async function scrape(clusters: number): Promise<string[]> {
 const seriesOf = (lines: readonly string[]) =>
   lines.map((line) => line.slice(0, line.lastIndexOf(' '))).sort();
 
-test('A23: five thousand clusters make no more series than three clusters, and no name is shown', async () => {
+test('five thousand clusters make no more series than three clusters, and no name is shown', async () => {
   const few = await scrape(3);
   const many = await scrape(5_000);
   expect(seriesOf(many)).toEqual(seriesOf(few));

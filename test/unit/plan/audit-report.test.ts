@@ -299,7 +299,7 @@ test('an invalid version annotation is reported, as in the condition of a cluste
   );
 });
 
-test('A15: the message is one escaped line of limited length, whatever names and values contain', () => {
+test('the message is one escaped line of limited length, whatever names and values contain', () => {
   const long = verdict(plan(kcmCluster({ policy: f.policy([{ level: 'x'.repeat(100_000) }]) })));
   expect(long.message).toHaveLength(4096);
   const unreadable = 'no\nmore \u001b[2J\u202e';

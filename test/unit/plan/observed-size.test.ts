@@ -73,7 +73,7 @@ test.each<[string, (raw: unknown) => unknown]>([
   ['ConfigMap', readPolicyConfigMap],
   ['HelmRelease', readHelmRelease],
   ['ControllerRevision', readKeptRevision],
-])('A26: a %s full of foreign data is kept in less than 12 kB', (_, read) => {
+])('a %s full of foreign data is kept in less than 12 kB', (_, read) => {
   expect(JSON.stringify(read(FILLED)).length).toBeLessThan(12_000);
 });
 
@@ -104,7 +104,7 @@ test.each<[string, (raw: unknown) => unknown, object]>([
       status: { version: LONG },
     },
   ],
-])('A26: the beginning of a text in a %s does not keep the rest of it in memory', (_, read, raw) => {
+])('the beginning of a text in a %s does not keep the rest of it in memory', (_, read, raw) => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const text = JSON.stringify(raw);

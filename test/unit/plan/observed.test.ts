@@ -384,7 +384,7 @@ describe('other objects', () => {
     expect(bare.status).toStrictEqual({ conditions: [] });
   });
 
-  test('F29: a ClusterAuditPolicy is decoded again only for new content, whatever its generation', () => {
+  test('a ClusterAuditPolicy is decoded again only for new content, whatever its generation', () => {
     const read = (meta: object, level: string, before?: ReturnType<typeof readClusterAuditPolicy>) =>
       readClusterAuditPolicy(
         { metadata: { ...META, ...meta }, spec: { policy: { rules: [{ level }] } } },

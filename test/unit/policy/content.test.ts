@@ -52,7 +52,7 @@ describe('the content of a policy', () => {
     ['values', { rules: Array(5_000).fill({ level: 'Metdata' }) }],
     ['types', { rules: [{ level: 'None', users: Array(5_000).fill(1) }] }],
   ])(
-    'A30: for thousands of wrong %s only the first are reported, with a note that there are more',
+    'for thousands of wrong %s only the first are reported, with a note that there are more',
     (_, policy) => {
       const { problems } = readPolicySpec({ policy });
       expect(problems).toHaveLength(100);
@@ -61,7 +61,7 @@ describe('the content of a policy', () => {
     },
   );
 
-  test('A12: a file with too many rules is refused with one problem', () => {
+  test('a file with too many rules is refused with one problem', () => {
     const rules = Array(20_000).fill({ level: 'None' });
     const text = JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
     const [problem, ...more] = readPolicyFile(text).problems;
@@ -95,7 +95,7 @@ describe('the content of a policy', () => {
   });
 });
 
-test('A11: the size limits of the ConfigMap and the kept copy hold to the byte', () => {
+test('the size limits of the ConfigMap and the kept copy hold to the byte', () => {
   const verdict = (rules: unknown) => {
     const { accepted, problems } = readPolicySpec({ policy: { rules } });
     return accepted

@@ -41,7 +41,7 @@ function counted<T>(value: T, onRead: () => void): T {
   });
 }
 
-test.each(ROWS)('A13: an object with %s is refused where it stands, soon', (_, json, code, path) => {
+test.each(ROWS)('an object with %s is refused where it stands, soon', (_, json, code, path) => {
   let reads = 0;
   const { accepted, problems } = readPolicySpec(counted<unknown>(JSON.parse(json), () => (reads += 1)));
   expect(reads).toBeGreaterThan(0);

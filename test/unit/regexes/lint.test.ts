@@ -18,10 +18,10 @@ test.each([
   ['/^(a+)+b/', 'regexp/no-super-linear-backtracking'],
   ['new RegExp(globalThis.name)', 'no-restricted-syntax'],
   ['RegExp(globalThis.name)', 'no-restricted-syntax'],
-])('A14: ESLint refuses %s in the program', async (expression, rule) => {
+])('ESLint refuses %s in the program', async (expression, rule) => {
   expect(await problemsOf(expression)).toEqual([rule]);
 });
 
-test('A14: ESLint accepts an expression that runs in linear time', async () => {
+test('ESLint accepts an expression that runs in linear time', async () => {
   expect(await problemsOf('/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/')).toEqual([]);
 });

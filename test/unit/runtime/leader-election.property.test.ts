@@ -31,7 +31,7 @@ const scenario = fc.record({
 
 const RUNS = 80;
 
-test('F9: despite delays, losses and freezes at most one replica leads, and one leads afterwards', async () => {
+test('despite delays, losses and freezes at most one replica leads, and one leads afterwards', async () => {
   let changes = 0;
   await fc.assert(
     fc.asyncProperty(scenario, async ({ seed, rates, lossPercent, longestDelayMs, mishaps }) => {

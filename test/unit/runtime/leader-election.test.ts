@@ -108,7 +108,7 @@ describe('clocks', () => {
     },
   );
 
-  test('F9: a leader that was frozen past its lease does not hold the lease when it wakes up', async () => {
+  test('a leader that was frozen past its lease does not hold the lease when it wakes up', async () => {
     await bothRun();
     a.frozenUntil = world.now + 2 * LEASE_MS;
     await world.pass(LEASE_MS + RETRY_MS);
@@ -123,7 +123,7 @@ describe('clocks', () => {
     expect(world.leaders()).toEqual(['b']);
   });
 
-  test('F9: a leader that was frozen too shortly to be replaced stops, and wins the lease again', async () => {
+  test('a leader that was frozen too shortly to be replaced stops, and wins the lease again', async () => {
     await bothRun();
     a.frozenUntil = world.now + RENEW_MS + 1000;
     await world.pass(RENEW_MS + 1000);

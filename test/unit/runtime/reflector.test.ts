@@ -384,7 +384,7 @@ describe('faults that do not harm the store', () => {
     await stop();
   });
 
-  test('F29: a restored backup with bumped revisions is accepted, although its objects are older', async () => {
+  test('a restored backup with bumped revisions is accepted, although its objects are older', async () => {
     const { clock, server, store, synced, reflector, stop } = start({}, twoThings);
     await reflector.ready;
     const backup = new Map(server.objects);
@@ -401,7 +401,7 @@ describe('faults that do not harm the store', () => {
     await stop();
   });
 
-  test('F29: a restored backup without bumped revisions is accepted within a minute', async () => {
+  test('a restored backup without bumped revisions is accepted within a minute', async () => {
     const { clock, server, store, synced, stop } = start({}, (fake) => {
       for (let count = 0; count < 900; count += 1) fake.tick();
       twoThings(fake);

@@ -108,7 +108,7 @@ describe('Store', () => {
     expect(store.upsert(item('a', 7))).toBe(true);
   });
 
-  test('F29: an older object proves a restored backup only if the list should have the newer object', () => {
+  test('an older object proves a restored backup only if the list should have the newer object', () => {
     const { store } = make();
     store.replaceAll([item('a', 50)], '60');
     expect(store.isRestoredIn([item('a', 40)], '60')).toBe(true);
@@ -117,7 +117,7 @@ describe('Store', () => {
     expect(store.isRestoredIn([item('a', 40)], '49')).toBe(false);
   });
 
-  test('F29: after a reset, an equal version may have another content', () => {
+  test('after a reset, an equal version may have another content', () => {
     const { store, changes } = make();
     store.replaceAll([item('a', 50)], '60');
     store.replaceAll([item('a', 50, 'new')], '55', { reset: true });

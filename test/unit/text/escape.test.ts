@@ -1,6 +1,6 @@
 import { messageText, quoted } from '../../../src/text/escape.ts';
 
-describe('A15: user input in the message of a condition or an Event', () => {
+describe('user input in the message of a condition or an Event', () => {
   test.each([
     ['a line feed', 'a\nb', 'a\\nb'],
     ['a carriage return', 'a\rb', 'a\\u{d}b'],
@@ -12,9 +12,9 @@ describe('A15: user input in the message of a condition or an Event', () => {
     ['half a pair', 'x\ud83d', 'x\\u{d83d}'],
     ['a line separator', 'a\u2028b', 'a\\u{2028}b'],
     ['letters of any script', 'é Ж 東 😀', 'é Ж 東 😀'],
-  ])('A15: %s', (_, text, shown) => expect(messageText(text)).toBe(shown));
+  ])('%s', (_, text, shown) => expect(messageText(text)).toBe(shown));
 
-  test('A15: the message has at most 4096 characters, even if escaping makes the text longer', () => {
+  test('the message has at most 4096 characters, even if escaping makes the text longer', () => {
     for (const text of ['x'.repeat(100_000), '\u202e'.repeat(100_000), `${'x'.repeat(4095)}😀😀`]) {
       expect(messageText(text).length).toBeLessThanOrEqual(4096);
       expect(messageText(text)).toMatch(/…$/);
@@ -22,7 +22,7 @@ describe('A15: user input in the message of a condition or an Event', () => {
     expect(messageText('x'.repeat(4096))).toBe('x'.repeat(4096));
   });
 
-  test('A9: a letter that only looks like a Latin letter is escaped', () => {
+  test('a letter that only looks like a Latin letter is escaped', () => {
     expect(quoted('m\u0435tadata')).toBe('"m\\u0435tadata"');
     expect(quoted('a"\n\u202e')).toBe('"a\\"\\n\\u202e"');
     expect(quoted('x'.repeat(1000))).toBe(`"${'x'.repeat(80)}"`);

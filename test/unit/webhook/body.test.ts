@@ -6,7 +6,7 @@ const text = (body: Buffer) => Promise.resolve(body.toString());
 
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 
-test('A31: at the memory limit, the body that has been arriving for longest is dropped', async () => {
+test('at the memory limit, the body that has been arriving for longest is dropped', async () => {
   const budget = new BodyBudget(10);
   const slow = incoming();
   const reading = budget.withBody(slow, text);
@@ -18,7 +18,7 @@ test('A31: at the memory limit, the body that has been arriving for longest is d
   await expect(reading).rejects.toThrow('Premature close');
 });
 
-test('A19: while complete bodies fill the memory, a new body is refused, and accepted later', async () => {
+test('while complete bodies fill the memory, a new body is refused, and accepted later', async () => {
   const budget = new BodyBudget(10);
   const judged = Promise.withResolvers<string>();
   const first = incoming();

@@ -33,7 +33,7 @@ function startJudge(...does: (keyof typeof DOES | 'not start')[]): JudgeThread {
 const BODY = Buffer.from('{}');
 
 test.each(['crash', 'exit', 'fill the memory'] as const)(
-  'A30: a thread that would %s is replaced, and only its own request is refused',
+  'a thread that would %s is replaced, and only its own request is refused',
   async (does) => {
     startJudge(does);
     const refused = judge.read(BODY);
@@ -56,7 +56,7 @@ test('a thread that cannot start is tried again with the next request', async ()
   expect(judged).toEqual({ status: 'fulfilled', value: 'judged' });
 });
 
-test('A30: a thread that takes too long is replaced, and only its own request is refused', async () => {
+test('a thread that takes too long is replaced, and only its own request is refused', async () => {
   startJudge('hang');
   const refused = judge.read(BODY);
   const next = judge.read(BODY);
@@ -65,7 +65,7 @@ test('A30: a thread that takes too long is replaced, and only its own request is
   expect(await next).toBe('judged');
 });
 
-test('A30: when sixteen requests wait, a new request is refused, but not a request already read', async () => {
+test('when sixteen requests wait, a new request is refused, but not a request already read', async () => {
   startJudge('hang');
   const waiting = Array.from({ length: 17 }, () => judge.read(BODY));
   await expect(judge.read(BODY)).rejects.toThrow('too many objects wait for their check. Try again.');

@@ -64,7 +64,7 @@ describe('a policy that no supported kube-apiserver takes', () => {
     expect(message).toContain('did you mean "verbs"?');
   });
 
-  test('A15: user input in the message is escaped and shortened', () => {
+  test('user input in the message is escaped and shortened', () => {
     const { message } = judge({ rules: [{ level: `\u001b[2J\u202e${'x'.repeat(10_000)}` }] });
     expect(message).not.toMatch(/[\u001b\u202e]/);
     expect(message?.length).toBeLessThanOrEqual(4096);
@@ -131,7 +131,7 @@ describe('clusters that are too old for the policy', () => {
   });
 });
 
-describe('A12: a huge policy', () => {
+describe('a huge policy', () => {
   test.each([
     ['rules', { rules: Array(100_000).fill({ level: 'None' }) }],
     ['empty rules', { rules: Array(600_000).fill(null) }],
@@ -241,7 +241,7 @@ describe('findings of lint', () => {
   test.each([
     ['entries', users(MAX_LINTED_VALUES)],
     ['bytes', Array<string>(300).fill('a'.repeat(1000))],
-  ])('A12: are skipped for a policy with too many %s, with a warning', (_, many) => {
+  ])('are skipped for a policy with too many %s, with a warning', (_, many) => {
     expect(judge({ rules: [{ level: 'Request', verbs: ['edit'], users: many }] }, LINT).warnings).toEqual([
       expect.stringContaining(
         `lint: skipped, because the policy has more than ${MAX_LINTED_VALUES} fields and list entries, or ${MAX_LINTED_BYTES} bytes`,
@@ -249,7 +249,7 @@ describe('findings of lint', () => {
     ]);
   });
 
-  test('A12: the last warning names the checks that were skipped to save time', () => {
+  test('the last warning names the checks that were skipped to save time', () => {
     const rules = Array.from({ length: 1_000 }, (_, i) => ({
       level: i % 2 ? 'None' : 'Metadata',
       users: [`u-${i}`],

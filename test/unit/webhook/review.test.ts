@@ -34,7 +34,7 @@ test.each([
   ['a deletion without the object', review({ ...REQUEST, operation: 'DELETE', oldObject: null })],
 ])('%s is no valid review', (_, body) => expect(readReview(body)).toBeUndefined());
 
-test('A19: no JSON value makes readReview throw', () => {
+test('no JSON value makes readReview throw', () => {
   fc.assert(fc.property(fc.jsonValue(), (value) => void readReview(review(value))));
   fc.assert(fc.property(fc.jsonValue(), (value) => expect(readReview(value)).toBeUndefined()));
 });

@@ -93,7 +93,7 @@ async function expectAlive(): Promise<void> {
 
 test('a review is answered', () => expectAlive());
 
-describe('A19: calls that do not come from the API server', () => {
+describe('calls that do not come from the API server', () => {
   test.each<[string, Call, number]>([
     ['another path', { path: '/' }, 404],
     ['a path beside it', { path: '/validate/../x' }, 404],
@@ -178,7 +178,7 @@ describe('A19: calls that do not come from the API server', () => {
   });
 });
 
-describe('A31: clients that occupy all connections', () => {
+describe('clients that occupy all connections', () => {
   const HEAD = 'POST /validate HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\n';
   const LENGTH = `content-length: ${JSON.stringify(REVIEW).length}\r\n\r\n`;
 

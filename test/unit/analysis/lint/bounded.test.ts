@@ -52,7 +52,7 @@ test('lint reports each validation problem of a text exactly once', () => {
   );
 });
 
-test('A14: lint throws no error, whatever strings the policy has', () => {
+test('lint throws no error, whatever strings the policy has', () => {
   fc.assert(
     fc.property(policyOf(vocabularyOf(hostileString)), (policy) => {
       expect(() => lintPolicy(readPolicySpec({ policy }), { profiles: ALL })).not.toThrow();
