@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { at } from '../api/json.ts';
+import { loadFieldLeniently, loadLeniently } from './decode/lenient.ts';
 import { decodePolicyManifestSpec } from './decode/manifest.ts';
 import { decodePolicyText } from './decode/file.ts';
 import { decodePolicyObject, type DecodedPolicy } from './decode/policy.ts';
@@ -53,7 +54,7 @@ export interface PolicyContent {
   draft?: AuditPolicy;
   /**
    * The policy that a kube-apiserver runs although we refuse the text: it ignores unknown fields, and older versions read older
-   * apiVersions. Absent if the policy is accepted, or if no kube-apiserver starts with it.
+   * apiVersions. Absent if the policy is accepted, if no kube-apiserver starts with it, or if it was not read from a text.
    */
   running?: AuditPolicy;
   /** Finds positions in the source text. Paths are relative to the policy. */
@@ -68,7 +69,10 @@ export function readPolicySpec(spec: unknown, locate?: Locate): PolicyContent {
   const decoded = decodePolicyManifestSpec(spec, locate);
   const inPolicy =
     locate && ((path: (string | number)[], part: 'key' | 'value') => locate(['policy', ...path], part));
-  return { ...validateDecoded(decoded, inPolicy), ...(inPolicy && { locate: inPolicy }) };
+  const content = validateDecoded(decoded, inPolicy);
+  // The operator reads no text, and has no use for `running`.
+  if (inPolicy === undefined) return content;
+  return withRunning({ ...content, locate: inPolicy }, () => loadFieldLeniently(at(spec, 'policy')));
 }
 
 /**
@@ -86,22 +90,44 @@ export function upstreamRefusal(spec: unknown): string {
  */
 export function readPolicyFile(text: string, place?: Place): PolicyContent {
   const decoded = decodePolicyText(text, place);
-  return { ...validateDecoded(decoded, decoded.positionOf), locate: decoded.positionOf };
+  const content = { ...validateDecoded(decoded, decoded.positionOf), locate: decoded.positionOf };
+  return withRunning(content, () => loadLeniently(decoded.parsed));
 }
 
 /** Reads a policy that is a field of another object. It may lack apiVersion and kind if it has neither. */
 export function readPolicyField(value: unknown, locate: Locate): PolicyContent {
   const embedded = at(value, 'apiVersion') === undefined && at(value, 'kind') === undefined;
   const decoded = decodePolicyObject(value, { basePath: '', embedded, positionOf: locate });
-  return { ...validateDecoded(decoded, locate), locate };
+  return withRunning({ ...validateDecoded(decoded, locate), locate }, () => loadFieldLeniently(value));
 }
 
-/** Returns the line on which each rule of an accepted policy begins; undefined if it is unknown. */
+/** Adds `running` to a refused policy, unless it is too large to be analysed. */
+function withRunning(content: PolicyContent, load: () => AuditPolicy | undefined): PolicyContent {
+  if (content.accepted !== undefined || content.problems.some(({ code }) => code === 'TooLarge'))
+    return content;
+  const running = load();
+  return running === undefined ? content : { ...content, running };
+}
+
+/** Refuses a policy for errors of the text around it. It can still run if these are only repeated keys: the last counts. */
+export function refusedFor(errors: readonly Problem[], content: PolicyContent): PolicyContent {
+  if (errors.length === 0) return content;
+  const { accepted, running = accepted?.policy, ...refused } = content;
+  const canRun = running !== undefined && errors.every(({ code }) => code === 'DuplicateField');
+  return { ...refused, ...(accepted && { draft: accepted.policy }), ...(canRun && { running }) };
+}
+
+/** Returns the line on which each rule of an accepted or running policy begins; undefined if it is unknown. */
 export function ruleLinesOf({
   accepted,
+  running,
   locate,
-}: Pick<PolicyContent, 'locate'> & { accepted?: Pick<AcceptedPolicy, 'policy'> }): (number | undefined)[] {
-  return (accepted?.policy.rules ?? []).map((_, rule) => locate?.(['rules', rule], 'value')?.line);
+}: Pick<PolicyContent, 'locate' | 'running'> & { accepted?: Pick<AcceptedPolicy, 'policy'> }): (
+  number | undefined
+)[] {
+  return ((accepted?.policy ?? running)?.rules ?? []).map(
+    (_, rule) => locate?.(['rules', rule], 'value')?.line,
+  );
 }
 
 /** @param locate paths are relative to the policy */

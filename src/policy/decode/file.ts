@@ -11,6 +11,8 @@ export const POLICY_FILE_LIMITS: DocumentLimits = { maxDepth: 32, maxBytes: 1024
 /** A policy from text, and where each part of it stands. */
 export interface DecodedPolicyText extends DecodedPolicy {
   positionOf: Locate;
+  /** The value that kube-apiserver decodes: that of the first document. Absent if it is unreadable or unknown. */
+  parsed?: unknown;
 }
 
 /**
@@ -24,9 +26,9 @@ export function decodePolicyText(text: string, place?: Place): DecodedPolicyText
   if (!first || documents.every(({ isEmpty }) => isEmpty))
     return { problems: [emptyFile()], positionOf: () => undefined };
   const positionOf: Locate = (path, part) => first.positionOf(path, part);
+  const ofFirst = [...first.problems, ...notJson(text, first)];
   const problems = [
-    ...first.problems,
-    ...notJson(text, first),
+    ...ofFirst,
     ...(first.isEmpty ? [emptyFirst(first)] : []),
     ...furtherDocuments(first, others),
   ];
@@ -36,7 +38,17 @@ export function decodePolicyText(text: string, place?: Place): DecodedPolicyText
   return {
     ...toDecodedPolicy(decoded.policy ?? decoded.draft, [...problems, ...decoded.problems]),
     positionOf,
+    ...(ofFirst.every((problem) => leavesValue(problem, first, text)) && { parsed: first.value }),
   };
+}
+
+/**
+ * Whether kube-apiserver reads the same value as we do despite a problem. In JSON, Go decodes a repeated key into its first
+ * value: the objects of a list are merged, and a null keeps what was there.
+ */
+function leavesValue({ code, severity, path }: Problem, { format }: ParsedDocument, text: string): boolean {
+  if (code !== 'DuplicateField') return severity === 'warning';
+  return format === 'yaml' || !(/^rules(?:\[\d+\]\.resources)?$/.test(path) || /\bnull\b/.test(text));
 }
 
 /** kube-apiserver takes a file that begins with `{` for JSON and refuses YAML's flow style there. */

@@ -1,0 +1,70 @@
+import { isObject, type JsonObject } from '../../api/json.ts';
+import { isRfc3339 } from '../go-time.ts';
+import { NEWEST_TESTED, type KubernetesVersion } from '../kubernetes-version.ts';
+import type { AuditPolicy } from '../types.ts';
+import { validatePolicy } from '../validate.ts';
+import { POLICY_API_VERSION, POLICY_KIND } from './policy.ts';
+import { POLICY_V1, type Shape } from './schema.ts';
+import { toAuditPolicy } from './to-policy.ts';
+
+/** The newest Kubernetes that reads each apiVersion. All three have the same fields. */
+const NEWEST_READER = new Map<unknown, KubernetesVersion>([
+  [POLICY_API_VERSION, NEWEST_TESTED],
+  ['audit.k8s.io/v1beta1', { major: 1, minor: 23 }],
+  ['audit.k8s.io/v1alpha1', { major: 1, minor: 23 }],
+]);
+
+class WrongType extends Error {}
+
+/**
+ * Returns the policy that kube-apiserver loads from a parsed file, or undefined if no version starts with it. It ignores
+ * unknown fields, also those that differ only in case (`LoadPolicyFromBytes` in k8s.io/apiserver, pkg/audit/policy).
+ */
+export function loadLeniently(file: unknown): AuditPolicy | undefined {
+  if (!isObject(file)) return undefined;
+  const version = NEWEST_READER.get(typeMeta(file, 'apiversion'));
+  const kind = typeMeta(file, 'kind') ?? '';
+  if (version === undefined || (kind !== '' && kind !== POLICY_KIND)) return undefined;
+  try {
+    const policy = toAuditPolicy(unmarshal(file, POLICY_V1));
+    const hasRules = (policy.rules ?? []).length > 0;
+    return hasRules && validatePolicy(policy, version).length === 0 ? policy : undefined;
+  } catch (error) {
+    if (error instanceof WrongType) return undefined;
+    throw error;
+  }
+}
+
+/** As `loadLeniently`, for a policy in a field of another object. The program that writes the file adds the apiVersion. */
+export function loadFieldLeniently(field: unknown): AuditPolicy | undefined {
+  return isObject(field) ? loadLeniently({ apiVersion: POLICY_API_VERSION, ...field }) : undefined;
+}
+
+/** Returns apiVersion or kind, the only fields that upstream finds in any case. The last in sorted order counts. */
+function typeMeta(file: JsonObject, lowerCase: string): unknown {
+  const keys = Object.keys(file).filter((key) => key.toLowerCase() === lowerCase && file[key] !== null);
+  const key = keys.sort().at(-1);
+  return key === undefined ? undefined : file[key];
+}
+
+/** Decodes like Go, where null is the zero value of every type. */
+function unmarshal(value: unknown, shape: Shape): unknown {
+  if (value === null) return shape.type === 'string' ? '' : undefined;
+  if (shape.type === 'list' && Array.isArray(value)) return value.map((item) => unmarshal(item, shape.of));
+  if (shape.type === 'struct' && isObject(value)) {
+    const known = [...shape.fields].filter(([key]) => Object.hasOwn(value, key));
+    return Object.fromEntries(known.map(([key, field]) => [key, unmarshal(value[key], field)]));
+  }
+  if (!isPlainValueOf(value, shape)) throw new WrongType();
+  return value;
+}
+
+function isPlainValueOf(value: unknown, { type }: Shape): boolean {
+  if (type === 'string') return typeof value === 'string';
+  if (type === 'bool') return typeof value === 'boolean';
+  if (type === 'int64') return Number.isSafeInteger(value);
+  if (type === 'time') return typeof value === 'string' && isRfc3339(value);
+  if (type === 'stringMap')
+    return isObject(value) && Object.values(value).every((one) => one === null || typeof one === 'string');
+  return type === 'any';
+}

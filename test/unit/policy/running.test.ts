@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
+import { decodePolicyText } from '../../../src/policy/decode/file.ts';
+import { object, type Vector } from '../../../tools/vectors/check.ts';
+import { policyFromJson, withoutEmpty } from '../../../tools/vectors/policy.ts';
+import { readLines } from '../../../tools/vectors/read.ts';
+
+const RULES = 'rules:\n- level: Metadata\n';
+
+test('a refused file runs as upstream loads it, or not at all', () => {
+  const documents = readLines(join(import.meta.dirname, '../../vectors/validate.jsonl.gz'))
+    .map((line) => JSON.parse(line) as Vector)
+    .filter(({ kind }) => kind === 'decode')
+    .map(({ id, document, expect: answer }) => ({ id, text: String(document), load: object(answer.load) }))
+    // The vectors are from a version that has only v1.
+    .filter(({ text }) => !/v1(?:alpha|beta)1/.test(text));
+  let runs = 0;
+  const unknown: unknown[] = [];
+  for (const { id, text, load } of documents) {
+    const { accepted, running, problems } = readPolicyFile(text);
+    const isUnknown = !accepted && decodePolicyText(text).parsed === undefined;
+    if (isUnknown && load.ok === true)
+      unknown.push(problems.some(({ code }) => code === 'AliasNotAllowed') ? 'an alias' : text[0]);
+    const expected = load.ok === true && !accepted && !isUnknown ? policyFromJson(load.policy) : undefined;
+    expect([id, running && withoutEmpty(running)]).toEqual([id, expected && withoutEmpty(expected)]);
+    if (running) runs++;
+  }
+  expect(runs).toBeGreaterThan(40);
+  // The last is JSON with a repeated list.
+  expect(unknown).toEqual(['an alias', 'an alias', 'an alias', '{']);
+});
+
+test.each(['v1beta1', 'v1alpha1'])('%s runs, but without the group "*" of later versions', (version) => {
+  const text = `apiVersion: audit.k8s.io/${version}\nkind: Policy\n${RULES}`;
+  expect(readPolicyFile(text).running).toEqual({ rules: [{ level: 'Metadata' }] });
+  expect(readPolicyFile(`${text}  resources: [{group: "*"}]\n`).running).toBeUndefined();
+});
+
+test('the operator keeps no running policy of a spec that it refuses', () => {
+  const spec = { policy: { rules: [{ level: 'None', user: ['jane'] }] } };
+  expect(readPolicySpec(spec).running).toBeUndefined();
+  expect(readPolicySpec(spec, () => undefined).running).toEqual({ rules: [{ level: 'None' }] });
+});
