@@ -4,7 +4,7 @@
   language: script
   entry: tools/run.sh validate
   args: [.]
-  files: &files \.(ya?ml|json|tf|tfvars|hcl)$
+  files: &files \.(ya?ml|json|tf|tfvars|hcl|sh|bu|ign|j2|tpl|tftpl|tmpl)$
   pass_filenames: false
 - id: audit-policy-lint
   name: lint audit policies

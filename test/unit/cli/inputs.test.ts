@@ -42,7 +42,7 @@ describe.each(['validate', 'render', 'lint'])('%s: unusable input', (command) =>
     folder.write(`empty-${command}/.git/config.yaml`, 'x');
     const path = join(file, '..');
     expect((await run([command, path])).err).toMatch(
-      /: the folder holds no \.yaml, \.yml(?:, \.json or \.tf| or \.json) file\.\n$/,
+      /: the folder holds no (?:YAML, JSON, Terraform, shell or template|\.yaml, \.yml or \.json) file\.\n$/,
     );
   });
 

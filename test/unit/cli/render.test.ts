@@ -221,7 +221,7 @@ describe('unusable manifests', () => {
     [
       'the same object twice',
       `${cluster('c', '{}')}---\n${cluster('c', '{}')}`,
-      'error: FILE:6: ClusterDeployment fleet/c exists twice. The first is in FILE:1.',
+      'error: FILE:6: ClusterDeployment fleet/c exists twice. The first is in FILE:1. If one is a patch, pass the output of "kubectl kustomize".',
     ],
     [
       'a repeated field',

@@ -1,0 +1,100 @@
+import { at, isObject, stringAt } from '../../api/json.ts';
+import type { Position } from '../../policy/problem.ts';
+import type { Path } from '../../policy/yaml/tree.ts';
+import type { TextObject } from './objects.ts';
+
+/** A JSON value in which each part knows the file that wrote it last. */
+export interface Traced<Source> {
+  source: Source;
+  locate: (part: 'key' | 'value') => Position | undefined;
+  fields?: ReadonlyMap<string, Traced<Source>>;
+  items?: readonly Traced<Source>[];
+  scalar?: unknown;
+}
+
+/** The patch needs more of kustomize than this module has, or does not fit its base. */
+export class UnsupportedPatchError extends Error {}
+
+const DIRECTIVE = '$patch';
+
+export function trace<S>(source: S, object: TextObject, value = object.value, path: Path = []): Traced<S> {
+  const origin = { source, locate: (part: 'key' | 'value') => object.positionOf(path, part) };
+  const inner = (key: string | number, one: unknown) => trace(source, object, one ?? null, [...path, key]);
+  if (Array.isArray(value)) return { ...origin, items: value.map((item, index) => inner(index, item)) };
+  if (!isObject(value)) return { ...origin, scalar: value };
+  return { ...origin, fields: new Map(Object.entries(value).map(([key, one]) => [key, inner(key, one)])) };
+}
+
+export function valueOf({ fields, items, scalar }: Traced<unknown>): unknown {
+  if (fields) return Object.fromEntries([...fields].map(([key, field]) => [key, valueOf(field)]));
+  return items ? items.map(valueOf) : scalar;
+}
+
+/** Returns the part at a path, or the nearest part around it. */
+export function partAt<S>(node: Traced<S>, [key, ...rest]: Path): Traced<S> {
+  const inner = typeof key === 'number' ? node.items?.[key] : key && node.fields?.get(key);
+  return inner ? partAt(inner, rest) : node;
+}
+
+/**
+ * Applies a strategic merge patch as kustomize does to a custom resource: it merges objects, replaces lists, and removes fields that
+ * are null.
+ * @returns undefined if the patch deletes the value
+ * @throws UnsupportedPatchError
+ */
+export function mergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>): Traced<S> | undefined {
+  if (patch.items?.some(({ fields }) => fields?.has(DIRECTIVE)))
+    throw new UnsupportedPatchError(`a list has ${DIRECTIVE}`);
+  if (patch.fields === undefined) return patch.scalar === null ? undefined : patch;
+  const directive = patch.fields.get(DIRECTIVE)?.scalar;
+  if (directive === 'delete') return undefined;
+  const fields = new Map(directive === 'replace' ? [] : base?.fields);
+  for (const [key, field] of patch.fields) {
+    const merged = key === DIRECTIVE ? undefined : mergePatch(fields.get(key), field);
+    if (merged === undefined) fields.delete(key);
+    else fields.set(key, merged);
+  }
+  return { ...patch, fields };
+}
+
+/**
+ * Applies the operations `add`, `replace` and `remove` of a JSON patch (RFC 6902).
+ * @throws UnsupportedPatchError
+ */
+export function jsonPatch<S>(base: Traced<S>, { items = [] }: Traced<S>): Traced<S> {
+  return items.reduce((result, operation) => {
+    const written = valueOf(operation);
+    const [op = '', pointer = ''] = [stringAt(written, 'op'), stringAt(written, 'path')];
+    if (op !== 'remove' && !(['add', 'replace'].includes(op) && at(written, 'value') !== undefined))
+      throw new UnsupportedPatchError('only add, replace and remove are evaluated');
+    const value = op === 'remove' ? undefined : operation.fields?.get('value');
+    const keys = pointer.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
+    return edit(result, keys.slice(1), { op, pointer, value, operation });
+  }, base);
+}
+
+interface Edit<S> {
+  op: string;
+  pointer: string;
+  value: Traced<S> | undefined;
+  operation: Traced<S>;
+}
+
+function edit<S>({ fields, items }: Traced<S>, [key = '', ...rest]: string[], change: Edit<S>): Traced<S> {
+  const { source, locate } = change.operation;
+  const index = key === '-' ? (items?.length ?? 0) : /^\d+$/.test(key) ? Number(key) : Infinity;
+  const old = fields ? fields.get(key) : items?.[index];
+  const isInsert = change.op === 'add' && rest.length === 0;
+  // Unlike the RFC, kustomize replaces a field that is missing.
+  const canCreate = fields
+    ? rest.length === 0 && change.op !== 'remove'
+    : isInsert && index === items?.length;
+  if (old === undefined && !canCreate) throw new UnsupportedPatchError(`the base has no ${change.pointer}`);
+  const value = old !== undefined && rest.length > 0 ? edit(old, rest, change) : change.value;
+  if (items)
+    return { source, locate, items: items.toSpliced(index, isInsert ? 0 : 1, ...(value ? [value] : [])) };
+  const changed = new Map(fields);
+  if (value === undefined) changed.delete(key);
+  else changed.set(key, value);
+  return { source, locate, fields: changed };
+}

@@ -1,0 +1,107 @@
+import { stat } from 'node:fs/promises';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { readObjects, type TextObject } from '../../analysis/embedded/objects.ts';
+import { placeOfText } from '../../analysis/embedded/policies.ts';
+import { at, listAt, stringAt } from '../../api/json.ts';
+import { UsageError } from '../io.ts';
+import { linesOf } from '../output/problems.ts';
+import { readInput, type Input } from './files.ts';
+
+const FILE_NAMES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+/** In the order in which kustomize applies them. */
+const PATCH_FIELDS = ['patchesStrategicMerge', 'patches', 'patchesJson6902'] as const;
+
+export interface Kustomization {
+  source: Input;
+  folder: string;
+  value: unknown;
+  patches: readonly Patch[];
+}
+
+/** One document of a patch: an object for a strategic merge, or a list of operations. */
+export interface Patch {
+  source: Input;
+  /** The place of an inline patch in its kustomization, such as `patches[0]`; empty for a file. */
+  path: string;
+  field: (typeof PATCH_FIELDS)[number];
+  object: TextObject;
+  /** Selects the objects to patch. Without it, the patch names its object. */
+  target: unknown;
+}
+
+/** Reads kustomizations and the local files that they name, each once. A file that cannot be read counts as absent. */
+export class Kustomizations {
+  readonly #inputs: readonly Input[];
+  readonly #files = new Map<string, Input | undefined>();
+  readonly #folders = new Map<string, Kustomization | undefined>();
+
+  constructor(inputs: readonly Input[]) {
+    this.#inputs = inputs;
+    for (const input of inputs) if (input.file !== undefined) this.#files.set(resolve(input.file), input);
+  }
+
+  /** Returns the kustomizations beside and above the inputs: a patch may be in a subfolder, and may be the only input. */
+  async aroundInputs(): Promise<Kustomization[]> {
+    const folders = new Map<string, string>();
+    for (const { file } of this.#inputs) {
+      if (file === undefined) continue;
+      for (let folder = dirname(file); !folders.has(resolve(folder)); folder = join(folder, '..'))
+        folders.set(resolve(folder), folder);
+    }
+    const found: (Kustomization | undefined)[] = [];
+    for (const folder of folders.values()) found.push(await this.inFolder(folder));
+    return found.filter((one) => one !== undefined);
+  }
+
+  async inFolder(folder: string): Promise<Kustomization | undefined> {
+    const key = resolve(folder);
+    if (!this.#folders.has(key)) this.#folders.set(key, await this.#read(folder));
+    return this.#folders.get(key);
+  }
+
+  async file(path: string): Promise<Input | undefined> {
+    const key = resolve(path);
+    if (!this.#files.has(key)) this.#files.set(key, await readRegularFile(path));
+    return this.#files.get(key);
+  }
+
+  async #read(folder: string): Promise<Kustomization | undefined> {
+    let source: Input | undefined;
+    for (const name of FILE_NAMES) source ??= await this.file(join(folder, name));
+    const [object] = readObjects(source?.text ?? '');
+    if (source === undefined || object === undefined) return undefined;
+    const patches: Patch[] = [];
+    for (const field of PATCH_FIELDS) {
+      for (const [index, entry] of listAt(object.value, field).entries()) {
+        const target = at(entry, 'target') ?? undefined;
+        const isText = typeof entry === 'string';
+        const inline = isText && /\n|^\{/.test(entry) ? entry : stringAt(entry, 'patch');
+        if (inline === undefined) {
+          const file = await this.file(pathIn(folder, isText ? entry : (stringAt(entry, 'path') ?? '')));
+          if (file === undefined) continue;
+          for (const one of readObjects(file.text))
+            patches.push({ source: file, path: '', field, object: one, target });
+        } else {
+          const start = object.positionOf([field, index, ...(isText ? [] : ['patch'])], 'value');
+          for (const one of readObjects(inline, placeOfText(inline, linesOf(source), start)))
+            patches.push({ source, path: `${field}[${index}]`, field, object: one, target });
+        }
+      }
+    }
+    return { source, folder, value: object.value, patches };
+  }
+}
+
+export function pathIn(folder: string, path: string): string {
+  return isAbsolute(path) ? path : join(folder, path);
+}
+
+/** A pipe or a device could block forever. */
+async function readRegularFile(path: string): Promise<Input | undefined> {
+  const found = await stat(path).catch(() => undefined);
+  if (found?.isFile() !== true) return undefined;
+  return readInput(path, false).catch((error: unknown) => {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  });
+}

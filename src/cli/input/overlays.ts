@@ -1,0 +1,253 @@
+import { readObjects, textErrors } from '../../analysis/embedded/objects.ts';
+import {
+  jsonPatch,
+  mergePatch,
+  partAt,
+  trace,
+  UnsupportedPatchError,
+  valueOf,
+  type Traced,
+} from '../../analysis/embedded/patches.ts';
+import { isAuditPolicy } from '../../analysis/embedded/policies.ts';
+import { at, listAt, stringAt } from '../../api/json.ts';
+import { K0RDENT_API_VERSION } from '../../api/names.ts';
+import { readPolicySpec, type PolicyContent } from '../../policy/content.ts';
+import type { Locate } from '../../policy/decode/value.ts';
+import { printableLine } from '../output/terminal.ts';
+import type { Input } from './files.ts';
+import { Kustomizations, pathIn, type Kustomization, type Patch } from './kustomizations.ts';
+import { knownKind } from './objects.ts';
+
+const KIND = 'ClusterAuditPolicy';
+/** Ends the work on kustomizations that include each other. */
+const MAX_LAYERS = 500;
+
+interface Id {
+  name: string;
+  namespace: string;
+}
+
+/** A ClusterAuditPolicy on its way through the layers of an overlay. */
+interface Resource {
+  /** Absent after a patch deleted the object. */
+  object: Traced<Input> | undefined;
+  id: Id;
+  /** A patch may also use a name or a namespace from a lower layer. */
+  formerIds: readonly Id[];
+  patches: readonly Patch[];
+  /** The reason why the result cannot be computed. */
+  obstacle?: string;
+}
+
+/** A ClusterAuditPolicy with the patches of an overlay. */
+export interface PatchedPolicy extends Id {
+  kustomization: Input;
+  /** The file to which the positions of `content` refer. */
+  source: Input;
+  content: PolicyContent;
+}
+
+export interface Overlays {
+  /** Kustomizations and patch files. None of them is a policy file. */
+  files: ReadonlySet<Input>;
+  /** The patches of policies among the inputs. */
+  patches: readonly Patch[];
+  policies: readonly PatchedPolicy[];
+  /** Messages about patches whose result is unknown. */
+  skipped: readonly string[];
+}
+
+/** Finds the inputs that are kustomize patches of a policy, and applies them to their bases. The bases need not be inputs. */
+export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> {
+  const reader = new Kustomizations(inputs);
+  const kustomizations = await reader.aroundInputs();
+  const given = new Set(inputs);
+  const isWanted = (patch: Patch) => given.has(patch.source) && isPolicyPatch(patch);
+  const patches = kustomizations.flatMap((one) => one.patches.filter(isWanted));
+  const policies: PatchedPolicy[] = [];
+  const obstacles = new Map<Patch, string | undefined>();
+  const add = ({ object, id, obstacle }: Resource, applied: readonly Patch[], { source }: Kustomization) => {
+    for (const patch of applied) obstacles.set(patch, obstacles.get(patch) ?? obstacle);
+    if (applied.length > 0 && object !== undefined && obstacle === undefined)
+      policies.push({ ...id, kustomization: source, ...contentOf(object) });
+  };
+  for (const kustomization of patches.length === 0 ? [] : kustomizations) {
+    if (stringAt(kustomization.value, 'kind') === 'Component') continue;
+    const build = { reader, layersLeft: MAX_LAYERS };
+    for (const base of await resourcesOf(kustomization, build)) {
+      const [result = base] = await transform([base], kustomization, { reader, layersLeft: MAX_LAYERS });
+      add(result, result.patches.slice(base.patches.length).filter(isWanted), kustomization);
+    }
+  }
+  const skipped = kustomizations.flatMap((kustomization) =>
+    kustomization.patches.filter(isWanted).flatMap((patch) => {
+      if (!obstacles.has(patch)) add(withoutBase(patch), [patch], kustomization);
+      const obstacle = obstacles.get(patch);
+      return obstacle === undefined ? [] : [skipMessage(patch, obstacle)];
+    }),
+  );
+  const files = kustomizations.flatMap((one) => [one, ...one.patches].map(({ source }) => source));
+  return { files: new Set(files), patches, policies, skipped: [...new Set(skipped)] };
+}
+
+function skipMessage({ source, path }: Patch, obstacle: string): string {
+  const title = [source.name, path].filter(Boolean).join(': ');
+  return `${title}: a kustomize patch, and ${printableLine(obstacle)}. Check the output of "kubectl kustomize"`;
+}
+
+function isPolicyPatch({ object, target }: Patch): boolean {
+  if (stringAt(object.value, 'kind') === KIND || isAuditPolicy(object.value)) return true;
+  const kind = stringAt(target, 'kind');
+  if (kind !== undefined) return matches(kind, KIND);
+  return (
+    Array.isArray(object.value) &&
+    object.value.some((one) => /^\/spec\/policy\b/.test(stringAt(one, 'path') ?? ''))
+  );
+}
+
+/** A patch with rules can be checked alone, since they replace those of the base. */
+function withoutBase(patch: Patch): Resource {
+  const { value } = patch.object;
+  const resource = { object: undefined, id: idOf(value), formerIds: [], patches: [] };
+  return listAt(value, 'spec', 'policy', 'rules').length > 0
+    ? patched(resource, patch)
+    : { ...resource, obstacle: `no local ${KIND} matches it` };
+}
+
+interface Build {
+  reader: Kustomizations;
+  layersLeft: number;
+}
+
+function pathsAt({ value, folder }: Kustomization, ...fields: string[]): string[] {
+  const entries = fields.flatMap((field) => listAt(value, field));
+  return entries.filter((entry) => typeof entry === 'string').map((entry) => pathIn(folder, entry));
+}
+
+/** Returns the policies that a kustomization includes, before its own patches. */
+async function resourcesOf(kustomization: Kustomization, build: Build): Promise<Resource[]> {
+  const resources: Resource[] = [];
+  for (const path of pathsAt(kustomization, 'resources', 'bases')) {
+    const source = await build.reader.file(path);
+    const inner = source ? undefined : await build.reader.inFolder(path);
+    if (source?.text.includes(KIND)) resources.push(...resourcesIn(source));
+    else if (inner && build.layersLeft-- > 0)
+      resources.push(...(await transform(await resourcesOf(inner, build), inner, build)));
+  }
+  return resources;
+}
+
+function resourcesIn(source: Input): Resource[] {
+  return readObjects(source.text)
+    .filter((object) => knownKind(object) === KIND)
+    .map((object) => ({
+      object: trace(source, object),
+      id: idOf(object.value),
+      formerIds: [],
+      patches: [],
+      ...(textErrors(object).length > 0 && { obstacle: `${source.name} has YAML errors` }),
+    }));
+}
+
+function idOf(object: unknown): Id {
+  const [name = '', namespace = ''] = ['name', 'namespace'].map((field) =>
+    stringAt(object, 'metadata', field),
+  );
+  return { name, namespace };
+}
+
+/** Applies the components, the patches and the new names of a kustomization, in the order of kustomize. */
+async function transform(bases: Resource[], kustomization: Kustomization, build: Build): Promise<Resource[]> {
+  const { value, patches } = kustomization;
+  let resources = bases;
+  for (const path of pathsAt(kustomization, 'components')) {
+    const component = await build.reader.inFolder(path);
+    if (component && build.layersLeft-- > 0) resources = await transform(resources, component, build);
+  }
+  const apply = (resource: Resource, patch: Patch) =>
+    resource.object !== undefined && selects(patch, resource) ? patched(resource, patch) : resource;
+  const early = patches.filter(({ field }) => field !== 'patchesJson6902');
+  const late = patches.filter(({ field }) => field === 'patchesJson6902');
+  return resources.map((resource) => late.reduce(apply, renamed(early.reduce(apply, resource), value)));
+}
+
+function renamed(resource: Resource, kustomization: unknown): Resource {
+  const { id, formerIds } = resource;
+  const [prefix = '', suffix = '', namespace = id.namespace] = ['namePrefix', 'nameSuffix', 'namespace'].map(
+    (field) => stringAt(kustomization, field),
+  );
+  return { ...resource, id: { name: prefix + id.name + suffix, namespace }, formerIds: [...formerIds, id] };
+}
+
+function selects({ object, target }: Patch, { id, formerIds }: Resource): boolean {
+  const ids = [...formerIds, id];
+  const namespaceOf = ({ namespace }: Id) => namespace || 'default';
+  if (target === undefined) {
+    const own = idOf(object.value);
+    const isSame = (one: Id) => one.name === own.name && namespaceOf(one) === namespaceOf(own);
+    return knownKind(object) === KIND && ids.some(isSame);
+  }
+  const allows = (field: string, ...values: string[]) =>
+    values.some((one) => matches(stringAt(target, field) ?? '', one));
+  const [group = '', version = ''] = K0RDENT_API_VERSION.split('/');
+  const [original = id] = formerIds;
+  return (
+    allows('kind', KIND) &&
+    allows('group', group) &&
+    allows('version', version) &&
+    allows('name', original.name, id.name) &&
+    allows('namespace', namespaceOf(original), namespaceOf(id))
+  );
+}
+
+/** The fields of a target are regular expressions, and an empty one matches all. */
+function matches(pattern: string, text: string): boolean {
+  try {
+    return pattern === '' || new RegExp(`^(?:${pattern})$`).test(text);
+  } catch {
+    return false;
+  }
+}
+
+function patched(resource: Resource, patch: Patch): Resource {
+  const result = { ...resource, patches: [...resource.patches, patch] };
+  if (resource.obstacle !== undefined) return result;
+  if (textErrors(patch.object).length > 0) return { ...result, obstacle: 'it has YAML errors' };
+  const hasSelector = ['labelSelector', 'annotationSelector'].some((field) => at(patch.target, field));
+  if (hasSelector && resource.object !== undefined)
+    return isPolicyPatch(patch) ? { ...result, obstacle: 'selectors are not evaluated' } : resource;
+  const change = trace(patch.source, patch.object);
+  try {
+    const base = resource.object;
+    return { ...result, object: base && change.items ? jsonPatch(base, change) : mergePatch(base, change) };
+  } catch (error) {
+    if (!(error instanceof UnsupportedPatchError)) throw error;
+    return { ...result, obstacle: error.message };
+  }
+}
+
+/**
+ * Reads a merged policy. Its positions can refer to one file only: one that has an error, or else the one that wrote the rules last,
+ * where comments can suppress their findings.
+ */
+function contentOf(object: Traced<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
+  const spec = at(valueOf(object), 'spec');
+  const rules = partAt(object, ['spec', 'policy', 'rules']);
+  const read = (source: Input, fallback?: Traced<Input>): PolicyContent => {
+    const locate: Locate = (path, part) => {
+      const found = partAt(object, ['spec', ...path]);
+      return (found.source === source ? found : fallback)?.locate(part);
+    };
+    return readPolicySpec(spec, locate);
+  };
+  const content = read(rules.source, rules);
+  if (content.accepted !== undefined) return { source: rules.source, content };
+  const hasError = (source: Input) =>
+    read(source).problems.some(({ severity, position }) => severity === 'error' && position !== undefined);
+  const source = [...new Set(sourcesOf(object))].find(hasError) ?? rules.source;
+  return { source, content: read(source) };
+}
+
+function sourcesOf({ source, fields, items }: Traced<Input>): Input[] {
+  return [source, ...[...(fields?.values() ?? items ?? [])].flatMap(sourcesOf)];
+}

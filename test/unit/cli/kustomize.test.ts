@@ -1,0 +1,115 @@
+import { join } from 'node:path';
+import { BASE, patchOf, repository } from '../../support/overlays.ts';
+import { run, TestFolder } from './run.ts';
+
+const folder = new TestFolder();
+afterAll(() => {
+  folder.remove();
+});
+
+const FILE = 'patches: [{path: p.yaml}]';
+const WITH_TARGET = 'patches: [{path: p.yaml, target: {kind: ClusterAuditPolicy}}]';
+const SMALLER = patchOf('{omitManagedFields: true}');
+let repositories = 0;
+
+/** Runs a command on a path of a new repository. The output has paths relative to the repository. */
+async function check(files: Record<string, string>, path = '.', command = ['validate']) {
+  const root = String(repositories++);
+  for (const [name, text] of Object.entries(files)) folder.write(join(root, name), text);
+  const { code, out, err } = await run([...command, join(folder.path, root, path)]);
+  const relative = (text: string) => text.replaceAll(`${folder.path}/${root}/`, '');
+  return { code, out: relative(out), err: relative(err) };
+}
+
+test('a patch is no policy: the base and the result are checked', async () => {
+  const files = repository(FILE, { 'prod/p.yaml': SMALLER });
+  const { code, out } = await check(files);
+  expect(out).toContain('base/policy.yaml: ClusterAuditPolicy trail: fine');
+  expect(out).toContain(
+    'base/policy.yaml: ClusterAuditPolicy trail, patched by prod/kustomization.yaml: fine',
+  );
+  expect(out).toContain('2 policies checked, 0 refused');
+  expect(code).toBe(0);
+  expect((await check(files, '.', ['lint', '--fail-on', 'error'])).code).toBe(0);
+});
+
+test('a patch in a subfolder finds its base when it is named alone', async () => {
+  const files = repository('patchesStrategicMerge: [more/p.yaml]', { 'prod/more/p.yaml': SMALLER });
+  const { code, out } = await check(files, 'prod/more/p.yaml');
+  expect(out).toContain('1 policy checked, 0 refused');
+  expect(code).toBe(0);
+});
+
+test('a policy without rules that is no patch stays refused', async () => {
+  const { code, out } = await check(repository(FILE, { 'prod/p.yaml': SMALLER, 'prod/q.yaml': SMALLER }));
+  expect(out).toMatch(/^prod\/q\.yaml:.*0 rules/m);
+  expect(out).toContain('3 policies checked, 1 refused');
+  expect(code).toBe(1);
+});
+
+test.each([
+  ['a misspelt field', FILE, patchOf('{omitStage: [Panic]}'), /^prod\/p\.yaml:5:12: error: .*omitStages/],
+  ['removed rules', FILE, patchOf('{rules: null}'), /^prod\/p\.yaml:5:\d+: error: .*0 rules/],
+  ['broken YAML', FILE, patchOf('{rules: ['), /^prod\/p\.yaml:\d+:\d+: error: not readable/],
+  [
+    'a rule of a JSON patch',
+    WITH_TARGET,
+    '- op: add\n  path: /spec/policy/rules/1\n  value: {level: None, user: [a]}\n',
+    /^prod\/p\.yaml:3:24: error: rule 2, user: unknown field/,
+  ],
+  [
+    'an inline patch',
+    `patches:\n- patch: |\n${patchOf('{rules: [{level: Meta}]}').replaceAll(/^/gm, '    ')}`,
+    '',
+    /^prod\/kustomization\.yaml:8:\d+: error: .*"Meta"/,
+  ],
+  [
+    'rules for a remote base',
+    FILE,
+    patchOf('{rules: [{level: Meta}]}', '{name: remote}'),
+    /^prod\/p\.yaml:5:\d+: error: .*"Meta"/,
+  ],
+  [
+    'a policy in the patch of a ConfigMap',
+    FILE,
+    'apiVersion: v1\nkind: ConfigMap\ndata:\n  policy: |\n    rules: [{level: None, user: [a]}]\n',
+    /^prod\/p\.yaml:5:27: error: rule 1, user/m,
+  ],
+])('%s: the error has its place in the patch', async (_, kustomization, patch, error) => {
+  const { code, out } = await check(repository(kustomization, { 'prod/p.yaml': patch }));
+  expect(out).toMatch(error);
+  expect(out).toContain('2 policies checked, 1 refused');
+  expect(code).toBe(1);
+});
+
+test.each([
+  [FILE, patchOf('{omitStages: []}', '{name: remote}'), 'no local ClusterAuditPolicy matches it'],
+  [FILE, patchOf('{rules: [{$patch: replace}]}'), 'a list has $patch'],
+  ['patches: [{path: p.yaml, target: {labelSelector: a=b}}]', SMALLER, 'selectors are not evaluated'],
+  [WITH_TARGET, '- {op: move, from: /a, path: /b}', 'only add, replace and remove are evaluated'],
+  [WITH_TARGET, '- {op: remove, path: /spec/policy/rules/7}', 'the base has no /spec/policy/rules/7'],
+])('%s with %j is named as skipped', async (kustomization, patch, reason) => {
+  const { code, err } = await check(repository(kustomization, { 'prod/p.yaml': patch }), 'prod/p.yaml');
+  expect(err).toBe(
+    `skipped prod/p.yaml: a kustomize patch, and ${reason}. Check the output of "kubectl kustomize"\n`,
+  );
+  expect(code).toBe(0);
+});
+
+test('a comment in the base suppresses its finding in the result, too', async () => {
+  const base = BASE.replace('- level: Metadata', '- level: RequestResponse');
+  const files = (text: string) => repository(FILE, { 'base/policy.yaml': text, 'prod/p.yaml': SMALLER });
+  const before = await check(files(base), 'prod', ['lint']);
+  const [, id = ''] = /error: rule 2.*\[(AP\w+)\]/.exec(before.out) ?? [];
+  expect(id).toMatch(/^AP/);
+  const silenced = base.replace('RequestResponse', `RequestResponse # lint-ignore: ${id} a test cluster`);
+  expect((await check(files(silenced), 'prod', ['lint'])).out).not.toContain(`[${id}]`);
+});
+
+test('kustomizations that include each other end', async () => {
+  const files = repository(FILE, {
+    'base/kustomization.yaml': 'resources: [../prod, ., .]',
+    'prod/p.yaml': SMALLER,
+  });
+  expect((await check(files)).err).toContain('skipped prod/p.yaml: a kustomize patch');
+});
