@@ -1,6 +1,7 @@
 import { PRESETS } from '../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS } from '../../src/analysis/presets/preset.ts';
-import { type ManifestName, presetText } from '../../src/cli/commands/generate.ts';
+import { presetText } from '../../src/cli/commands/generate.ts';
+import type { ManifestName } from '../../src/cli/output/policy-manifest.ts';
 
 const PRESET = 'baseline';
 

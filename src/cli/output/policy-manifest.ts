@@ -1,0 +1,91 @@
+import { K0RDENT_API_VERSION } from '../../api/names.ts';
+import type { Locate } from '../../policy/decode/value.ts';
+import { toYaml } from './yaml.ts';
+
+export interface ManifestName {
+  name: string;
+  namespace?: string;
+}
+
+const LINE_BREAK = /\r\n|\r|\n/;
+const NO_CONTENT = /^\s*(?:#|$)/;
+const DOCUMENT_MARKER = /^(?:---|\.\.\.|%YAML \S+)(?:\s+|$)/;
+const FIELD = /^["']?(\w+)["']?\s*:/;
+const COMMENT = /(?:^|\s)(#.*)/;
+/** A ClusterAuditPolicy has its own. */
+const HEAD_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
+
+/** Returns a ClusterAuditPolicy as an object. */
+export function policyManifest(metadata: ManifestName, policy: object | null): object {
+  return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterAuditPolicy', metadata, spec: { policy } };
+}
+
+/**
+ * Returns a ClusterAuditPolicy around the lines of a policy, so that comments, order and quoting stay. The result is right only for
+ * YAML in block style: the caller must read it again.
+ * @param locate finds the policy in `text`
+ */
+export function manifestAround(text: string, locate: Locate, metadata: ManifestName): string {
+  const heading: string[] = [];
+  const body: string[] = [];
+  const besideField = new Map<string, string>();
+  let comments: string[] = [];
+  let field = '';
+  for (const line of policyLines(text, locate)) {
+    if (NO_CONTENT.test(line)) {
+      comments.push(line);
+      continue;
+    }
+    const key = FIELD.exec(line)?.[1];
+    field = key ?? field;
+    if (HEAD_FIELDS.has(field)) {
+      const comment = COMMENT.exec(line)?.[1];
+      heading.push(...comments.map((one) => one.trim()));
+      if (comment !== undefined && key !== undefined) besideField.set(key, ` ${comment}`);
+      else if (comment !== undefined) heading.push(comment);
+    } else body.push(...comments, line);
+    comments = [];
+  }
+  const head = toYaml([policyManifest(metadata, null)])
+    .replace(/ null\n$/, '')
+    .split('\n')
+    .map((line) => line + (besideField.get(FIELD.exec(line)?.[1] ?? '') ?? ''));
+  const policy = [...body, ...comments].map((line) => (line.trim() === '' ? '' : `    ${line}`));
+  return [heading.map(withManifestSchema), head, policy]
+    .map((lines) => lines.join('\n').replace(/^\n+/, '').trimEnd())
+    .filter((part) => part !== '')
+    .map((part) => `${part}\n`)
+    .join('');
+}
+
+/** An editor would check the manifest against the schema of a policy file. */
+function withManifestSchema(comment: string): string {
+  return comment.replace(
+    'audit.k8s.io/policy_v1.json',
+    'k0rdent.mirantis.com/clusterauditpolicy_v1beta1.json',
+  );
+}
+
+/** Returns the lines of the block that holds the rules, without its indentation. A list of rules alone gets its key. */
+function policyLines(text: string, locate: Locate): string[] {
+  const lines = text.split(LINE_BREAK);
+  const key = locate(['rules'], 'key') ?? { line: 1, column: 1 };
+  const hasKey = FIELD.exec(lines[key.line - 1]?.slice(key.column - 1) ?? '')?.[1] === 'rules';
+  const { line: start, column } = hasKey ? key : (locate(['rules'], 'value') ?? key);
+  const indent = column - 1;
+  const indentOf = (line: string) => line.search(/\S|$/);
+  const isOutside = (line: string) =>
+    !NO_CONTENT.test(line) &&
+    !(indent === 0 && DOCUMENT_MARKER.test(line)) &&
+    (indentOf(line) < indent || (!hasKey && indentOf(line) === indent && line[indent] !== '-'));
+  const first = lines.slice(0, start - 1).findLastIndex(isOutside) + 1;
+  const after = lines.findIndex((line, index) => index >= start && isOutside(line));
+  const block = lines.slice(first, after < 0 ? undefined : after);
+  // Comments further left at the end are about the next field of the object around the policy.
+  const last = block.findLastIndex((line) => line.trim() !== '' && indentOf(line) >= indent);
+  const own = block
+    .slice(0, last + 1)
+    .filter((line) => !DOCUMENT_MARKER.test(line) || COMMENT.test(line))
+    .map((line) => line.replace(DOCUMENT_MARKER, '').slice(Math.min(indent, indentOf(line))));
+  return hasKey ? own : ['rules:', ...own];
+}

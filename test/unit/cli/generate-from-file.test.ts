@@ -1,0 +1,102 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
+import { dig } from '../../support/json.ts';
+import { documents, run } from './run.ts';
+
+const convert = (stdin: string) =>
+  run(['generate', '-f', '-', '--name', 'baseline', '-n', 'fleet'], { stdin });
+const hashOf = (manifest: string) => readPolicySpec(dig(documents(manifest)[0], 'spec')).accepted?.sha256;
+const indented = (text: string) => text.replaceAll(/^(?=.)/gm, '    ');
+
+const POLICY = `# Ours since 2021.
+---
+apiVersion: audit.k8s.io/v1 # required
+kind: Policy
+metadata:
+  name: old
+# Halves the log.
+omitStages: ["RequestReceived"]
+rules:
+# Probes.
+- level: None # noisy
+  users: ['system:kube-proxy']
+
+- level: Metadata
+# The end.
+`;
+const MANIFEST = `# Ours since 2021.
+apiVersion: k0rdent.mirantis.com/v1beta1 # required
+kind: ClusterAuditPolicy
+metadata:
+  name: baseline
+  namespace: fleet
+spec:
+  policy:
+${indented(POLICY.slice(POLICY.indexOf('# Halves')))}`;
+const FIELD = POLICY.replace('---\n', '');
+
+test.each([
+  ['a policy file', POLICY],
+  ['Windows line breaks and a byte order mark', `\ufeff${POLICY.replaceAll('\n', '\r\n')}`],
+  ['no final line break', POLICY.trimEnd()],
+  ['an indented file', indented(FIELD)],
+  ['an old apiVersion', POLICY.replace('/v1', '/v1beta1')],
+  ['a ConfigMap', `apiVersion: v1\nkind: ConfigMap\ndata:\n  policy: |\n${indented(POLICY)}  b: c\n`],
+  ['a ConfigMap in JSON', JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', data: { policy: POLICY } })],
+  ['a Secret', `apiVersion: v1\nkind: Secret\ndata: {a: ${btoa(POLICY)}}\n`],
+  ['a here-document', `set -e\ncat > a <<EOF\n${POLICY}EOF\n`],
+  ['a field', `# Talos\napiServer:\n  auditPolicy:\n${indented(FIELD)}  # Another field.\n  image: a\n`],
+])('%s: comments, order and quoting stay', async (_, stdin) => {
+  expect(await convert(stdin)).toEqual({ code: 0, out: MANIFEST, err: '' });
+});
+
+test('rules alone get their key', async () => {
+  const { out } = await convert('a: 1\ncustom_rules:\n# All.\n- level: Metadata\nb: 2\n');
+  expect(out).toMatch(/\n {2}policy:\n {4}rules:\n {4}# All\.\n {4}- level: Metadata\n$/);
+});
+
+test.each([undefined, 2])('JSON with indentation %s becomes YAML', async (space) => {
+  const { out, err } = await convert(JSON.stringify(documents(POLICY)[0], null, space));
+  expect(hashOf(out)).toBe(hashOf(MANIFEST));
+  expect(out).toContain('      - level: Metadata\n');
+  expect(err).toBe('');
+});
+
+test('lost comments are reported', async () => {
+  const { code, err } = await convert('audit: {rules: [\n  {level: Metadata}, # all\n]}\n');
+  expect(err).toContain('its comments are lost');
+  expect(code).toBe(0);
+});
+
+test('each valid policy file of the corpus keeps its hash and its comments', async () => {
+  const corpus = 'test/corpus/lint/policies';
+  const texts = readdirSync(corpus).map((name) => readFileSync(`${corpus}/${name}`, 'utf8'));
+  const valid = texts.filter((text) => readPolicyFile(text).accepted);
+  expect(valid.length).toBeGreaterThan(10);
+  const comments = (text: string) => (text.match(/(?<=^|\s)#.*\S/g) ?? []).sort();
+  for (const text of valid) {
+    const { out } = await convert(text);
+    expect(hashOf(out)).toBe(readPolicyFile(text).accepted?.sha256);
+    expect(comments(out)).toEqual(comments(text));
+  }
+});
+
+test.each([
+  ['users:', 'user:', 'standard input:12:3: error: rule 1, user: unknown field'],
+  ['level: Metadata', 'level: Meta', 'standard input:14:10: error:'],
+])('a policy with %s as %s gives its errors and no manifest', async (right, wrong, error) => {
+  const { code, out, err } = await convert(POLICY.replace(right, wrong));
+  expect({ code, out }).toEqual({ code: 1, out: '' });
+  expect(err).toContain(error);
+});
+
+test.each([
+  [['-f', '-'], '-f needs --name'],
+  [['gke', '-f', '-', '--name', 'a'], '-f replaces the preset'],
+  [['-f', '-', '--name', 'a', '--group', 'b'], 'cannot be used with'],
+  [['-f', '-', '--name', 'a'], '-: has 2 policies'],
+])('generate %j: exit 2', async (args, message) => {
+  const { code, out, err } = await run(['generate', ...args], { stdin: `${MANIFEST}---\n${MANIFEST}` });
+  expect({ code, out }).toEqual({ code: 2, out: '' });
+  expect(err).toContain(message);
+});
