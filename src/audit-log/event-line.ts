@@ -79,6 +79,15 @@ export function readEventLine(text: string): EventLine | undefined {
   return line;
 }
 
+/** Returns undefined also for a text that is no JSON. */
+export function tryReadEventLine(text: string): EventLine | undefined {
+  try {
+    return text.startsWith('{"') ? readEventLine(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /** A JSON patch is a list. kube-apiserver writes no other values. */
 function endOfBody(text: string, start: number): number {
   return text[start] === '{' || text[start] === '[' ? endOfObject(text, start) : -1;

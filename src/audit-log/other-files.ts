@@ -13,6 +13,10 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string])[] = [
   [/k\p{Cc}i\p{Cc}n\p{Cc}d/u, 'This is UTF-16 without a byte order mark. Save it as UTF-8.'],
   [TABLE_HEADER, 'This is a table with a column for each field of an event. Export it as JSON.'],
   [
+    /^[^{]*[",.](?:auditID|requestURI|user\.username)"?(?:,|$)/,
+    'This is a table with a column for each field of an event. Export it as JSON. Kibana shows that under Inspect, Response.',
+  ],
+  [
     /\bclass_uid\b/,
     'These are events in OCSF, the format of Amazon Security Lake, which lacks fields that policies match. Take the audit log of EKS from CloudWatch Logs.',
   ],

@@ -14,6 +14,9 @@ const NAMES: ReadonlyMap<string, string> = new Map([
   ['stagereceivedtime', 'stageTimestamp'],
 ]);
 
+/** Stands for a user whose fields have names like `user_username`. Such copies lose lists, so the groups are unknown. */
+const FLATTENED = 'flattened';
+
 /**
  * Returns the fields of an event among those of a log collector; undefined if the record is no event. Some collectors
  * make one field of each value: `user.username`.
@@ -30,6 +33,8 @@ export function eventIn(record: JsonObject): JsonObject | undefined {
   }
   // OpenShift's ClusterLogForwarder overwrites the level.
   if (typeof record.k8s_audit_level === 'string') event.level = record.k8s_audit_level;
+  // Loki's `| json` and Graylog join names by underscores. `restoredEvent` refuses such a copy.
+  if ('user_username' in record) event.user ??= FLATTENED;
   const all = { ...nested, ...event };
   const isAuditEvent = 'stage' in all || all.kind === 'Event';
   return isAuditEvent && 'verb' in all && ('requestURI' in all || 'objectRef' in all) ? all : undefined;
@@ -41,6 +46,10 @@ export function eventIn(record: JsonObject): JsonObject | undefined {
  * @throws UnreadableEvent
  */
 export function restoredEvent(found: JsonObject): EventLine {
+  if (found.user === FLATTENED)
+    throw new UnreadableEvent(
+      'it has only copies of its fields, such as user_username; export the original line',
+    );
   const event: Record<string, unknown> = {};
   const bodies: Record<string, string> = {};
   let isBodySkipped = false;
@@ -62,6 +71,9 @@ export function restoredEvent(found: JsonObject): EventLine {
   if (event.verb === undefined) throw new UnreadableEvent('it has no verb');
   if (!event.requestURI && !event.objectRef) throw new UnreadableEvent('it has no requestURI');
   if (isObject(event.user)) event.user = restoredUser(event.user);
+  // Without a user, the event would count as a failed login.
+  else if (isObject(event.responseStatus) && Number(event.responseStatus.code ?? 401) !== 401)
+    throw new UnreadableEvent('it has no user');
   // k0rdent's exporter also takes names apart at their dots.
   if (goJson(event.annotations ?? {}).includes('io/truncated"')) isBodySkipped = true;
   const sizes = Object.entries(bodies).map(([field, body]) => Buffer.byteLength(`,"${field}":${body}`));
@@ -113,6 +125,28 @@ function parsed(value: unknown): unknown {
 /** k0rdent's exporter makes an object with the keys 0, 1, … of a list. */
 function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [value];
+}
+
+/**
+ * Reads the `fields` of a hit that Kibana shows under Inspect, Response: `"kubernetes.audit.verb": ["get"]`.
+ * @returns the fields without the prefix of the event, and without the lists; undefined for other records
+ */
+export function fromKibana(record: JsonObject): JsonObject | undefined {
+  const names = Object.keys(record);
+  if (!names.every((name) => Array.isArray(record[name]))) return undefined;
+  // A longer name is that of a field in a body.
+  const [uri] = names.filter((name) => /(?:^|\.)requestURI$/.test(name)).sort((a, b) => a.length - b.length);
+  const prefix = uri?.slice(0, -'requestURI'.length);
+  if (prefix === undefined) return undefined;
+  return Object.fromEntries(
+    names
+      // Elasticsearch indexes a text twice. Outside the prefix, `user.name` is a field of the collector.
+      .filter((name) => !/\.(?:keyword|text)$/.test(name) && (name.startsWith(prefix) || name === 'message'))
+      .map((name) => {
+        const values = listAt(record, name);
+        return [name.replace(prefix, ''), values.length === 1 ? values[0] : values];
+      }),
+  );
 }
 
 /** Reads the keys and values of OpenTelemetry; returns other values as they are. */

@@ -211,6 +211,13 @@ test('a field of a wrong type is converted, or the event is refused with the rea
   ]);
 });
 
+test('a record without a user is a failed login only if its status is 401', () => {
+  const record = (code: number): string =>
+    JSON.stringify({ ...EVENT, host: 'cp-0', user: undefined, responseStatus: { code } });
+  expect(find(record(401))).toMatchObject({ events: [{}], damaged: [] });
+  expect(find(record(200))).toMatchObject({ events: [], damaged: [[1, expect.stringContaining('no user')]] });
+});
+
 test('a table row: null fields are ignored outside bodies, and a time without a zone is UTC', () => {
   const requestObject = { kind: 'Lease', spec: { holderIdentity: null } };
   const received = {
@@ -309,6 +316,23 @@ test('k0s: the pieces of a line are joined, even if their times differ', () => {
       `2026-11-24T09:00:0${index}.1Z time="2026-11-24 09:00:0${index}" level=info msg=${JSON.stringify(piece)} chunk=${index + 1} component=kube-apiserver`,
   );
   expect(find(pieces.join('\n'))).toMatchObject({ events: [{ event: EVENT }], damaged: [] });
+});
+
+test('k0s in Docker or containerd: an event is whole wherever its pieces are split again', () => {
+  const k0s = (piece: string, index: number): string =>
+    `time="2026-11-24 09:00:00" level=info msg=${JSON.stringify(piece)} chunk=${index + 1} component=kube-apiserver\n`;
+  const docker = (log: string): string => JSON.stringify({ log, stream: 'stdout' });
+  const containerd = (log: string): string =>
+    `2026-11-24T09:00:00Z stdout ${log.endsWith('\n') ? 'F' : 'P'} ${log.replace('\n', '')}`;
+  const long = event({ userAgent: 'a'.repeat(40_000) });
+  const text = JSON.stringify(long);
+  // These sizes move the second split from the message into the fields behind it.
+  for (let size = 16_280; size < 16_384; size += 3) {
+    const lines = [text.slice(0, size), text.slice(size, 2 * size), text.slice(2 * size)].map(k0s);
+    const pieces = lines.flatMap((line) => [line.slice(0, 16_384), line.slice(16_384)]).filter(Boolean);
+    for (const runtime of [docker, containerd])
+      expect(find(pieces.map(runtime).join('\n'))).toMatchObject({ events: [{ event: long }], damaged: [] });
+  }
 });
 
 test('bodies are separated from their event, whatever fields the bodies have', () => {

@@ -1,5 +1,5 @@
 import { dockerPieces } from './containers.ts';
-import type { Lines, Shape } from '../shape.ts';
+import type { Files, Lines, Shape } from '../shape.ts';
 import {
   asciiSpelling,
   cutBytes,
@@ -33,6 +33,11 @@ const BEAT: Json = {
 /** Writes records with only ASCII in them, as Fluent Bit does. */
 function fluentBit(records: readonly unknown[]): string {
   return toAscii(jsonLines(records));
+}
+
+function fluentBitFile(records: readonly unknown[]): Files {
+  const lines = records.map((record) => `kube.audit: [1795510800.126456789, ${JSON.stringify(record)}]`);
+  return { 'kube.audit': toAscii(joinLines(lines)) };
 }
 
 /** A value of OpenTelemetry names its type. */
@@ -159,6 +164,19 @@ const FLUENT: readonly Shape[] = [
         ...lines.map((log, i) => `[${i}] kube.audit: [[1795510800.126456789, {}], {"log"=>"${log}"}]`),
       ]),
     }),
+  },
+  {
+    name: 'Fluent Bit: a file, with the line in "log"',
+    source: `${FLUENT_BIT}/outputs/file`,
+    proof: 'derived',
+    files: (lines) => fluentBitFile(lines.map((log) => ({ log }))),
+  },
+  {
+    name: 'Fluent Bit: a file, with parsed fields',
+    source: `${FLUENT_BIT}/outputs/file`,
+    proof: 'derived',
+    files: (lines) => fluentBitFile(lines.map(parse)),
+    spelling: asciiSpelling,
   },
   {
     name: 'Fluentd: a file',

@@ -40,6 +40,18 @@ function fieldsOf(line: string): Json {
   return Object.assign({}, ...fields) as Json;
 }
 
+/** Loki's `| json` joins names by underscores, and skips lists. */
+function labelsOf(line: string): Json {
+  const labels = Object.entries(fieldsOf(line)).filter(([, text]) => !String(text).startsWith('['));
+  return Object.fromEntries(labels.map(([name, text]) => [name.replace(/\W/g, '_'), text]));
+}
+
+/** The option `fields` of a search returns a list of values for each path. */
+function kibanaFields(value: unknown, path: string): [string, unknown[]][] {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return [[path, [value].flat()]];
+  return Object.entries(value).flatMap(([name, one]) => kibanaFields(one, `${path}.${name}`));
+}
+
 function unflatten(flat: Readonly<Record<string, string>>): Json {
   const root: Json = {};
   for (const [path, text] of Object.entries(flat)) {
@@ -85,6 +97,23 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     source: 'https://grafana.com/docs/loki/latest/reference/loki-http-api/',
     proof: 'derived',
     files: (lines) => ({ 'loki.json': queryRange(lines) }),
+  },
+  {
+    name: 'Loki: the answer of query_range after "| json", with the fields as labels',
+    source: 'https://grafana.com/docs/loki/latest/query/log_queries/',
+    proof: 'derived',
+    files: (lines) => {
+      const result = lines.map((line) => ({ stream: labelsOf(line), values: [[nanosecondsOf(line), line]] }));
+      return { 'loki.json': JSON.stringify({ status: 'success', data: { resultType: 'streams', result } }) };
+    },
+  },
+  {
+    name: 'Loki: only the labels of "| json"',
+    source: 'https://grafana.com/docs/loki/latest/query/log_queries/',
+    proof: 'derived',
+    files: (lines) => ({ 'labels.jsonl': jsonLines(lines.map(labelsOf)) }),
+    loses: 'lists, such as the groups of the user',
+    names: [/user_username.*original line/],
   },
   {
     name: 'Loki: records of Fluent Bit as lines, JSON within JSON',
@@ -228,6 +257,39 @@ const SEARCH: readonly Shape[] = [
       'bulk.ndjson': jsonLines(lines.flatMap((line) => [{ create: { _index: 'audit' } }, document(line)])),
     }),
     spelling: plainSpelling,
+  },
+  {
+    name: 'Kibana: the response under Inspect, with a list for each field',
+    source: 'https://www.elastic.co/guide/en/elasticsearch/reference/current/search-fields.html',
+    proof: 'derived',
+    files: (lines) => {
+      const hits = lines.map((line) => ({
+        ...HIT,
+        fields: {
+          'user.name': ['filebeat'],
+          ...Object.fromEntries(kibanaFields(parse(line), 'kubernetes.audit')),
+        },
+      }));
+      return { 'response.json': JSON.stringify({ took: 3, hits: { hits } }, undefined, 2) };
+    },
+    loses: 'empty objects, and the nesting of bodies',
+    hasSizes: false,
+  },
+  {
+    name: 'Kibana: chosen columns, saved as CSV',
+    source: 'https://www.elastic.co/guide/en/kibana/current/reporting-getting-started.html',
+    proof: 'derived',
+    files: (lines) => ({
+      'discover.csv': `"@timestamp","kubernetes.audit.verb","kubernetes.audit.requestURI"\n${joinLines(
+        lines
+          .map(parse)
+          .map(
+            ({ verb, requestURI }) => `"Nov 24, 2026 @ 09:00:01.000",${String(verb)},"${String(requestURI)}"`,
+          ),
+      )}`,
+    }),
+    loses: 'all other fields',
+    names: [/\btable\b.*Inspect, Response/],
   },
   {
     name: 'Splunk: a search exported as JSON',

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { gzipSync } from 'node:zlib';
+import { dockerPieces } from './containers.ts';
 import type { Lines, Shape } from '../shape.ts';
 import {
   cutBytes,
@@ -8,6 +9,7 @@ import {
   joinLines,
   jsonLines,
   KLOG,
+  toAscii,
   withKlog,
   withRareCharacters,
   type Json,
@@ -133,6 +135,20 @@ export const NODES: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => ({ 'kmc-child-0.log': joinLines(k0sLog(withRareCharacters(lines))) }),
     holds: withRareCharacters,
+  },
+  {
+    name: 'k0s: in Docker, which splits the pieces again',
+    source: 'https://github.com/moby/moby/blob/master/daemon/logger/copier.go',
+    proof: 'derived',
+    files: (lines) => ({
+      '5ca1ab1e-json.log': jsonLines(
+        k0sLog(lines.map(toAscii))
+          .flatMap(dockerPieces)
+          .map((log) => ({ log, stream: 'stdout' })),
+      ),
+    }),
+    // Docker loses a character that it splits.
+    holds: (lines) => lines.map(toAscii),
   },
   {
     name: 'k0s: journalctl -u k0scontroller',
