@@ -1,10 +1,11 @@
+import { replaceAt } from './change.ts';
 import { characterText, isBlankOrQuote, plainText } from './characters.ts';
+import { corrected, correctVerb } from './corrections.ts';
 import { quote } from './decode/describe.ts';
 import { EXCEPTION } from './decode/field-hints.ts';
 import { knownNames } from './kubernetes-api.ts';
 import type { Remedy } from './problem.ts';
 import { isUrl, resourceRemedy } from './suggest-entries.ts';
-import { verbRemedy } from './suggest-verbs.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from './types.ts';
 
 /** The kinds of names in a rule, as messages call them. */
@@ -20,7 +21,7 @@ const KINDS = {
 type Field = keyof typeof KINDS;
 
 /** A name in a policy that nothing can have. */
-export interface ImpossibleName {
+export interface ImpossibleName extends Pick<Remedy, 'changes'> {
   at: readonly (string | number)[];
   message: string;
   /** The names that were probably meant. */
@@ -60,8 +61,18 @@ function* namesIn(
       message: messageFor(name, field, wrong),
       meant,
       ...(advice === undefined ? {} : { advice }),
+      ...(isSure(name, field, meant) && { changes: [replaceAt([...at, i], ...meant)] }),
     };
   }
+}
+
+/** Whether the names say all that the written one says, and each is complete. */
+function isSure(written: string, field: Field, meant: readonly string[]): boolean {
+  // Without its namespace, `prod/db` would match in every namespace.
+  if (meant.length === 0 || (field === 'resourceNames' && written.includes('/'))) return false;
+  if (field === 'nonResourceURLs') return meant.every(isUrl);
+  const isOfAccounts = field === 'users' || field === 'userGroups';
+  return !isOfAccounts || meant.length === 1 || meant.every((name) => name.startsWith('system:'));
 }
 
 /** Says what to do about a name that is a wish or a placeholder. */
@@ -76,10 +87,12 @@ export function* capitalNames({
   rules = [],
 }: AuditPolicy): Generator<Pick<ImpossibleName, 'at' | 'message'> & Remedy> {
   for (const [i, rule] of rules.entries()) {
-    yield* capitalsIn(rule.verbs, 'verbs', ['rules', i, 'verbs'], (verb) => verbRemedy(verb, rule));
+    yield* capitalsIn(rule.verbs, 'verbs', ['rules', i, 'verbs'], (verb, at) => correctVerb(verb, rule, at));
     for (const [entry, group] of (rule.resources ?? []).entries()) {
       const at = ['rules', i, 'resources', entry, 'resources'];
-      yield* capitalsIn(group.resources, 'resources', at, (name) => resourceRemedy(name, group));
+      yield* capitalsIn(group.resources, 'resources', at, (name, place) =>
+        corrected(resourceRemedy(name, group), place),
+      );
     }
   }
 }
@@ -88,12 +101,13 @@ function* capitalsIn(
   names: readonly string[] = [],
   field: 'verbs' | 'resources',
   at: ImpossibleName['at'],
-  remedyFor: (name: string) => Remedy,
+  remedyFor: (name: string, at: ImpossibleName['at']) => Remedy,
 ): ReturnType<typeof capitalNames> {
   for (const [i, name] of names.entries()) {
     const [capital] = /[A-Z]/.exec(name) ?? [];
     if (capital === undefined || isUrl(name) || wrongIn(name, field) !== undefined) continue;
-    yield { at: [...at, i], message: messageFor(name, field, characterText(capital)), ...remedyFor(name) };
+    const place = [...at, i];
+    yield { at: place, message: messageFor(name, field, characterText(capital)), ...remedyFor(name, place) };
   }
 }
 

@@ -1,5 +1,5 @@
 import { distance } from 'fastest-levenshtein';
-import { LEVELS, STAGES } from './types.ts';
+import { plainText } from './characters.ts';
 
 /** Longer words are no typing errors, and comparing them takes time in proportion to both lengths. */
 const MAX_WORD_LENGTH = 40;
@@ -26,14 +26,13 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
   return best?.candidate;
 }
 
-/** Corrects `Metdt` to `Metadata`. */
-export function suggestLevel(word: string): string | undefined {
-  return nearest(word, LEVELS);
-}
-
-/** Corrects `requestReceived` to `RequestReceived`. */
-export function suggestStage(word: string): string | undefined {
-  return nearest(word, STAGES);
+/**
+ * Whether a word can only be a misspelling of another one. Near words can mean the opposite, as `emitStages` and `noNamespaces`
+ * do, so the first letter must be right and at most one letter too many.
+ */
+export function isTypo(word: string, meant: string): boolean {
+  const [one, other] = [normalise(plainText(word)), normalise(meant)];
+  return one.startsWith(other.charAt(0)) && one.length <= other.length + 1 && distance(one, other) <= 2;
 }
 
 /** Removes differences in case, spaces, `-` and `_`. */

@@ -1,4 +1,6 @@
+import type { Change } from '../../policy/change.ts';
 import { messageWithoutField, type Problem } from '../../policy/problem.ts';
+import { flowText } from '../../policy/suggest-entries.ts';
 import type { LintContext, RawFinding, Severity } from './rule.ts';
 
 /**
@@ -26,9 +28,22 @@ function messageOf(problem: Problem): string {
 }
 
 /** Empty if only the reference page of the lint rule has advice. */
-function hintOf({ suggestion, advice }: Problem): string {
+function hintOf({ suggestion, advice, changes = [] }: Problem): string {
   if (advice !== undefined) return advice;
-  return suggestion === undefined ? '' : `write ${suggestion === '' ? '""' : suggestion}`;
+  const isPlain = changes.every(
+    (one) => one.kind === 'rename' || (one.kind === 'replace' && one.values[0] === suggestion),
+  );
+  if (suggestion !== undefined && isPlain) return `write ${suggestion === '' ? '""' : suggestion}`;
+  return changes.map(changeText).join(', and ');
+}
+
+function changeText(change: Change): string {
+  const last = change.at.at(-1);
+  if (change.kind === 'rename') return `rename ${String(last)} to ${change.name}`;
+  if (change.kind !== 'replace') return 'move the entry';
+  const isField = typeof last === 'string';
+  if (change.values.length === 0) return `remove ${isField ? last : 'the entry'}`;
+  return `write ${isField ? `${last}: ` : ''}${change.values.map(flowText).join(', ')}`;
 }
 
 /** Checks whether the upstream validator rejects a value of one of these fields. */

@@ -1,4 +1,5 @@
-import { isObject, type JsonObject } from '../../api/json.ts';
+import { at, isObject, type JsonObject } from '../../api/json.ts';
+import { replaceAt } from '../change.ts';
 import { describe, placeholderIn, quote, templateMessage } from './describe.ts';
 import { METADATA, POLICY_SPEC, POLICY_V1 } from './schema.ts';
 import { toAuditPolicy } from './to-policy.ts';
@@ -67,8 +68,8 @@ export function toDecodedPolicy(policy: AuditPolicy | undefined, problems: Probl
 /** The policy inside a ClusterAuditPolicy. */
 function decodeEmbedded(context: DecodeContext, value: unknown): AuditPolicy | undefined {
   if (!isObject(value)) return refuseValue(context, value);
-  if ('apiVersion' in value) checkTypeMeta(context, 'apiVersion', value.apiVersion, POLICY_API_VERSION, true);
-  if ('kind' in value) checkTypeMeta(context, 'kind', value.kind, POLICY_KIND, true);
+  if ('apiVersion' in value) checkTypeMeta(context, 'apiVersion', value, POLICY_API_VERSION, true);
+  if ('kind' in value) checkTypeMeta(context, 'kind', value, POLICY_KIND, true);
   if ('metadata' in value) ignore(context, 'metadata');
   return toAuditPolicy(decodeStruct(context, withoutMeta(value), POLICY_SPEC, []));
 }
@@ -76,8 +77,8 @@ function decodeEmbedded(context: DecodeContext, value: unknown): AuditPolicy | u
 /** A Policy of its own, as in a policy file. */
 function decodeWhole(context: DecodeContext, value: unknown): AuditPolicy | undefined {
   if (!isObject(value)) return refuseValue(context, value);
-  const isVersion = checkTypeMeta(context, 'apiVersion', value.apiVersion, POLICY_API_VERSION, false);
-  const isKind = checkTypeMeta(context, 'kind', value.kind, POLICY_KIND, false);
+  const isVersion = checkTypeMeta(context, 'apiVersion', value, POLICY_API_VERSION, false);
+  const isKind = checkTypeMeta(context, 'kind', value, POLICY_KIND, false);
   // In another kind every field would be unknown, and such a list helps nobody.
   if (!isKind && !isVersion && typeof value.kind === 'string' && value.kind !== '') return undefined;
   decodeValue(context, value.metadata, METADATA, ['metadata']);
@@ -110,10 +111,11 @@ function refuseValue(context: DecodeContext, value: unknown): AuditPolicy | unde
 function checkTypeMeta(
   context: DecodeContext,
   field: 'apiVersion' | 'kind',
-  found: unknown,
+  policy: JsonObject,
   expected: string,
   isEmbedded: boolean,
 ): boolean {
+  const found = policy[field];
   if (found === expected) {
     if (isEmbedded) ignore(context, field);
     return true;
@@ -133,10 +135,14 @@ function checkTypeMeta(
       ? `expected ${quote(expected)}, found ${describe(found)}${reasonFor(found)}`
       : `${field} ${state}`;
   const advice = isEmbedded ? 'remove the field, it has no place here' : `write ${field}: ${expected}`;
+  // A ClusterRole has rules, too, but they have no levels.
+  const isPolicy =
+    Array.isArray(policy.rules) && policy.rules.some((rule) => at(rule, 'level') !== undefined);
   addProblem(context, [field], found === undefined ? 'key' : 'value', {
     code,
     message: `${message}: ${advice}`,
     suggestion: expected,
+    ...(isPolicy && { changes: [isEmbedded ? replaceAt([field]) : replaceAt([field], expected)] }),
   });
   return false;
 }
@@ -152,5 +158,6 @@ function ignore(context: DecodeContext, field: string): void {
     code: 'IgnoredField',
     severity: 'warning',
     message: `${field} is ignored inside spec.policy: remove it`,
+    changes: [replaceAt([field])],
   });
 }

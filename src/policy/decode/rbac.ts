@@ -1,5 +1,7 @@
-import { entriesMeant, entryText, MAX_NAMES } from '../suggest-entries.ts';
+import { replaceAt, type Change } from '../change.ts';
+import { entriesMeant, entryText, isGroupClear, isUrl, MAX_NAMES } from '../suggest-entries.ts';
 import type { GroupResources } from '../types.ts';
+import type { Path } from '../yaml/tree.ts';
 import { GROUP_RESOURCES, POLICY_RULE, type StructShape } from './schema.ts';
 
 /** Resources in the form of an RBAC rule. */
@@ -10,12 +12,14 @@ interface RbacResources {
   entries?: readonly GroupResources[];
   /** The whole entry: `write {group: apps, resources: [deployments]}`. */
   advice: string;
+  changes?: readonly Change[];
 }
 
 /** Finds resources that are written as in RBAC: `apiGroups` beside a list of names. */
 export function rbacResourcesIn(
   value: Readonly<Record<string, unknown>>,
   shape: StructShape,
+  path: Path,
 ): RbacResources | undefined {
   if (shape !== POLICY_RULE && shape !== GROUP_RESOURCES) return undefined;
   const key = Object.keys(value).find((one) => /^api_?groups?$/i.test(one));
@@ -24,12 +28,36 @@ export function rbacResourcesIn(
     wordsIn,
   );
   if (groups === undefined || names === undefined || resourceNames === undefined) return undefined;
-  const entries = entriesMeant(names, groups).map((entry) => ({ ...entry, resourceNames }));
+  const named = resourceNames.length > 0 ? { resourceNames } : {};
+  const entries = entriesMeant(names, groups).map((entry) => ({ ...entry, ...named }));
   const texts = entries.map(entryText);
   if (entries.length === 0) return undefined;
-  return shape === POLICY_RULE
-    ? { key, entries, advice: `write resources: [${texts.join(', ')}]` }
-    : { key, advice: `write ${texts.join(' and ')}` };
+  const isComplete = groups.length > 0 && (names.length > 0 || resourceNames.length === 0);
+  const isSure = isComplete && groups.every(isGroupClear) && !names.some(isUrl) && !('group' in value);
+  if (shape === GROUP_RESOURCES) {
+    const changes = isSure && entryChanges(value, key, entries, path);
+    return { key, advice: `write ${texts.join(' and ')}`, ...(changes && { changes }) };
+  }
+  const removed = [key, 'resourceNames']
+    .filter((one) => one in value)
+    .map((one) => replaceAt([...path, one]));
+  const changes = [replaceAt([...path, 'resources'], entries), ...removed];
+  return { key, entries, advice: `write resources: [${texts.join(', ')}]`, ...(isSure && { changes }) };
+}
+
+/** Changes only the group if that is enough. Never drops another field of the entry, which may be a condition. */
+function entryChanges(
+  value: Readonly<Record<string, unknown>>,
+  key: string,
+  entries: readonly GroupResources[],
+  path: Path,
+): Change[] | undefined {
+  const [{ group, resources } = {}, ...more] = entries;
+  const at = [...path, key];
+  if (more.length === 0 && JSON.stringify(resources) === JSON.stringify(value.resources))
+    return [{ kind: 'rename', at, name: 'group' }, replaceAt([...path, 'group'], group)];
+  const hasOthers = Object.keys(value).some((one) => one !== key && !GROUP_RESOURCES.fields.has(one));
+  return hasOthers ? undefined : [replaceAt(path, ...entries)];
 }
 
 function wordsIn(value: unknown): string[] | undefined {

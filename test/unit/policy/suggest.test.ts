@@ -1,6 +1,8 @@
 import fc from 'fast-check';
-import { nearest, suggestLevel, suggestStage } from '../../../src/policy/suggest.ts';
-import { LEVELS } from '../../../src/policy/types.ts';
+import { nearest } from '../../../src/policy/suggest.ts';
+import { LEVELS, STAGES } from '../../../src/policy/types.ts';
+
+const suggestLevel = (word: string) => nearest(word, LEVELS);
 
 test.each([
   ['Metdt', 'Metadata'],
@@ -20,7 +22,7 @@ test.each([
   ['RequestRecieved', 'RequestReceived'],
   ['ResponseCompleted', 'ResponseComplete'],
   ['panic', 'Panic'],
-])('the stage %s was meant as %s', (word, stage) => expect(suggestStage(word)).toBe(stage));
+])('the stage %s was meant as %s', (word, stage) => expect(nearest(word, STAGES)).toBe(stage));
 
 test.each(['', 'x', 'Everything', 'Debug', 'Audit', 'a'.repeat(41), 'Metadata'])(
   'for %s there is no suggestion',

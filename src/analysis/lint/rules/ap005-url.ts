@@ -20,9 +20,9 @@ export const rule: LintRule = {
   },
   check: (context) =>
     invalidUrls(context).map((finding) =>
-      finding.problem?.path.endsWith(']') === true
-        ? finding
-        : { ...finding, hint: 'write the URLs into a separate rule' },
+      finding.problem?.reason === 'ResourcesAndUrls'
+        ? { ...finding, hint: 'write the URLs into a separate rule' }
+        : finding,
     ),
 };
 

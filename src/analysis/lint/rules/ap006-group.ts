@@ -20,8 +20,7 @@ export const rule: LintRule = {
   },
   check: fromProblems(
     (problem) =>
-      problem.code === 'UnknownGroup' ||
-      (isInvalid(problem, 'group') && !problem.message.includes('Invalid value: "*"')),
+      problem.code === 'UnknownGroup' || (isInvalid(problem, 'group') && problem.reason !== 'WildcardGroup'),
     'error',
   ),
 };
