@@ -22,6 +22,13 @@ export const WITHOUT_BODIES: readonly RequestPattern[] = [
   { resources: AGGREGATED_GROUPS.map((group) => ({ group })) },
 ];
 
+/** Requests that send an object. Reads send nothing and deletions at most their options, so level Request records no object. */
+export const SENDS_OBJECT: RequestPattern = {
+  verbs: ['create', 'update', 'patch'],
+  resources: [{ group: '*' }],
+};
+export const sendsObject = compileRule({ level: '', ...SENDS_OBJECT });
+
 /** Returns the reason why no level records a body of this request; undefined if one does. */
 export function whyNoBody(request: RequestAttributes): string | undefined {
   const { isResourceRequest, apiGroup, subresource, verb } = request;

@@ -1,6 +1,7 @@
 import type { Side } from '../analysis/diff/changes.ts';
 import { diffPolicies } from '../analysis/diff/diff.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
+import { refusalText } from '../policy/problem.ts';
 import { html } from '../report/html.ts';
 import { moreText, table } from '../report/parts.ts';
 import { readPolicy } from './read-policy.ts';
@@ -13,11 +14,12 @@ export interface Versions {
 
 const MAX_CHANGES = 50;
 
-/** Returns the requests that two policies record differently, losses first, as a part of the page. */
+/** Returns the requests that two policies record differently, leaks and losses first, as a part of the page. */
 export function editsOf({ before, after }: Versions): string {
   if (before === after)
     return html`<p>Nothing yet. Change a line, and see which requests the log loses.</p>`.toString();
-  const [old, now] = [readPolicy(before).accepted, readPolicy(after).accepted];
+  const { accepted, running, problems } = readPolicy(before);
+  const [old, now] = [accepted?.policy ?? running, readPolicy(after).accepted?.policy];
   if (old === undefined || now === undefined)
     return html`<p>
       ${
@@ -26,13 +28,23 @@ export function editsOf({ before, after }: Versions): string {
           : 'The policy that yours is compared with has errors. Press “Compare from here on”, and go on with yours.'
       }
     </p>`.toString();
-  const { changes, undecided } = diffPolicies(old.policy, now.policy).requests;
+  const { changes, undecided } = diffPolicies(old, now).requests;
+  const mistake =
+    running !== undefined &&
+    html`<p class="note">
+      The policy that yours is compared with counts as kube-apiserver would run it, with its errors:
+      ${refusalText(problems)}
+    </p>`;
   if (changes.length + undecided.length === 0)
-    return html`<p><b>Nothing</b>: every request is recorded as before.</p>`.toString();
-  return html`${table('Changes', changes.slice(0, MAX_CHANGES), [
+    return html`${mistake}
+      <p><b>Nothing</b>: every request is recorded as before.</p>`.toString();
+  return html`${mistake}${table('Changes', changes.slice(0, MAX_CHANGES), [
     {
       title: 'For example',
-      cell: ({ kind, request }) => html`<b class="${kind}">${kind}</b> ${describeRequest(request)}`,
+      cell: ({ kind, leaked, request }) =>
+        leaked === undefined
+          ? html`<b class="${kind}">${kind}</b> ${describeRequest(request)}`
+          : html`<b class="leak">leak of ${leaked}</b> ${describeRequest(request)}`,
     },
     { title: 'Before', cell: (change) => sideText(change.before) },
     { title: 'Now', cell: (change) => sideText(change.after) },
@@ -44,6 +56,6 @@ export function editsOf({ before, after }: Versions): string {
   }`.toString();
 }
 
-function sideText({ level, rule }: Side): string {
-  return `${level === 'None' ? 'not recorded' : level}, ${rule < 0 ? 'no rule' : `rule\u00a0${rule + 1}`}`;
+function sideText({ level, ruleLevel, rule }: Side): string {
+  return `${level === 'None' ? 'not recorded' : ruleLevel}, ${rule < 0 ? 'no rule' : `rule\u00a0${rule + 1}`}`;
 }

@@ -107,7 +107,7 @@ test('a plain policy file is compared with the named policy, or reported as new'
   expect(fresh.out).toContain(`${s.namespace}/not-there: new (hash `);
 });
 
-test('several policies: a policy whose stored version is refused is reported without a comparison', async () => {
+test('several policies: a policy whose stored version is refused is compared as it is stored', async () => {
   const ended = await here(
     [manifest('p', '[{level: Metadata}]'), manifest('refused', '[{level: Metadata}]')].join('---\n'),
     ['-o', 'json'],
@@ -117,7 +117,7 @@ test('several policies: a policy whose stored version is refused is reported wit
     different: true,
     policies: [
       { name: 'p', state: 'same', hash: HASH, diff: { sameness: 'same', requests: [] } },
-      { name: 'refused', state: 'unreadable', hash: HASH, diff: null },
+      { name: 'refused', state: 'unreadable', hash: HASH, diff: { before: { hash: null }, requests: [] } },
     ],
     summary: { willRoll: 0, atRisk: [] },
   });
@@ -126,6 +126,18 @@ test('several policies: a policy whose stored version is refused is reported wit
     'p',
   ]);
   expect(one.code).toBe(0);
+});
+
+test.each([
+  ['p', NONE_FOR_BOB, 0],
+  ['p', '[{level: Request}]', 1],
+  ['not-there', '[{level: Metadata}]', 0],
+  ['not-there', '[{level: Request}]', 1],
+  ['refused', '[{level: Request}]', 1],
+])('--fail-on leak: policy %s with the rules %s gives exit code %i', async (name, rules, expected) => {
+  const { code, out } = await here(manifest(name, rules), ['--fail-on', 'leak']);
+  expect(code).toBe(expected);
+  expect(out.match(/^the content of secrets /gm) ?? []).toHaveLength(expected);
 });
 
 test('an annotation that holds an edit: the rollouts are reported as "later"', async () => {

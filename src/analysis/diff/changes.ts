@@ -1,49 +1,47 @@
 import { type Decision, type RequestAttributes, decisionsOf } from '../../policy/evaluate.ts';
-import { type AuditPolicy, LEVELS } from '../../policy/types.ts';
-import {
-  LONG_RUNNING,
-  REQUEST_KINDS,
-  type RequestKind,
-  kindOfRequest,
-  stagesOf,
-} from '../recorded-stages.ts';
-import { type Limits, type Overlap, type OverlapQuery, PolicyPair } from '../request-space/pair.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
+import { type Limits, type Overlap, PolicyPair } from '../request-space/pair.ts';
 import type { Bounds } from '../request-space/solver.ts';
+import { credentialKindsOf, possibleLeaks, type PossibleLeak } from './leaks.ts';
+import {
+  CHANGE_KINDS,
+  changeOf,
+  levelSteps,
+  outcomeOf,
+  sortOf,
+  SORTS,
+  type ChangeKind,
+  type Outcome,
+  type RequestSort,
+} from './outcome.ts';
 
 /** The deciding rule (-1: none) and what it records. */
 export interface Side extends Outcome {
   rule: number;
-  /**
-   * The level in the rule. `level` can be lower: None if every stage is omitted, Metadata if Request finds no body
-   * (failed login).
-   */
+  /** The level in the rule. `level` can be lower. */
   ruleLevel: string;
 }
 
 /** A change of outcome for one pair of deciding rules, with an example. */
 export interface RequestChange {
   kind: ChangeKind;
+  /** The credentials whose content is newly written to the log, such as `secrets`. */
+  leaked?: string;
   before: Side;
   after: Side;
   request: RequestAttributes;
 }
 
 export interface RequestChanges {
-  /** One entry for each pair of rules and kind of change. The greatest losses come first. */
+  /** One entry for each pair of rules and kind of change or of credentials. Leaks come first, then the greatest losses. */
   changes: readonly RequestChange[];
   /** Pairs that exceeded the work limit. Without `after`, no pair with this `before` was finished. */
   undecided: readonly { before: number; after?: number }[];
 }
 
-const WITH_USER = [{ hasUser: true }];
-const LONG = LONG_RUNNING.map((pattern) => ({ ...pattern, hasUser: true }));
-const WITHOUT_USER = [{ isUnauthenticated: true }];
-const ANY_USER: Limits = { any: WITH_USER };
-const WITHIN: Readonly<Record<RequestKind, Limits>> = {
-  plain: { any: WITH_USER, none: LONG_RUNNING },
-  long: { any: LONG },
-  unauthenticated: { any: WITHOUT_USER },
-};
+const WITH_USER: Limits = { any: [{ hasUser: true }] };
+const WITHOUT_USER: Limits = { any: [{ isUnauthenticated: true }] };
+const SORTS_WITH_USER = SORTS.filter(({ sort }) => sort !== 'unauthenticated');
 
 /**
  * Finds all requests that the two policies record differently, with an example for each pair of rules and kind of
@@ -53,161 +51,135 @@ const WITHIN: Readonly<Record<RequestKind, Limits>> = {
  * are included. If there are no changes and nothing is undecided, both policies record the same.
  */
 export function requestChanges(before: AuditPolicy, after: AuditPolicy, bounds: Bounds = {}): RequestChanges {
-  const [old, now] = [sidesOf(before), sidesOf(after)];
+  const [old, now] = [rulesOf(before), rulesOf(after)];
   const pair = new PolicyPair(before, after, bounds);
-  const change = memoized(old, now);
-  const questions: OverlapQuery[] = [
-    // The kind of request makes no difference to most pairs, so one search covers them.
-    {
-      isRelevant: (a, b) => change(a, b, 'plain') !== undefined,
-      within: (a, b) => (change(a, b, 'plain') === change(a, b, 'long') ? ANY_USER : WITHIN.plain),
+  const credentials = credentialKindsOf(after);
+  // Most pairs of rules have no request in common, so one search for each pair comes before those for each sort.
+  const ofUsers = pair.overlaps({
+    isRelevant: (a, b) => old(a).key !== now(b).key,
+    within: () => WITH_USER,
+  });
+  const ofNobody = pair.overlaps({
+    isRelevant: (a, b) => old(a).keyWithoutUser !== now(b).keyWithoutUser,
+    within: () => WITHOUT_USER,
+  });
+  const undecided = [...ofUsers.undecided, ...ofNobody.undecided];
+  const searchOf = ({ a, b }: Overlap): PairSearch => ({
+    before: old(a).decision,
+    after: now(b).decision,
+    find: (within) => {
+      const found = pair.between(a, b, within);
+      if (found !== 'undecided') return found?.request;
+      undecided.push({ a, b });
+      return undefined;
     },
-    {
-      isRelevant: (a, b) => ![undefined, change(a, b, 'plain')].includes(change(a, b, 'long')),
-      within: () => WITHIN.long,
-    },
-    {
-      isRelevant: (a, b) => change(a, b, 'unauthenticated') !== undefined,
-      within: () => WITHIN.unauthenticated,
-    },
-  ];
-  const found = questions.map((question) => pair.overlaps(question));
-  const changes = new Map<string, RequestChange>();
-  for (const overlap of found.flatMap(({ found }) => found)) {
-    const one = changeAt(overlap, old, now);
-    const key = `${overlap.a} ${overlap.b} ${one?.kind ?? ''}`;
-    if (one !== undefined && !changes.has(key)) changes.set(key, one);
-  }
+  });
+  const changes = ofUsers.found.flatMap((overlap) => {
+    const search = searchOf(overlap);
+    const leaks = possibleLeaks(
+      credentials,
+      outcomeOf(search.before, 'write'),
+      outcomeOf(search.after, 'write'),
+    );
+    return changesOfPair(search, overlap.request, leaks);
+  });
+  const told = new Set(changes.map(keyOf));
+  const failedLogins = ofNobody.found
+    .flatMap((overlap) => changeAt(searchOf(overlap), overlap.request) ?? [])
+    .filter((change) => !told.has(keyOf(change)));
   return {
-    changes: [...changes.values()].sort(byLoss),
-    undecided: distinct(found.flatMap(({ undecided }) => undecided)).map(({ a, b }) => ({
+    changes: [...changes, ...failedLogins].sort(byUrgency),
+    undecided: distinct(undecided).map(({ a, b }) => ({
       before: a,
       ...(b === undefined ? {} : { after: b }),
     })),
   };
 }
 
-/** The outcome of each rule by kind of request. The last entry is for requests that match no rule. */
-type Sides = readonly Readonly<Record<RequestKind, Side>>[];
+/** Two rules, and a search among the requests that move from the one to the other. */
+interface PairSearch {
+  before: Decision;
+  after: Decision;
+  find: (within: Limits) => RequestAttributes | undefined;
+}
 
-function sidesOf(policy: AuditPolicy): Sides {
+/**
+ * Returns the leaks of two rules, and an example for each other kind of change among their requests with a user.
+ * @param example any of these requests
+ */
+function changesOfPair(
+  search: PairSearch,
+  example: RequestAttributes,
+  possible: readonly PossibleLeak[],
+): RequestChange[] {
+  const leaks = possible.flatMap(({ credentials: { name, resources }, within }) => {
+    const change = changeAt(search, search.find(within));
+    return change ? [{ change: { ...change, leaked: name }, resources: [...resources] }] : [];
+  });
+  const byKind = new Map<ChangeKind, RequestChange>();
+  const first = leaks.length === 0 ? changeAt(search, example) : undefined;
+  if (first) byKind.set(first.kind, first);
+  for (const { sort, any, none = [] } of SORTS_WITH_USER) {
+    const wanted = changeOfSort(search, sort);
+    const known = wanted && byKind.get(wanted.kind);
+    // An example whose body changes is better than one that only changes its stages.
+    if (!wanted || (known && (changesBody(known) || !changesBody(wanted)))) continue;
+    const reported = leaks
+      .filter(({ change }) => change.kind === wanted.kind)
+      .map(({ resources }) => ({ resources }));
+    const request = search.find({ any, none: [...none, ...reported] });
+    if (request) byKind.set(wanted.kind, { ...wanted, request });
+  }
+  return [...leaks.map(({ change }) => change), ...byKind.values()];
+}
+
+function changeAt(search: PairSearch, request: RequestAttributes | undefined): RequestChange | undefined {
+  const change = request && changeOfSort(search, sortOf(request));
+  return change && { ...change, request };
+}
+
+function changeOfSort(search: PairSearch, sort: RequestSort): Omit<RequestChange, 'request'> | undefined {
+  const [before, after] = [sideOf(search.before, sort), sideOf(search.after, sort)];
+  const kind = changeOf(before, after);
+  return kind && { kind, before, after };
+}
+
+function changesBody({ before, after }: Pick<RequestChange, 'before' | 'after'>): boolean {
+  return before.level !== after.level || before.omitsManagedFields !== after.omitsManagedFields;
+}
+
+function sideOf(decision: Decision, sort: RequestSort): Side {
+  return { rule: decision.rule, ruleLevel: decision.level, ...outcomeOf(decision, sort) };
+}
+
+/** Returns the decision of each rule (-1: none). Rules with equal keys record their requests alike. */
+function rulesOf(policy: AuditPolicy) {
   const { byRule, noMatch } = decisionsOf(policy);
-  return [...byRule, noMatch].map((decision) => ({
-    plain: sideOf(decision, 'plain'),
-    long: sideOf(decision, 'long'),
-    unauthenticated: sideOf(decision, 'unauthenticated'),
-  }));
+  const withKeys = (decision: Decision) => ({
+    decision,
+    key: JSON.stringify(SORTS_WITH_USER.map(({ sort }) => outcomeOf(decision, sort))),
+    keyWithoutUser: JSON.stringify(outcomeOf(decision, 'unauthenticated')),
+  });
+  const [rules, none] = [byRule.map(withKeys), withKeys(noMatch)];
+  return (rule: number) => rules[rule] ?? none;
 }
 
-function sideOf(decision: Decision, kind: RequestKind): Side {
-  return { rule: decision.rule, ruleLevel: decision.level, ...outcomeOf(decision, kind) };
-}
-
-/** Caches the change of each pair of rules. Rules with equal outcomes share one cache entry. */
-function memoized(old: Sides, now: Sides) {
-  const known = new Map<string, ChangeKind | undefined>();
-  const [keysOfOld, keysOfNow] = [old, now].map((sides) =>
-    sides.map((side) => Object.fromEntries(REQUEST_KINDS.map((kind) => [kind, keyOf(side[kind])]))),
-  );
-  return (a: number, b: number, kind: RequestKind): ChangeKind | undefined => {
-    const key = `${keysOfOld?.at(a)?.[kind] ?? ''} ${keysOfNow?.at(b)?.[kind] ?? ''}`;
-    if (!known.has(key)) {
-      const [one, other] = [old.at(a)?.[kind], now.at(b)?.[kind]];
-      known.set(key, one && other && changeOf(one, other));
-    }
-    return known.get(key);
-  };
-}
-
-function keyOf({ level, stages, omitsManagedFields }: Outcome): string {
-  return `${level} ${stages.join()} ${omitsManagedFields}`;
-}
-
-function changeAt({ a, b, request }: Overlap, old: Sides, now: Sides): RequestChange | undefined {
-  const of = kindOfRequest(request);
-  const [before, after] = [old.at(a)?.[of], now.at(b)?.[of]];
-  const kind = before && after && changeOf(before, after);
-  return kind && { kind, before, after, request };
+function keyOf({ before, after, kind }: RequestChange): string {
+  return `${before.rule} ${after.rule} ${kind}`;
 }
 
 function distinct<T>(items: readonly T[]): T[] {
   return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
 }
 
-function byLoss(a: RequestChange, b: RequestChange): number {
+function byUrgency(a: RequestChange, b: RequestChange): number {
+  const leaks = Number(a.leaked === undefined) - Number(b.leaked === undefined);
   const kinds = CHANGE_KINDS.indexOf(a.kind) - CHANGE_KINDS.indexOf(b.kind);
   const levels = levelSteps(a.before, a.after) - levelSteps(b.before, b.after);
-  return kinds || levels || place(a.before) - place(b.before) || place(a.after) - place(b.after);
+  return leaks || kinds || levels || place(a.before) - place(b.before) || place(a.after) - place(b.after);
 }
 
 /** Sorts "no rule" last. */
 function place({ rule }: Side): number {
   return rule < 0 ? Number.MAX_SAFE_INTEGER : rule;
-}
-
-/** The recording of a request. All requests of one kind that reach the same rule share it. */
-interface Outcome {
-  /** None also if every stage is omitted. */
-  level: string;
-  stages: readonly string[];
-  /** Whether bodies are recorded without their managed fields. */
-  omitsManagedFields: boolean;
-}
-
-/**
- * - `lost`: no longer recorded
- * - `less`: fewer bodies, fewer stages, or no managed fields
- * - `mixed`: less in one respect and more in another
- * - `more`, `gained`: the opposite of `less` and `lost`
- */
-export const CHANGE_KINDS = ['lost', 'less', 'mixed', 'more', 'gained'] as const;
-export type ChangeKind = (typeof CHANGE_KINDS)[number];
-
-/**
- * Returns what a decision records of this kind of request.
- *
- * kube-apiserver does not read the body of a failed login, and answers with a Status. Level Request therefore records
- * no more than Metadata, and there are no managed fields.
- */
-export function outcomeOf(decision: Decision, kind: RequestKind): Outcome {
-  const stages = stagesOf(decision, kind);
-  if (stages.length === 0) return { level: 'None', stages, omitsManagedFields: false };
-  if (kind === 'unauthenticated') {
-    const level = decision.level === 'RequestResponse' ? decision.level : 'Metadata';
-    return { level, stages, omitsManagedFields: false };
-  }
-  const omitsManagedFields = decision.level !== 'Metadata' && decision.omitManagedFields;
-  return { level: decision.level, stages, omitsManagedFields };
-}
-
-/** Returns undefined if both outcomes are equal. */
-export function changeOf(before: Outcome, after: Outcome): ChangeKind | undefined {
-  if (before.level === 'None') return after.level === 'None' ? undefined : 'gained';
-  if (after.level === 'None') return 'lost';
-  const levels = levelSteps(before, after);
-  const isLess = [
-    levels < 0,
-    before.stages.some((stage) => !after.stages.includes(stage)),
-    after.omitsManagedFields && !before.omitsManagedFields && hasBodies(before),
-  ].includes(true);
-  const isMore = [
-    levels > 0,
-    after.stages.some((stage) => !before.stages.includes(stage)),
-    before.omitsManagedFields && !after.omitsManagedFields && hasBodies(after),
-  ].includes(true);
-  if (isLess) return isMore ? 'mixed' : 'less';
-  return isMore ? 'more' : undefined;
-}
-
-/** Returns a negative number if the level falls. */
-function levelSteps(before: Outcome, after: Outcome): number {
-  return rank(after) - rank(before);
-}
-
-function hasBodies({ level }: Outcome): boolean {
-  return rank({ level }) > 1;
-}
-
-function rank({ level }: Pick<Outcome, 'level'>): number {
-  return (LEVELS as readonly string[]).indexOf(level);
 }

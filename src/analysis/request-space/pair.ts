@@ -93,6 +93,12 @@ export class PolicyPair {
     );
   }
 
+  /** Finds a request within the limits that these two rules decide. */
+  between(a: number, b: number, within: Limits): Answer<Overlap> {
+    const [one, other] = [this.#a.find(({ rule }) => rule === a), this.#b.find(({ rule }) => rule === b)];
+    return one && other && this.#overlapOf(one, other, within);
+  }
+
   #overlapOf(a: Decider, b: Decider, { any, none = [] }: Limits = { any: [{}] }): Answer<Overlap> {
     const unwanted = [...a.before, ...b.before, ...none.map((one) => this.#solver.conditionOf(one))];
     return firstFound(any, (pattern) => {

@@ -1,3 +1,4 @@
+import { requestLines } from '../../../src/cli/commands/diff/comparison.ts';
 import { TestFolder, policy, run } from './run.ts';
 
 const folder = new TestFolder();
@@ -49,7 +50,7 @@ requests that are recorded differently, losses first:
   lost     Metadata by rule 4 (line 10) → None, as no rule matches
            user=jane verb=get pods namespace=default name=example
   less     Request by rule 2 (line 6) → Metadata by rule 3 (line 9); no longer at RequestReceived
-           user=jane verb=get secrets namespace=default name=example
+           user=jane verb=create secrets namespace=default
   less     Metadata by rule 4 (line 10) → Metadata by rule 3 (line 9); no longer at RequestReceived
            user=jane verb=get events namespace=default name=example
   less     Metadata by rule 4 (line 10) → Metadata by rule 4 (line 11); no longer at RequestReceived
@@ -94,11 +95,11 @@ test('merged rules: two edits, but every request is recorded as before', async (
 test('changed stages and managed fields are shown when the level stays the same', async () => {
   const before = file(
     'before.yaml',
-    'rules: [{level: Request, verbs: [get], resources: [{resources: [pods]}]}]\n',
+    'rules: [{level: Request, verbs: [update], resources: [{resources: [pods]}]}]\n',
   );
   const after = file(
     'after.yaml',
-    'omitManagedFields: true\nrules: [{level: Request, verbs: [get], resources: [{resources: [pods]}], omitStages: [RequestReceived]}]\n',
+    'omitManagedFields: true\nrules: [{level: Request, verbs: [update], resources: [{resources: [pods]}], omitStages: [RequestReceived]}]\n',
   );
   const { out } = await diff(before, after);
   expect(out).toContain(
@@ -157,11 +158,89 @@ test('a refused policy: its problems, and exit 2', async () => {
   expect(err).toContain(`${typo}:3:27: error: rule 1, user: unknown field, did you mean "users"?`);
 });
 
+describe('leaks', () => {
+  const [secrets, bodies] = [
+    '- {level: Metadata, resources: [{resources: [secrets]}]}\n',
+    '- {level: Request, resources: [{group: ""}]}\n',
+  ];
+  const safe = file('safe.yaml', `rules:\n${secrets}${bodies}- level: Metadata\n`);
+  const moved = file('moved.yaml', `rules:\n${bodies}${secrets}`);
+
+  test('a leak comes before the edits and the losses, with a request whose body is recorded', async () => {
+    const { code, out } = await diff(safe, moved);
+    expect(code).toBe(1);
+    expect(out.split('\n').slice(1, 5)).toEqual([
+      'the content of secrets is written to the log from now on:',
+      '  leak     Metadata by rule 1 (line 4) → Request by rule 1 (line 4)',
+      '           user=jane verb=create secrets namespace=default',
+      'edits:',
+    ]);
+    expect(out).toContain('Changes for requests: 1 leak, 1 lost.');
+    expect(JSON.parse((await diff(safe, moved, '-o', 'json')).out)).toMatchObject({
+      requests: [{ kind: 'more', leak: 'secrets' }, { kind: 'lost' }],
+    });
+  });
+
+  test('a wildcard: secrets are named, and the other resources keep their line', () => {
+    const side = (resources: string[]) => ({
+      policy: { rules: [{ level: 'Request', resources: [{ resources }] }, { level: 'Metadata' }] },
+      lineOf: () => undefined,
+    });
+    expect(requestLines(side(['pods']), side(['*'])).join('\n')).toMatch(
+      / leak .*\n.*create secrets[^]* more .*\n.*verb=create (?!secrets)/,
+    );
+    expect(requestLines(side(['pods']), side(['pods']))).toEqual([]);
+  });
+
+  test('--fail-on leak: 1 for a leak, 0 for other differences, 2 for errors', async () => {
+    const codeOf = async (...files: string[]) => (await diff(...files, '--fail-on', 'leak')).code;
+    expect(await codeOf(safe, moved)).toBe(1);
+    expect(await codeOf(moved, safe)).toBe(0);
+    expect(await codeOf(safe, file('loud.yaml', 'rules: [{level: Loud}]\n'))).toBe(2);
+  });
+});
+
+describe('an old policy with errors', () => {
+  const rules = (field: string) =>
+    `rules:\n- {level: None, ${field}: [system:kube-proxy], verbs: [watch]}\n- level: Metadata\n`;
+  const corrected = file('corrected.yaml', rules('users'));
+
+  test('is compared as kube-apiserver runs it, and its error is named', async () => {
+    const running = file('running.yaml', rules('user'));
+    const { code, out, err } = await diff(running, corrected);
+    expect(code).toBe(1);
+    expect(err).toContain('rule 1, user: unknown field');
+    expect(out).toMatch(
+      /gained +None by rule 1 \(line 4\) → Metadata by rule 2 \(line 5\)\n +user=jane verb=watch/,
+    );
+    expect(JSON.parse((await diff(running, corrected, '-o', 'json')).out)).toMatchObject({
+      before: { hash: null, rules: 2, errors: [expect.stringContaining('unknown field')] },
+    });
+  });
+
+  test('v1beta1 is equivalent to v1 with the same rules', async () => {
+    const beta = folder.write(
+      'beta.yaml',
+      `apiVersion: audit.k8s.io/v1beta1\nkind: Policy\n${rules('users')}`,
+    );
+    const { code, out, err } = await diff(beta, corrected);
+    expect(code).toBe(0);
+    expect(err).toContain('v1beta1');
+    expect(out).toMatch(/\nequivalent: every request is recorded as before\n$/);
+  });
+
+  test('is an error if no kube-apiserver starts with it', async () => {
+    const { code, out, err } = await diff(file('quiet.yaml', 'rules: [{level: Quiet}]\n'), corrected);
+    expect({ code, out }).toEqual({ code: 2, out: '' });
+    expect(err).toContain('"Quiet"');
+  });
+});
+
 test('only the first hundred changes are printed, and the rest is counted', async () => {
   const many = (name: string, level: string) =>
     file(
       name,
-      `rules:\n${Array.from({ length: 120 }, (_, i) => `- {level: ${level}, users: [u${i}]}\n`).join('')}`,
+      `rules:\n${Array.from({ length: 120 }, (_, i) => `- {level: ${level}, users: [u${i}], resources: [{group: apps}]}\n`).join('')}`,
     );
   const { out } = await diff(many('m1.yaml', 'Metadata'), many('m2.yaml', 'Request'));
   expect(out.match(/ {2}and 20 more \(-o json has all\)\n/g)).toHaveLength(2);

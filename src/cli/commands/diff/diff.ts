@@ -1,4 +1,5 @@
 import { Option, type Command } from 'commander';
+import type { RequestChanges } from '../../../analysis/diff/changes.ts';
 import { count } from '../../../text/format.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { addConnectionOptions, type ConnectionOptions } from '../../fleet/session.ts';
@@ -10,10 +11,11 @@ import {
   parseNamespace,
 } from '../../input/options.ts';
 import { type CheckedPolicy, readPolicies } from '../../input/policies.ts';
+import { policyToEvaluate } from '../../input/running-policy.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { formatProblems } from '../../output/problems.ts';
 import { toJson } from '../../output/terminal.ts';
-import { compare, comparedJson, comparedText, sideOfFile } from './comparison.ts';
+import { compare, comparedJson, comparedText, isLeak, sideOfFile } from './comparison.ts';
 import { diffFleet, fleetDiffJson, fleetDiffText, isDifferent } from './fleet.ts';
 
 interface Options extends ConnectionOptions, AssumedVersionOption {
@@ -21,6 +23,7 @@ interface Options extends ConnectionOptions, AssumedVersionOption {
   namespace?: string;
   all?: boolean;
   kubernetesVersion?: KubernetesVersion;
+  failOn: 'difference' | 'leak';
   output: 'text' | 'json';
 }
 
@@ -28,18 +31,20 @@ const help = (name: string) => `
 Examples:
   $ ${name} diff old.yaml new.yaml
   $ git show HEAD:policy.yaml | ${name} diff - policy.yaml
-  $ ${name} diff -f policies/ --all
+  $ ${name} diff -f policies/ --all --fail-on leak
   $ ${name} diff -f policy.yaml -n fleet baseline
 
 Lists the rules that were added, removed, moved or changed, and the requests
-that are recorded differently, losses first. Changes without an effect are
-ignored, such as the order within a list. With -f it compares the policies in
-files with those of the management cluster. It names the clusters that would
-start a rollout, and those that could lose etcd's quorum. The command writes
-nothing.
+that are recorded differently. Leaks come first: requests whose secrets or
+tokens are written to the log from now on. Changes without an effect are
+ignored, such as the order within a list, or level Request for a read. The old
+policy may have errors, if kube-apiserver starts with it. With -f it compares
+the policies in files with those of the management cluster. It names the
+clusters that would start a rollout, and those that could lose etcd's quorum.
+The command writes nothing.
 Exit code: 0 the policies are equivalent, 1 they differ, or with -f a cluster
-would start a rollout, 2 wrong usage, a refused policy, or the management
-cluster is not readable.`;
+would start a rollout, 2 wrong usage, a refused new policy, or the management
+cluster is not readable. With --fail-on leak, only a leak gives 1.`;
 
 /** `diff`: shows the effect of an edited policy on requests and clusters. */
 export function addDiff(program: Command, io: Io, finish: Finish): void {
@@ -66,6 +71,14 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
         .option('--all', 'read the policies of all namespaces'),
     ),
   )
+    .addOption(
+      new Option(
+        '--fail-on <change>',
+        'exit with 1 for this: any difference, or only a leak of secrets or tokens',
+      )
+        .choices(['difference', 'leak'])
+        .default('difference'),
+    )
     .addOption(kubernetesVersionOption('check the two files for this version'))
     .addOption(
       new Option('-o, --output <format>', 'print in this format').choices(['text', 'json']).default('text'),
@@ -78,12 +91,22 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
 
 async function files(paths: readonly string[], options: Options, io: Io): Promise<ExitCode> {
   const [before, after] = await readTwo(paths, options, io);
-  const refused = [before, after].filter(({ accepted }) => accepted === undefined);
-  const [old, now] = [sideOfFile(before), sideOfFile(after)];
-  if (old === undefined || now === undefined) return reportRefused(refused, io);
+  const old = policyToEvaluate(before, io) && sideOfFile(before);
+  const now = after.accepted && sideOfFile(after);
+  if (old === undefined || now === undefined) return reportRefused(now ? [] : [after], io);
   const compared = compare(old, now);
   io.out(options.output === 'json' ? toJson(comparedJson(compared)) : comparedText(compared));
+  if (options.failOn === 'leak') return leakExitCode([compared.diff.requests]);
   return compared.diff.isSame ? EXIT.ok : EXIT.problems;
+}
+
+/** @throws UsageError if no leak was found, but one may be among the requests that were not compared */
+function leakExitCode(compared: readonly RequestChanges[]): ExitCode {
+  if (compared.some(({ changes }) => changes.some(isLeak))) return EXIT.problems;
+  if (compared.every(({ undecided }) => undecided.length === 0)) return EXIT.ok;
+  throw new UsageError(
+    '--fail-on leak: the policies are too large to rule out a leak. Check the new one with lint.',
+  );
 }
 
 async function readTwo(
@@ -126,6 +149,7 @@ async function fleet(names: readonly string[], options: Options, io: Io): Promis
       io,
     );
   io.out(options.output === 'json' ? toJson(fleetDiffJson(diff)) : fleetDiffText(diff));
+  if (options.failOn === 'leak') return leakExitCode(diff.policies.map(({ requests }) => requests));
   return isDifferent(diff) ? EXIT.problems : EXIT.ok;
 }
 

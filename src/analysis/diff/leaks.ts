@@ -1,0 +1,70 @@
+import { KNOWN_RESOURCES, RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
+import type { AuditPolicy, GroupResources } from '../../policy/types.ts';
+import { CREDENTIAL_KINDS, credentialsAt, OPENSHIFT_KINDS, type CredentialKind } from '../lint/sensitive.ts';
+import { WITHOUT_BODIES } from '../recorded-bodies.ts';
+import { AUTHENTICATED } from '../request-space/accounts.ts';
+import type { Limits } from '../request-space/pair.ts';
+import type { RequestPattern } from '../request-space/request-condition.ts';
+import type { Outcome } from './outcome.ts';
+
+/** The requests whose credentials of one kind are newly written to the log. */
+export interface PossibleLeak {
+  credentials: CredentialKind;
+  within: Limits;
+}
+
+/** Returns the kinds of credentials that the clusters of a policy have. */
+export function credentialKindsOf({ rules = [] }: AuditPolicy): readonly CredentialKind[] {
+  const groups = rules.flatMap(({ resources = [] }) => resources.map(({ group = '' }) => group));
+  const isOpenShift = groups.some((group) => group.endsWith('openshift.io'));
+  return [...CREDENTIAL_KINDS, ...(isOpenShift ? OPENSHIFT_KINDS : [])];
+}
+
+/** Returns the requests that leak if they move from one rule to another. The outcomes are those of a write. */
+export function possibleLeaks(
+  kinds: readonly CredentialKind[],
+  before: Outcome,
+  after: Outcome,
+): PossibleLeak[] {
+  const [old, now] = [levelOfBodies(before), levelOfBodies(after)];
+  if (now === 'Metadata' || old === now || old === 'RequestResponse') return [];
+  return kinds.flatMap((credentials) => {
+    const verbsAt = (level: string) => credentialsAt(level, credentials)?.verbs ?? [];
+    // A patch may only set a label, but its response is the whole object.
+    const verbs = verbsAt(now).filter((verb) => verb === 'patch' || !verbsAt(old).includes(verb));
+    // The response of a deletion has the object only if it is not gone at once, so it is the last choice for an example.
+    const any = verbs
+      .toSorted((a, b) => Number(a === 'delete') - Number(b === 'delete'))
+      .flatMap((verb) => credentials.resources.map((entry) => requestsThatSucceed(entry, verb)));
+    const none = [...WITHOUT_BODIES, ...credentials.resources.filter(isNamespaced).map(withoutNamespace)];
+    return any.length === 0 ? [] : [{ credentials, within: { any, none } }];
+  });
+}
+
+/** The event of RequestReceived is written before any body is read. */
+function levelOfBodies({ level, stages }: Outcome): string {
+  return stages.includes('ResponseComplete') ? level : 'Metadata';
+}
+
+/** Anonymous requests are refused before their body is read. Rules see no name in the creation of an object. */
+function requestsThatSucceed(entry: GroupResources, verb: string): RequestPattern {
+  const isNameless = verb === 'create' && entry.resources?.some((name) => name.includes('/')) !== true;
+  return {
+    userGroups: [AUTHENTICATED],
+    verbs: [verb],
+    resources: [isNameless ? { ...entry, resourceNames: [''] } : entry],
+    ...(!isNamespaced(entry) && { namespaces: [''] }),
+  };
+}
+
+/** Only a list can span all namespaces. */
+function withoutNamespace(entry: GroupResources): RequestPattern {
+  return { resources: [entry], namespaces: [''], verbs: RESOURCE_VERBS.filter((verb) => verb !== 'list') };
+}
+
+function isNamespaced({ group = '', resources = [] }: GroupResources): boolean {
+  const names = resources.map((name) => name.split('/')[0]);
+  return KNOWN_RESOURCES.some(
+    (one) => one.isNamespaced && one.group === group && names.includes(one.resource),
+  );
+}

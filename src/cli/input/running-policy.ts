@@ -1,0 +1,20 @@
+import type { AuditPolicy } from '../../policy/types.ts';
+import type { Io } from '../io.ts';
+import { formatProblems } from '../output/problems.ts';
+import { printableLine } from '../output/terminal.ts';
+import type { CheckedPolicy } from './policies.ts';
+
+/**
+ * Returns the policy that kube-apiserver makes of a text; undefined if there is none. Prints the problems of a refused
+ * text either way.
+ */
+export function policyToEvaluate(
+  { accepted, running, source, title, problems }: CheckedPolicy,
+  io: Io,
+): AuditPolicy | undefined {
+  if (accepted !== undefined) return accepted.policy;
+  io.err(formatProblems(source, problems));
+  if (running !== undefined)
+    io.err(`note: ${printableLine(title)}: evaluated as a kube-apiserver would run it, with these errors\n`);
+  return running;
+}
