@@ -3,7 +3,7 @@ import { type Decision, type RequestAttributes, compileRule, evaluate } from '..
 import type { AuditPolicy, GroupResources, PolicyRule } from '../policy/types.ts';
 import { listText } from '../text/format.ts';
 import { wholeName } from '../policy/kubernetes-api.ts';
-import { whyNoBody } from './recorded-bodies.ts';
+import { sendsObject, whyNoBody } from './recorded-bodies.ts';
 import { kindOfRequest, stagesOf } from './recorded-stages.ts';
 
 interface RuleVerdict {
@@ -19,7 +19,7 @@ export interface Explanation {
   decision: Decision;
   /** The stages that are recorded; empty if none. */
   stages: readonly string[];
-  /** The reason why no level records a body of the request; undefined if one does. */
+  /** The reason why no level records a body of the request, or why the deciding level Request records no object. */
   whyNoBody?: string;
   rules: readonly RuleVerdict[];
 }
@@ -32,13 +32,18 @@ export function explain(policy: AuditPolicy, request: RequestAttributes): Explan
     if (mismatch !== undefined) return { rule: index, level: rule.level, verdict: 'no', mismatch };
     return { rule: index, level: rule.level, verdict: index === decision.rule ? 'decides' : 'late' };
   });
-  const reason = whyNoBody(request);
+  const reason = whyNoBody(request) ?? (decision.level === 'Request' ? whyNoObject(request) : undefined);
   return {
     decision,
     stages: stagesOf(decision, kindOfRequest(request)),
     ...(reason === undefined ? {} : { whyNoBody: reason }),
     rules,
   };
+}
+
+function whyNoObject(request: RequestAttributes): string | undefined {
+  if (sendsObject(request)) return undefined;
+  return request.verb.startsWith('delete') ? 'a deletion sends at most its options' : 'a read sends none';
 }
 
 /** The first criterion that fails, in the order of upstream's checker. */

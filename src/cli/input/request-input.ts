@@ -27,6 +27,8 @@ export interface RequestInput {
   when?: string;
   /** The level and stage of the audit event that describes it; absent if they are unknown, or the request is. */
   recorded?: { level: string; stage: string };
+  /** All events of one request have the same. */
+  auditID?: string;
 }
 
 export interface RequestInputs {
@@ -99,7 +101,13 @@ export async function requestsOfEvents(path: string, io: Io): Promise<RequestInp
       const { request, isAmbiguous } = requestOfEvent(event);
       const recorded = { level: stringAt(event, 'level') ?? '', stage: stringAt(event, 'stage') ?? '' };
       const isKnown = !isAmbiguous && LEVELS.some((level) => level === recorded.level);
-      requests.push({ request, isMain: true, ...(isKnown ? { recorded } : {}) });
+      const auditID = stringAt(event, 'auditID');
+      requests.push({
+        request,
+        isMain: true,
+        ...(isKnown ? { recorded } : {}),
+        ...(auditID ? { auditID } : {}),
+      });
     },
     damaged: (problem: string) => {
       if (damaged.length < MAX_EVENTS) damaged.push(problem);

@@ -49,7 +49,7 @@ test('explain prints the verdict, and the reason for each rule', async () => {
     code: 0,
     err: '',
     out: `user=alice groups=dev verb=get pods namespace=prod name=web
-→ Request by rule 3 (line 12), recorded at ResponseComplete (or Panic), without managed fields
+→ Request by rule 3 (line 12), recorded at ResponseComplete (or Panic), without a body: a read sends none
   rule   level      matches   why
   1      None       no        users: "alice" is not among "system:kube-proxy"
   2      Metadata   no        resources: "pods" is not among "secrets" of the core group
@@ -211,6 +211,27 @@ describe('audit events', () => {
     expect(out).toContain('users: the request has no user');
   });
 
+  test('the events of one request get one answer, with the way to drop the first', async () => {
+    const file = folder.write('twice.yaml', policy('a', '[{level: Metadata}]'));
+    const stdin = [
+      ['a', 'RequestReceived'],
+      ['b', 'ResponseComplete'],
+      ['a', 'ResponseComplete'],
+    ]
+      .map(([auditID, stage]) => `${JSON.stringify({ ...EVENT, level: 'Metadata', auditID, stage })}\n`)
+      .join('');
+    const { out } = await run(['explain', '-f', file, '--event', '-'], { stdin });
+    expect(out.match(/^→/gm)).toHaveLength(2);
+    expect(out.match(/^ {2}(?:\d events|To) .*/gm)).toEqual([
+      '  2 events of one request, with the same auditID: it was recorded at RequestReceived and ResponseComplete',
+      '  To drop the first event, set omitStages: [RequestReceived] in the policy',
+    ]);
+    const json = await run(['explain', '-f', file, '--event', '-', '-o', 'json'], { stdin });
+    expect(JSON.parse(json.out)).toMatchObject({
+      requests: [{ auditID: 'a' }, { auditID: 'b' }, { auditID: 'a' }],
+    });
+  });
+
   test('only the first hundred events are explained, and a note names simulate for the rest', async () => {
     const { code, out, err } = await event(`${JSON.stringify(EVENT)}\n`.repeat(103));
     expect({ code, err }).toEqual({
@@ -311,11 +332,35 @@ test('several policies: each has its own verdict, with its name and lines', asyn
   expect(out).toContain(`→ None by rule 1 (line 9): nothing is recorded`);
 });
 
-test('a refused policy: only its problems, and exit 1', async () => {
+test('a policy that no kube-apiserver starts with: only its problems, and exit 1', async () => {
+  const file = folder.write('loud.yaml', policy('a', '[{level: Loud}]'));
+  expect(await run(['explain', '-f', file, '--url', '/x'])).toMatchObject({ code: 1, out: '' });
+});
+
+test.each([
+  ['update', 'without managed fields'],
+  ['delete', 'without a body: a deletion sends at most its options'],
+])('%s at level Request is recorded %s', async (verb, words) => {
+  const lines = await verdict(
+    '--group',
+    'dev',
+    '--verb',
+    verb,
+    '--resource',
+    'pods',
+    '-n',
+    'a',
+    '--name',
+    'b',
+  );
+  expect(lines[1]).toBe(`→ Request by rule 3 (line 12), recorded at ResponseComplete (or Panic), ${words}`);
+});
+
+test('a refused policy that kube-apiserver runs: the answer, its problems, and exit 1', async () => {
   const file = folder.write('bad.yaml', policy('a', '[{level: None, user: [x]}]'));
   expect(await run(['explain', '-f', file, '--url', '/x'])).toEqual({
     code: 1,
-    out: '',
+    out: expect.stringContaining('→ None by rule 1 (line 4)') as unknown,
     err: expect.stringContaining(`${file}:4:39: error: rule 1, user: unknown field`) as unknown,
   });
 });

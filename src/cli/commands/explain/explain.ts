@@ -11,9 +11,10 @@ import {
   requestsOfKubectl,
   type RequestInputs,
 } from '../../input/request-input.ts';
+import { policyToEvaluate } from '../../input/running-policy.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
-import { formatProblems } from '../../output/problems.ts';
 import { printableLine, toJson } from '../../output/terminal.ts';
+import { byRequest } from './events.ts';
 import { explainedJson, explainedText, signOfOtherPolicy, type Explained } from './text.ts';
 
 interface Options {
@@ -49,6 +50,7 @@ deploy, pods/exec, ingresses.networking.k8s.io. Audit rules see the user who
 logs in, not the one of kubectl --as. The user is automatically in the groups
 that kube-apiserver adds, such as system:authenticated. Add the groups of a
 certificate yourself: for a kubelet, --group system:nodes.
+A refused policy gets an answer, too, if kube-apiserver starts with it.
 Exit code: 0 success, 1 a policy is refused, 2 wrong usage or unusable input.`;
 
 /** `explain`: shows which rule decides about a request, and why the others do not. */
@@ -94,12 +96,10 @@ export function addExplain(program: Command, io: Io, finish: Finish): void {
       const policies = await readPolicies(options.filename, options.kubernetesVersion, io);
       const explained: Explained[] = [];
       for (const policy of policies) {
-        if (policy.accepted === undefined) io.err(formatProblems(policy.source, policy.problems));
-        else {
-          const { accepted } = policy;
-          for (const one of asked.requests)
-            explained.push({ policy, asked: one, explanation: explain(accepted.policy, one.request) });
-        }
+        const evaluated = policyToEvaluate(policy, io);
+        if (evaluated === undefined) continue;
+        for (const one of asked.requests)
+          explained.push({ policy, asked: one, explanation: explain(evaluated, one.request) });
       }
       const hints = explained.some((one) => signOfOtherPolicy(one) !== undefined) ? [OTHER_POLICY] : [];
       for (const note of [...asked.notes, ...hints]) io.err(`note: ${printableLine(note)}\n`);
@@ -167,7 +167,9 @@ function kebab(name: string): string {
 }
 
 function asText(explained: readonly Explained[], hasMany: boolean): string {
-  return explained.map((one) => (hasMany ? `${one.policy.title}: ` : '') + explainedText(one)).join('\n');
+  return byRequest(explained)
+    .map(({ shown, notes }) => (hasMany ? `${shown.policy.title}: ` : '') + explainedText(shown, notes))
+    .join('\n');
 }
 
 const MAX_LENGTH = 300;

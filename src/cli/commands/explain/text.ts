@@ -15,7 +15,7 @@ export interface Explained {
 }
 
 /** Returns the request, the decision and, for a main request, the reason of each rule. */
-export function explainedText({ policy, asked, explanation }: Explained): string {
+export function explainedText({ policy, asked, explanation }: Explained, notes: readonly string[]): string {
   const { rules, decision } = explanation;
   const when = asked.when === undefined ? '' : ` (${asked.when})`;
   const other = signOfOtherPolicy({ asked, explanation });
@@ -35,6 +35,7 @@ export function explainedText({ policy, asked, explanation }: Explained): string
     ...(other === undefined
       ? []
       : [`! The event was recorded at ${other}: the API server ran another policy at that time\n`]),
+    ...notes.map((note) => `  ${note}\n`),
     ...(wholeName(asked.request) === 'pods/exec'
       ? ['  Every level but None records the command and its arguments, in requestURI\n']
       : []),
@@ -86,6 +87,7 @@ export function explainedJson({ policy, asked, explanation }: Explained): object
     request: asked.request,
     ...(asked.when === undefined ? {} : { when: asked.when }),
     isMain: asked.isMain,
+    ...(asked.auditID === undefined ? {} : { auditID: asked.auditID }),
     ...(asked.recorded === undefined
       ? {}
       : {

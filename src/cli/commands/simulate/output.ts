@@ -61,9 +61,7 @@ export function simulationJson(simulation: Simulation): string {
   return `${printableJson(text)}\n`;
 }
 
-/** A policy that can be simulated. */
-export type Accepted = CheckedPolicy & { accepted: AcceptedPolicy };
-/** The part of it that a simulation needs. */
+/** The part of a policy that a simulation needs. */
 export type Simulated = Pick<CheckedPolicy, 'title' | 'locate'> & {
   accepted: Pick<AcceptedPolicy, 'policy'>;
 };
@@ -71,7 +69,7 @@ export type Simulated = Pick<CheckedPolicy, 'title' | 'locate'> & {
 /** Returns the HTML report, with the findings of `lint` without options. */
 export function pageOf(
   simulation: Simulation,
-  policies: readonly Accepted[],
+  policies: readonly CheckedPolicy[],
   version: KubernetesVersion | undefined,
 ): string {
   const options = version === undefined ? {} : { version };
