@@ -47,6 +47,7 @@ const SURE: [written: object, meant: object][] = [
   [{ omitStages: ['ResponseCompleted'] }, { omitStages: ['ResponseComplete'] }],
   [{ omitManagedFields: 'True' }, { omitManagedFields: true }],
   [inEntry('secrets'), inEntry({ group: '', resources: ['secrets'] })],
+  [{ resources: '“pods”' }, inEntry({ group: '', resources: ['pods'] })],
   [{ resources: 'deploy' }, inEntry({ group: 'apps', resources: ['deployments'] })],
   [{ resources: { group: 'apps' } }, inEntry({ group: 'apps' })],
   [inEntry(null, { group: 'apps' }), inEntry({ group: 'apps' })],

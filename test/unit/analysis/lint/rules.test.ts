@@ -75,7 +75,13 @@ describe('the registry', () => {
     ['a URL', problem('InvalidValue', 'rules[0].nonResourceURLs[1]')],
     ['URLs beside resources', problem('InvalidValue', 'rules[0].nonResourceURLs')],
     ['a group', problem('InvalidValue', 'rules[0].resources[0].group')],
-    ['any group', problem('InvalidValue', 'rules[0].resources[0].group', 'x: Invalid value: "*": y')],
+    [
+      'any group',
+      {
+        ...problem('InvalidValue', 'rules[0].resources[0].group', 'x: Invalid value: "*": y'),
+        reason: 'WildcardGroup',
+      },
+    ],
     ['names', problem('InvalidValue', 'rules[0].resources[0].resourceNames')],
   ];
   test.each(cases)(
