@@ -98,7 +98,8 @@ function skipMessage({ source, path }: Patch, obstacle: string): string {
 function isPolicyPatch({ object, target }: Patch): boolean {
   if (stringAt(object.value, 'kind') === KIND || isAuditPolicy(object.value)) return true;
   const kind = stringAt(target, 'kind');
-  if (kind !== undefined) return matches(kind, KIND);
+  const isOfKind = kind === undefined ? undefined : matches(kind, KIND);
+  if (isOfKind !== undefined) return isOfKind;
   return (
     Array.isArray(object.value) &&
     object.value.some((one) => /^\/spec\/policy\b/.test(stringAt(one, 'path') ?? ''))
@@ -188,7 +189,7 @@ function selects({ object, target }: Patch, { id, formerIds }: Resource): boolea
     return knownKind(object) === KIND && ids.some(isSame);
   }
   const allows = (field: string, ...values: string[]) =>
-    values.some((one) => matches(stringAt(target, field) ?? '', one));
+    values.some((one) => matches(stringAt(target, field) ?? '', one) !== false);
   const [group = '', version = ''] = K0RDENT_API_VERSION.split('/');
   const [original = id] = formerIds;
   return (
@@ -200,22 +201,37 @@ function selects({ object, target }: Patch, { id, formerIds }: Resource): boolea
   );
 }
 
-/** The fields of a target are regular expressions, and an empty one matches all. */
-function matches(pattern: string, text: string): boolean {
-  try {
-    return pattern === '' || new RegExp(`^(?:${pattern})$`).test(text);
-  } catch {
-    return false;
-  }
+/**
+ * Matches a field of a target, which is a regular expression. Running one from a file could take forever, so only names, `a|b` and
+ * one `.*` in each are evaluated.
+ * @returns undefined for any other expression
+ */
+function matches(pattern: string, text: string): boolean | undefined {
+  const choices = (pattern || '.*')
+    .replaceAll(/^\^?\(?|\)?\$?$/g, '')
+    .split('|')
+    .map((choice) => choice.split('.*'));
+  if (choices.some((parts) => parts.length > 2 || /[^\w.-]/.test(parts.join('')))) return undefined;
+  return choices.some(([head = '', tail]) =>
+    tail === undefined ? text === head : text.startsWith(head) && text.slice(head.length).endsWith(tail),
+  );
+}
+
+/** Whether a target needs more than `matches` to decide. */
+function isComplex(target: unknown): boolean {
+  const hasSelector = ['labelSelector', 'annotationSelector'].some((field) => stringAt(target, field));
+  const fields = ['group', 'version', 'kind', 'name', 'namespace'];
+  return hasSelector || fields.some((field) => matches(stringAt(target, field) ?? '', '') === undefined);
 }
 
 function patched(resource: Resource, patch: Patch): Resource {
   const result = { ...resource, patches: [...resource.patches, patch] };
   if (resource.obstacle !== undefined) return result;
   if (textErrors(patch.object).length > 0) return { ...result, obstacle: 'it has YAML errors' };
-  const hasSelector = ['labelSelector', 'annotationSelector'].some((field) => at(patch.target, field));
-  if (hasSelector && resource.object !== undefined)
-    return isPolicyPatch(patch) ? { ...result, obstacle: 'selectors are not evaluated' } : resource;
+  if (isComplex(patch.target) && resource.object !== undefined)
+    return isPolicyPatch(patch)
+      ? { ...result, obstacle: 'its target has a selector or a complex pattern' }
+      : resource;
   const change = trace(patch.source, patch.object);
   try {
     const base = resource.object;

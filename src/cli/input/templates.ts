@@ -1,8 +1,8 @@
 import { HERE_DOCUMENT, isPolicyText } from '../../analysis/embedded/policies.ts';
+import type { PolicyContent } from '../../policy/content.ts';
 import type { Problem } from '../../policy/problem.ts';
 import { linesOf } from '../output/problems.ts';
 import type { Input } from './files.ts';
-import type { CheckedPolicy } from './policies.ts';
 
 const TERRAFORM = /\.(?:tf|tfvars|hcl)$/i;
 const SHELL = /\.sh$/i;
@@ -24,7 +24,8 @@ export function buildsPolicy({ name, text }: Input, hasHereDocument: boolean): b
 }
 
 /** Whether a policy in a folder is refused only for the parts that a program fills in. A file that the user names gets the errors. */
-export function isIncomplete({ source, path = '', accepted, problems }: CheckedPolicy): boolean {
+export function isIncomplete(policy: PolicyContent & { source: Input; path?: string }): boolean {
+  const { source, path = '', accepted, problems } = policy;
   if (source.isNamed || accepted !== undefined) return false;
   if (!TEMPLATE.test(source.name) && !path.includes(HERE_DOCUMENT)) return false;
   const lines = linesOf(source);

@@ -33,7 +33,7 @@ test.each<[string, string[], string[]]>([
   [
     'its options',
     ['generate', 'gke', '--'],
-    ['--list', '--name', '--namespace', '--group', '--known-apis', '--help', ':4'],
+    ['--list', '--filename', '--name', '--namespace', '--group', '--known-apis', '--help', ':4'],
   ],
   ['a choice', ['validate', '-o', ''], ['text', 'json', ':4']],
   ['a choice that has begun', ['test', '--output', 'ju'], ['junit', ':4']],

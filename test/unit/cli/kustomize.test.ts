@@ -85,7 +85,16 @@ test.each([
 test.each([
   [FILE, patchOf('{omitStages: []}', '{name: remote}'), 'no local ClusterAuditPolicy matches it'],
   [FILE, patchOf('{rules: [{$patch: replace}]}'), 'a list has $patch'],
-  ['patches: [{path: p.yaml, target: {labelSelector: a=b}}]', SMALLER, 'selectors are not evaluated'],
+  [
+    'patches: [{path: p.yaml, target: {labelSelector: a=b}}]',
+    SMALLER,
+    'its target has a selector or a complex pattern',
+  ],
+  [
+    'patches: [{path: p.yaml, target: {name: "t[a-z]+"}}]',
+    SMALLER,
+    'its target has a selector or a complex pattern',
+  ],
   [WITH_TARGET, '- {op: move, from: /a, path: /b}', 'only add, replace and remove are evaluated'],
   [WITH_TARGET, '- {op: remove, path: /spec/policy/rules/7}', 'the base has no /spec/policy/rules/7'],
 ])('%s with %j is named as skipped', async (kustomization, patch, reason) => {
