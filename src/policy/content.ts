@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { at } from '../api/json.ts';
 import { loadFieldLeniently, loadLeniently } from './decode/lenient.ts';
 import { decodePolicyManifestSpec } from './decode/manifest.ts';
-import { decodePolicyText } from './decode/file.ts';
+import { decodePolicyText, parseLeniently } from './decode/file.ts';
 import { decodePolicyObject, type DecodedPolicy } from './decode/policy.ts';
 import type { Locate } from './decode/value.ts';
 import { fingerprint, sha256Hex } from './hash.ts';
@@ -91,7 +91,7 @@ export function upstreamRefusal(spec: unknown): string {
 export function readPolicyFile(text: string, place?: Place): PolicyContent {
   const decoded = decodePolicyText(text, place);
   const content = { ...validateDecoded(decoded, decoded.positionOf), locate: decoded.positionOf };
-  return withRunning(content, () => loadLeniently(decoded.parsed));
+  return withRunning(content, () => loadLeniently(parseLeniently(text)));
 }
 
 /** Reads a policy that is a field of another object. It may lack apiVersion and kind if it has neither. */

@@ -11,8 +11,6 @@ export const POLICY_FILE_LIMITS: DocumentLimits = { maxDepth: 32, maxBytes: 1024
 /** A policy from text, and where each part of it stands. */
 export interface DecodedPolicyText extends DecodedPolicy {
   positionOf: Locate;
-  /** The value that kube-apiserver decodes: that of the first document. Absent if it is unreadable or unknown. */
-  parsed?: unknown;
 }
 
 /**
@@ -26,9 +24,9 @@ export function decodePolicyText(text: string, place?: Place): DecodedPolicyText
   if (!first || documents.every(({ isEmpty }) => isEmpty))
     return { problems: [emptyFile()], positionOf: () => undefined };
   const positionOf: Locate = (path, part) => first.positionOf(path, part);
-  const ofFirst = [...first.problems, ...notJson(text, first)];
   const problems = [
-    ...ofFirst,
+    ...first.problems,
+    ...notJson(text, first),
     ...(first.isEmpty ? [emptyFirst(first)] : []),
     ...furtherDocuments(first, others),
   ];
@@ -38,8 +36,14 @@ export function decodePolicyText(text: string, place?: Place): DecodedPolicyText
   return {
     ...toDecodedPolicy(decoded.policy ?? decoded.draft, [...problems, ...decoded.problems]),
     positionOf,
-    ...(ofFirst.every((problem) => leavesValue(problem, first, text)) && { parsed: first.value }),
   };
+}
+
+/** Returns the value that kube-apiserver reads from a file: its first document. Undefined if it is unreadable or unknown. */
+export function parseLeniently(text: string): unknown {
+  const [first] = parseAllDocuments(text, { ...POLICY_FILE_LIMITS, expandsAliases: true });
+  if (first === undefined || notJson(text, first).length > 0) return undefined;
+  return first.problems.every((problem) => leavesValue(problem, first, text)) ? first.value : undefined;
 }
 
 /**

@@ -6,7 +6,8 @@ export type Node =
   | { kind: 'scalar'; text: string; isPlain: boolean; tag: string; start: number }
   | { kind: 'list'; items: Node[]; start: number }
   | { kind: 'map'; fields: (readonly [key: Node, value: Node])[]; start: number }
-  | { kind: 'alias'; start: number };
+  /** `target` is the value of its anchor, if that ends before it. */
+  | { kind: 'alias'; start: number; target: Node | undefined };
 
 const CORE = 'tag:yaml.org,2002:';
 const VERSION = /^%YAML[ \t]+0?1\.0?1[ \t]*(?:#.*)?$/;
@@ -23,6 +24,7 @@ export function parseYaml11(text: string, maxDepth: number, findings: Findings):
 class Parser {
   readonly #scanner: Scanner;
   readonly #maxDepth: number;
+  readonly #anchors = new Map<string, { node?: Node }>();
   readonly #prefixes = new Map([
     ['!', '!'],
     ['!!', CORE],
@@ -72,7 +74,17 @@ class Parser {
 
   /** @param isBlock whether a list or an object without brackets may begin, and where a key is, a list at its column */
   #node(depth: number, isBlock: boolean, isAfterKey = false): Node {
-    if (this.#is('alias')) return { kind: 'alias', start: this.#scanner.take().start };
+    if (this.#is('alias')) {
+      const { start, text } = this.#scanner.take();
+      return { kind: 'alias', start, target: this.#anchors.get(text.slice(1))?.node };
+    }
+    const anchored: { node?: Node } = {};
+    anchored.node = this.#value(depth, isBlock, isAfterKey, anchored);
+    return anchored.node;
+  }
+
+  /** @param anchored is stored under the anchor of the value, if it has one */
+  #value(depth: number, isBlock: boolean, isAfterKey: boolean, anchored: { node?: Node }): Node {
     let tag = '';
     const { start: propertyStart } = this.#scanner.peek();
     const seen = new Set<string>();
@@ -80,6 +92,7 @@ class Parser {
       const property = this.#scanner.take();
       seen.add(property.type);
       if (property.type === 'tag') tag = this.#tag(property);
+      else this.#anchors.set(property.text.slice(1), anchored);
     }
     const { type, start, text } = this.#scanner.peek();
     if (type === 'plain' || type === 'quoted') {

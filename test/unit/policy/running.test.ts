@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
-import { decodePolicyText } from '../../../src/policy/decode/file.ts';
+import { parseLeniently } from '../../../src/policy/decode/file.ts';
 import { object, type Vector } from '../../../tools/vectors/check.ts';
 import { policyFromJson, withoutEmpty } from '../../../tools/vectors/policy.ts';
 import { readLines } from '../../../tools/vectors/read.ts';
@@ -15,25 +15,37 @@ test('a refused file runs as upstream loads it, or not at all', () => {
     // The vectors are from a version that has only v1.
     .filter(({ text }) => !/v1(?:alpha|beta)1/.test(text));
   let runs = 0;
-  const unknown: unknown[] = [];
+  const unknown: string[] = [];
   for (const { id, text, load } of documents) {
-    const { accepted, running, problems } = readPolicyFile(text);
-    const isUnknown = !accepted && decodePolicyText(text).parsed === undefined;
-    if (isUnknown && load.ok === true)
-      unknown.push(problems.some(({ code }) => code === 'AliasNotAllowed') ? 'an alias' : text[0]);
+    const { accepted, running } = readPolicyFile(text);
+    const isUnknown = load.ok === true && !accepted && parseLeniently(text) === undefined;
+    if (isUnknown) unknown.push(text);
     const expected = load.ok === true && !accepted && !isUnknown ? policyFromJson(load.policy) : undefined;
     expect([id, running && withoutEmpty(running)]).toEqual([id, expected && withoutEmpty(expected)]);
     if (running) runs++;
   }
   expect(runs).toBeGreaterThan(40);
-  // The last is JSON with a repeated list.
-  expect(unknown).toEqual(['an alias', 'an alias', 'an alias', '{']);
+  // JSON with a repeated list.
+  expect(unknown).toEqual([expect.stringMatching(/^\{/)]);
 });
 
 test.each(['v1beta1', 'v1alpha1'])('%s runs, but without the group "*" of later versions', (version) => {
   const text = `apiVersion: audit.k8s.io/${version}\nkind: Policy\n${RULES}`;
   expect(readPolicyFile(text).running).toEqual({ rules: [{ level: 'Metadata' }] });
   expect(readPolicyFile(`${text}  resources: [{group: "*"}]\n`).running).toBeUndefined();
+});
+
+test.each([
+  ['without an anchor', 'a: *b\n'],
+  ['inside its anchor', 'a: &a [*a]\n'],
+  [
+    'that doubles 40 times',
+    `a0: &a0 []\n${Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join('')}`,
+  ],
+])('a file with an alias %s does not run', (_, fields) => {
+  const head = `apiVersion: audit.k8s.io/v1\nkind: Policy\n${RULES}`;
+  expect(readPolicyFile(`${head}a: &a []\nb: *a\n`).running).toBeDefined();
+  expect(readPolicyFile(head + fields).running).toBeUndefined();
 });
 
 test('the operator keeps no running policy of a spec that it refuses', () => {
