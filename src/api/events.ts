@@ -17,7 +17,7 @@ const table = {
   },
   AuditPolicyConfigMapUpdated: {
     type: 'Normal',
-    meaning: 'Other content was delivered, or a ConfigMap was adopted.',
+    meaning: 'Another revision was delivered, or a ConfigMap was adopted.',
   },
   AuditPolicyConfigMapDeleted: {
     type: 'Normal',
@@ -29,7 +29,7 @@ const table = {
   },
   AuditPolicyConfigMapRepaired: {
     type: 'Warning',
-    meaning: 'Another writer changed or deleted the ConfigMap. The deployed content was restored.',
+    meaning: 'Another writer changed or deleted the ConfigMap. The deployed revision was restored.',
   },
   SingleControlPlane: {
     type: 'Warning',

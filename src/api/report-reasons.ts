@@ -73,7 +73,7 @@ const table = {
     status: 'False',
     meaning: 'The cluster names no policy, but the values or the ConfigMap of one still exist.',
     remedy:
-      "If it lasts, KCM is probably 1.11.0 to 1.11.4, which lacks the right to delete ConfigMaps, and applies no further change of the cluster. Upgrade it to 1.12, or grant the right: see `kubectl audit-policy docs operations`. With other versions, check KCM's log.",
+      "If it lasts, KCM is probably 1.11.0 to 1.11.4, which lacks the permission to delete ConfigMaps, and applies no further change of the cluster. Upgrade it to 1.12, or grant the permission: see `kubectl audit-policy docs operations`. With other versions, check KCM's log.",
   },
   NotConsumed: {
     status: 'False',

@@ -29,7 +29,7 @@ export interface WorkOptions {
   settings: PlanSettings;
   /** The number of clusters reconciled at the same time. */
   workers: number;
-  /** The number of unused contents kept in a namespace. */
+  /** The number of unused revisions kept in a namespace. */
   revisionHistoryLimit: number;
   /** How often the counts in the status of a policy are written. Default 30,000. */
   countIntervalMs?: number;

@@ -180,7 +180,7 @@ export class Reflectors {
           if (isReset) logger.warn(subject, 'etcd was restored from a backup. Reading all objects again');
           const { resourceVersion } = sink;
           if ((isFirst || isReset) && resourceVersion !== undefined)
-            cache.markFirstSight(sink, resourceVersion);
+            cache.markInitialList(sink, resourceVersion);
           isFirst = false;
           this.#setReadable(sink);
           if (this.isReady) this.#ready.resolve(undefined);
@@ -198,7 +198,7 @@ export class Reflectors {
     if (isNew)
       this.#options.logger.warn(
         { namespace },
-        'namespace: the operator is not allowed to read it, so its clusters wait. Grant the rights, or remove it from --watch-namespace',
+        'namespace: the operator is not allowed to read it, so its clusters wait. Grant the permissions, or remove it from --watch-namespace',
       );
   }
 

@@ -58,7 +58,7 @@ export interface Impersonation {
   readonly groups: readonly string[];
 }
 
-/** Sends all requests as another user. The API server checks the caller's right to `impersonate`. */
+/** Sends all requests as another user. The API server checks the caller's permission to `impersonate`. */
 export function withImpersonation(connection: Connection, { user, groups }: Impersonation): Connection {
   return {
     ...connection,

@@ -4,7 +4,7 @@ import {
   awaitsValues,
   deployedPolicyRef,
   desiredOwner,
-  hasRightMetadata,
+  hasDesiredMetadata,
   isDelivered,
   isObserver,
   otherOwners,
@@ -31,10 +31,10 @@ export interface Assessment extends Observed {
 
   /** The policy that the deployment names, unless it is missing or refused. */
   desired: AcceptedPolicy | undefined;
-  /** The reference in the values. The control plane runs the content with its hash. */
+  /** The reference in the values. The control plane runs the revision with its hash. */
   deployed: DeployedPolicyRef | undefined;
   /** The values name the desired policy. */
-  areValuesRight: boolean;
+  areValuesCurrent: boolean;
   /** The values name the desired policy, and the ConfigMap holds exactly that. */
   isDelivered: boolean;
 
@@ -51,20 +51,20 @@ export interface Assessment extends Observed {
   target: TargetVersion;
   /** The same, as if no rollout were in progress. Messages name it, so that they do not change with every rollout. */
   settledTarget: TargetVersion;
-  /** How far the last change is. */
+  /** The progress of the last rollout. */
   rollout: Rollout;
   /** Explains why etcd can lose its quorum during a rollout. */
   quorumWarning: string | undefined;
 
-  /** The sha256 of the content that was delivered, and that another writer has removed from the values or replaced there. */
+  /** The sha256 of the revision that was delivered, and that another writer has removed from the values or replaced there. */
   replaced: string | undefined;
-  /** The content to put back into the values, and how often that was necessary. */
+  /** The revision to reapply to the values, and how often that was necessary. */
   reverted: Reverted | undefined;
-  /** How often another writer has replaced the desired content, this time included; undefined when it is not replaced now. */
+  /** How often another writer has replaced the desired revision, this time included; undefined when it is not replaced now. */
   desiredReverts: Reverts | undefined;
 }
 
-/** Content that was delivered for the policy that the cluster names, until another writer replaced it. */
+/** A revision that was delivered for the policy that the cluster names, until another writer replaced it. */
 export interface Reverted {
   sha256: string;
   /** This time included. */
@@ -77,8 +77,8 @@ export function assess(observed: Observed, settings: PlanSettings): Assessment {
   const runningVersion = observed.evidence?.controlPlane?.version;
   const desired = acceptedPolicy(observed);
   const deployed = deployedPolicyRef(observed);
-  const replaced = replacedContent(observed, deployed?.hash);
-  const reverted = revertedContent(observed, deployed?.hash, replaced);
+  const replaced = replacedRevision(observed, deployed?.hash);
+  const reverted = revertedRevision(observed, deployed?.hash, replaced);
   const rollout = rolloutOf(observed, settings);
   return {
     ...observed,
@@ -87,7 +87,7 @@ export function assess(observed: Observed, settings: PlanSettings): Assessment {
     remoteTarget: remoteTarget(observed),
     desired,
     deployed,
-    areValuesRight: desired !== undefined && deployed?.hash === desired.hash,
+    areValuesCurrent: desired !== undefined && deployed?.hash === desired.hash,
     isDelivered: isDelivered(observed),
     ownership: configMap && ownership(configMap, observed),
     owner: desiredOwner(observed),
@@ -104,24 +104,24 @@ export function assess(observed: Observed, settings: PlanSettings): Assessment {
 }
 
 /**
- * Finds the content that another writer has replaced in the values. Reads it from the annotations of the ConfigMap, because that writer
+ * Finds the revision that another writer has replaced in the values. Reads it from the annotations of the ConfigMap, because that writer
  * may have changed the bytes, too. An interrupted write of our own is no replacement.
  */
-function replacedContent(observed: Observed, deployedHash: string | undefined): string | undefined {
+function replacedRevision(observed: Observed, deployedHash: string | undefined): string | undefined {
   const sha256 = observed.configMap?.annotatedSha256;
   if (sha256?.slice(0, 8) === deployedHash || observed.configMap?.refusedBy !== undefined) return undefined;
   return observed.isValuesWriteUnfinished || awaitsValues(observed) ? undefined : sha256;
 }
 
 /** Counts the replacement, if the ConfigMap is otherwise as the delivery left it. */
-function revertedContent(
+function revertedRevision(
   observed: Observed,
   deployedHash: string | undefined,
   replaced: string | undefined,
 ): Reverted | undefined {
-  const sha256 = replaced ?? halfPutBack(observed, deployedHash);
+  const sha256 = replaced ?? halfReapplied(observed, deployedHash);
   if (observed.helmRelease === undefined || sha256 === undefined) return undefined;
-  if (!hasRightMetadata(observed, sha256)) return undefined;
+  if (!hasDesiredMetadata(observed, sha256)) return undefined;
   const { uid } = observed.helmRelease;
   const reverts = observed.configMap?.reverts;
   const counted = reverts?.helmReleaseUid === uid ? reverts.count : 0;
@@ -129,10 +129,10 @@ function revertedContent(
 }
 
 /**
- * Finds content that was being put back when the process was killed between the two writes: it is counted already. A first delivery has
+ * Finds a revision that was being reapplied when the process was killed between the two writes: it is counted already. A first delivery has
  * no count.
  */
-function halfPutBack(observed: Observed, deployedHash: string | undefined): string | undefined {
+function halfReapplied(observed: Observed, deployedHash: string | undefined): string | undefined {
   const { configMap, helmRelease } = observed;
   if (!awaitsValues(observed) || configMap?.reverts?.helmReleaseUid !== helmRelease?.uid) return undefined;
   const sha256 = configMap?.annotatedSha256;

@@ -25,7 +25,7 @@ interface Finding {
  * Compares what KCM has written with what the deployment asks for.
  * @param unreadable why the ConfigMap could not be read, in the server's words
  */
-export function judgeReport(cluster: Assessment, unreadable?: string): Verdict {
+export function evaluateReport(cluster: Assessment, unreadable?: string): Verdict {
   const { deployment, desired } = cluster;
   const { auditPolicy } = deployment;
   if (auditPolicy === undefined) return verdict(leftBehind(cluster), false);
@@ -42,7 +42,7 @@ function verdict({ reason, message }: Finding, isDesired: boolean): Verdict {
 }
 
 const KCM_FAULT =
-  'If this lasts, KCM lacks the right to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further change of this cluster. Upgrade KCM to 1.12, or grant the right: see "kubectl audit-policy docs operations".';
+  'If this lasts, KCM lacks the permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further change of this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
 
 function leftBehind({ configMap, deployment, helmRelease }: Assessment): Finding {
   const left: string[] = [];
@@ -76,7 +76,7 @@ function withoutPolicy(cluster: Assessment, auditPolicy: string): Finding {
 }
 
 function unfit(cluster: Assessment, unsupported: string): Finding {
-  const written = cluster.areValuesRight
+  const written = cluster.areValuesCurrent
     ? 'KCM has written it, so a control-plane node that starts now fails.'
     : whatKcmWrote(cluster);
   return { reason: 'PolicyUnfit', message: `${unsupported} ${written}` };
@@ -84,7 +84,7 @@ function unfit(cluster: Assessment, unsupported: string): Finding {
 
 /** A table of questions, read from the top: first the values, then the ConfigMap that they name. */
 function compare(cluster: Assessment, { hash, sha256 }: AcceptedPolicy, unreadable?: string): Finding {
-  const { areValuesRight, configMap, deployment, helmRelease, remoteTarget } = cluster;
+  const { areValuesCurrent, configMap, deployment, helmRelease, remoteTarget } = cluster;
   const release = `HelmRelease "${deployment.name}"`;
   const name = configMapName(deployment.name);
   const ours = `ConfigMap "${name}"`;
@@ -96,7 +96,7 @@ function compare(cluster: Assessment, { hash, sha256 }: AcceptedPolicy, unreadab
     const dryRun = deployment.dryRun ? ' spec.dryRun of the ClusterDeployment is true.' : '';
     return { reason: 'NotWritten', message: `${release}: ${problem}.${dryRun}` };
   }
-  if (!areValuesRight) {
+  if (!areValuesCurrent) {
     const { policyRef } = helmRelease;
     const found = `ConfigMap ${shown(policyRef.name)}, key ${shown(policyRef.key)}, hash ${shown(policyRef.hash)}`;
     const message = `${release}: the values name ${found}. They should name "${name}", "policy", "${hash}".`;

@@ -17,8 +17,8 @@ import type { Action, Plan, RecordWrite } from './types.ts';
 const NOTHING: Plan = { actions: [], condition: 'remove', events: [] };
 
 /**
- * Plans a cluster whose deployment names no policy. The values are cleared first. The ConfigMap is deleted once that rollout has ended
- * well and the retention has passed, so nothing is removed that may still be in use.
+ * Plans a cluster whose deployment names no policy. The values are cleared first. The ConfigMap is deleted once that rollout has
+ * succeeded and the retention has passed, so nothing is removed that may still be in use.
  */
 export function planClear(cluster: Assessment): Plan {
   const { configMap, deployment, helmRelease, otherOwners, ownership } = cluster;
@@ -27,7 +27,7 @@ export function planClear(cluster: Assessment): Plan {
   if (policyRef?.name === configMapName(deployment.name)) {
     const isKnown =
       ownership === 'ours' || appliesPolicyRef(helmRelease) || areLeftovers(cluster, otherOwners);
-    // Otherwise somebody wrote the reference by hand, without ever naming a policy: that is intended.
+    // Otherwise someone wrote the reference by hand, without ever naming a policy: that is intended.
     return isKnown ? clearValues(cluster, helmRelease, policyRef) : NOTHING;
   }
   if (configMap === undefined || ownership !== 'ours') return NOTHING;
@@ -68,9 +68,9 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
     };
   }
   const actions: Action[] = [];
-  // Written first, so that the next plan knows of the rollout even if this process ends here. An old mark would count as expired.
+  // Written first, so that the next plan knows of the rollout even if this process ends here. An old released-at annotation would count as expired.
   const markedMs = (configMap && releasedMs(configMap, now)) ?? 0;
-  const isMarked = awaitsValues(cluster) && now - markedMs < cluster.settings.lookAgainMs;
+  const isMarked = awaitsValues(cluster) && now - markedMs < cluster.settings.pollIntervalMs;
   if (configMap !== undefined && ownership === 'ours' && !isMarked)
     actions.push(markReleased(cluster, configMap, begin(cluster, NO_POLICY)));
   actions.push(

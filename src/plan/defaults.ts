@@ -11,7 +11,7 @@ export const DEFAULT_SETTINGS: PlanSettings = {
   canary: true,
   rolloutScope: 'fleet',
   singleControlPlane: 'consent',
-  lookAgainMs: MINUTE_MS,
+  pollIntervalMs: MINUTE_MS,
 };
 
 /** How often the operator writes again what another writer has replaced: every write of the values rolls a control plane (ADR 5). */

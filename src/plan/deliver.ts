@@ -2,7 +2,7 @@ import type { Condition } from '../api/condition.ts';
 import { configMapName } from '../api/names.ts';
 import { REASONS, type Reason } from '../api/reasons.ts';
 import type { Delivery } from './delivery-checks.ts';
-import { awaitsValues, hasRightMetadata, holdsExactly } from './deployed-state.ts';
+import { awaitsValues, hasDesiredMetadata, holdsExactly } from './deployed-state.ts';
 import { canBeSeen, missingBackend, readingOf, whyUnread } from './evidence.ts';
 import { clusterCondition, problemEvents, sentences } from './messages.ts';
 import { isFinished, isOpen } from './observed/changes.ts';
@@ -15,16 +15,16 @@ import { versionSentence } from './version.ts';
 
 /**
  * Delivers the desired policy: a kept revision before its first use in the namespace, then the ConfigMap, then the values. Nothing that
- * is right already is written.
+ * is up to date is written.
  */
 export function deliver(cluster: Delivery): Plan {
-  const { areValuesRight, desired, helmRelease, keptRevisions, ownersInTheWay } = cluster;
+  const { areValuesCurrent, desired, helmRelease, keptRevisions, ownersInTheWay } = cluster;
   const { sha256, yaml, hash } = desired;
   const actions: Action[] = [];
   if (!keptRevisions.includes(sha256)) actions.push({ type: 'KeepRevision', sha256, yaml });
-  if (!areValuesRight) actions.push(...claimCanary(cluster, sha256));
+  if (!areValuesCurrent) actions.push(...claimCanary(cluster, sha256));
   actions.push(...configMapWrites(cluster));
-  if (!areValuesRight) {
+  if (!areValuesCurrent) {
     const overLeftBehind = ownersInTheWay.length > 0;
     actions.push({ type: 'SetPolicyRef', helmRelease, hash, overLeftBehind });
   }
@@ -38,7 +38,7 @@ export function deliver(cluster: Delivery): Plan {
 
 /** Reports what the control plane itself shows. Without such evidence the delivery is all that can be reported. */
 function deliveredCondition(cluster: Delivery): ClusterCondition | 'keep' {
-  const { areValuesRight, deployment, desired, policy, rollout } = cluster;
+  const { areValuesCurrent, deployment, desired, policy, rollout } = cluster;
   const subject = `Policy "${policy.name}" (hash ${desired.hash})`;
   const report = ({ message, reason, status }: RolloutReport) =>
     clusterCondition(
@@ -47,7 +47,7 @@ function deliveredCondition(cluster: Delivery): ClusterCondition | 'keep' {
       reason,
       message.endsWith(cluster.quorumWarning ?? '') ? message : sentences(message, cluster.quorumWarning),
     );
-  if (!areValuesRight)
+  if (!areValuesCurrent)
     return canBeSeen(cluster)
       ? report({ status: 'Unknown', reason: 'RollingOut', message: rollingText(subject) })
       : succeeded(cluster);
@@ -76,20 +76,20 @@ function isReportOfDelivery(condition: Condition | undefined): boolean {
 
 /** The checks have made sure that the ConfigMap is not foreign. */
 function configMapWrites(cluster: Delivery): Action[] {
-  const { areValuesRight, configMap, desired, desiredReverts, owner, policy } = cluster;
+  const { areValuesCurrent, configMap, desired, desiredReverts, owner, policy } = cluster;
   const { sha256, yaml } = desired;
   const isSameData = configMap !== undefined && holdsExactly(configMap, sha256);
-  const isRecorded = areValuesRight || awaitsValues(cluster);
-  if (isSameData && isRecorded && hasRightMetadata(cluster, sha256) && desiredReverts === undefined)
+  const isRecorded = areValuesCurrent || awaitsValues(cluster);
+  if (isSameData && isRecorded && hasDesiredMetadata(cluster, sha256) && desiredReverts === undefined)
     return [];
-  // Another writer may put other bytes there before it writes the values: the count belongs to the content that was delivered.
+  // Another writer may put other bytes there before it writes the values: the count belongs to the revision that was delivered.
   const counted = configMap?.annotatedSha256 === sha256 ? configMap.reverts : undefined;
   const reverts = desiredReverts ?? counted;
   return writeConfigMap(configMap, isSameData, {
     content: { sha256, yaml },
     owner,
     policy: policy.name,
-    ...(areValuesRight ? keptRecord(cluster) : begin(cluster, desired.hash)),
+    ...(areValuesCurrent ? keptRecord(cluster) : begin(cluster, desired.hash)),
     ...(reverts ? { reverts } : {}),
   });
 }
@@ -98,7 +98,7 @@ function deliveryEvents(cluster: Delivery): PlannedEvent[] {
   const { configMap, deployed, deployment, desired, policy, quorumWarning } = cluster;
   const name = configMapName(deployment.name);
   const what = `policy "${policy.name}" (hash ${desired.hash})`;
-  if (!cluster.areValuesRight) {
+  if (!cluster.areValuesCurrent) {
     const message = sentences(
       `Delivered ${what} by ConfigMap "${name}" and the values of HelmRelease "${deployment.name}".`,
       deployed && `It replaces hash ${deployed.hash}.`,

@@ -21,7 +21,7 @@ export interface WriteFailure {
 export const REFUSED_RETRY_MS = 5 * 60_000;
 
 /**
- * Reports a refused write. If the values were refused, the ConfigMap that was made ready for them gets back the content that they name.
+ * Reports a refused write. If the values were refused, the ConfigMap that was made ready for them is reverted to the revision that they name.
  * @param cluster as it is after the writes that succeeded
  */
 export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {

@@ -11,7 +11,7 @@ import type { PlannedEvent } from './types.ts';
 export interface ClusterCounts {
   /** ClusterDeployments that name it. */
   clusters: number;
-  /** Those of them that have exactly its content. */
+  /** Those of them that have exactly its revision. */
   clustersInPlace: number;
 }
 
@@ -25,7 +25,7 @@ export interface PolicyStatusPlan {
 
 /**
  * Plans the status of a policy, as kstatus reads it: always with `Ready`, and with `Stalled` only while a refused policy waits for its
- * author. The hash belongs to the present content, so a refused policy has none.
+ * author. The hash belongs to the present spec, so a refused policy has none.
  */
 export function planPolicyStatus(
   policy: ClusterAuditPolicy,
@@ -93,10 +93,10 @@ function find(conditions: readonly Condition[], type: string): Condition | undef
   return conditions.find((entry) => entry.type === type);
 }
 
-/** How an edit of a policy reaches the clusters that run older content of it. */
+/** How an edit of a policy reaches the clusters that run an older revision of it. */
 export type Propagation = 'Bounded' | 'Immediate' | 'Hold';
 
-/** Reads the annotation of the object that has the content. An unknown value holds the edit back, which is the careful answer. */
+/** Reads the annotation of the policy. An unknown value holds the edit back, which is the careful answer. */
 export function propagationOf({ propagation }: ClusterAuditPolicy): Propagation {
   if (propagation === undefined) return 'Bounded';
   return propagation === 'Immediate' ? 'Immediate' : 'Hold';

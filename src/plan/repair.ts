@@ -7,18 +7,18 @@ import type { PolicyConfigMap } from './observed/config-map.ts';
 import { begin, keptRecord } from './rollout/record-writes.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from './types.ts';
 
-/** How to restore the content that the values name. */
+/** How to restore the revision that the values name. */
 export interface Repair {
   actions: Action[];
   events: PlannedEvent[];
-  /** The content that cannot be restored, as a sentence. */
+  /** The revision that cannot be restored, as a sentence. */
   loss?: string;
 }
 
 const NOTHING: Repair = { actions: [], events: [] };
 
 /**
- * Restores the *deployed* content, never the desired one. A change may be held back, or its policy be refused or deleted, but a
+ * Restores the *deployed* revision, never the desired one. A change may be held back, or its policy be refused or deleted, but a
  * control-plane node that starts now must read the same policy as the others.
  */
 export function repairInPlace(cluster: Assessment): Repair {
@@ -39,7 +39,7 @@ export function repairInPlace(cluster: Assessment): Repair {
     return { ...NOTHING, loss };
   }
   const message = `${problem} Restored hash ${hash}, which the HelmRelease values name.`;
-  // Without the content that another writer keeps replacing, the count of its turns would begin again.
+  // Without the revision that another writer keeps replacing, the count of replacements would begin again.
   const isCounted = configMap?.reverts?.helmReleaseUid === helmRelease.uid;
   const delivered = replaced ?? (isCounted ? configMap.annotatedSha256 : undefined);
   return {
@@ -72,7 +72,7 @@ export function writeConfigMap(
  * Restores the values that another writer has replaced, while the cluster must not get the edited policy yet. The cluster keeps its
  * present policy. The number of rewrites is limited.
  */
-export function putBackReverted(cluster: Assessment): Action[] {
+export function reapplyReverted(cluster: Assessment): Action[] {
   const { configMap, helmRelease, owner, reverted } = cluster;
   if (helmRelease === undefined || helmRelease.deleting || helmRelease.suspended) return [];
   if (configMap === undefined || reverted === undefined || reverted.reverts.count > MAX_REWRITES) return [];
@@ -97,7 +97,7 @@ export function putBackReverted(cluster: Assessment): Action[] {
   ];
 }
 
-/** Finds the content behind a deployed hash: in the desired policy, or in a kept revision. */
+/** Finds the revision behind a deployed hash: in the desired policy, or in a kept revision. */
 export function contentOf(
   hash: string,
   { desired, keptRevisions }: Pick<Assessment, 'desired' | 'keptRevisions'>,

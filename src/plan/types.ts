@@ -34,7 +34,7 @@ export interface Observed {
   capiCluster?: CapiCluster;
   /** Its control plane, when it was read. */
   evidence?: Evidence;
-  /** Absent when no time was measured: then nothing is late. */
+  /** Absent when no time was measured: then no deadline is exceeded. */
   elapsed?: Elapsed;
   /** The other clusters; absent when they do not matter. */
   fleet?: OtherClusters;
@@ -116,8 +116,8 @@ export interface PlanSettings {
   rolloutScope: 'fleet' | 'namespace';
   /** `consent`: a k0s control plane of one node or an even number changes only when a user says so. */
   singleControlPlane: 'consent' | 'warn';
-  /** When to check again for causes that no watch reports. */
-  lookAgainMs: number;
+  /** How often to poll for changes that no watch reports. */
+  pollIntervalMs: number;
 }
 
 /** Condition `ClusterAuditPolicyReady`. */
@@ -157,9 +157,9 @@ export interface ConfigMapWrite extends RecordWrite {
   owner: Owner;
   /** The ClusterAuditPolicy that the content comes from, if it is known. */
   policy?: string;
-  /** The sha256 of the delivered content, if another writer has replaced it: it stays known, so that replacements are counted. */
+  /** The sha256 of the delivered revision, if another writer has replaced it: it stays known, so that replacements are counted. */
   delivered?: string;
-  /** How often another writer has replaced the content. */
+  /** How often another writer has replaced the revision. */
   reverts?: Reverts;
 }
 
@@ -188,9 +188,9 @@ export interface FailedCheck {
   reason: Reason;
   message: string;
   event?: EventReason;
-  /** The present condition stays: it says more, or one look is not enough to contradict it. */
+  /** The present condition stays: it says more, or the observation is inconclusive. */
   keepsReport?: true;
-  /** When neither a watch nor time alone brings the cluster back. */
+  /** When to requeue the cluster, if no watch reports the end of the cause. */
   requeueAfterMs?: number;
 }
 

@@ -27,7 +27,7 @@ export class ConnectionLimit {
     idlest[1].destroy();
   }
 
-  /** Notes that the caller has made a request, or got an answer. */
+  /** Records that the caller has made a request, or got an answer. */
   renew(socket: Socket): void {
     const peer = peerOf(socket);
     const found = this.#open.get(peer);

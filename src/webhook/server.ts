@@ -5,8 +5,8 @@ import type { Socket } from 'node:net';
 import type { Logger } from '../observability/logger.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { ConnectionLimit } from './connections.ts';
-import type { Judge } from './judge.ts';
-import { NotJudged, TooManyWaiting } from './judge-thread.ts';
+import type { Validator } from './validator.ts';
+import { NotValidated, TooManyWaiting } from './validator-thread.ts';
 import { writeReview } from './review.ts';
 import type { Reviewer } from './reviewers.ts';
 
@@ -18,7 +18,7 @@ export interface ServingCertificate {
 
 export interface WebhookServerOptions {
   reviewers: ReadonlyMap<string, Reviewer>;
-  judge: Judge;
+  validator: Validator;
   host?: string | undefined;
   port: number;
   clock: Clock;
@@ -130,12 +130,12 @@ export class WebhookServer {
       if (request.destroyed && !request.complete) return;
       const level = error instanceof TooManyWaiting ? 'debug' : 'error';
       this.#options.logger[level]({ err: error, path: request.url?.slice(0, 100) }, 'webhook: review failed');
-      this.#send(response, error instanceof NotJudged ? { ...FAILED, body: error.message } : FAILED);
+      this.#send(response, error instanceof NotValidated ? { ...FAILED, body: error.message } : FAILED);
     }
   }
 
   async #review(reviewer: Reviewer, body: Buffer): Promise<Answer> {
-    const request = await this.#options.judge.read(body);
+    const request = await this.#options.validator.read(body);
     if (request === undefined) return NO_REVIEW;
     if (request.kind !== reviewer.kind) {
       return { status: 400, body: `path: accepts only ${reviewer.kind}` };

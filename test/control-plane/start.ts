@@ -17,7 +17,7 @@ export interface ControlPlaneOptions extends BuildOptions, ApiserverOptions {
    * objects again. By default, a temporary folder, which `stop` removes.
    */
   dataDir?: string;
-  /** Users besides the administrator. They have no rights until RBAC grants some. */
+  /** Users besides the administrator. They have no permissions until RBAC grants some. */
   users?: readonly TokenUser[];
 }
 
@@ -28,7 +28,7 @@ export interface ControlPlane {
   readonly url: string;
   /** URL of etcd, for more API servers on the same data. */
   readonly etcdUrl: string;
-  /** Path of a kubeconfig with administrator's rights (group system:masters). */
+  /** Path of a kubeconfig with administrator's permissions (group system:masters). */
   readonly kubeconfig: string;
   /** Path of the certificate authority, PEM. */
   readonly caFile: string;

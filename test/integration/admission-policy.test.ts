@@ -227,7 +227,7 @@ describe('a HelmRelease', () => {
   });
 
   test('the operator may neither create nor delete a HelmRelease, even if RBAC allows both', async () => {
-    const metadata = { name: 'more-rights' };
+    const metadata = { name: 'more-permissions' };
     await s.api.create(roles(s.namespace), {
       apiVersion: 'rbac.authorization.k8s.io/v1',
       kind: 'Role',
@@ -244,7 +244,7 @@ describe('a HelmRelease', () => {
       apiVersion: 'rbac.authorization.k8s.io/v1',
       kind: 'RoleBinding',
       metadata,
-      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'more-rights' },
+      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'more-permissions' },
       subjects: [{ kind: 'ServiceAccount', name: OPERATOR_NAME, namespace: OPERATOR_NAMESPACE }],
     });
     await eventually(() => expectRefused(thief.delete(path()), 'neither create nor delete'));

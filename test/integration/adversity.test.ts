@@ -222,7 +222,7 @@ describe('damage by another writer', () => {
 });
 
 test('a foreign ConfigMap is removed: the operator notices without a watch, and deploys the policy', async () => {
-  const own = await Scenario.start('look-again', { settings: { lookAgainMs: 500 } });
+  const own = await Scenario.start('look-again', { settings: { pollIntervalMs: 500 } });
   try {
     await own.fleet.createPolicy('metadata');
     await own.api.create(configMaps(own.namespace), {

@@ -28,7 +28,7 @@ describe('the chart runs the check after an install', () => {
     ['not before KCM, where nothing could be right yet', SERVED.slice(1), {}, 0],
     ['not before Flux', SERVED.slice(0, 1), {}, 0],
     ['not when it is off', SERVED, { 'check.enabled': false }, 0],
-    ['not without the right to give it rights', SERVED, { 'rbac.create': false }, 0],
+    ['not without the permission to give it permissions', SERVED, { 'rbac.create': false }, 0],
     ['not at zero replicas, where nothing answers', SERVED, { replicaCount: 0 }, 0],
     ['not in a dry run, which trusts no webhook', SERVED, { 'manager.dryRun': true }, 0],
     ['not without a Lease', SERVED, { 'leaderElection.enabled': false, replicaCount: 1 }, 0],
@@ -58,7 +58,7 @@ describe('the check as its Job runs it', () => {
     ['all namespaces', {}],
     ['one namespace', { 'watchNamespaces[0]': 'fleet' }],
   ])(
-    'the Job has the rights that it needs, and checks those of the operator, watching %s',
+    'the Job has the permissions that it needs, and checks those of the operator, watching %s',
     async (_, values) => {
       await release.install({
         'crds.standaloneClusterDeployment': true,
@@ -83,10 +83,10 @@ describe('the check as its Job runs it', () => {
       const args = asArray(dig(job, 'spec', 'template', 'spec', 'containers', 0, 'args'), 'args').map(String);
       const found = await findings([...args, '--wait=0s']);
       const messages = found.map((finding) => String(dig(finding, 'message')));
-      expect(messages.filter((message) => message.includes('no right'))).toEqual([]);
+      expect(messages.filter((message) => message.includes('no permission'))).toEqual([]);
       expect(messages).toContainEqual(
         expect.stringMatching(
-          /^ServiceAccount audit-policy-system\/audit-policy-operator: has all \d+ rights/,
+          /^ServiceAccount audit-policy-system\/audit-policy-operator: has all \d+ permissions/,
         ),
       );
       // No Pod runs here. The check reports only the faults that follow from that.

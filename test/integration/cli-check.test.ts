@@ -55,7 +55,7 @@ describe('before anything is installed', () => {
       '► CRD clusterauditreports.auditpolicy.dev: not installed. The operator cannot report on policies that KCM writes',
       '► operator: no Deployment or Lease "audit-policy-operator" found. Install it, or use --operator-name if it has another name',
     ]);
-    expect(lines(ended, 'has none of the rights that the operator needs. Install the operator')).toHaveLength(
+    expect(lines(ended, 'has none of the permissions that the operator needs. Install the operator')).toHaveLength(
       1,
     );
     expect(ended.out).toContain('Checks have failed');
@@ -222,7 +222,7 @@ const deploymentManifest = (name: string, image: string, args: string[] = []) =>
   },
 });
 
-describe('rights', () => {
+describe('permissions', () => {
   let operator: string;
   beforeAll(async () => {
     operator = await operatorKubeconfig(api, join(folder, 'operator'));
@@ -231,15 +231,15 @@ describe('rights', () => {
   test('check as the operator: config/rbac grants every right that the operator needs', async () => {
     const ended = await runOn(operator, ['check']);
     expect(ended.code).toBe(0);
-    const all = /^✔ ServiceAccount audit-policy-system\/audit-policy-operator: has all \d+ rights/;
+    const all = /^✔ ServiceAccount audit-policy-system\/audit-policy-operator: has all \d+ permissions/;
     expect(lines(ended, 'has all')).toEqual([expect.stringMatching(all)]);
-    expect(lines(ended, '► webhook: not checked, because you have no right')).toHaveLength(1);
+    expect(lines(ended, '► webhook: not checked, because you have no permission')).toHaveLength(1);
     expect(ended.out).toMatch(
-      /\nNo check has failed\. Not checked, because you have no right: webhook, operator\.\n$/,
+      /\nNo check has failed\. Not checked, because you have no permission: webhook, operator\.\n$/,
     );
   });
 
-  test('a missing right is named, both for the operator and for an administrator', async () => {
+  test('a missing permission is named, both for the operator and for an administrator', async () => {
     const role = await api.get(clusterRoles('audit-policy-operator'));
     const rules = (role as unknown as { rules: { resources: string[]; verbs: string[] }[] }).rules;
     await api.mergePatch(clusterRoles('audit-policy-operator'), {
@@ -271,10 +271,10 @@ describe('rights', () => {
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
   });
 
-  test('-n: the operator needs its rights only in that namespace', async () => {
+  test('-n: the operator needs its permissions only in that namespace', async () => {
     await createServiceAccount(api, 'audit-policy-system', 'small');
     const args = ['check', '--service-account', 'audit-policy-system/small'];
-    expect(lines(await kubectl(args), 'has none of the rights')).toHaveLength(1);
+    expect(lines(await kubectl(args), 'has none of the permissions')).toHaveLength(1);
     const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings';
     await api.create(rbac, {
       apiVersion: 'rbac.authorization.k8s.io/v1',
@@ -290,7 +290,7 @@ describe('rights', () => {
     });
   });
 
-  test('a watched namespace without any right is named', async () => {
+  test('a watched namespace without any permission is named', async () => {
     const args = ['--watch-namespace=default', '--watch-namespace=kube-system'];
     const deployments = '/apis/apps/v1/namespaces/audit-policy-system/deployments';
     await api.create(deployments, deploymentManifest('small', 'example.org/operator:1', args));
@@ -298,11 +298,11 @@ describe('rights', () => {
     await api.delete(`${deployments}/small`);
     expect(ended.code).toBe(1);
     const [line = ''] = lines(ended, 'lacks');
-    expect(line).toContain('lacks all rights in namespace "kube-system", so its clusters wait, ');
+    expect(line).toContain('lacks all permissions in namespace "kube-system", so its clusters wait, ');
     expect(line).not.toContain('in namespace "default"');
   });
 
-  test('a user without rights: check names the skipped checks, and ends at once with exit code 1', async () => {
+  test('a user without permissions: check names the skipped checks, and ends at once with exit code 1', async () => {
     await createServiceAccount(api, 'default', 'nobody');
     const ended = await runOn(await serviceAccountKubeconfig(api, 'default', 'nobody'), [
       'check',
@@ -314,17 +314,17 @@ describe('rights', () => {
     expect(ended.code).toBe(1);
     expect(ended.out).not.toContain('✗');
     expect(ended.out).toMatch(
-      /\nNo check has failed, but you have no right for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, rbac, modes, operator\. Run this as a user who has it\.\n$/,
+      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, rbac, modes, operator\. Run this as a user who has it\.\n$/,
     );
     expect(
       lines(
         ended,
-        'ServiceAccount audit-policy-system/audit-policy-operator: not checked, because you have no right',
+        'ServiceAccount audit-policy-system/audit-policy-operator: not checked, because you have no permission',
       ),
     ).toHaveLength(1);
-    expect(lines(ended, 'served (you have no right to see its owner)')).toHaveLength(4);
-    expect(lines(ended, '► clusters: not checked, because you have no right')).toHaveLength(1);
-    expect(lines(ended, '► operator: not checked, because you have no right')).toHaveLength(2);
+    expect(lines(ended, 'served (you have no permission to see its owner)')).toHaveLength(4);
+    expect(lines(ended, '► clusters: not checked, because you have no permission')).toHaveLength(1);
+    expect(lines(ended, '► operator: not checked, because you have no permission')).toHaveLength(2);
   });
 });
 
@@ -508,7 +508,7 @@ describe('the operator itself', () => {
     expect(ended.code).toBe(0);
   });
 
-  test('a ServiceAccount of another namespace checks the rights of the operator that it finds', async () => {
+  test('a ServiceAccount of another namespace checks the permissions of the operator that it finds', async () => {
     const user = ['--as', 'system:serviceaccount:ci:runner', '--as-group', 'system:masters'];
     const ended = await kubectl(['check', ...user]);
     expect(lines(ended, `✔ ServiceAccount ${NAMESPACE}/${NAME}: has all`)).toHaveLength(1);

@@ -367,7 +367,7 @@ describe('users and contexts', () => {
     reader = await serviceAccountKubeconfig(s.api, s.namespace, 'reader');
   });
 
-  test('a user without rights gets exit code 2 and the reason of the API server', async () => {
+  test('a user without permissions gets exit code 2 and the reason of the API server', async () => {
     const { code, out, err } = await runOn(reader, ['status']);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toMatch(

@@ -96,7 +96,7 @@ describe('beside KCM 1.10 or newer', () => {
     expect(await version()).toBe('KCM 1.10.0 (Release "kcm-1-10-0")');
     await api.mergePatch(`${releases}/kcm-1-10-0`, { spec: { version: '1.11.4' } });
     expect(await version()).toMatch(
-      /^KCM 1\.11\.4 \(Release "kcm-1-10-0"\): comes without the right to delete ConfigMaps\. .*Upgrade KCM to 1\.12/,
+      /^KCM 1\.11\.4 \(Release "kcm-1-10-0"\): comes without the permission to delete ConfigMaps\. .*Upgrade KCM to 1\.12/,
     );
   });
 

@@ -304,7 +304,7 @@ describe('a running operator would restore the policy', () => {
   });
 });
 
-test('--as: the rights of the operator are enough for a release', async () => {
+test('--as: the permissions of the operator are enough for a release', async () => {
   await start(['a']);
   const user = 'system:serviceaccount:audit-policy-system:audit-policy-operator';
   const { code, err } = await release(['--all', '--yes', '--operator-stopped', '--as', user]);

@@ -88,7 +88,7 @@ async function start<const Names extends readonly string[]>(...names: Names) {
   for (const name of names) clusters.push(new Cluster(name, await createNamespace(api, 'cli-rollouts')));
   const [namespace = '', ...alsoNamespaces] = clusters.map((cluster) => cluster.namespace);
   const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs };
-  operator = startOperator({ namespace, alsoNamespaces, clock, settings: { lookAgainMs: 200 } });
+  operator = startOperator({ namespace, alsoNamespaces, clock, settings: { pollIntervalMs: 200 } });
   for (const cluster of clusters) {
     const { name, planes } = cluster;
     await cluster.fleet.createPolicy('p', rulesOf('first'));

@@ -47,7 +47,7 @@ async function rollOutRemoval(name: string): Promise<void> {
 beforeAll(async () => {
   let skippedMs = 0;
   const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs };
-  s = await Scenario.start('status', { clock, settings: { lookAgainMs: 300 } });
+  s = await Scenario.start('status', { clock, settings: { pollIntervalMs: 300 } });
   await installControlPlaneCrds(s.api);
   planes = new ControlPlanes(s.api, s.namespace);
   await s.fleet.createPolicy('baseline', METADATA_RULES);
@@ -183,7 +183,7 @@ test('a user without access to control planes sees only the findings of the oper
   await s.api.mergePatch(`${rbac}/roles/viewer`, { rules: [{ ...rule, resources }] });
   await eventually(async () => {
     const ended = await look();
-    expect(ended.err).toMatch(/^note: you have no right to read clusters of Cluster API\. /);
+    expect(ended.err).toMatch(/^note: you have no permission to read clusters of Cluster API\. /);
     expect(parsed(ended).clusters).toEqual(facts);
   });
 });

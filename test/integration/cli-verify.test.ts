@@ -302,7 +302,7 @@ const bindingOf = (kind: string, subject: object) => ({
   subjects: [subject],
 });
 
-test('the roles of config/verify are sufficient; without them verify names the missing right', async () => {
+test('the roles of config/verify are sufficient; without them verify names the missing permission', async () => {
   const [management, clusterWide, inKubeSystem] = await shippedRoles();
   await createServiceAccount(s.api, s.namespace, 'auditor');
   const account = { kind: 'ServiceAccount', name: 'auditor', namespace: s.namespace };

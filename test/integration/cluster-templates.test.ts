@@ -98,7 +98,7 @@ let receiver: EventReceiver;
 beforeAll(async () => {
   world = await startFluxWorld();
   await installControlPlaneCrds(world.api);
-  s = await world.scenario('templates', { lookAgainMs: 300 });
+  s = await world.scenario('templates', { pollIntervalMs: 300 });
   receiver = await startEventReceiver();
   const kubeconfig = `apiVersion: v1
 kind: Config

@@ -46,7 +46,7 @@ describe('the shared control plane', () => {
     expect(await api.find(configMaps(namespace, 'missing'))).toBeUndefined();
   });
 
-  test('a ServiceAccount has a token and only the rights that RBAC gives it', async () => {
+  test('a ServiceAccount has a token and only the permissions that RBAC gives it', async () => {
     await createServiceAccount(api, namespace, 'reader');
     const kubeconfig = await serviceAccountKubeconfig(api, namespace, 'reader');
     const reader = await apiFromKubeconfig(kubeconfig);

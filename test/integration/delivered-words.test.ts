@@ -16,7 +16,7 @@ const KIND = 'K0sControlPlane';
 const K0S_CRD = 'test/crds/control-planes/controlplane.cluster.x-k8s.io_k0scontrolplanes.yaml';
 
 beforeAll(async () => {
-  s = await Scenario.startWithoutFlux('words', { countIntervalMs: 200, settings: { lookAgainMs: 300 } });
+  s = await Scenario.startWithoutFlux('words', { countIntervalMs: 200, settings: { pollIntervalMs: 300 } });
   await installCrdFiles(s.api, [join(REPO_ROOT, K0S_CRD)]);
   const planes = new ControlPlanes(s.api, s.namespace);
   await s.fleet.createPolicy('p');

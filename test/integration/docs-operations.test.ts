@@ -23,7 +23,7 @@ test('the plugin commands of docs/operations.md are valid', async () => {
   }
 });
 
-test('KCM 1.11 gets the right that it lacks to clear a policy', async () => {
+test('KCM 1.11 gets the permission that it lacks to clear a policy', async () => {
   const reader = await Reader.start(sharedKubeconfig());
   const mayClear =
     'kubectl auth can-i delete configmaps --as system:serviceaccount:kcm-system:kcm-controller-manager -n default';

@@ -23,7 +23,7 @@ let planes: ControlPlanes;
 const time = new TimeLapse();
 
 async function start(prefix: string): Promise<void> {
-  s = await Scenario.start(prefix, { clock: time.clock, settings: { lookAgainMs: 300 } });
+  s = await Scenario.start(prefix, { clock: time.clock, settings: { pollIntervalMs: 300 } });
   await installControlPlaneCrds(s.api);
   planes = new ControlPlanes(s.api, s.namespace);
   await s.fleet.createPolicy('p', METADATA_RULES);

@@ -432,7 +432,7 @@ describe('a HelmRelease that another Helm release manages', () => {
 test('Flux gives up during a rollout: the state of the nodes decides, and no cluster is halted', async () => {
   const kind = 'K0sControlPlane';
   const charts = await serveChart('charts/cluster-templates/k0s');
-  const own = await world.scenario('waits', { lookAgainMs: 300 });
+  const own = await world.scenario('waits', { pollIntervalMs: 300 });
   const planes = new ControlPlanes(own.api, own.namespace);
   const controlPlane = (name: string) =>
     objectPath(controlPlaneVersions(kind)[0], { namespace: own.namespace, name });

@@ -12,7 +12,7 @@ afterAll(() => s.stop());
 
 describe('a change during a rollout', () => {
   test('a change waits for an unfinished rollout, but only until the deadline', async () => {
-    await s.restartOperator({ settings: { rollDeadlineMs: 2_000, lookAgainMs: 300 } });
+    await s.restartOperator({ settings: { rollDeadlineMs: 2_000, pollIntervalMs: 300 } });
     await s.deliver('stuck', 'metadata');
     await s.pauseFlux();
     await s.fleet.setReference('stuck', 'request');

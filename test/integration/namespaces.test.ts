@@ -21,7 +21,7 @@ import { scaledClock } from '../support/scaled-clock.ts';
 import { readDocuments } from '../support/read-documents.ts';
 
 const RBAC = 'rbac.authorization.k8s.io';
-/** API groups of cluster-scoped objects, for which no Role can grant rights. */
+/** API groups of cluster-scoped objects, for which no Role can grant permissions. */
 const CLUSTER_SCOPED = ['apiextensions.k8s.io', 'admissionregistration.k8s.io'];
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
@@ -66,7 +66,7 @@ interface Rule {
   resources: string[];
 }
 
-/** Grants the rights of config/rbac by Roles in these namespaces, and by a ClusterRole only those that no Role can grant. */
+/** Grants the permissions of config/rbac by Roles in these namespaces, and by a ClusterRole only those that no Role can grant. */
 async function grant(...namespaces: [string, ...string[]]): Promise<void> {
   const rules = await shippedRules();
   clusterRole = `operator-of-${namespaces[0]}`;
@@ -153,7 +153,7 @@ test('a restart of the operator writes nothing in either namespace', async () =>
   expect(writes).toEqual([]);
 });
 
-test('an unreadable namespace is reported, and only its clusters wait for the missing rights', async () => {
+test('an unreadable namespace is reported, and only its clusters wait for the missing permissions', async () => {
   const log: string[] = [];
   const metrics = new Metrics('test');
   const fourth = fleet(api, await createNamespace(api, 'ns-d'));

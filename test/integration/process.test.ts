@@ -173,7 +173,7 @@ describe('manager', () => {
     expect((await stop(started)).code).toBe(0);
   });
 
-  test('without rights it keeps running, and names the permission that is missing', async () => {
+  test('without permissions it keeps running, and names the permission that is missing', async () => {
     await createServiceAccount(api, namespace, 'nobody');
     const kubeconfig = await serviceAccountKubeconfig(api, namespace, 'nobody');
     try {

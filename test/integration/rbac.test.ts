@@ -33,10 +33,10 @@ import {
 import { readKubeconfig } from '../support/kubeconfig.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { Program, buildProgram, type BuiltProgram } from '../support/operator-process.ts';
-import { describeRight, grantedTo, requestsOf, unused, type MadeRequest } from '../support/rights.ts';
+import { describePermission, grantedTo, requestsOf, unused, type MadeRequest } from '../support/permissions.ts';
 
 /**
- * Audit policy that records every request of the operator. The built program runs with the flags of config/manager and the rights of
+ * Audit policy that records every request of the operator. The built program runs with the flags of config/manager and the permissions of
  * config/rbac, and the API server calls its webhooks.
  */
 const AUDIT = {
@@ -147,7 +147,7 @@ const hash = async () => dig(await objects.release('c'), 'spec', 'values', 'audi
 const kept = async () => (await api.list(controllerRevisions(objects.namespace))).length;
 const report = () => api.find(auditReports(objects.namespace, 'c'));
 
-test('the operator deploys, edits, repairs and clears a policy with the rights of config/rbac', async () => {
+test('the operator deploys, edits, repairs and clears a policy with the permissions of config/rbac', async () => {
   await startOperator();
   // The API server refuses the policy until the webhook answers.
   const rules = [{ level: 'Metadata', omitStages: ['RequestReceived'] }];
@@ -216,16 +216,16 @@ test('the log contains neither the token nor policy content, even at the most de
   expect(log).not.toContain('PRIVATE KEY');
 });
 
-test('no request is forbidden, and no right is unused, except for rights that other tests use', async () => {
-  const rights = grantedTo(OPERATOR_NAME, await configObjects('rbac'));
+test('no request is forbidden, and no permission is unused, except for permissions that other tests use', async () => {
+  const permissions = grantedTo(OPERATOR_NAME, await configObjects('rbac'));
   const made = await requests();
   expect(made.length).toBeGreaterThan(50);
   // evidence.test.ts and states-4.test.ts use the permissions for control planes, their nodes and halts, with the same roles.
   const elsewhere = /controlplanes|list machines|get statefulsets|patch controllerrevisions/;
-  expect(unused(rights, made).filter((right) => !elsewhere.test(right))).toEqual([]);
+  expect(unused(permissions, made).filter((right) => !elsewhere.test(right))).toEqual([]);
   expect(
-    made.filter(({ code }) => code === 403).map((one) => `${describeRight(one)}: ${one.message}`),
+    made.filter(({ code }) => code === 403).map((one) => `${describePermission(one)}: ${one.message}`),
   ).toEqual([]);
-  // The check would find a right that the operator does not need.
-  expect(unused([...rights, { verb: 'get', group: '', resource: 'nodes' }], made)).toContain('get nodes');
+  // The check would find a permission that the operator does not need.
+  expect(unused([...permissions, { verb: 'get', group: '', resource: 'nodes' }], made)).toContain('get nodes');
 });

@@ -25,7 +25,7 @@ import { scaledClock } from '../support/scaled-clock.ts';
 import { Scenario } from '../support/scenario.ts';
 import { shownOutput } from '../support/shown-commands.ts';
 
-/** A management cluster where KCM 1.10 or newer writes the policy, and an operator with its shipped rights. */
+/** A management cluster where KCM 1.10 or newer writes the policy, and an operator with its shipped permissions. */
 let controlPlane: ControlPlane;
 let folder: string;
 let kubeconfig: string;

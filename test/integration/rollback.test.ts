@@ -15,7 +15,7 @@ import { Scenario } from '../support/scenario.ts';
 import { TimeLapse } from '../support/time-lapse.ts';
 
 /**
- * The program and the rights of the first commit with version 0.1.0. This program does not know consent, waves, halts, or notes on a
+ * The program and the permissions of the first commit with version 0.1.0. This program does not know consent, waves, halts, or notes on a
  * ControllerRevision.
  */
 const RELEASED = join(REPO_ROOT, 'test/fixtures/released/program/0.1.0-first');
@@ -34,14 +34,14 @@ beforeAll(async () => {
   controlPlane = await startControlPlane();
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
   await installCrds(api);
-  // The API server must never have the current roles. It would still grant their rights for some time after the test replaces them.
+  // The API server must never have the current roles. It would still grant their permissions for some time after the test replaces them.
   const objects = [...(await configObjects('rbac')), ...(await readDocuments(join(RELEASED, 'role.yaml')))];
   const byName = new Map(objects.map((object) => [`${String(object.kind)}/${nameOf(object)}`, object]));
   await installObjects(api, [...byName.values()]);
   kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, 'operator'));
   s = await Scenario.start(
     'rollback',
-    { kubeconfig, clock: time.clock, settings: { lookAgainMs: 300 } },
+    { kubeconfig, clock: time.clock, settings: { pollIntervalMs: 300 } },
     api,
   );
 });
@@ -70,7 +70,7 @@ async function createUnreadable(name: string, auditPolicy?: string): Promise<voi
   });
 }
 
-test('no right to annotate ControllerRevisions: a failed rollout is reported, and its fix delivered', async () => {
+test('no permission to annotate ControllerRevisions: a failed rollout is reported, and its fix delivered', async () => {
   await s.fleet.createPolicy('breaking');
   await s.deliver('broken', 'breaking');
   await s.pauseFlux();

@@ -45,7 +45,7 @@ const ROLE = 'audit-policy-operator';
 const RBAC = 'rbac.authorization.k8s.io';
 const OPERATOR = { kind: 'ServiceAccount', name: ROLE, namespace: 'audit-policy-system' };
 
-/** Leaves the operator all of its rights in all namespaces, except those to write ConfigMaps and to list Machines. */
+/** Leaves the operator all of its permissions in all namespaces, except those to write ConfigMaps and to list Machines. */
 async function takePermissions(api: Api): Promise<void> {
   const shipped = await api.get(clusterRoles(ROLE));
   const rules = asArray(shipped.rules, 'rules')

@@ -90,7 +90,7 @@ const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][
   ...['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'].map(
     (resource): (typeof FORBIDDEN)[number] => [resource, ALL, { group: RBAC, resource }],
   ),
-  ['to give rights', ['bind', 'escalate'], { group: RBAC, resource: 'clusterroles' }],
+  ['to give permissions', ['bind', 'escalate'], { group: RBAC, resource: 'clusterroles' }],
   [
     'certificate requests',
     [...ALL, 'approve'],
@@ -165,7 +165,7 @@ test.each(FORBIDDEN)('forbidden: %s', async (_, verbs, target) => {
   expect(answers).toEqual(verbs.map((verb) => `${verb}: false`));
 });
 
-test('control: the API server confirms two rights that the operator has', async () => {
+test('control: the API server confirms two permissions that the operator has', async () => {
   const group = 'helm.toolkit.fluxcd.io';
   expect(await isAllowed({ verb: 'patch', group, resource: 'helmreleases', namespace: ANYWHERE })).toBe(true);
   const secret = { resource: 'secrets', namespace: OPERATOR_NAMESPACE, name: WEBHOOK_SECRET };
@@ -188,7 +188,7 @@ test('the API server answers forbidden requests of the operator with 403', async
   await expect(thief.get(configMaps(OPERATOR_NAMESPACE, 'none'))).rejects.toThrow(ApiError);
 });
 
-/** Returns the rights in a namespace like `kubectl auth can-i --list`, one right per line. */
+/** Returns the permissions in a namespace like `kubectl auth can-i --list`, one permission per line. */
 async function rightsIn(namespace: string): Promise<string[]> {
   const answer = await thief.create(`${REVIEWS}/selfsubjectrulesreviews`, {
     apiVersion: 'authorization.k8s.io/v1',
@@ -211,7 +211,7 @@ async function rightsIn(namespace: string): Promise<string[]> {
   return [...new Set(lines)].sort();
 }
 
-test('the rights of the operator are exactly those of the golden file', async () => {
+test('the permissions of the operator are exactly those of the golden file', async () => {
   const everywhere = await rightsIn(elsewhere);
   const own = (await rightsIn(OPERATOR_NAMESPACE)).filter((line) => !everywhere.includes(line));
   const text = ['In every namespace, and in none:', ...everywhere, '', 'In its own namespace:', ...own, ''];

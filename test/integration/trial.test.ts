@@ -33,7 +33,7 @@ const shapes = new Map<string, Shape>(
 
 test('40 clusters of five kinds get one policy: each reports its result, and then the operator is idle', async () => {
   const s = await Scenario.startWithoutFlux('trial', {
-    settings: { lookAgainMs: 300, maxConcurrentChanges: 0 },
+    settings: { pollIntervalMs: 300, maxConcurrentChanges: 0 },
     countIntervalMs: 100,
   });
   const direct = createTestClient(sharedKubeconfig(), 'witness');

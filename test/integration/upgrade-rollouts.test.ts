@@ -39,7 +39,7 @@ describe.each(['0.1.0', '0.2.0'])('release %s', (version) => {
     s = await Scenario.startWithoutFlux('turns', {
       alsoNamespaces: [other.namespace],
       clock: time.clock,
-      settings: { lookAgainMs: POLL_MS },
+      settings: { pollIntervalMs: POLL_MS },
     });
     for (const each of [s, other]) await each.fleet.createPolicy('p');
   });

@@ -43,7 +43,7 @@ beforeAll(async () => {
     metadata: { name: 'c' },
   });
   await api.create(auditPolicies(namespace), policyManifest('p', [{ level: 'Metadata' }]));
-  // The API server applies new rights with a delay.
+  // The API server applies new permissions with a delay.
   for (const person of people.values()) {
     await eventually(async () => {
       await person.get(auditPolicies(namespace, 'p'));

@@ -11,13 +11,13 @@ import { configMaps, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 
-/** Tests the rights that the chart gives with `watchNamespaces`: Roles in these namespaces, and hardly any other rights. */
+/** Tests the permissions that the chart gives with `watchNamespaces`: Roles in these namespaces, and hardly any other permissions. */
 let api: Api;
 let folder: string;
 let s: Scenario;
 let elsewhere: string;
 let operator: Api;
-let rights: Manifest[];
+let permissions: Manifest[];
 
 beforeAll(async () => {
   api = await sharedApi();
@@ -36,8 +36,8 @@ beforeAll(async () => {
   const kinds = ['ServiceAccount', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'];
   const isOfTheOperator = ({ kind, metadata }: Manifest) =>
     kinds.includes(String(kind)) && !/-(check|viewer|creator)$/.test(String(dig(metadata, 'name')));
-  rights = all.filter(isOfTheOperator);
-  await installObjects(api, rights);
+  permissions = all.filter(isOfTheOperator);
+  await installObjects(api, permissions);
   const kubeconfig = await operatorKubeconfig(api, join(folder, 'kubeconfig'), name);
   operator = await apiFromKubeconfig(kubeconfig);
   await s.restartOperator({ dryRun: false, kubeconfig, settings: { configMapRetentionMs: 1 } });
@@ -50,11 +50,11 @@ afterAll(async () => {
 });
 
 test('the chart creates Roles in two namespaces, and ClusterRoles for named objects only', () => {
-  const where = rights
+  const where = permissions
     .filter(({ kind }) => kind === 'Role')
     .map(({ metadata }) => dig(metadata, 'namespace'));
   expect(where.toSorted()).toEqual([OPERATOR_NAMESPACE, s.namespace].toSorted());
-  const rules = rights
+  const rules = permissions
     .filter(({ kind }) => kind === 'ClusterRole')
     .flatMap((role) => asArray(role.rules, 'rules'));
   expect(rules.map((rule) => dig(rule, 'resources', 0)).toSorted()).toEqual([
@@ -64,7 +64,7 @@ test('the chart creates Roles in two namespaces, and ClusterRoles for named obje
   for (const rule of rules) expect(asArray(dig(rule, 'resourceNames'), 'names').length).toBeGreaterThan(0);
 });
 
-test('the rights from the chart suffice to deliver, edit, repair and remove a policy', async () => {
+test('the permissions from the chart suffice to deliver, edit, repair and remove a policy', async () => {
   await s.fleet.createPolicy('p', METADATA_RULES);
   await s.deliver('c', 'p');
   await s.fleet.editPolicy('p', REQUEST_RULES);

@@ -11,7 +11,7 @@ import { Scenario } from '../support/scenario.ts';
 import {
   NAMESPACE,
   SECRET,
-  startJudge,
+  startValidator,
   untilTrusted,
   WebhookStage,
   type Webhook,
@@ -161,7 +161,7 @@ const STUCK = "require('node:worker_threads').parentPort.on('message', () => { f
 test('a check that never ends: the webhook still answers, and recovers with a new thread', async () => {
   const threads: Worker[] = [];
   const startThread = (): Worker => {
-    const thread = threads.length === 1 ? new Worker(STUCK, { eval: true }) : startJudge();
+    const thread = threads.length === 1 ? new Worker(STUCK, { eval: true }) : startValidator();
     threads.push(thread);
     return thread;
   };

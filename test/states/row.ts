@@ -51,7 +51,7 @@ export interface ExpectedCondition {
   says?: readonly string[];
 }
 
-/** The stage on which a row is played. Each needs its own CRDs or rights. */
+/** The stage on which a row is played. Each needs its own CRDs or permissions. */
 export type StageName = 'whole' | 'crds' | 'kcm';
 
 /** One state of a cluster: the events that lead to it, and everything that the operator then does and reports. */

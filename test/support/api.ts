@@ -95,7 +95,7 @@ export function sharedKubeconfig(): string {
   return setUp('AUDIT_POLICY_TEST_KUBECONFIG');
 }
 
-/** Returns the path of the kubeconfig of the operator's ServiceAccount, which has the rights of config/rbac. */
+/** Returns the path of the kubeconfig of the operator's ServiceAccount, which has the permissions of config/rbac. */
 export function sharedOperatorKubeconfig(): string {
   return setUp('AUDIT_POLICY_TEST_OPERATOR_KUBECONFIG');
 }

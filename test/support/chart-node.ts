@@ -22,7 +22,7 @@ interface Manager {
 
 /**
  * Simulates the controllers and the kubelet of a cluster for the chart. It runs the program with the arguments and
- * rights of the chart's Pods, so that `helm install --wait` ends as in a cluster. One process stands for all replicas.
+ * permissions of the chart's Pods, so that `helm install --wait` ends as in a cluster. One process stands for all replicas.
  */
 export class ChartNode {
   readonly #api: Api;

@@ -15,7 +15,7 @@ export interface HelmController {
 
 const NAME = 'helm-controller';
 
-/** Starts helm-controller with administrator's rights in all namespaces. It ends with the processes of its control plane. */
+/** Starts helm-controller with administrator's permissions in all namespaces. It ends with the processes of its control plane. */
 export async function startHelmController({ dir, kubeconfig }: ControlPlane): Promise<HelmController> {
   const { helmController } = await ensureTools();
   const [port = 0] = await freePorts(1);

@@ -18,7 +18,7 @@ export interface FluxWorld {
   readonly api: Api;
   /** Serves test/charts/cluster-template. */
   readonly charts: ChartServer;
-  /** Starts an operator with the rights of config/ in a new namespace, where HelmReleases find their chart. */
+  /** Starts an operator with the permissions of config/ in a new namespace, where HelmReleases find their chart. */
   scenario(prefix: string, settings?: Partial<PlanSettings>): Promise<Scenario>;
   stop(): Promise<void>;
 }

@@ -48,7 +48,7 @@ export async function configObjects(folder: string): Promise<Record<string, unkn
   return (await Promise.all(files.map((file) => readDocuments(join(dir, file))))).flat();
 }
 
-/** Installs config/rbac unchanged, so that tests run the operator with its released rights. If one is missing, a test fails. */
+/** Installs config/rbac unchanged, so that tests run the operator with its released permissions. If one is missing, a test fails. */
 export async function installRbac(api: Api): Promise<void> {
   await installConfig(api, 'rbac');
 }
@@ -76,7 +76,7 @@ export async function installAdmissionPolicy(api: Api): Promise<void> {
 }
 
 /**
- * Waits until the admission policy refuses a request. The API server reads admission policies, and the rights of a new
+ * Waits until the admission policy refuses a request. The API server reads admission policies, and the permissions of a new
  * account, with a delay.
  */
 function untilRefused(request: () => Promise<unknown>): Promise<void> {
@@ -99,7 +99,7 @@ export async function installConfig(api: Api, folder: string): Promise<void> {
   await installObjects(api, await configObjects(folder));
 }
 
-/** Applies objects for rights and admission. */
+/** Applies objects for permissions and admission. */
 export async function installObjects(api: Api, objects: readonly Record<string, unknown>[]): Promise<void> {
   for (const body of objects) {
     await api.apply(pathOf(body), body, {

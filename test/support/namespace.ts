@@ -14,7 +14,7 @@ export async function createNamespace(api: Api, prefix: string): Promise<string>
   return name;
 }
 
-/** Creates the ServiceAccount unless it exists. It has no rights until a role is bound to it. */
+/** Creates the ServiceAccount unless it exists. It has no permissions until a role is bound to it. */
 export async function createServiceAccount(api: Api, namespace: string, name: string): Promise<void> {
   const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name } };
   if (!(await api.find(serviceAccounts(namespace, name))))

@@ -4,7 +4,7 @@ import { createServiceAccount, serviceAccountToken } from './namespace.ts';
 
 const NAME = 'tenant';
 
-/** Rights of a team in the namespace of its clusters: all verbs on ConfigMaps, and read access to the other objects. */
+/** Permissions of a team in the namespace of its clusters: all verbs on ConfigMaps, and read access to the other objects. */
 const RULES = [
   { apiGroups: [''], resources: ['configmaps'], verbs: ['*'] },
   {

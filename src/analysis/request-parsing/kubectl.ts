@@ -32,8 +32,8 @@ export function kubectlRequests(
     ...(objects === undefined ? {} : { objects }),
     ...(apiGroup === undefined ? {} : { apiGroup }),
   });
-  const isRehearsal = flags.get('dry-run')?.at(-1) === 'client';
-  const steps = all.filter(({ target }) => !isRehearsal || !WRITES.includes(target.verb));
+  const isClientDryRun = flags.get('dry-run')?.at(-1) === 'client';
+  const steps = all.filter(({ target }) => !isClientDryRun || !WRITES.includes(target.verb));
   if (steps.length === 0) throw new UnclearRequest(`kubectl ${command} sends no request with these flags`);
   return { steps, notes: [...impersonation(parsed), ...unknownResources(steps, apiGroup)] };
 }

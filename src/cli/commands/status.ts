@@ -55,7 +55,7 @@ has not ended, a name was not found, or there is no cluster, 2 wrong usage, or
 the management cluster is not readable.`;
 
 const UNREADABLE =
-  'note: you have no right to read clusters of Cluster API. Clusters without a ClusterDeployment are missing, and more facts are unknown.\n';
+  'note: you have no permission to read clusters of Cluster API. Clusters without a ClusterDeployment are missing, and more facts are unknown.\n';
 
 interface StatusOptions extends ShowOptions {
   requirePolicy?: boolean;
@@ -246,7 +246,7 @@ export function clusterTree(cluster: ClusterState): string {
 }
 
 const CHANGES: Readonly<Record<Phase, string>> = {
-  rolling: 'on its way',
+  rolling: 'rolling out',
   done: 'on all nodes',
   applied: 'applied by Flux',
   failed: 'broke the control plane',
@@ -259,7 +259,7 @@ function historyOf({ changes }: ClusterState): string {
   if (changes.length === 0) return '';
   const rows = changes.map(({ hash, since, state }, index) => {
     const isReplaced = index > 0 && state === 'rolling';
-    return [timeText(Date.parse(since)), hash, isReplaced ? 'replaced on its way' : CHANGES[state]];
+    return [timeText(Date.parse(since)), hash, isReplaced ? 'superseded' : CHANGES[state]];
   });
   return `\n${new Table(['SINCE', 'HASH', 'POLICY'], GAP).withHeader(rows)}`;
 }

@@ -64,7 +64,7 @@ export function controlPlaneFacts(cluster: Assessment): ControlPlaneFacts {
     ...facts,
     consumed: isConsumed,
     rolledOut: isConsumed === 'no' ? 'no' : rolledOut(state, cluster),
-    soaksUntil: timeOf(cluster.areValuesRight ? (soakEnd(cluster, cluster.rollout.record) ?? 0) : 0),
+    soaksUntil: timeOf(cluster.areValuesCurrent ? (soakEnd(cluster, cluster.rollout.record) ?? 0) : 0),
   };
 }
 

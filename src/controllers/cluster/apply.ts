@@ -61,7 +61,7 @@ export class Applier {
   readonly #cache: ClusterStore;
   /** Revisions that are being created: many clusters need the same one at the same moment. */
   readonly #keeping = new Map<string, Promise<void>>();
-  /** Revisions with the right content that no watch shows, because somebody removed our label. */
+  /** Revisions with the right content that no watch shows, because someone removed our label. */
   readonly #unlabelled = new Set<string>();
   /** By cluster. */
   readonly #unfinished = new Map<string, UnfinishedWrite>();
@@ -76,7 +76,7 @@ export class Applier {
     cache.deployments.follow(({ key, after }) => {
       if (after === undefined) this.#unfinished.delete(key);
     }, until);
-    // A revision that the watch shows has our label, so the watch had only been late.
+    // A revision that the watch shows has our label, so the watch had only lagged behind.
     cache.revisions.follow(({ key }) => this.#unlabelled.delete(key), until);
   }
 
@@ -105,7 +105,7 @@ export class Applier {
    * 6).
    * @throws KubeError as the write itself
    */
-  async rehearse(action: SetPolicyRef, { key }: ClusterDeployment, signal: AbortSignal): Promise<void> {
+  async dryRun(action: SetPolicyRef, { key }: ClusterDeployment, signal: AbortSignal): Promise<void> {
     if (this.#unfinished.has(key)) await this.#setPolicyRef(action, signal, true);
   }
 
@@ -232,7 +232,7 @@ export class Applier {
     }
   }
 
-  /** Restores our label if somebody has removed it: the operator's admission policy allows no deletion without it. */
+  /** Restores our label if someone has removed it: the operator's admission policy allows no deletion without it. */
   async #labelled(configMap: PolicyConfigMap, signal: AbortSignal): Promise<PolicyConfigMap> {
     if (configMap.labelled) return configMap;
     const patch = labelPatch(configMap);
@@ -249,8 +249,8 @@ export class Applier {
   }
 
   /**
-   * Writes the reference. The apply is forced in two cases only, and then for the very version that was read: over keys that KCM has left
-   * behind, and over a `values` or `audit` that somebody owns as an empty map (ADR 2).
+   * Writes the reference. The apply is forced in two cases only, and then for exactly the version that was read: over keys that KCM has left
+   * behind, and over a `values` or `audit` that someone owns as an empty map (ADR 2).
    * @throws ValuesNotKept when admission has changed it
    */
   async #setPolicyRef(action: SetPolicyRef, signal: AbortSignal, serverDryRun = false): Promise<WriteResult> {

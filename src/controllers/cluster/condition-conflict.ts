@@ -41,7 +41,7 @@ export class ConditionConflict {
     this.#written.set(key, { condition, writtenAt: nowMs, losses, isLost: false, restUntil: 0 });
   }
 
-  /** Returns the deployment as the plan should see it: during a rest it has our condition, not that of the other writer. */
+  /** Returns the deployment as the plan should see it: during a back-off it has our condition, not that of the other writer. */
   seen(deployment: ClusterDeployment, nowMs: number): ClusterDeployment {
     const last = this.#written.get(deployment.key);
     if (last === undefined || isSame(last.condition, deployment.condition)) return deployment;
@@ -53,7 +53,7 @@ export class ConditionConflict {
     return ours;
   }
 
-  /** Returns how long the rest still lasts; undefined when there is none. */
+  /** Returns how long the back-off still lasts; undefined when there is none. */
   restMs(key: string, nowMs: number): number | undefined {
     const until = this.#written.get(key)?.restUntil ?? 0;
     return until > nowMs ? until - nowMs : undefined;

@@ -36,7 +36,7 @@ export async function executeActions(
   const values = actions.find((action) => action.type === 'SetPolicyRef');
   if (values)
     try {
-      await applier.rehearse(values, deployment, signal);
+      await applier.dryRun(values, deployment, signal);
     } catch (error) {
       return explain(error, values);
     }

@@ -206,7 +206,7 @@ export class ClusterReconciler {
       return reported;
     } catch (error) {
       if (this.#applier.isValuesWriteUnfinished(deployment.key))
-        await this.#putBack(deployment, send, signal);
+        await this.#restoreConfigMap(deployment, send, signal);
       throw error;
     } finally {
       if (writes.length > 0) logger.info({ cluster: deployment.key, writes }, 'reconciled');
@@ -217,7 +217,7 @@ export class ClusterReconciler {
    * Restores the ConfigMap after a write of the values that failed or whose answer was lost. The HelmRelease is read first: the write may
    * have succeeded.
    */
-  async #putBack(deployment: ClusterDeployment, send: SendActions, signal: AbortSignal): Promise<void> {
+  async #restoreConfigMap(deployment: ClusterDeployment, send: SendActions, signal: AbortSignal): Promise<void> {
     const { cache, client, limiter, logger, settings } = this.#options;
     const { key } = deployment;
     try {
@@ -251,7 +251,7 @@ export class ClusterReconciler {
     return [typeof condition === 'string' ? 'RemoveCondition' : `Condition:${condition.reason}`];
   }
 
-  /** Returns when to reconcile again although nothing changes: the plan may ask for it, and so may a condition that rests. */
+  /** Returns when to reconcile again although nothing changes: the plan may ask for it, and so may a contested condition that backs off. */
   #requeue(key: string, plan: Plan): ReconcileResult {
     const restMs = this.#conflict.restMs(key, this.#options.clock.now());
     const delays = [plan.requeueAfterMs, restMs].filter((ms) => ms !== undefined);

@@ -5,7 +5,7 @@ import type { ClusterStore } from '../cluster-store.ts';
 import { refresh, refreshDeployment } from './refresh.ts';
 
 /**
- * Keeps a process that has just started from replacing deployed content by older content (ADR 9). It knows only its first lists, and a
+ * Keeps a process that has just started from replacing a deployed revision by an older revision (ADR 9). It knows only its first lists, and a
  * list may be outdated: from an API server that lags behind, or older than the list of another kind. A read by name comes from etcd itself.
  */
 export class StaleCacheGuard {
@@ -18,7 +18,7 @@ export class StaleCacheGuard {
   }
 
   /**
-   * Reports whether the cluster must be read before its plan is carried out: the plan changes a cluster with deployed content, and depends
+   * Reports whether the cluster must be read before its plan is carried out: the plan changes a cluster with a deployed revision, and depends
    * on an object that is known from a first list only. This is never so for clusters that this process has delivered itself.
    */
   isNeeded(observed: Observed, { actions }: Plan): boolean {
@@ -28,10 +28,10 @@ export class StaleCacheGuard {
     if (this.#cache.confirmed.get(deployment.key) === (deployment.auditPolicy ?? '')) return false;
     const { configMaps, deployments, helmReleases, policies } = this.#cache;
     return (
-      this.#cache.isFirstSight(deployments, deployment) ||
-      this.#cache.isFirstSight(policies, policy) ||
-      this.#cache.isFirstSight(helmReleases, helmRelease) ||
-      this.#cache.isFirstSight(configMaps, configMap)
+      this.#cache.isFromInitialList(deployments, deployment) ||
+      this.#cache.isFromInitialList(policies, policy) ||
+      this.#cache.isFromInitialList(helmReleases, helmRelease) ||
+      this.#cache.isFromInitialList(configMaps, configMap)
     );
   }
 

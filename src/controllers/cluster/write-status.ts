@@ -7,7 +7,7 @@ import { CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 
 /**
  * Writes or removes our condition on a ClusterDeployment, if that changes anything. Where the CRD keeps conditions as a map, only ours is
- * applied. Where they are one atomic list, ours is patched into the very list that was read.
+ * applied. Where they are one atomic list, ours is patched into exactly the list that was read.
  * @returns the new condition, undefined in it when ours was removed; undefined when nothing had to change
  */
 export async function writeCondition(
@@ -20,7 +20,7 @@ export async function writeCondition(
 ): Promise<{ sent: boolean; condition: Condition | undefined } | undefined> {
   const before = deployment.condition;
   if (desired === 'keep') return undefined;
-  // During a rest the plan sees our condition although the object has none.
+  // During a back-off the plan sees our condition although the object has none.
   if (desired === 'remove' && (before === undefined || deployment.conditionIndex < 0)) return undefined;
   if (desired !== 'remove' && before !== undefined && saysTheSame(before, desired)) return undefined;
   const crd = cache.crd(CLUSTER_DEPLOYMENTS);

@@ -2,7 +2,7 @@ import { CLUSTER_AUDIT_REPORTS } from '../../api/kinds.ts';
 import type { KubeClient } from '../../kube/client.ts';
 import { isKubeError } from '../../kube/errors.ts';
 import type { Logger } from '../../observability/logger.ts';
-import { mustSeeConfigMap, planReport, reasonToLook, type ReportPlan } from '../../plan/audit-report.ts';
+import { mustSeeConfigMap, planReport, refreshTrigger, type ReportPlan } from '../../plan/audit-report.ts';
 import { isObserver } from '../../plan/deployed-state.ts';
 import { readClusterAuditReport, type ClusterAuditReport } from '../../plan/observed/audit-report.ts';
 import type { PolicyConfigMap } from '../../plan/observed/config-map.ts';
@@ -89,7 +89,7 @@ export class ReportReconciler {
       this.#readings.delete(key);
       return undefined;
     }
-    const reason = reasonToLook(observed);
+    const reason = refreshTrigger(observed);
     const known = this.#readings.get(key);
     if (known?.reason === reason && observed.now < known.untilMs) return known;
     const { client, random } = this.#options;

@@ -19,7 +19,7 @@ export interface Timers {
   waitsFor: { name: string; sinceMs: number } | undefined;
 }
 
-/** The deadline begins again at each of these steps, so that a late Flux or provider does not use up the time of the nodes. */
+/** The deadline begins again at each of these steps, so that a slow Flux or provider does not use up the time of the nodes. */
 const STEPS = { written: 0, applied: 1, begun: 2 };
 
 /** Advances the timers of a cluster to the present observation; undefined if it has no rollout. */
@@ -73,13 +73,13 @@ export function elapsedOf(timers: Timers, monotonicMs: number): Elapsed {
 
 /**
  * Estimates the durations for a command, which sees a cluster only once. The rollout is as old as the operator's record says. Without
- * such a record, as beside KCM, its age is unknown: it is old enough to name what it waits for, and never late.
+ * such a record, as beside KCM, its age is unknown: it is old enough to name what it waits for, and never exceeds its deadline.
  */
 export function elapsedByRecord(observed: Observed): Elapsed {
   const { capiCluster, configMap, now } = observed;
   const [last] = configMap?.changes ?? [];
   const isRecorded = last?.state === 'rolling' && last.hash === recordOf(observed)?.hash;
-  const rolloutMs = isRecorded ? now - last.sinceMs : DEFAULT_SETTINGS.lookAgainMs;
+  const rolloutMs = isRecorded ? now - last.sinceMs : DEFAULT_SETTINGS.pollIntervalMs;
   const updatedNodes = nodesOf(observed)?.updated ?? countUpdated(capiCluster?.nodes ?? {});
   return { rolloutMs, apiServerLostMs: 0, settledMs: rolloutMs, updatedNodes };
 }

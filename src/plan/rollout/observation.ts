@@ -67,11 +67,11 @@ function nodeStateOf(
   // Some providers report their availability as Unknown all the time. That is no news about this rollout.
   const { ControlPlaneAvailable, RemoteConnectionProbe } = capiCluster?.conditions ?? {};
   const isNews =
-    record.stateBefore !== 'unwell' || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
+    record.stateBefore !== 'unhealthy' || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
   const isLost = capiCluster?.apiServerLost !== undefined && isNews;
   const isCorrection = spec === 'revision' && mayHaveBeenBroken(observed, record);
   if (isCorrection && nodes?.waitsFor?.state === 'leftover') return 'blocked';
-  if (isLost && record.stateBefore === 'well' && (elapsed?.apiServerLostMs ?? 0) >= downLimitMs(observed))
+  if (isLost && record.stateBefore === 'healthy' && (elapsed?.apiServerLostMs ?? 0) >= downLimitMs(observed))
     return 'down';
   if (nodes === undefined && (showsPolicy || observed.evidence?.nodes === 'silent')) return 'unreported';
   if (isLost || (nodes ? !nodes.isSteady : healthProblem(observed) !== undefined)) return 'changing';
@@ -84,16 +84,16 @@ function mayHaveBeenBroken(
   { configMap }: Observed,
   { earlier: [previous], stateBefore }: RolloutRecord,
 ): boolean {
-  if (previous !== undefined) return stateBefore === 'unwell' || !isFinished(previous.state);
-  // A record without `release` was made anew after its ConfigMap was lost, so its history is unknown.
-  return stateBefore === 'unwell' || configMap?.release === undefined;
+  if (previous !== undefined) return stateBefore === 'unhealthy' || !isFinished(previous.state);
+  // A record without `release` was made again after its ConfigMap was lost, so its history is unknown.
+  return stateBefore === 'unhealthy' || configMap?.release === undefined;
 }
 
 function fluxOf(
   observed: Observed,
   { isDisplaced }: RolloutRecord,
   nodes: Observation['nodes'],
-  { lookAgainMs }: PlanSettings,
+  { pollIntervalMs }: PlanSettings,
 ): Observation['flux'] {
   const { capiCluster, elapsed, helmRelease } = observed;
   if (isDisplaced) return 'open';
@@ -102,7 +102,7 @@ function fluxOf(
     return nodes === 'unchanged' && isProviderPaused(observed) ? 'open' : 'rolledBack';
   if (!canBeSeen(observed)) return hasFluxApplied(observed) ? 'settled' : 'open';
   if (!helmRelease?.settled || capiCluster?.isTopologyPending) return 'open';
-  return (elapsed?.settledMs ?? 0) >= lookAgainMs ? 'settled' : 'settling';
+  return (elapsed?.settledMs ?? 0) >= pollIntervalMs ? 'settled' : 'settling';
 }
 
 /** Whether a pause stops the provider. The pause annotation on the Cluster alone does not. */

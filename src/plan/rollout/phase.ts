@@ -13,14 +13,14 @@ type Row = readonly [
   phase: Phase,
 ];
 
-/** The phase of a rollout: the first row that fits (ADR 7). Silence matches no row that ends a rollout well. */
+/** The phase of a rollout: the first row that fits (ADR 7). A provider that reports nothing never makes a rollout succeed. */
 const PHASES: readonly Row[] = [
   ['any', 'down', 'any', 'any', 'failed'],
   ['any', 'any', 'rolledBack', 'any', 'failed'], // Flux would do so on the next cluster, too.
   ['any', 'changing', 'any', 'exceeded', 'failed'],
   ['revision', 'updated', 'any', 'any', 'done'], // Whatever Flux says.
   ['other', 'any', 'settled', 'any', 'notConsumed'], // The chart ignores the values.
-  ['any', 'unknown', 'settled', 'any', 'applied'], // Nobody can see more.
+  ['any', 'unknown', 'settled', 'any', 'applied'], // The provider never reports the policy of its nodes.
   ['any', 'any', 'any', 'exceeded', 'stuck'],
 ];
 
@@ -127,7 +127,7 @@ function hasRecovered(observed: Observed): boolean {
   return (helmRelease?.deployed?.version ?? 0) > configMap.release.version + 1;
 }
 
-/** Whether another writer has had the last word about the values: Flux has applied them, and the control plane is healthy. */
+/** Whether the values of another writer are in effect: Flux has applied them, and the control plane is healthy. */
 function hasSurvivedOtherValues(observed: Observed): boolean {
   const { elapsed, helmRelease } = observed;
   if (!helmRelease?.settled || elapsed === undefined || healthProblem(observed) !== undefined) return false;
@@ -137,21 +137,21 @@ function hasSurvivedOtherValues(observed: Observed): boolean {
 /** A control plane that waits for a person is read less often. */
 const SLOW_POLLS = 5;
 
-/** Control planes are not watched, so they are polled while their rollout has not ended well. */
+/** Control planes are not watched, so they are polled while their rollout has not succeeded. */
 function nextCheckMs(
   observed: Observed,
   rollout: Omit<Rollout, 'requeueAfterMs'>,
-  { lookAgainMs }: PlanSettings,
+  { pollIntervalMs }: PlanSettings,
 ): number {
   const { apiServerLostMs = 0, rolloutMs = 0, settledMs = 0 } = observed.elapsed ?? {};
   const { deadlineMs, flux, isInconclusive, isVerified, phase, spec } = rollout;
   const times: number[] = [];
-  if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(lookAgainMs - settledMs);
+  if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(pollIntervalMs - settledMs);
   if (phase === 'rolling' && observed.helmRelease) times.push(deadlineMs - rolloutMs);
   if (isOpen(phase) && observed.capiCluster?.apiServerLost)
     times.push(downLimitMs(observed) - apiServerLostMs);
   const isUnconfirmed = visibilityOf(observed) === VISIBILITY.policy ? !isVerified : !isFinished(phase);
   if (hasEvidence(observed) && (isUnconfirmed || isInconclusive))
-    times.push(lookAgainMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLLS));
+    times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLLS));
   return Math.min(...times.filter((ms) => ms > 0));
 }

@@ -23,7 +23,7 @@ export function recordOf(observed: Observed): RolloutRecord | undefined {
   const [last, ...earlier] = entriesOf(observed);
   if (last === undefined) return undefined;
   const isDisplaced = last.hash !== valuesHash(observed);
-  // Where Flux' result is all there is, everybody can read it, so it costs no write. Only a soak needs the time of the end.
+  // Without Cluster API the result can be read from the HelmRelease, so it is not recorded. Only a soak needs the time of the end.
   const isFluxOnly = !canBeSeen(observed) && (last.hash === NO_POLICY || !isManaged(observed));
   const isApplied =
     last.state === 'rolling' && isFluxOnly && !isDisplaced && !policy?.soakMs && hasFluxApplied(observed);

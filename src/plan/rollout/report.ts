@@ -21,14 +21,14 @@ import type { HelmRelease } from '../observed/helm-release.ts';
 import type { Observed } from '../types.ts';
 import { hasFluxApplied, isBrokenBy, markedRevision, valuesHash } from './record.ts';
 
-/** The condition of a rollout that has not ended well. */
+/** The condition of a rollout that has not succeeded. */
 export interface RolloutReport {
   status: 'False' | 'Unknown';
   reason: Reason;
   message: string;
 }
 
-/** Describes the rollout of the present values; undefined if it has ended well, or if there is nothing to see of it. */
+/** Describes the rollout of the present values; undefined if it has succeeded, or if there is nothing to see of it. */
 export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
   const { deployment, helmRelease, rollout } = cluster;
   const { nodes, phase, record, spec } = rollout;
@@ -54,7 +54,7 @@ export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
       : `${subject} is delivered but not in use.`;
     return { status: 'False', reason: 'NotConsumed', message: sentences(what, whyNotConsumed(cluster)) };
   }
-  // Flux can lose patience while the provider replaces the nodes. The provider goes on.
+  // Flux can time out while the provider replaces the nodes. The provider goes on.
   const isOnItsWay = spec === 'revision' && (helmRelease.isRetried === true || nodes === 'blocked');
   if (helmRelease.failure !== undefined && !isOnItsWay)
     return failed(
@@ -128,7 +128,7 @@ function failureAdvice(cluster: Assessment): (string | undefined)[] {
       : `${correctionAdvice(cluster)} This cluster gets the correction first.`;
   if (helmRelease?.failure === undefined) return [nodeSentence(cluster), correct];
   const { isRetried, isTimeout, name } = helmRelease;
-  // While Flux retries, its words come and go with each attempt, and each new message is a write.
+  // While Flux retries, its error comes and goes with each attempt, and each new message is a write.
   const quote = isRetried && flux !== 'rolledBack' ? undefined : `Flux says: ${helmRelease.failure}.`;
   const facts = [quote, flux === 'rolledBack' ? undefined : nodeSentence(cluster)];
   // Only the cluster that a revision has broken may try it again.
@@ -195,7 +195,7 @@ export function obstacleOf(cluster: Assessment): string | undefined {
     return `Flux has not tried it: ${helmRelease.waitsFor}.`;
   const paused = pauseSentence(cluster);
   if (paused !== undefined) return sentences(paused, nodeSentence(cluster));
-  if (phase !== 'stuck' && (elapsed?.rolloutMs ?? 0) < settings.lookAgainMs) return undefined;
+  if (phase !== 'stuck' && (elapsed?.rolloutMs ?? 0) < settings.pollIntervalMs) return undefined;
   if (nodes === 'changing' || nodes === 'blocked') {
     const lost = lostClause(cluster);
     return (

@@ -63,7 +63,7 @@ function shortenMinute({ home }: BuiltProgram, minuteMs: number): void {
   let bundle = readFileSync(file, 'utf8');
   for (const [from, to] of Object.entries({
     'MINUTE_MS=6e4;DEFAULT_SETTINGS=': `MINUTE_MS=${minuteMs};DEFAULT_SETTINGS=`,
-    'lookAgainMs:MINUTE_MS': `lookAgainMs:${Math.max(minuteMs, MIN_LOOK_AGAIN_MS)}`,
+    'pollIntervalMs:MINUTE_MS': `pollIntervalMs:${Math.max(minuteMs, MIN_LOOK_AGAIN_MS)}`,
   })) {
     const parts = bundle.split(from);
     assert.equal(parts.length, 2, `the bundle must contain ${from} once`);

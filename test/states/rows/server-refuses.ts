@@ -24,7 +24,7 @@ async function exhaustQuota(w: World): Promise<void> {
   await w.api.patchStatus(`${quotas(w)}/none-left`, { hard: none, used: none });
 }
 
-/** Removes the operator's right to write ConfigMaps in this namespace. It may still read them. */
+/** Removes the operator's permission to write ConfigMaps in this namespace. It may still read them. */
 async function forbid(w: World): Promise<void> {
   await w.ready();
   await w.api.delete(roleBindings(w.namespace, 'writer'));
@@ -37,7 +37,7 @@ async function expectOthersToProceed(w: World): Promise<void> {
   expect((await other.inPlace()).hash).toBe(await other.policyHash());
 }
 
-/** Rows about refusals by quotas, rights, admission and a namespace that is being deleted. */
+/** Rows about refusals by quotas, permissions, admission and a namespace that is being deleted. */
 export const serverRefuses = rowsOf({ group, stage }, [
   {
     id: 'quota',

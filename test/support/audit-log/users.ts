@@ -6,7 +6,7 @@ export const USERS = {
   alice: { token: 'alice-token', name: 'alice', groups: ['developers'] },
   /** May do everything, through another group. */
   carol: { token: 'carol-token', name: 'carol@example.com', groups: ['auditors', 'developers'] },
-  /** Can log in, but has no rights. */
+  /** Can log in, but has no permissions. */
   bob: { token: 'bob-token', name: 'bob', groups: ['guests'] },
 } as const satisfies Record<string, TokenUser>;
 

@@ -76,7 +76,7 @@ function auditedPolicy(): [string, Body][] {
   ];
 }
 
-/** Waits until the API server applies the new rights and admission policies, which takes a moment. */
+/** Waits until the API server applies the new permissions and admission policies, which takes a moment. */
 async function untilInForce(alice: Api): Promise<void> {
   await eventually(async () => {
     const { status, body, headers } = await alice.raw('POST', configMaps(NAMESPACE), {

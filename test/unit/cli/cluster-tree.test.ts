@@ -88,7 +88,7 @@ test('the tree is followed by past changes, the newest first', () => {
   ).toEqual([
     'SINCE                 HASH      POLICY',
     '2026-11-01 11:50 UTC  11111111  on all nodes',
-    '2026-11-01 11:40 UTC  33333333  replaced on its way',
+    '2026-11-01 11:40 UTC  33333333  superseded',
     '2026-10-01 07:00 UTC  22222222  applied by Flux',
     '',
   ]);

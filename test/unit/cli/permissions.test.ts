@@ -6,7 +6,7 @@ import {
   LEASE_PERMISSION,
   WORK_PERMISSIONS,
   type Permission,
-} from '../../../src/cli/commands/check/rights.ts';
+} from '../../../src/cli/commands/check/permissions.ts';
 
 interface Rule {
   apiGroups: string[];
@@ -20,7 +20,7 @@ const roles = parseAllDocuments(readFileSync(FILE, 'utf8')).map(
   (document) => document.toJS() as { kind: string; metadata: { name: string }; rules: Rule[] },
 );
 
-/** Returns the rights that a role grants, as `verb group/resource`. */
+/** Returns the permissions that a role grants, as `verb group/resource`. */
 function granted(kind: string, name: string): string[] {
   return roles
     .filter((role) => role.kind === kind && role.metadata.name === name)
@@ -38,15 +38,15 @@ function asked(permissions: readonly Permission[]): string[] {
   );
 }
 
-/** The right that only the webhook needs. `check` does not ask for it, because not every installation has a webhook. */
+/** The permission that only the webhook needs. `check` does not ask for it, because not every installation has a webhook. */
 const WEBHOOK_ONLY = ['get /namespaces'];
 
-test('check asks for exactly the rights of the ClusterRole, except for that of the webhook', () => {
+test('check asks for exactly the permissions of the ClusterRole, except for that of the webhook', () => {
   const all = granted('ClusterRole', 'audit-policy-operator');
   expect([...asked(WORK_PERMISSIONS), ...WEBHOOK_ONLY].sort()).toEqual(all.sort());
 });
 
-test('the rights on CRDs and the Lease that check asks for are granted, too', () => {
+test('the permissions on CRDs and the Lease that check asks for are granted, too', () => {
   expect(granted('ClusterRole', 'audit-policy-operator-cluster')).toEqual(
     expect.arrayContaining(asked([DEFINITION_PERMISSIONS])),
   );

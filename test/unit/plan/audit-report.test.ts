@@ -3,7 +3,7 @@ import { REPORT_REASONS } from '../../../src/api/report-reasons.ts';
 import {
   mustSeeConfigMap,
   planReport,
-  reasonToLook,
+  refreshTrigger,
   type ReportInput,
   type ReportPlan,
 } from '../../../src/plan/audit-report.ts';
@@ -220,7 +220,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     'LeftBehind',
     [
       'hash "da099788" in the values of HelmRelease "c" and ConfigMap "c-audit-policy"',
-      'KCM lacks the right to delete ConfigMaps (1.11.0 to 1.11.4)',
+      'KCM lacks the permission to delete ConfigMaps (1.11.0 to 1.11.4)',
       'Upgrade KCM to 1.12',
     ],
   ],
@@ -424,7 +424,7 @@ describe('the ConfigMap, which the operator does not watch', () => {
   });
 
   test("is read again after a relevant change, and not after KCM's status updates", () => {
-    const reason = reasonToLook(unseen);
+    const reason = refreshTrigger(unseen);
     const ready = { type: 'Ready', status: 'False', reason: 'Progressing', message: 'x' };
     const chatter: Partial<Observed>[] = [
       {
@@ -433,7 +433,7 @@ describe('the ConfigMap, which the operator does not watch', () => {
       { helmRelease: f.delivered(content.hash, { metadata: KCM, status: {} }) },
       { now: f.NOW + 1000 },
     ];
-    for (const parts of chatter) expect(reasonToLook({ ...unseen, ...parts })).toBe(reason);
+    for (const parts of chatter) expect(refreshTrigger({ ...unseen, ...parts })).toBe(reason);
     const news: Partial<Observed>[] = [
       { deployment: f.deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.2+k0s.0' }) },
       { deployment: { ...unseen.deployment, generation: 4 } },
@@ -441,6 +441,6 @@ describe('the ConfigMap, which the operator does not watch', () => {
       { policy: { ...f.policy(), generation: 2 } },
       { helmRelease: f.delivered(other.hash, { metadata: KCM }) },
     ];
-    for (const parts of news) expect(reasonToLook({ ...unseen, ...parts })).not.toBe(reason);
+    for (const parts of news) expect(refreshTrigger({ ...unseen, ...parts })).not.toBe(reason);
   });
 });

@@ -2,7 +2,7 @@ import { assess } from '../../../src/plan/assess.ts';
 import {
   appliesPolicyRef,
   foreignOwners,
-  hasRightMetadata,
+  hasDesiredMetadata,
   holdsExactly,
   isDelivered,
   ownership,
@@ -193,10 +193,10 @@ test('holdsExactly: these bytes, and no key beside them', () => {
   expect(holdsExactly({ ...right, extraBinaryKeys: ['x'] }, wanted.sha256)).toBe(false);
 });
 
-describe('hasRightMetadata', () => {
+describe('hasDesiredMetadata', () => {
   const owner = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', name: 'c', uid: 'hr-uid' };
   const check = (parts: ConfigMapParts) =>
-    hasRightMetadata(observed({ configMap: configMap(wanted, parts) }), wanted.sha256);
+    hasDesiredMetadata(observed({ configMap: configMap(wanted, parts) }), wanted.sha256);
 
   test('true for complete metadata', () => expect(check({})).toBe(true));
   test.each<[string, ConfigMapParts]>([

@@ -14,7 +14,7 @@ export const settings: PlanSettings = {
   rollDeadlineMs: 30 * 60_000,
   configMapRetentionMs: 60 * 60_000,
   maxConcurrentChanges: 10,
-  lookAgainMs: 60_000,
+  pollIntervalMs: 60_000,
   canary: true,
   rolloutScope: 'fleet',
   singleControlPlane: 'consent',

@@ -140,7 +140,7 @@ describe('the ConfigMap', () => {
     expect(
       releasedPatch(configMap(content), deployment(), {
         releasedAt: '2026-11-01T12:00:00Z',
-        stateBefore: 'well',
+        stateBefore: 'healthy',
         changes: [{ hash: 'none', state: 'rolling', sinceMs: NOW }],
       }),
     ).toStrictEqual({

@@ -20,15 +20,15 @@ test('at the memory limit, the body that has been arriving for longest is droppe
 
 test('while complete bodies fill the memory, a new body is refused, and accepted later', async () => {
   const budget = new BodyBudget(10);
-  const judged = Promise.withResolvers<string>();
+  const validated = Promise.withResolvers<string>();
   const first = incoming();
   first.end('12345678');
-  const reading = budget.withBody(first, () => judged.promise);
+  const reading = budget.withBody(first, () => validated.promise);
   await nextTurn();
   const second = incoming();
   second.end('abc');
   expect(await budget.withBody(second, text)).toBe(503);
-  judged.resolve('done');
+  validated.resolve('done');
   expect(await reading).toBe('done');
   const third = incoming();
   third.end('abc');

@@ -82,11 +82,11 @@ test('no policy is reported as missing until the operator has read all policies'
 
 describe('an update', () => {
   const before = deploymentObject(ONE_NODE);
-  const judge = (after: Record<string, unknown>, facts = FACTS) =>
+  const validate = (after: Record<string, unknown>, facts = FACTS) =>
     admitDeployment(summarizeRequest(update(before, after)), facts).warnings;
 
   test('that keeps the reference gets no warning', () =>
-    expect(judge(deploymentObject({ ...ONE_NODE, template: 'new' }, { generation: 2 }))).toEqual([]));
+    expect(validate(deploymentObject({ ...ONE_NODE, template: 'new' }, { generation: 2 }))).toEqual([]));
 
   test('that keeps a misspelt field gets no warning', () => {
     const typo = deploymentObject({ auditpolicy: 'baseline' });
@@ -94,7 +94,7 @@ describe('an update', () => {
   });
 
   test('that changes the reference gets all warnings', () =>
-    expect(judge(deploymentObject({ ...ONE_NODE, auditPolicy: 'other' }))).toEqual([
+    expect(validate(deploymentObject({ ...ONE_NODE, auditPolicy: 'other' }))).toEqual([
       expect.stringContaining('"other": does not exist'),
       expect.stringContaining('The control plane has 1 node'),
     ]));
@@ -103,13 +103,13 @@ describe('an update', () => {
     const after = deploymentObject(ONE_NODE, {
       annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.35' },
     });
-    expect(judge(after, { ...FACTS, policy: FROM_1_36 })).toEqual([
+    expect(validate(after, { ...FACTS, policy: FROM_1_36 })).toEqual([
       expect.stringContaining('not supported by kube-apiserver 1.35'),
     ]);
   });
 
   test('to a ClusterDeployment that is being deleted gets no warning', () => {
     const going = deploymentObject({ auditPolicy: 'other' }, { deletionTimestamp: 'x' });
-    expect(judge(going)).toEqual([]);
+    expect(validate(going)).toEqual([]);
   });
 });

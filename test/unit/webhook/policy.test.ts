@@ -15,11 +15,11 @@ const GOOD = { rules: [{ level: 'Metadata' }] };
 const BAD = { rules: [{ level: 'Metdata' }] };
 const FROM_1_36 = { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] };
 
-const judge = (policy: unknown, facts = FACTS) => admitPolicy(create(policyObject(policy)), facts);
+const validate = (policy: unknown, facts = FACTS) => admitPolicy(create(policyObject(policy)), facts);
 
 describe('a policy that no supported kube-apiserver takes', () => {
   test("is refused with exactly k0rdent's message, and a suggestion", () => {
-    expect(judge(BAD)).toEqual({
+    expect(validate(BAD)).toEqual({
       allowed: false,
       code: 422,
       reason: 'Invalid',
@@ -30,7 +30,7 @@ describe('a policy that no supported kube-apiserver takes', () => {
   });
 
   test('several mistakes: in brackets, as upstream has them', () => {
-    const { message } = judge({ rules: [{ level: 'x' }, { level: '' }] });
+    const { message } = validate({ rules: [{ level: 'x' }, { level: '' }] });
     expect(message).toBe(
       'the ClusterAuditPolicy is invalid: invalid audit policy provided: [rules[0].level: Unsupported value: "x": supported values: "None", "Metadata", "Request", "RequestResponse", rules[1].level: Required value]',
     );
@@ -52,20 +52,20 @@ describe('a policy that no supported kube-apiserver takes', () => {
       'a ConfigMap holds at most 1048576',
     ],
   ])('%s', (_, policy, part) => {
-    const { allowed, message } = judge(policy);
+    const { allowed, message } = validate(policy);
     expect(allowed).toBe(false);
     expect(message).toContain('the ClusterAuditPolicy is invalid: invalid audit policy provided: ');
     expect(message).toContain(part);
   });
 
   test('a misspelt field and a misspelt level are reported together', () => {
-    const { message } = judge({ rules: [{ level: 'Metdata', verb: ['get'] }] });
+    const { message } = validate({ rules: [{ level: 'Metdata', verb: ['get'] }] });
     expect(message).toContain('rules[0].level: Unsupported value: "Metdata"');
     expect(message).toContain('did you mean "verbs"?');
   });
 
   test('user input in the message is escaped and shortened', () => {
-    const { message } = judge({ rules: [{ level: `\u001b[2J\u202e${'x'.repeat(10_000)}` }] });
+    const { message } = validate({ rules: [{ level: `\u001b[2J\u202e${'x'.repeat(10_000)}` }] });
     expect(message).not.toMatch(/[\u001b\u202e]/);
     expect(message?.length).toBeLessThanOrEqual(4096);
   });
@@ -73,7 +73,7 @@ describe('a policy that no supported kube-apiserver takes', () => {
 
 describe('accepted objects', () => {
   test('a good policy, without a warning', () =>
-    expect(judge(GOOD)).toEqual({ allowed: true, warnings: [] }));
+    expect(validate(GOOD)).toEqual({ allowed: true, warnings: [] }));
 
   test('an object that is being deleted, whatever it holds', () => {
     const going = { deletionTimestamp: '2026-01-01T00:00:00Z', generation: 2 };
@@ -87,7 +87,7 @@ describe('accepted objects', () => {
   });
 
   test('a policy with a pasted "kind" field, with a warning', () => {
-    const { allowed, warnings } = judge({ kind: 'Policy', ...GOOD });
+    const { allowed, warnings } = validate({ kind: 'Policy', ...GOOD });
     expect(allowed).toBe(true);
     expect(warnings).toEqual([expect.stringContaining('kind is ignored')]);
   });
@@ -100,7 +100,7 @@ describe('clusters that are too old for the policy', () => {
     );
 
   test('are named in a warning, up to ten clusters', () => {
-    const { allowed, warnings } = judge(FROM_1_36, { ...FACTS, clusters: clusters(12) });
+    const { allowed, warnings } = validate(FROM_1_36, { ...FACTS, clusters: clusters(12) });
     expect(allowed).toBe(true);
     expect(warnings).toEqual([
       expect.stringContaining(
@@ -117,7 +117,7 @@ describe('clusters that are too old for the policy', () => {
       undefined,
       ASSUMED,
     );
-    const [warning, ...more] = judge(FROM_1_36, { ...FACTS, clusters: [newer, going, old!] }).warnings;
+    const [warning, ...more] = validate(FROM_1_36, { ...FACTS, clusters: [newer, going, old!] }).warnings;
     expect(more).toEqual([]);
     expect(warning).toContain('not delivered to 1 of 3 clusters (c-0).');
   });
@@ -126,8 +126,8 @@ describe('clusters that are too old for the policy', () => {
     const assuming = (minor: number): PolicyFacts => ({
       clusters: [policyCluster(deployment('unknown'), undefined, { major: 1, minor })],
     });
-    expect(judge(FROM_1_36, assuming(34)).warnings).toHaveLength(1);
-    expect(judge(FROM_1_36, assuming(36)).warnings).toEqual([]);
+    expect(validate(FROM_1_36, assuming(34)).warnings).toHaveLength(1);
+    expect(validate(FROM_1_36, assuming(36)).warnings).toEqual([]);
   });
 });
 
@@ -138,7 +138,7 @@ describe('a huge policy', () => {
     ['users', { rules: [{ level: 'None', users: Array(MAX_VALUES).fill('a') }] }],
     ['fields', Object.fromEntries(Array.from({ length: 250_000 }, (_, i) => [`k${i}`, 1]))],
   ])('is refused with the limit: %s', (_, policy) => {
-    expect(judge(policy)).toMatchObject({
+    expect(validate(policy)).toMatchObject({
       allowed: false,
       message: expect.stringContaining(`more than ${MAX_VALUES} fields and list entries`) as string,
     });
@@ -146,14 +146,14 @@ describe('a huge policy', () => {
 
   test('is accepted with a warning if only its number of rules is high', () => {
     const rules = Array.from({ length: MAX_RULES_WITHOUT_WARNING + 1 }, () => ({ level: 'None' }));
-    expect(judge({ rules }).warnings).toEqual([
+    expect(validate({ rules }).warnings).toEqual([
       expect.stringContaining(`policy: ${MAX_RULES_WITHOUT_WARNING + 1} rules slow down`),
     ]);
-    expect(judge({ rules: rules.slice(1) }).warnings).toEqual([]);
+    expect(validate({ rules: rules.slice(1) }).warnings).toEqual([]);
   });
 
   test('with thousands of mistakes is refused with one short message', () => {
-    const { allowed, message } = judge({ rules: Array(9_000).fill({ levl: 'None' }) });
+    const { allowed, message } = validate({ rules: Array(9_000).fill({ levl: 'None' }) });
     expect(allowed).toBe(false);
     expect(message?.length).toBeLessThanOrEqual(4096);
     expect(message).toMatch(/; and more\.$/);
@@ -166,7 +166,7 @@ describe('findings of lint', () => {
   const users = (count: number) => Array.from({ length: count }, (_, i) => `user-${i}`);
 
   test('are warnings, in the words of the lint command', () => {
-    const { allowed, warnings } = judge(UNSEEN, LINT);
+    const { allowed, warnings } = validate(UNSEEN, LINT);
     expect(allowed).toBe(true);
     expect(warnings).toContainEqual(
       'AP011 rule 1: rule 2 never matches, because this rule already matches every request',
@@ -179,7 +179,7 @@ describe('findings of lint', () => {
       { level: 'None', resources: [{ group: 'core', resources: ['pods'] }] },
       { level: 'Metadata' },
     ];
-    const { allowed, warnings } = judge({ rules }, LINT);
+    const { allowed, warnings } = validate({ rules }, LINT);
     expect(allowed).toBe(true);
     expect(warnings.filter((one) => one.includes('"core"'))).toEqual([
       'rule 1, resources[0].group: no API group is called "core", so this matches no request (did you mean ""?)',
@@ -188,10 +188,10 @@ describe('findings of lint', () => {
 
   test('impossible names: one warning each, but not more than ten', () => {
     const rules = (verbs: string[]) => ({ rules: [{ level: 'None', verbs }, { level: 'Metadata' }] });
-    expect(judge(rules(['“get”']), LINT).warnings.filter((one) => one.includes('“get”'))).toEqual([
+    expect(validate(rules(['“get”']), LINT).warnings.filter((one) => one.includes('“get”'))).toEqual([
       'rule 1, verbs[0]: no verb is called "“get”", because of the typographic quote “ (U+201C) (did you mean "get"?)',
     ]);
-    const { warnings } = judge(rules(Array<string>(12).fill('“get”')));
+    const { warnings } = validate(rules(Array<string>(12).fill('“get”')));
     expect(warnings).toHaveLength(11);
     expect(warnings[10]).toBe('and 2 more. Run kubectl audit-policy lint to see all');
   });
@@ -201,16 +201,16 @@ describe('findings of lint', () => {
     (rule) => {
       const policy = { rules: [{ level: 'None', ...rule }, { level: 'Metadata' }] };
       const isAboutIt = (warning: string) => /GET|Pods/.test(warning);
-      expect(judge(policy).warnings).toEqual([expect.stringContaining('because of the capital letter')]);
-      expect(judge(policy, LINT).warnings.filter(isAboutIt)).toEqual(judge(policy).warnings);
+      expect(validate(policy).warnings).toEqual([expect.stringContaining('because of the capital letter')]);
+      expect(validate(policy, LINT).warnings.filter(isAboutIt)).toEqual(validate(policy).warnings);
     },
   );
 
-  test('are reported only if lint is switched on', () => expect(judge(UNSEEN).warnings).toEqual([]));
+  test('are reported only if lint is switched on', () => expect(validate(UNSEEN).warnings).toEqual([]));
 
   test('give at most five warnings, after the warnings of the webhook itself', () => {
     const bad = { kind: 'Policy', rules: Array(20).fill({ level: 'Request', verbs: ['edit'] }) };
-    const { warnings } = judge(bad, LINT);
+    const { warnings } = validate(bad, LINT);
     expect(warnings).toHaveLength(6);
     expect(warnings[0]).toContain('kind is ignored');
     expect(warnings.slice(1).every((warning) => warning.length <= 256)).toBe(true);
@@ -218,14 +218,14 @@ describe('findings of lint', () => {
   });
 
   test('are not reported again if validation has reported the same', () => {
-    expect(judge({ kind: 'Policy', ...GOOD }, LINT).warnings.join()).not.toContain('AP001');
+    expect(validate({ kind: 'Policy', ...GOOD }, LINT).warnings.join()).not.toContain('AP001');
   });
 
   test('depend on the profile', () => {
     const cis = { ...LINT, lint: { profiles: ['cis'] } } satisfies PolicyFacts;
     const bodies = { rules: [{ level: 'Request', resources: [{ resources: ['configmaps'] }] }] };
-    expect(judge(bodies, cis).warnings.join()).toContain('AP021');
-    expect(judge(bodies, LINT).warnings.join()).not.toContain('AP021');
+    expect(validate(bodies, cis).warnings.join()).toContain('AP021');
+    expect(validate(bodies, LINT).warnings.join()).not.toContain('AP021');
   });
 
   test('are skipped when only labels change, or when the object is being deleted', () => {
@@ -242,7 +242,7 @@ describe('findings of lint', () => {
     ['entries', users(MAX_LINTED_VALUES)],
     ['bytes', Array<string>(300).fill('a'.repeat(1000))],
   ])('are skipped for a policy with too many %s, with a warning', (_, many) => {
-    expect(judge({ rules: [{ level: 'Request', verbs: ['edit'], users: many }] }, LINT).warnings).toEqual([
+    expect(validate({ rules: [{ level: 'Request', verbs: ['edit'], users: many }] }, LINT).warnings).toEqual([
       expect.stringContaining(
         `lint: skipped, because the policy has more than ${MAX_LINTED_VALUES} fields and list entries, or ${MAX_LINTED_BYTES} bytes`,
       ),
@@ -254,7 +254,7 @@ describe('findings of lint', () => {
       level: i % 2 ? 'None' : 'Metadata',
       users: [`u-${i}`],
     }));
-    const { warnings } = judge({ rules }, LINT);
+    const { warnings } = validate({ rules }, LINT);
     expect(warnings.at(-1)).toMatch(/^not checked, because it would delay the request: .*AP011/);
     expect(warnings.length).toBeLessThanOrEqual(5);
   });

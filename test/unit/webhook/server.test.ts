@@ -7,7 +7,7 @@ import { freePorts } from '../../control-plane/ports.ts';
 import { createLogger } from '../../../src/observability/logger.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { MAX_BODY_BYTES, WebhookServer } from '../../../src/webhook/server.ts';
-import { localJudge } from '../../../src/webhook/judge.ts';
+import { localValidator } from '../../../src/webhook/validator.ts';
 import type { Reviewer } from '../../../src/webhook/reviewers.ts';
 import { allow } from '../../../src/webhook/review.ts';
 import { createAuthority } from '../../support/certificates.ts';
@@ -38,7 +38,7 @@ async function start(requestTimeoutMs = 60_000): Promise<void> {
     logger: createLogger('silent'),
     requestTimeoutMs,
     maxConnections: MAX_CONNECTIONS,
-    judge: localJudge,
+    validator: localValidator,
     reviewers: new Map([['/validate', { kind: 'g/K', review: (each, body) => reviewer(each, body) }]]),
   });
   await server.listen();
@@ -275,7 +275,7 @@ test('an address in use is an error', async () => {
     port,
     clock: systemClock,
     logger: createLogger('silent'),
-    judge: localJudge,
+    validator: localValidator,
     reviewers: new Map(),
   });
   await expect(second.listen()).rejects.toThrow('EADDRINUSE');

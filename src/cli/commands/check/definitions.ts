@@ -96,14 +96,14 @@ async function checkDefinition(
   });
   try {
     const raw = await findDefinition(client, kind);
-    return raw === undefined ? absent() : judge(raw, kind, check);
+    return raw === undefined ? absent() : evaluate(raw, kind, check);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     if (!(await isServed(client, kind))) return absent();
     return {
       isServed: true,
       finding: {
-        ...ok(check, `CRD ${name}: served (you have no right to see its owner)`),
+        ...ok(check, `CRD ${name}: served (you have no permission to see its owner)`),
         // For the other kinds only the owner is unknown.
         ...(kind === kinds.CLUSTER_DEPLOYMENTS ? { unseen: 'aside' as const } : {}),
       },
@@ -111,7 +111,7 @@ async function checkDefinition(
   }
 }
 
-function judge(raw: unknown, kind: kinds.Resource, check: string): Definition {
+function evaluate(raw: unknown, kind: kinds.Resource, check: string): Definition {
   const { served, keepsAuditPolicy } = readCrd(raw, kind);
   const name = kinds.crdName(kind);
   const whose = [formOf(raw, kind), ownerOf(raw)].filter((word) => word !== undefined).join(', ');
@@ -173,10 +173,10 @@ function ownerOf(raw: unknown): string {
 
 const CHECK = 'kcm';
 
-/** These versions lack a right, and stop at the first policy that is cleared. */
+/** These versions lack a permission, and stop at the first policy that is cleared. */
 const CANNOT_CLEAR = /^v?1\.11\.[0-4]$/;
 const CLEAR_FAULT =
-  'comes without the right to delete ConfigMaps. So it cannot clear a policy, and then applies no further change of that cluster. Upgrade KCM to 1.12, or grant the right: see "kubectl audit-policy docs operations"';
+  'comes without the permission to delete ConfigMaps. So it cannot clear a policy, and then applies no further change of that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations"';
 
 /** Reports KCM's version: the Management names a Release, which has the version. */
 export async function checkKcm(client: KubeClient, { hasManagements }: Definitions): Promise<Finding> {

@@ -4,10 +4,10 @@ import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
 export interface Finding {
   /** A stable name: `crd/clusterdeployments.k0rdent.mirantis.com`, `webhook`, `rbac`. */
   check: string;
-  /** `info`: optional parts that are missing, and checks that the user has no right for. */
+  /** `info`: optional parts that are missing, and checks that the user has no permission for. */
   status: 'ok' | 'failed' | 'info';
   message: string;
-  /** The user has no right for this check. With `aside` the other checks are sufficient. */
+  /** The user has no permission for this check. With `aside` the other checks are sufficient. */
   unseen?: 'matters' | 'aside';
 }
 

@@ -92,7 +92,7 @@ export class Releaser {
     }
   }
 
-  /** Reads one cluster anew from the API server. */
+  /** Reads one cluster again from the API server. */
   async #refresh(key: string): Promise<ClusterDeployment | undefined> {
     const { fleet, signal } = this.#options;
     const { cache, session } = fleet;
@@ -106,7 +106,7 @@ export class Releaser {
     return now;
   }
 
-  /** Sends writes up to the first that fails. After a conflict the cluster is planned anew. */
+  /** Sends writes up to the first that fails. After a conflict the cluster is planned again. */
   async #send(
     actions: readonly Action[],
     deployment: ClusterDeployment,
@@ -126,7 +126,7 @@ export class Releaser {
     return { isWhole: true };
   }
 
-  /** Removes the outdated condition. Without the right to do so, the release is complete all the same. */
+  /** Removes the outdated condition. Without the permission to do so, the release is complete all the same. */
   async #finish(observed: Observed, note = 'released'): Promise<Outcome> {
     const { fleet, signal } = this.#options;
     const { client, clock } = fleet.session;

@@ -77,7 +77,7 @@ export function addRelease(program: Command, io: Io, finish: Finish): void {
           .argParser(parseCount(1))
           .default(10),
       )
-      .option('--operator-stopped', 'assume that no operator runs, if you have no right to check'),
+      .option('--operator-stopped', 'assume that no operator runs, if you have no permission to check'),
   )
     .addHelpText('after', help(io.programName))
     .action(async (names: string[], options: Options) => {

@@ -79,7 +79,7 @@ test('a new rollout records the health and the release from before its write', (
         { hash: FIX, state: 'rolling' },
         { hash: NEW, state: 'done' },
       ],
-      stateBefore: 'well',
+      stateBefore: 'healthy',
       before: { uid: 'hr-uid', generation: 2 },
       release: { version: 2, digest: 'new' },
     },
@@ -97,7 +97,7 @@ test('a reference that another writer removed is written again under the same re
     {
       type: 'PatchConfigMap',
       changes: [{ hash: NEW, state: 'rolling' }, { hash: OLD }],
-      stateBefore: 'well',
+      stateBefore: 'healthy',
       reverts: { count: 1 },
     },
     { type: 'SetPolicyRef', hash: NEW },

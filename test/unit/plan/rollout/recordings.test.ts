@@ -36,7 +36,7 @@ function replay(recording: string, name: string, shape: Shape, untilSeconds: num
   const result: Replay = { phases: [], messages: [] };
 
   const evaluate = (seconds: number) => {
-    const { changes, isVerified, stateBefore = 'well' } = record;
+    const { changes, isVerified, stateBefore = 'healthy' } = record;
     const stored = { ...configMap, changes, stateBefore, verified: isVerified ? recorded.values : '' };
     const observed: Observed = {
       now: NOW + seconds * 1000,

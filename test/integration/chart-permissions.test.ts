@@ -1,25 +1,25 @@
 import { set, template, type Manifest } from '../support/chart.ts';
 import { configObjects } from '../support/install-rbac.ts';
 import { asRecord, dig } from '../support/json.ts';
-import { describeRight, grantedTo } from '../support/rights.ts';
+import { describePermission, grantedTo } from '../support/permissions.ts';
 
 const NAME = 'audit-policy-operator';
-/** Returns the rights that the chart grants to the operator with these values. */
+/** Returns the permissions that the chart grants to the operator with these values. */
 const granted = async (values: Record<string, string | number | boolean> = {}): Promise<string[]> =>
   grantedTo(NAME, await template(set(values)))
-    .map(describeRight)
+    .map(describePermission)
     .sort();
-const about = (rights: string[], ...resources: string[]) =>
-  rights.filter((right) => resources.some((resource) => right.split(' ')[1]?.split('.')[0] === resource));
+const about = (permissions: string[], ...resources: string[]) =>
+  permissions.filter((right) => resources.some((resource) => right.split(' ')[1]?.split('.')[0] === resource));
 
 const WEBHOOKS = 'validatingwebhookconfigurations';
 
-test('by default the operator has the rights of config/rbac', async () => {
-  const rights = await granted();
-  expect(rights.length).toBeGreaterThan(30);
-  expect(rights).toEqual(
+test('by default the operator has the permissions of config/rbac', async () => {
+  const permissions = await granted();
+  expect(permissions.length).toBeGreaterThan(30);
+  expect(permissions).toEqual(
     grantedTo(NAME, await configObjects('rbac'))
-      .map(describeRight)
+      .map(describePermission)
       .sort(),
   );
 });
@@ -41,19 +41,19 @@ test('with its own certificates the operator may patch one Secret and one webhoo
   ]);
 });
 
-test('with cert-manager the operator has no right to Secrets or webhook configurations', async () => {
-  const rights = await granted({ 'webhook.certManager.enabled': true });
-  expect(about(rights, 'secrets', WEBHOOKS)).toEqual([]);
-  expect(about(rights, 'namespaces')).toEqual(['get namespaces']);
+test('with cert-manager the operator has no permission to Secrets or webhook configurations', async () => {
+  const permissions = await granted({ 'webhook.certManager.enabled': true });
+  expect(about(permissions, 'secrets', WEBHOOKS)).toEqual([]);
+  expect(about(permissions, 'namespaces')).toEqual(['get namespaces']);
 });
 
-test('without webhooks the operator has no right to Secrets, webhook configurations or namespaces', async () => {
-  const rights = await granted({ 'webhook.enabled': false });
-  expect(about(rights, 'secrets', WEBHOOKS, 'namespaces')).toEqual([]);
-  expect(about(rights, 'leases').length).toBeGreaterThan(0);
+test('without webhooks the operator has no permission to Secrets, webhook configurations or namespaces', async () => {
+  const permissions = await granted({ 'webhook.enabled': false });
+  expect(about(permissions, 'secrets', WEBHOOKS, 'namespaces')).toEqual([]);
+  expect(about(permissions, 'leases').length).toBeGreaterThan(0);
 });
 
-test('without leader election the operator has no right to Leases', async () => {
+test('without leader election the operator has no permission to Leases', async () => {
   expect(about(await granted({ 'leaderElection.enabled': false, replicaCount: 1 }), 'leases')).toEqual([]);
 });
 

@@ -1,6 +1,6 @@
 import type { Worker } from 'node:worker_threads';
 import type { Clock, Timer } from '../runtime/clock.ts';
-import type { Judge, JudgeTask } from './judge.ts';
+import type { Validator, ValidatorTask } from './validator.ts';
 import type { PolicyFacts } from './policy.ts';
 import type { AdmissionResponse, RequestSummary } from './review.ts';
 
@@ -9,17 +9,17 @@ const MAX_WAITING = 16;
 /** The API server waits ten seconds for the check of a policy. */
 const DEADLINE_MS = 5_000;
 
-/** A request that could not be judged. The message is meant for its author. */
-export class NotJudged extends Error {
-  override readonly name: string = 'NotJudged';
+/** A request that could not be validated. The message is meant for its author. */
+export class NotValidated extends Error {
+  override readonly name: string = 'NotValidated';
 }
 
 /** The caller may try again at once, and many may do so. */
-export class TooManyWaiting extends NotJudged {
+export class TooManyWaiting extends NotValidated {
   override readonly message = 'webhook: too many objects wait for their check. Try again.';
 }
 
-export interface JudgeThreadOptions {
+export interface ValidatorThreadOptions {
   startThread: () => Worker;
   clock: Clock;
   /** Limits the work on one request. Default 5,000. */
@@ -27,23 +27,23 @@ export interface JudgeThreadOptions {
 }
 
 interface Waiting {
-  task: JudgeTask;
+  task: ValidatorTask;
   settle: (answer: unknown) => void;
   refuse: (error: Error) => void;
 }
 
 /**
- * Judges requests in a thread of its own, one at a time, so that no request delays the lease or a delivery.
+ * Validates requests in a thread of its own, one at a time, so that no request delays the lease or a delivery.
  * The thread is replaced if it crashes, runs out of memory, or takes too long.
  */
-export class JudgeThread implements Judge {
-  readonly #options: JudgeThreadOptions;
+export class ValidatorThread implements Validator {
+  readonly #options: ValidatorThreadOptions;
   readonly #waiting: Waiting[] = [];
   #current: Waiting | undefined;
   #deadline: Timer | undefined;
   #worker: Worker | undefined;
 
-  constructor(options: JudgeThreadOptions) {
+  constructor(options: ValidatorThreadOptions) {
     this.#options = options;
   }
 
@@ -66,7 +66,7 @@ export class JudgeThread implements Judge {
     await worker?.terminate();
   }
 
-  #ask(task: JudgeTask, enqueue: (waiting: Waiting) => void): Promise<unknown> {
+  #ask(task: ValidatorTask, enqueue: (waiting: Waiting) => void): Promise<unknown> {
     return new Promise((settle, refuse) => {
       enqueue({ task, settle, refuse });
       if (this.#current === undefined) this.#next();
@@ -85,8 +85,8 @@ export class JudgeThread implements Judge {
       return;
     }
     const { clock, deadlineMs = DEADLINE_MS } = this.#options;
-    const late = `took longer than ${deadlineMs / 1000} seconds`;
-    this.#deadline = clock.setTimeout(() => this.#replace(worker, late), deadlineMs);
+    const problem = `took longer than ${deadlineMs / 1000} seconds`;
+    this.#deadline = clock.setTimeout(() => this.#replace(worker, problem), deadlineMs);
     worker.postMessage(this.#current.task);
   }
 
@@ -105,7 +105,7 @@ export class JudgeThread implements Judge {
     this.#worker = undefined;
     void worker.terminate();
     this.#end(({ refuse }) =>
-      refuse(new NotJudged(`webhook: the check of the object ${problem}. Shorten the object.`, { cause })),
+      refuse(new NotValidated(`webhook: the check of the object ${problem}. Shorten the object.`, { cause })),
     );
   }
 

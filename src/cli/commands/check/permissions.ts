@@ -26,18 +26,18 @@ interface Question {
   name?: string;
 }
 
-export interface RightsOptions {
+export interface PermissionsOptions {
   /** The operator's ServiceAccount. */
   account: Account;
-  /** The ServiceAccount that runs this command, if any: it may always ask for its own rights. */
+  /** The ServiceAccount that runs this command, if any: it may always ask for its own permissions. */
   self: Account | undefined;
   operator: OperatorPlace;
   /** The namespaces that the operator works in; all when empty. */
   namespaces: readonly string[];
 }
 
-/** Checks the rights of the operator's ServiceAccount. */
-export async function checkRights(client: KubeClient, options: RightsOptions): Promise<Finding> {
+/** Checks the permissions of the operator's ServiceAccount. */
+export async function checkPermissions(client: KubeClient, options: PermissionsOptions): Promise<Finding> {
   const { account, self } = options;
   const isSelf = self?.namespace === account.namespace && self.name === account.name;
   const title = `ServiceAccount ${account.namespace}/${account.name}`;
@@ -52,26 +52,26 @@ export async function checkRights(client: KubeClient, options: RightsOptions): P
       answers.every(({ question, isAllowed }) => question.namespace !== namespace || !isAllowed);
     const locked = options.namespaces.filter(isLocked);
     const missing = [
-      ...locked.map((namespace) => `all rights in namespace "${namespace}", so its clusters wait`),
+      ...locked.map((namespace) => `all permissions in namespace "${namespace}", so its clusters wait`),
       ...answers
         .filter(({ question, isAllowed }) => !isAllowed && !locked.includes(question.namespace ?? ''))
-        .map(({ question }) => describeRight(question)),
+        .map(({ question }) => describePermission(question)),
     ];
     if (missing.length === 0)
-      return ok(CHECK, `${title}: has all ${answers.length} rights that the operator needs`);
+      return ok(CHECK, `${title}: has all ${answers.length} permissions that the operator needs`);
     if (answers.every(({ isAllowed }) => !isAllowed))
       return failed(
         CHECK,
-        `${title}: has none of the rights that the operator needs. Install the operator, or use --operator-name`,
+        `${title}: has none of the permissions that the operator needs. Install the operator, or use --operator-name`,
       );
     return failed(CHECK, `${title}: lacks ${missing.join(', ')}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return unseen(CHECK, `${title}: not checked, because you have no right. ${error.message}`, 'matters');
+    return unseen(CHECK, `${title}: not checked, because you have no permission. ${error.message}`, 'matters');
   }
 }
 
-function questions({ namespaces, operator }: RightsOptions): Question[] {
+function questions({ namespaces, operator }: PermissionsOptions): Question[] {
   const places = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
   const work = WORK_PERMISSIONS.flatMap((permission) =>
     questionsOf(permission).flatMap((question) => places.map((place) => ({ ...question, ...place }))),
@@ -131,14 +131,14 @@ function subjectOf({ namespace, name }: Account): object {
   return withImpliedGroups(`system:serviceaccount:${namespace}:${name}`, []);
 }
 
-function describeRight({ verb, resource, subresource, name, namespace }: Question): string {
+function describePermission({ verb, resource, subresource, name, namespace }: Question): string {
   const thing = subresource === undefined ? resource : `${resource}/${subresource}`;
   const which = name === undefined ? '' : ` "${name}"`;
   const where = namespace === undefined ? '' : ` in namespace "${namespace}"`;
   return `${verb} ${thing}${which}${where}`;
 }
 
-/** A right that the operator needs, as RBAC has it. */
+/** A permission that the operator needs, as RBAC has it. */
 export interface Permission {
   kind: kinds.Resource;
   subresource?: string;
@@ -146,7 +146,7 @@ export interface Permission {
 }
 
 /**
- * The rights that the operator needs in each namespace where it works. A test compares them, and those below, with `config/rbac`.
+ * The permissions that the operator needs in each namespace where it works. A test compares them, and those below, with `config/rbac`.
  */
 export const WORK_PERMISSIONS: readonly Permission[] = [
   { kind: kinds.CLUSTER_AUDIT_POLICIES, verbs: ['get', 'list', 'watch'] },
@@ -164,14 +164,14 @@ export const WORK_PERMISSIONS: readonly Permission[] = [
   { kind: kinds.EVENTS, verbs: ['create', 'patch'] },
 ];
 
-/** The rights on certain CustomResourceDefinitions, which show the schema of a kind, and whether KCM is installed. */
+/** The permissions on certain CustomResourceDefinitions, which show the schema of a kind, and whether KCM is installed. */
 export const DEFINITION_PERMISSIONS = {
   kind: kinds.CUSTOM_RESOURCE_DEFINITIONS,
   names: WATCHED_DEFINITIONS.map(kinds.crdName),
   verbs: ['list', 'watch'],
 } satisfies Permission & { names: string[] };
 
-/** The rights in the operator's own namespace, on the Lease that names the leader. Only `create` is for any name. */
+/** The permissions in the operator's own namespace, on the Lease that names the leader. Only `create` is for any name. */
 export const LEASE_PERMISSION: Permission = {
   kind: kinds.LEASES,
   verbs: ['get', 'watch', 'update', 'create'],

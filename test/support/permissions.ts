@@ -1,24 +1,24 @@
 import { asArray, asRecord, asString, dig } from './json.ts';
 
-/** A right as RBAC grants it: one verb on one resource, or only on the object of one name. */
-export interface Right {
+/** A permission as RBAC grants it: one verb on one resource, or only on the object of one name. */
+export interface Permission {
   verb: string;
   /** API group; empty for core. */
   group: string;
   /** The resource with its subresource: `clusterdeployments/status`. */
   resource: string;
-  /** The name of the only object to which the right applies. */
+  /** The name of the only object to which the permission applies. */
   name?: string;
 }
 
 /** A request that a user has made, according to the API server's audit log. */
-export interface MadeRequest extends Right {
+export interface MadeRequest extends Permission {
   code: number;
   message: string;
 }
 
-/** Returns all rights that the bindings among these objects grant to one subject, one by one. */
-export function grantedTo(account: string, objects: readonly Record<string, unknown>[]): Right[] {
+/** Returns all permissions that the bindings among these objects grant to one subject, one by one. */
+export function grantedTo(account: string, objects: readonly Record<string, unknown>[]): Permission[] {
   const bound = objects
     .filter(({ subjects }) => Array.isArray(subjects) && subjects.some((one) => dig(one, 'name') === account))
     .map(({ roleRef }) => `${String(dig(roleRef, 'kind'))}/${String(dig(roleRef, 'name'))}`);
@@ -44,23 +44,23 @@ export function grantedTo(account: string, objects: readonly Record<string, unkn
     });
 }
 
-/** Returns the rights that no request has used, each as a line. */
-export function unused(rights: readonly Right[], requests: readonly MadeRequest[]): string[] {
-  return rights
+/** Returns the permissions that no request has used, each as a line. */
+export function unused(permissions: readonly Permission[], requests: readonly MadeRequest[]): string[] {
+  return permissions
     .filter(
-      (right) =>
+      (permission) =>
         !requests.some(
           ({ verb, group, resource, name }) =>
-            verb === right.verb &&
-            group === right.group &&
-            resource === right.resource &&
-            (right.name === undefined || name === right.name),
+            verb === permission.verb &&
+            group === permission.group &&
+            resource === permission.resource &&
+            (permission.name === undefined || name === permission.name),
         ),
     )
-    .map(describeRight);
+    .map(describePermission);
 }
 
-export function describeRight({ verb, group, resource, name }: Right): string {
+export function describePermission({ verb, group, resource, name }: Permission): string {
   return `${verb} ${resource}${group === '' ? '' : `.${group}`}${name === undefined ? '' : ` ${name}`}`;
 }
 

@@ -4,36 +4,36 @@ import { admitPolicy, type PolicyFacts } from './policy.ts';
 import { type AdmissionResponse, type RequestSummary, readReview, summarizeRequest } from './review.ts';
 
 /** Does the work whose duration depends on what a caller sent. */
-export interface Judge {
+export interface Validator {
   /** Returns undefined if the body is not an AdmissionReview of v1. */
   read(body: Buffer): Promise<RequestSummary | undefined>;
   /** @param body of a request that `read` has understood */
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<AdmissionResponse>;
 }
 
-/** A task of the thread. With facts it is to judge a policy, without them to read the request. */
-export interface JudgeTask {
+/** A task of the thread. With facts it is to validate a policy, without them to read the request. */
+export interface ValidatorTask {
   body: Uint8Array;
   facts?: PolicyFacts;
 }
 
-/** Tells a thread of the program to judge requests. */
-export interface JudgeThreadTask {
-  kind: 'judge';
+/** Tells a thread of the program to validate requests. */
+export interface ValidatorThreadTask {
+  kind: 'validator';
 }
 
 /** Answers tasks in a thread. */
-export function serveJudge(port: MessagePort): void {
-  port.on('message', (task: JudgeTask) => port.postMessage(judge(task)));
+export function serveValidator(port: MessagePort): void {
+  port.on('message', (task: ValidatorTask) => port.postMessage(validate(task)));
 }
 
-/** Judges in the thread of the caller. */
-export const localJudge: Judge = {
-  read: (body) => Promise.resolve(judge({ body }) as RequestSummary | undefined),
-  admitPolicy: (body, facts) => Promise.resolve(judge({ body, facts }) as AdmissionResponse),
+/** Validates in the thread of the caller. */
+export const localValidator: Validator = {
+  read: (body) => Promise.resolve(validate({ body }) as RequestSummary | undefined),
+  admitPolicy: (body, facts) => Promise.resolve(validate({ body, facts }) as AdmissionResponse),
 };
 
-function judge({ body, facts }: JudgeTask): RequestSummary | AdmissionResponse | undefined {
+function validate({ body, facts }: ValidatorTask): RequestSummary | AdmissionResponse | undefined {
   const request = readReview(parse(body));
   if (request === undefined) return undefined;
   return facts === undefined ? summarizeRequest(request) : admitPolicy(request, facts);
