@@ -17,7 +17,7 @@ export function findKuberc(
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
   if (path !== undefined) return path;
-  if (env.KUBERC === 'off' || env.KUBECTL_KUBERC === 'false') return undefined;
+  if (env.KUBERC === 'off') return undefined;
   if (env.KUBERC) return env.KUBERC;
   const usual = env.HOME === undefined ? undefined : join(env.HOME, '.kube', 'kuberc');
   return usual !== undefined && existsSync(usual) ? usual : undefined;

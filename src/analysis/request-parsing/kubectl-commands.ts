@@ -161,8 +161,12 @@ function create(line: KubectlCommand): Step[] {
 }
 
 function apply(line: KubectlCommand): Step[] {
-  if (['view-last-applied', 'edit-last-applied', 'set-last-applied'].includes(line.args[0] ?? ''))
-    throw new UnclearRequest(`unknown command: kubectl apply ${line.args[0] ?? ''}`);
+  const [what, ...args] = line.args;
+  const named = { ...line, args };
+  if (what === 'view-last-applied')
+    return targets(named).map((one) => step(line, one.name === '' ? 'list' : 'get', one));
+  if (what === 'edit-last-applied' || what === 'set-last-applied')
+    return forEachTarget(named, (one) => getAndPatch(line, one));
   return targets(line).flatMap((one) => {
     if (isOn(line, 'server-side')) return [step(line, 'patch', one)];
     return getAndApply(line, one);
@@ -319,7 +323,34 @@ function auth(line: KubectlCommand): Step[] {
         collection(isOn(line, 'list') ? 'selfsubjectrulesreviews' : 'selfsubjectaccessreviews'),
       ),
     ];
-  throw new UnclearRequest(`unknown command: kubectl auth ${what ?? ''}. Use can-i or whoami`);
+  if (what === 'reconcile') return reconcileRbac(line);
+  throw new UnclearRequest(`unknown command: kubectl auth ${what ?? ''}. Use can-i, reconcile or whoami`);
+}
+
+/** Handles `auth reconcile`, which ignores all objects but roles and their bindings. */
+function reconcileRbac(line: KubectlCommand): Step[] {
+  if (!line.flags.has('filename') && !line.flags.has('kustomize'))
+    throw new UnclearRequest('kubectl auth reconcile needs the roles and bindings. Name them by -f FILE');
+  const objects = targets(line).filter(({ resource }) => resource.group === 'rbac.authorization.k8s.io');
+  return objects.flatMap((one) => {
+    const read = prerequisite(line, 'get', one);
+    const namespace = { ...collection('namespaces'), name: read.target.namespace };
+    const isBinding = one.resource.resource.endsWith('bindings');
+    const ensuresNamespace = one.resource.isNamespaced && line.flags.get('dry-run')?.at(-1) !== 'client';
+    return [
+      read,
+      // The roleRef of a binding is immutable.
+      ...(isBinding ? [step(line, 'delete', one, { note: 'if the binding names another role' })] : []),
+      ...(ensuresNamespace
+        ? [
+            prerequisite(line, 'get', namespace, 'before the object is created'),
+            prerequisite(line, 'create', collection('namespaces'), 'if the namespace does not exist'),
+          ]
+        : []),
+      step(line, 'create', one, { note: 'if the object does not exist, or was just deleted' }),
+      step(line, 'update', one, { note: 'if the object exists and differs' }),
+    ];
+  });
 }
 
 function rollout(line: KubectlCommand): Step[] {

@@ -38,7 +38,7 @@ const SWITCHES = new Set(
      leave-stdin-open replace append-hash help no-prune all-pods allow-missing-template-keys arguments-only cached command
      global-default ignore-errors insecure-skip-tls-verify-backend keep-annotations keep-init-containers keep-labels keep-readiness
      keep-startup openapi-patch output-patch privileged resolve same-node server-print show-capacity show-secrets show-swap
-     use-protocol-buffers`,
+     use-protocol-buffers remove-extra-permissions remove-extra-subjects`,
   ),
 );
 

@@ -71,9 +71,9 @@ describe('the credential program runs', () => {
     expect(existsSync(trace)).toBe(true);
   });
 
-  test.each([{ KUBERC: 'off' }, { KUBECTL_KUBERC: 'false' }])('with %j', async (env) => {
+  test('with KUBERC=off', async () => {
     writeFileSync(kuberc, DENY_ALL);
-    expect(await login(env)).toBe('Bearer of-the-program');
+    expect(await login({ KUBERC: 'off' })).toBe('Bearer of-the-program');
   });
 });
 
@@ -90,6 +90,12 @@ describe('the credential program does not run', () => {
     writeFileSync(kuberc, content);
     await expect(login()).rejects.toThrow(message);
     await expect(login({}, 'old')).rejects.toThrow(message);
+    expect(existsSync(trace)).toBe(false);
+  });
+
+  test('with KUBECTL_KUBERC=false, which kubectl 1.38 no longer knows', async () => {
+    writeFileSync(kuberc, DENY_ALL);
+    await expect(login({ KUBECTL_KUBERC: 'false' })).rejects.toThrow('DenyAll');
     expect(existsSync(trace)).toBe(false);
   });
 

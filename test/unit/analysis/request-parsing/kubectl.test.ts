@@ -98,6 +98,10 @@ const SEEN: [line: string, requests: string[]][] = [
   ['kubectl auth can-i get pods', ['create selfsubjectaccessreviews.authorization.k8s.io - -']],
   ['kubectl auth can-i --list', ['create selfsubjectrulesreviews.authorization.k8s.io - -']],
   ['kubectl auth whoami', ['create selfsubjectreviews.authentication.k8s.io - -']],
+  ['kubectl apply view-last-applied cm cm1', ['get configmaps default cm1']],
+  ['kubectl apply view-last-applied cm --all', ['list configmaps default -']],
+  ['kubectl apply edit-last-applied cm/cm1', ['get configmaps default cm1 ?', 'patch configmaps default cm1']],
+  ['kubectl apply set-last-applied -f cm.yaml', ['get configmaps default cm1 ?', 'patch configmaps default cm1']],
   ['kubectl create token default', ['create serviceaccounts/token default default']],
   ['kubectl create namespace x', ['create namespaces - -']],
   ['kubectl create secret generic s --from-literal=a=b', ['create secrets default -']],
@@ -238,6 +242,31 @@ test.each<[string, string[]]>([
   expect(steps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
 });
 
+test('auth reconcile has the requests that kubectl 1.36.3 sent for missing, changed and rebound objects', () => {
+  const apiVersion = 'rbac.authorization.k8s.io/v1';
+  const objects = [
+    { apiVersion, kind: 'RoleBinding', name: 'rb', namespace: 'b' },
+    { apiVersion, kind: 'ClusterRole', name: 'cr' },
+    ...OBJECTS,
+  ];
+  const requests = (flag: string): string[] =>
+    steps(`kubectl auth reconcile -f rbac.yaml ${flag}`, objects).map((one) =>
+      one.replace('.rbac.authorization.k8s.io', ''),
+    );
+  expect(requests('--remove-extra-permissions')).toEqual([
+    'get rolebindings b rb ?',
+    'delete rolebindings b rb',
+    'get namespaces b b ?',
+    'create namespaces - - ?',
+    'create rolebindings b -',
+    'update rolebindings b rb',
+    'get clusterroles - cr ?',
+    'create clusterroles - -',
+    'update clusterroles - cr',
+  ]);
+  expect(requests('--dry-run=client')).toEqual(['get rolebindings b rb ?', 'get clusterroles - cr ?']);
+});
+
 test('objects of a file keep their own namespace, and may have a custom kind', () => {
   const objects = [
     { apiVersion: 'example.com/v1', kind: 'Policy', name: 'p', namespace: 'a' },
@@ -291,7 +320,8 @@ test.each([
   ['kubectl apply -f x.yaml', 'explain cannot read these files'],
   ['kubectl exec', 'no pod given'],
   ['kubectl cp a b', 'kubectl cp needs a file in a pod'],
-  ['kubectl auth reconcile', 'unknown command: kubectl auth reconcile'],
+  ['kubectl auth frob', 'unknown command: kubectl auth frob'],
+  ['kubectl auth reconcile', 'Name them by -f FILE'],
   ['kubectl rollout frob x', 'unknown command: kubectl rollout frob'],
   ['kubectl top secrets', 'kubectl top needs pods or nodes'],
   ['kubectl run web --image=x --dry-run=client', 'kubectl run sends no request'],
