@@ -1,4 +1,5 @@
 import { checkWebhook } from '../../src/cli/commands/check/operator.ts';
+import { MAX_PROBLEMS } from '../../src/policy/problem.ts';
 import type { RawOptions, RawResponse } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, policyManifest } from '../support/fleet.ts';
@@ -6,12 +7,15 @@ import { auditPolicies, clusterDeployments, namespaces } from '../support/kinds.
 import { createTestClient } from '../support/kube-client.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { rulesOfSize } from '../support/sized-policy.ts';
-import { untilTrusted, WebhookStage, type Replica } from '../support/webhook.ts';
+import { untilTrusted, WebhookStage, type Replica, type Webhook } from '../support/webhook.ts';
 
 const REFUSED = 'the ClusterAuditPolicy is invalid: invalid audit policy provided: ';
 const BAD_RULES = [{ level: 'Metdata' }];
 const FROM_1_36 = [{ level: 'Metadata', resources: [{ group: '*' }] }];
 const MIB = 1024 * 1024;
+
+/** Sets the longest timeout that the API server allows, because some tests send a megabyte. */
+const patient = (webhook: Webhook): Webhook => ({ ...webhook, timeoutSeconds: 30 });
 
 let stage: WebhookStage;
 let replica: Replica;
@@ -23,7 +27,7 @@ beforeAll(async () => {
   // This policy is older than the webhook.
   await createPolicy('bad-already', BAD_RULES);
   // Without `matchConditions`, the API server sends the webhook every object. The webhook must not rely on this filter.
-  await stage.installWebhooks(stage.port, (webhook) => ({ ...webhook, matchConditions: [] }));
+  await stage.installWebhooks(stage.port, (webhook) => ({ ...patient(webhook), matchConditions: [] }));
   replica = stage.startReplica();
   await untilTrusted(stage, replica);
   await untilAsked();
@@ -119,9 +123,9 @@ describe('a policy that every supported kube-apiserver refuses', () => {
 
 test('a dry run is validated like a real request, and stores nothing', async () => {
   const query = { dryRun: 'All' };
-  expect((await createPolicy('rehearsed', METADATA_RULES, { query })).status).toBe(201);
-  expect((await createPolicy('rehearsed', BAD_RULES, { query })).status).toBe(422);
-  expect(await stage.api.find(auditPolicies(namespace, 'rehearsed'))).toBeUndefined();
+  expect((await createPolicy('dry-run', METADATA_RULES, { query })).status).toBe(201);
+  expect((await createPolicy('dry-run', BAD_RULES, { query })).status).toBe(422);
+  expect(await stage.api.find(auditPolicies(namespace, 'dry-run'))).toBeUndefined();
 });
 
 test('the status of a valid policy can be written', async () => {
@@ -136,8 +140,9 @@ test('a policy of 40,000 rules is refused, and the message names the limit', asy
   expect(messageOf(response)).toContain('more than 20000 fields and list entries');
 });
 
-test('a policy with thousands of mistakes is refused, and the message names the first', async () => {
-  const fields = Array.from({ length: 19_900 }, (_, i) => [`user-${i}`, 1]);
+test('a policy with more mistakes than are reported is refused, and the message names the first', async () => {
+  // Thousands would need seconds, and the API server has a timeout. test/unit/webhook/policy.test.ts sends them.
+  const fields = Array.from({ length: MAX_PROBLEMS + 1 }, (_, i) => [`user-${i}`, 1]);
   const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
   const response = await createPolicy('mistaken', rules, { query: { dryRun: 'All' } });
   expect(response.status).toBe(422);
@@ -274,7 +279,7 @@ describe('a ClusterDeployment is never refused', () => {
 describe('the shipped webhook configuration, with its match conditions', () => {
   beforeAll(async () => {
     await stage.removeWebhooks();
-    await stage.installWebhooks();
+    await stage.installWebhooks(stage.port, patient);
     await untilTrusted(stage, replica);
     await untilAsked();
   });

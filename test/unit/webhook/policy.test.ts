@@ -17,7 +17,7 @@ const FROM_1_36 = { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] 
 
 const validate = (policy: unknown, facts = FACTS) => admitPolicy(create(policyObject(policy)), facts);
 
-describe('a policy that no supported kube-apiserver takes', () => {
+describe('a policy that no supported kube-apiserver accepts', () => {
   test("is refused with exactly k0rdent's message, and a suggestion", () => {
     expect(validate(BAD)).toEqual({
       allowed: false,
@@ -27,6 +27,13 @@ describe('a policy that no supported kube-apiserver takes', () => {
         'the ClusterAuditPolicy is invalid: invalid audit policy provided: rules[0].level: Unsupported value: "Metdata": supported values: "None", "Metadata", "Request", "RequestResponse"; rules[0].level: did you mean "Metadata"?',
       warnings: [],
     });
+  });
+
+  test('thousands of mistakes: the message names the first, and says that there are more', () => {
+    const fields = Array.from({ length: MAX_VALUES - 100 }, (_, i) => [`user-${i}`, 1]);
+    const { code, message } = validate({ rules: [{ ...Object.fromEntries(fields), level: 'Metdata' }] });
+    expect(code).toBe(422);
+    expect(message).toMatch(/rule 1, user-0: unknown field, did you mean "users"\?.*; and more\./);
   });
 
   test('several mistakes: in brackets, as upstream has them', () => {
