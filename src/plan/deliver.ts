@@ -40,12 +40,12 @@ export function deliver(cluster: Delivery): Plan {
 function deliveredCondition(cluster: Delivery): ClusterCondition | 'keep' {
   const { areValuesCurrent, deployment, desired, policy, rollout } = cluster;
   const subject = `Policy "${policy.name}" (hash ${desired.hash})`;
-  const report = ({ message, reason, status }: RolloutReport) =>
+  const report = ({ isRepeated, message, reason, status }: RolloutReport) =>
     clusterCondition(
       cluster,
       status,
       reason,
-      message.endsWith(cluster.quorumWarning ?? '') ? message : sentences(message, cluster.quorumWarning),
+      isRepeated ? message : sentences(message, cluster.quorumWarning),
     );
   if (!areValuesCurrent)
     return canBeSeen(cluster)

@@ -10,7 +10,9 @@ const granted = async (values: Record<string, string | number | boolean> = {}): 
     .map(describePermission)
     .sort();
 const about = (permissions: string[], ...resources: string[]) =>
-  permissions.filter((right) => resources.some((resource) => right.split(' ')[1]?.split('.')[0] === resource));
+  permissions.filter((right) =>
+    resources.some((resource) => right.split(' ')[1]?.split('.')[0] === resource),
+  );
 
 const WEBHOOKS = 'validatingwebhookconfigurations';
 

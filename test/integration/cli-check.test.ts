@@ -55,9 +55,9 @@ describe('before anything is installed', () => {
       '► CRD clusterauditreports.auditpolicy.dev: not installed. The operator cannot report on policies that KCM writes',
       '► operator: no Deployment or Lease "audit-policy-operator" found. Install it, or use --operator-name if it has another name',
     ]);
-    expect(lines(ended, 'has none of the permissions that the operator needs. Install the operator')).toHaveLength(
-      1,
-    );
+    expect(
+      lines(ended, 'has none of the permissions that the operator needs. Install the operator'),
+    ).toHaveLength(1);
     expect(ended.out).toContain('Checks have failed');
   });
 

@@ -33,7 +33,13 @@ import {
 import { readKubeconfig } from '../support/kubeconfig.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { Program, buildProgram, type BuiltProgram } from '../support/operator-process.ts';
-import { describePermission, grantedTo, requestsOf, unused, type MadeRequest } from '../support/permissions.ts';
+import {
+  describePermission,
+  grantedTo,
+  requestsOf,
+  unused,
+  type MadeRequest,
+} from '../support/permissions.ts';
 
 /**
  * Audit policy that records every request of the operator. The built program runs with the flags of config/manager and the permissions of
@@ -227,5 +233,7 @@ test('no request is forbidden, and no permission is unused, except for permissio
     made.filter(({ code }) => code === 403).map((one) => `${describePermission(one)}: ${one.message}`),
   ).toEqual([]);
   // The check would find a permission that the operator does not need.
-  expect(unused([...permissions, { verb: 'get', group: '', resource: 'nodes' }], made)).toContain('get nodes');
+  expect(unused([...permissions, { verb: 'get', group: '', resource: 'nodes' }], made)).toContain(
+    'get nodes',
+  );
 });

@@ -44,7 +44,9 @@ function rolloutOf(group: readonly ClusterState[]): RolloutState | undefined {
   const done = group.filter(({ ok }) => ok).length;
   // Nobody waits for the soak of the last ones.
   const open = done === group.length ? [] : group.filter(({ ok, soaksUntil }) => !ok || soaksUntil !== null);
-  const active = open.filter((cluster) => [...CHANGING, ...QUEUED, SOAKS].includes(stateIn(cluster)));
+  const active = open.filter((cluster) =>
+    [...CHANGING, ...QUEUED, 'CanaryDeleted', SOAKS].includes(stateIn(cluster)),
+  );
   const waves = (active.length > 0 ? active : open).map(({ wave }) => wave);
   return {
     namespace,
@@ -66,9 +68,8 @@ function stateIn({ changes: [last], ok, state }: ClusterState): string {
 
 function holdersAmong(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
   const hasBroken = open.some(({ state }) => state === BROKEN);
-  // Halted clusters wait for the broken one. If that is not among them, they wait for a person, as those without a canary do.
-  const waitsForOthers = ({ message, state }: ClusterState) =>
-    state === HALTED ? hasBroken : QUEUED.includes(state) && !message.includes('canary was deleted');
+  // Halted clusters wait for the broken one. If that is not among them, they wait for a person.
+  const waitsForOthers = ({ state }: ClusterState) => (state === HALTED ? hasBroken : QUEUED.includes(state));
   return open
     .filter((cluster) => !waitsForOthers(cluster))
     .map((cluster) => ({ cluster: cluster.name, state: stateIn(cluster) }))
@@ -88,13 +89,23 @@ function byPolicy(clusters: readonly ClusterState[]): ClusterState[][] {
   return [...groups].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group);
 }
 
-/** Names each broken cluster, with the policy and the error, and each halted policy whose broken cluster is not among them. */
-export function brokenText(clusters: readonly ClusterState[], isAcrossNamespaces = false): string {
+/**
+ * Names each broken cluster, with the policy and the error, and each halted policy whose broken cluster is not among them.
+ * @param hasMessages whether the messages of the clusters follow. Errors of Flux are long, so only those have them.
+ */
+export function brokenText(
+  clusters: readonly ClusterState[],
+  isAcrossNamespaces = false,
+  hasMessages = false,
+): string {
   const failed = clusters
     .filter(({ state }) => state === BROKEN)
-    .map(({ message, name, namespace }) => {
+    .map(({ changes, helmRelease, message, name, namespace, policy }) => {
       const where = isAcrossNamespaces ? `${namespace}/` : '';
-      return `Failed: ${where}${name}. ${firstSentence(message)}`;
+      const isFluxError = helmRelease?.rollOut === 'failed' && changes[0]?.state !== 'failed';
+      const change = policy === null ? 'the removal of the policy' : `policy "${policy.name}"`;
+      const why = hasMessages && isFluxError ? `Flux could not roll out ${change}.` : firstSentence(message);
+      return `Failed: ${where}${name}. ${why}`;
     });
   const halted = byPolicy(clusters)
     .filter((group) => group.every(({ state }) => state !== BROKEN))
@@ -147,7 +158,7 @@ export function overview(
     return `${heading}${print(group)}`;
   });
   const notes = notesOf(clusters, hasStates, isAcrossNamespaces);
-  const broken = brokenText(clusters, isAcrossNamespaces);
+  const broken = brokenText(clusters, isAcrossNamespaces, true);
   return [broken, ...sections, notes].filter((part) => part !== '').join('\n');
 }
 

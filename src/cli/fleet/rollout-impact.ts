@@ -46,13 +46,9 @@ export function clusterImpact(
   }
   const { outlook, willRoll, reason = null, message, warning } = rolloutImpact(observed, plan);
   const words = message ?? DEFAULTS[outlook] ?? `Would ${describeActions(plan.actions)}.`;
-  return {
-    ...facts,
-    outlook,
-    willRoll,
-    reason,
-    message: warning === undefined || words.includes(warning) ? words : `${words} ${warning}`,
-  };
+  // The message about a suspended HelmRelease has the warning already.
+  const needsWarning = warning !== undefined && reason !== 'HelmReleaseSuspended';
+  return { ...facts, outlook, willRoll, reason, message: needsWarning ? `${words} ${warning}` : words };
 }
 
 const DEFAULTS: Partial<Record<Outlook, string>> = {

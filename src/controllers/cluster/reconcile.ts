@@ -217,7 +217,11 @@ export class ClusterReconciler {
    * Restores the ConfigMap after a write of the values that failed or whose answer was lost. The HelmRelease is read first: the write may
    * have succeeded.
    */
-  async #restoreConfigMap(deployment: ClusterDeployment, send: SendActions, signal: AbortSignal): Promise<void> {
+  async #restoreConfigMap(
+    deployment: ClusterDeployment,
+    send: SendActions,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { cache, client, limiter, logger, settings } = this.#options;
     const { key } = deployment;
     try {

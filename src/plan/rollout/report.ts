@@ -26,6 +26,8 @@ export interface RolloutReport {
   status: 'False' | 'Unknown';
   reason: Reason;
   message: string;
+  /** The message is that of the present condition, so nothing is added to it. */
+  isRepeated?: true;
 }
 
 /** Describes the rollout of the present values; undefined if it has succeeded, or if there is nothing to see of it. */
@@ -69,7 +71,7 @@ export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
   const isRepeating =
     helmRelease.attemptedGeneration === helmRelease.generation && !helmRelease.settled && spec !== 'revision';
   if (isRepeating && reason === ('RolloutFailed' satisfies Reason) && helmRelease.hasFailedBefore)
-    return failed(message);
+    return { ...failed(message), isRepeated: true };
   if (!canBeSeen(cluster) && (phase !== 'stuck' || !isInstalled(cluster))) return undefined;
   const progress = isRemoval ? REMOVING_TEXT : rollingText(subject);
   return { status: 'Unknown', reason: 'RollingOut', message: sentences(progress, obstacleOf(cluster)) };

@@ -275,7 +275,7 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
     act: deleteFirst,
     condition: {
       status: 'False',
-      reason: 'ChangeQueued',
+      reason: 'CanaryDeleted',
       says: ['Its canary was deleted before the result was known', 'auditpolicy.dev/change-now'],
     },
   },
@@ -287,7 +287,7 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
     arrange: async (w) => {
       await seenFirst(w);
       await deleteFirst(w);
-      await eventually(async () => expect((await w.condition())?.message).toContain('canary was deleted'));
+      await w.until('False', 'CanaryDeleted');
     },
     act: async (w) => w.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() }),
     ...FOLLOWED,

@@ -81,11 +81,11 @@ test('halted clusters hold up a rollout if the broken cluster is not among them'
 
 test.each([
   ['canary', []],
-  ['lostCanary', [{ cluster: 'a', state: 'ChangeQueued' }]],
+  ['lostCanary', [{ cluster: 'a', state: 'CanaryDeleted' }]],
 ] as const)('a queued cluster holds up a rollout only if its canary was deleted: %s', (gate, heldUpBy) => {
   const { condition } = planCluster({ ...edited, fleet: { ...others(0), gate } }, settings);
-  const message = typeof condition === 'string' ? condition : condition.message;
-  expect(rolloutsOf([queued('a', { message })])).toMatchObject([{ heldUpBy }]);
+  const state = typeof condition === 'string' ? condition : condition.reason;
+  expect(rolloutsOf([cluster('a', { state })])).toMatchObject([{ heldUpBy }]);
 });
 
 test('clusters that have missed their deadline are named as stuck, and not as changing', () => {
@@ -117,6 +117,15 @@ test('the first line names a broken cluster, with the policy and the error', () 
     '',
     'p (hash 11111111): 1 of 3 clusters done. Changing: c.',
   ]);
+});
+
+test('an error of Flux is printed once, below the table', () => {
+  const message =
+    'Policy "p" (hash 11111111): Flux could not roll it out (UpgradeFailed: denied). Remove the cause.';
+  const helmRelease = { name: 'b', hash: '11111111', rollOut: 'failed' } as const;
+  const text = overview([cluster('b', { state: 'RollOutFailed', message, helmRelease })], COLUMNS);
+  expect(text).toMatch(/^Failed: b\. Flux could not roll out policy "p"\.\n/);
+  expect(text.match(/UpgradeFailed/g)).toHaveLength(1);
 });
 
 test('the first line names a halted policy if the broken cluster is gone', () => {

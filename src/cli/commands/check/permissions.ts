@@ -67,7 +67,11 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
     return failed(CHECK, `${title}: lacks ${missing.join(', ')}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return unseen(CHECK, `${title}: not checked, because you have no permission. ${error.message}`, 'matters');
+    return unseen(
+      CHECK,
+      `${title}: not checked, because you have no permission. ${error.message}`,
+      'matters',
+    );
   }
 }
 

@@ -100,8 +100,14 @@ const SEEN: [line: string, requests: string[]][] = [
   ['kubectl auth whoami', ['create selfsubjectreviews.authentication.k8s.io - -']],
   ['kubectl apply view-last-applied cm cm1', ['get configmaps default cm1']],
   ['kubectl apply view-last-applied cm --all', ['list configmaps default -']],
-  ['kubectl apply edit-last-applied cm/cm1', ['get configmaps default cm1 ?', 'patch configmaps default cm1']],
-  ['kubectl apply set-last-applied -f cm.yaml', ['get configmaps default cm1 ?', 'patch configmaps default cm1']],
+  [
+    'kubectl apply edit-last-applied cm/cm1',
+    ['get configmaps default cm1 ?', 'patch configmaps default cm1'],
+  ],
+  [
+    'kubectl apply set-last-applied -f cm.yaml',
+    ['get configmaps default cm1 ?', 'patch configmaps default cm1'],
+  ],
   ['kubectl create token default', ['create serviceaccounts/token default default']],
   ['kubectl create namespace x', ['create namespaces - -']],
   ['kubectl create secret generic s --from-literal=a=b', ['create secrets default -']],

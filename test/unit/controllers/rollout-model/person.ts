@@ -38,7 +38,7 @@ export function chooseCanary(
     const { message, reason } = model.condition(cluster);
     const isUnrecorded = reason === 'ControlPlaneUnwell' && model.record(cluster).state === '';
     const causes = [
-      ['its canary was deleted', message.includes('choose one new canary')],
+      ['its canary was deleted', reason === 'CanaryDeleted'],
       ['it was halted', reason === 'ChangeHalted'],
       ['the record of a broken cluster was lost', isUnrecorded],
       ['nobody saw what broke the cluster', reason === 'ControlPlaneUnwell' && !cluster.canBeSeen],

@@ -141,7 +141,7 @@ const RULES: Record<string, Row[]> = {
     ['starts', 'none is in the way', idle({ fleet: fleet({ changing: 9 }) })],
     ['starts', 'with Immediate', idle({ policy: immediate, fleet: full })],
     ...(['wave', 'canary', 'lostCanary'] as const).map((gate): Row => [
-      'ChangeQueued',
+      gate === 'lostCanary' ? 'CanaryDeleted' : 'ChangeQueued',
       `gate ${gate}`,
       idle({ fleet: fleet({ gate }) }),
     ]),
