@@ -64,11 +64,13 @@ export function requestChanges(before: AuditPolicy, after: AuditPolicy, bounds: 
     within: () => WITHOUT_USER,
   });
   const undecided = [...ofUsers.undecided, ...ofNobody.undecided];
+  // A work limit of its own, so that the pairs found so far are checked for leaks even if the first limit is reached.
+  const details = new PolicyPair(before, after, bounds);
   const searchOf = ({ a, b }: Overlap): PairSearch => ({
     before: old(a).decision,
     after: now(b).decision,
     find: (within) => {
-      const found = pair.between(a, b, within);
+      const found = details.between(a, b, within);
       if (found !== 'undecided') return found?.request;
       undecided.push({ a, b });
       return undefined;

@@ -66,3 +66,12 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
   expect(examples.slice(0, expected.length)).toEqual(expected);
   expect(examples.slice(expected.length).filter(Boolean)).toEqual([]);
 });
+
+test('policies that are too large to compare whole still show the leaks of their first rules', () => {
+  const many = (level: string) => ({
+    rules: Array.from({ length: 40 }, (_, i) => ({ level, users: [`u${i}`] })),
+  });
+  const { changes, undecided } = requestChanges(many('Metadata'), many('Request'), { maxTotal: 70_000 });
+  expect(undecided).not.toEqual([]);
+  expect(changes[0]?.leaked).toBe('secrets');
+});
