@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { fillCache } from './cache.ts';
+import { CONDA_FOLDER, installFromConda } from './conda.ts';
 import { archiveFolder, downloadArchive, lockedArchive, setupEnvtestFolder } from './envtest.ts';
 import { go, goBuild } from './go.ts';
 import { generateModule, GENERATOR_VERSION } from './module.ts';
@@ -21,19 +22,25 @@ export interface Binaries {
 export interface BuildOptions {
   /** Kubernetes version, `v1.36.3` or `1.36.3`. By default, any patch release of the default version is accepted. */
   version?: string;
+  /**
+   * Accepts the older Kubernetes of conda-forge instead of compiling, unless `version` is set. Tests and benchmarks must
+   * not set it, because their results are those of the default version.
+   */
+  allowConda?: boolean;
   /** Receives progress lines. By default, they go to stderr. */
   log?: (line: string) => void;
 }
 
 /**
  * Returns a kube-apiserver and an etcd. They come from KUBEBUILDER_ASSETS, the project's cache, the store of
- * `setup-envtest` or the official archive. Otherwise Go compiles them. Any patch release of the default version is
- * accepted unless `version` is set. If KUBEBUILDER_ASSETS holds another version than that, it is skipped.
+ * `setup-envtest`, the official archive or, if allowed, conda-forge. Otherwise Go compiles them. Any patch release of the
+ * default version is accepted unless `version` is set. If KUBEBUILDER_ASSETS holds another version than that, it is skipped.
  *
  * Rejects with GoMissingError when they must be compiled and there is no Go >= 1.26. Rejects with a plain Error that
  * names the missing file when KUBEBUILDER_ASSETS is incomplete.
  */
-export async function ensureBinaries({ version, log = toStderr }: BuildOptions = {}): Promise<Binaries> {
+export async function ensureBinaries(options: BuildOptions = {}): Promise<Binaries> {
+  const { version, allowConda = false, log = toStderr } = options;
   const assets = process.env.KUBEBUILDER_ASSETS;
   if (assets !== undefined && assets !== '') {
     const binaries = await binariesIn(assets);
@@ -46,13 +53,14 @@ export async function ensureBinaries({ version, log = toStderr }: BuildOptions =
     version === undefined ? other.startsWith(minor) : other === wanted;
   const compiled = await compiledFolder(wanted);
   const archive = await lockedArchive(isWanted);
-  const cached = [compiled, ...(archive ? [archiveFolder(archive)] : [])]
-    .map((name) => join(cacheRoot(), name))
-    .find((folder) => existsSync(folder));
+  const isCondaAllowed = allowConda && version === undefined;
   const folder =
-    cached ??
+    cached(compiled) ??
+    (archive && cached(archiveFolder(archive))) ??
     (await setupEnvtestFolder(isWanted)) ??
+    (isCondaAllowed ? cached(CONDA_FOLDER) : undefined) ??
     (archive && process.env.AUDIT_POLICY_OFFLINE !== '1' ? await downloadArchive(archive, log) : undefined) ??
+    (isCondaAllowed ? await installFromConda(log) : undefined) ??
     (await compile(wanted, compiled, log));
   return { kubeApiserver: join(folder, 'kube-apiserver'), etcd: join(folder, 'etcd') };
 }
@@ -68,6 +76,11 @@ export function normalizeVersion(version: string): string {
 export async function versionOf(kubeApiserver: string): Promise<string> {
   const { stdout } = await promisify(execFile)(kubeApiserver, ['--version']);
   return stdout.trim().replace(/^Kubernetes /, '');
+}
+
+function cached(name: string): string | undefined {
+  const folder = join(cacheRoot(), name);
+  return existsSync(folder) ? folder : undefined;
 }
 
 async function binariesIn(dir: string): Promise<Binaries> {

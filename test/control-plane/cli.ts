@@ -23,7 +23,7 @@ program
   .description('download or compile the binaries, once, and print their paths')
   .option('--version <version>', versionHelp)
   .action(async (options: { version?: string }) => {
-    const { kubeApiserver, etcd } = await ensureBinaries(options);
+    const { kubeApiserver, etcd } = await ensureBinaries({ ...options, allowConda: true });
     process.stdout.write(`${kubeApiserver}\n${etcd}\n`);
   });
 
@@ -45,6 +45,7 @@ program
 
 async function up({ version, auditPolicy, dataDir, port }: UpOptions): Promise<void> {
   const controlPlane = await startControlPlane({
+    allowConda: true,
     ...(version === undefined ? {} : { version }),
     ...(auditPolicy === undefined ? {} : { auditPolicyFile: auditPolicy }),
     ...(dataDir === undefined ? {} : { dataDir }),

@@ -89,7 +89,8 @@ export class Etcd {
 async function launch(path: string, dir: string, url: string, peerPort: number): Promise<Daemon> {
   const daemon = await startDaemon('etcd', path, etcdArgs(join(dir, 'etcd'), url, peerPort), dir);
   await waitUntilReady(daemon, 'etcd', {
-    url: `${url}/readyz`,
+    // The etcd of conda-forge has no /readyz.
+    url: `${url}/health`,
     timeoutMs: READY_TIMEOUT_MS,
     log: logPath(dir, 'etcd'),
   });

@@ -1,9 +1,10 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { ensureBinaries } from '../control-plane/build.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
@@ -66,6 +67,12 @@ async function processes(): Promise<{ pid: number; args: string }[]> {
 async function expectNothingLeft(): Promise<void> {
   expect(await readdir(temp)).toEqual([]);
   await eventually(async () => expect(await processes()).toEqual([]));
+}
+
+/** Fills a folder with links to the programs that the control plane's watchdog needs, and returns it as a PATH. */
+async function pathWithoutGo(folder: string): Promise<string> {
+  for (const name of ['cat', 'rm', 'sleep']) await symlink(`/bin/${name}`, join(folder, name));
+  return folder;
 }
 
 /** Returns the lines of a scene, from its number to the next one. */
@@ -173,8 +180,14 @@ test('the demo plays every scene, and leaves no process or file behind', async (
   await expectNothingLeft();
 });
 
-test('--keep leaves the demo fleet running until Ctrl-C', async () => {
-  const run = demo(['--keep']);
+test('without Go, every scene plays with stand-in CRDs, and --keep leaves the fleet running until Ctrl-C', async () => {
+  const cache = await mkdtemp(`${temp}-cache-`);
+  const run = demo(['--keep'], {
+    KUBEBUILDER_ASSETS: dirname((await ensureBinaries()).etcd),
+    XDG_CACHE_HOME: cache,
+    JEST_WORKER_ID: undefined,
+    PATH: await pathWithoutGo(cache),
+  });
   const kubeconfig = await eventually(
     () => {
       const found = /^export KUBECONFIG=(.*)$/m.exec(run.out())?.[1];
@@ -183,6 +196,7 @@ test('--keep leaves the demo fleet running until Ctrl-C', async () => {
     },
     { timeoutMs: STEP_MS, intervalMs: 200 },
   );
+  expect(run.out()).toContain('the CRDs of Flux and Cluster API are stand-ins');
   const api = await apiFromKubeconfig(kubeconfig);
   const policy = await api.get(auditPolicies('fleet', 'k0rdent-minimal'));
   const release = await api.get(helmReleases('fleet', 'dev-2'));
@@ -194,6 +208,7 @@ test('--keep leaves the demo fleet running until Ctrl-C', async () => {
   run.process.kill('SIGINT');
   expect({ code: await run.exit, err: run.err() }).toEqual({ code: 0, err: '' });
   await expectNothingLeft();
+  await rm(cache, { recursive: true });
 });
 
 test('a killed operator fails the demo with the end of its log, and everything is cleaned up', async () => {
@@ -257,6 +272,8 @@ mktemp -d
 tail -f "$0"
 `;
     await writeFile(join(home, 'bin/go'), go, { mode: 0o755 });
+    // Hides the package managers of this machine, which would make the build unnecessary.
+    await writeFile(join(home, 'bin/micromamba'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     const run = demo([], bare(`:${process.env.PATH ?? ''}`));
     await eventually(() => expect(run.out()).toContain('report: reports/simulation.html'), {
       timeoutMs: 30_000,
@@ -274,7 +291,7 @@ tail -f "$0"
     expect(await run.exit).toBe(1);
     expectExamples(run.out());
     expect(run.err()).toMatch(
-      /✗ go is not on PATH\. Install Go .*\nWithout Go or the network, set KUBEBUILDER_ASSETS/,
+      /✗ go is not on PATH\. Install Go .*\nWithout Go, install micromamba, or set KUBEBUILDER_ASSETS/,
     );
     await expectNothingLeft();
   });

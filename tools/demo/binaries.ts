@@ -8,7 +8,7 @@ import type { Report } from './without-cluster.ts';
 /**
  * Puts kube-apiserver and etcd into the cache, and reports its progress to the demo that has started it.
  *
- * It leads a process group of its own, and ends with the demo, however that ends. Then it stops the compilers, and
+ * It leads a process group of its own, and ends with the demo, however that ends. Then it stops compilers and downloads, and
  * removes the files that Go and test/control-plane/cache.ts leave when they are interrupted.
  */
 
@@ -40,7 +40,7 @@ function report(message: Report): void {
 }
 
 try {
-  await ensureBinaries({ log: (line) => report({ line }) });
+  await ensureBinaries({ allowConda: true, log: (line) => report({ line }) });
 } catch (error) {
   report({ error: error instanceof Error ? error.message : String(error) });
   process.exitCode = 1;

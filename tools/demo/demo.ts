@@ -94,7 +94,7 @@ async function open(terminal: Terminal): Promise<Stage> {
 async function playScenes(stage: Stage, terminal: Terminal, signal: AbortSignal): Promise<void> {
   await terminal.step(
     () => 'installing CRDs',
-    () => stage.install(),
+    () => stage.install((line) => terminal.note(line)),
     (names) =>
       `${names.length} CRDs installed, and the operator's ServiceAccount with the rights of config/rbac`,
   );

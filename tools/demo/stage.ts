@@ -6,18 +6,15 @@ import { REPO_ROOT } from '../../test/control-plane/paths.ts';
 import { type ControlPlane, startControlPlane } from '../../test/control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../test/support/api.ts';
 import { fluxStandIn, type RunningStandIn } from '../../test/support/flux-stand-in.ts';
-import { installCrdFiles, installCrds } from '../../test/support/install-crds.ts';
+import { installCrdFiles } from '../../test/support/install-crds.ts';
 import { installRbac, operatorKubeconfig } from '../../test/support/install-rbac.ts';
 import { namespaces } from '../../test/support/kinds.ts';
 import { Shops } from './control-planes.ts';
+import { crdFiles } from './crds.ts';
 import { NAMESPACE } from './examples.ts';
 
 const OPERATOR = 'audit-policy-operator';
 const OPERATOR_GRACE_MS = 5_000;
-const CONTROL_PLANE_CRDS = [
-  'controlplane.cluster.x-k8s.io_k0smotroncontrolplanes.yaml',
-  'k0smotron.io_clusters.yaml',
-].map((file) => join(REPO_ROOT, 'test/crds/control-planes', file));
 
 /** All processes of the demo. They are started one after the other, and stopped together. */
 export class Stage {
@@ -38,7 +35,7 @@ export class Stage {
 
   /** Starts etcd and kube-apiserver. `log` receives lines if they must be built first. */
   static async open(log: (line: string) => void): Promise<Stage> {
-    const controlPlane = await startControlPlane({ log });
+    const controlPlane = await startControlPlane({ allowConda: true, log });
     try {
       return new Stage(controlPlane, await apiFromKubeconfig(controlPlane.kubeconfig));
     } catch (error) {
@@ -48,11 +45,8 @@ export class Stage {
   }
 
   /** Installs the CRDs of a fleet without KCM, the operator's rights and the fleet's namespace. Returns the names of the CRDs. */
-  async install(): Promise<string[]> {
-    const names = [
-      ...(await installCrds(this.api)),
-      ...(await installCrdFiles(this.api, CONTROL_PLANE_CRDS)),
-    ];
+  async install(log: (line: string) => void): Promise<string[]> {
+    const names = await installCrdFiles(this.api, await crdFiles(log));
     await installRbac(this.api);
     const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE } };
     await this.api.apply(namespaces(NAMESPACE), body, { fieldManager: 'kubectl' });

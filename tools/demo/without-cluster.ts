@@ -12,7 +12,7 @@ import type { Terminal } from './terminal.ts';
 /** If the binaries take longer than this, the demo shows the examples meanwhile. */
 const PATIENCE_MS = 2_000;
 const OTHER_WAY =
-  'Without Go or the network, set KUBEBUILDER_ASSETS to a folder that holds kube-apiserver and etcd.';
+  'Without Go, install micromamba, or set KUBEBUILDER_ASSETS to a folder that holds kube-apiserver and etcd.';
 const PAGE = 'reports/simulation.html';
 
 /** A message from binaries.ts. */
