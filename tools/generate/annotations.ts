@@ -48,13 +48,13 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_CHANGE_NOW,
     BOTH,
     'a hash, or `none`',
-    'Starts one change now, despite the [rules of a rollout](../rollouts.md). The condition names the hash; `none` clears the policy. On a policy, this is for all clusters that name it. The annotation has no effect on other content, so it can stay.',
+    'Starts one change now, despite the [rules of a rollout](../rollouts.md). The condition names the hash; `none` clears the policy. On a policy, this is for all clusters that name it. The annotation has no effect on other revisions, so it can stay.',
   ],
   [
     ANNOTATION_PROPAGATION,
     'ClusterAuditPolicy',
     '`Hold`, `Immediate`',
-    '`Hold` keeps an edit from the clusters that run older content. Set it in the same commit as the edit. `Immediate` changes all clusters at once, despite waves and `--max-concurrent-changes`. Any other value counts as `Hold`.',
+    '`Hold` keeps an edit from the clusters that run an older revision. Set it in the same commit as the edit. `Immediate` changes all clusters at once, despite waves and `--max-concurrent-changes`. Any other value counts as `Hold`.',
   ],
   [
     ANNOTATION_WAVE,
@@ -66,7 +66,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_SOAK,
     'ClusterAuditPolicy',
     '`30m`, `1h30m`',
-    'The clusters of a wave run a new content for this time before the next wave starts. Default: 0, also for an invalid value.',
+    'The clusters of a wave run a new revision for this time before the next wave starts. Default: 0, also for an invalid value.',
   ],
   [
     ANNOTATION_KUBERNETES_VERSION,
@@ -96,7 +96,7 @@ const BY_THE_OPERATOR: readonly Row[] = [
     'The hash of the kept policy, as in the HelmRelease values.',
   ],
   [ANNOTATION_SHA256, 'ConfigMap', '64 hex digits', 'The sha256 of the policy that was last delivered.'],
-  [ANNOTATION_POLICY, 'ConfigMap', 'a name', 'The ClusterAuditPolicy that the content came from.'],
+  [ANNOTATION_POLICY, 'ConfigMap', 'a name', 'The ClusterAuditPolicy that the revision came from.'],
   [ANNOTATION_DEPLOYMENT_UID, 'ConfigMap', 'a uid', 'The ClusterDeployment that the ConfigMap belongs to.'],
   [
     ANNOTATION_RELEASED_AT,
@@ -120,7 +120,7 @@ const BY_THE_OPERATOR: readonly Row[] = [
     ANNOTATION_BEFORE,
     'ConfigMap',
     '`<uid>/<generation>`',
-    'The HelmRelease before its values were written for this content ([ADR 5](../adr/0005-two-rewrites.md)).',
+    'The HelmRelease before its values were written for this revision ([ADR 5](../adr/0005-two-rewrites.md)).',
   ],
   [
     ANNOTATION_WELL,
@@ -132,7 +132,7 @@ const BY_THE_OPERATOR: readonly Row[] = [
     ANNOTATION_DONE,
     'ConfigMap',
     '`<hash>/<RFC 3339>`',
-    'The content that all control-plane nodes run, and since when. Only version 0.1.0 reads it.',
+    'The revision that all control-plane nodes run, and since when. Only version 0.1.0 reads it.',
   ],
   [
     ANNOTATION_CHANGES,
@@ -202,7 +202,7 @@ export function annotationsPage(): string {
     tableOf(FOR_USERS),
     '## Written by the operator',
     tableOf(BY_THE_OPERATOR),
-    'The kept copy of a deployed policy: `kubectl get controllerrevisions -l auditpolicy.dev/hash=da099788`.',
+    'The second copy of a deployed policy: `kubectl get controllerrevisions -l auditpolicy.dev/hash=da099788`.',
     '## Read by the operator',
     tableOf(BY_OTHERS),
   );

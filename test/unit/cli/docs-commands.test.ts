@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync, symlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { outputPattern, commandsIn, type ShownCommand } from '../../support/shown-commands.ts';
-import { TestFolder } from './run.ts';
+import { run, TestFolder } from './run.ts';
 
 /**
  * Pages whose commands the test runs in order, each page in its own folder. The other commands of the README need a cluster or
@@ -42,6 +42,14 @@ describe.each(PAGES)('%s', (page) => {
     });
     expect(stdout + stderr).toMatch(outputPattern(output));
   });
+});
+
+test('the first policy of the README passes lint', async () => {
+  const folder = new TestFolder();
+  const [, manifests = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('README.md', 'utf8')) ?? [];
+  const result = await run(['lint', folder.write('readme.yaml', manifests)]);
+  folder.remove();
+  expect(result).toMatchObject({ code: 0, out: expect.not.stringMatching(/: (?:error|warning):/) });
 });
 
 test('no document runs npx audit-policy, because that package name is not ours', () => {
