@@ -44,12 +44,12 @@ describe.each(PAGES)('%s', (page) => {
   });
 });
 
-test('the first policy of the README passes lint', async () => {
+test('the first policy of the README is valid', async () => {
   const folder = new TestFolder();
   const [, manifests = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('README.md', 'utf8')) ?? [];
-  const result = await run(['lint', folder.write('readme.yaml', manifests)]);
+  const result = await run(['validate', folder.write('readme.yaml', manifests)]);
   folder.remove();
-  expect(result).toMatchObject({ code: 0, out: expect.not.stringMatching(/: (?:error|warning):/) });
+  expect(result).toMatchObject({ code: 0, out: expect.stringContaining('baseline: fine') });
 });
 
 test('no document runs npx audit-policy, because that package name is not ours', () => {
