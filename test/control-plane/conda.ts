@@ -33,8 +33,9 @@ export async function installFromConda(log: (line: string) => void): Promise<str
     );
   } catch (error) {
     const { stderr = '' } = error as { stderr?: string };
-    const lastLine = stderr.trim().split('\n').at(-1) ?? '';
-    log(`${manager} failed: ${lastLine === '' ? reasonOf(error) : lastLine}`);
+    // The first error is the cause. General advice follows it.
+    const cause = stderr.split('\n').find((line) => /error|critical/i.test(line));
+    log(`${manager} failed: ${cause?.trim() ?? reasonOf(error)}`);
     return undefined;
   }
 }

@@ -75,7 +75,7 @@ test.each([
   const args = ['--import', `data:text/javascript,${encodeURIComponent(pretend)}`, program.path];
   expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining(`Run "npm install -g --prefix ~/.local ${name}@24"`),
+    stderr: expect.stringContaining(`Run "npm install -g --prefix ~/.local ${name}@24"`) as string,
   });
 });
 

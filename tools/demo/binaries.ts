@@ -14,10 +14,11 @@ import type { Report } from './without-cluster.ts';
 
 const temporary = mkdtempSync(join(tmpdir(), 'audit-policy-build-'));
 process.env.TMPDIR = temporary;
-process.on('SIGINT', () => undefined);
 process.on('disconnect', () => process.exit());
 process.on('exit', () => {
-  process.kill(0, 'SIGINT');
+  // After SIGINT, micromamba would go on writing for seconds. The listener lets this process survive its own signal.
+  process.on('SIGTERM', () => undefined);
+  process.kill(0, 'SIGTERM');
   remove(temporary);
   removeHalfFilled(join(cacheRoot(), 'bin'));
 });

@@ -49,7 +49,7 @@ test('the first policy of the README is valid', async () => {
   const [, manifests = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('README.md', 'utf8')) ?? [];
   const result = await run(['validate', folder.write('readme.yaml', manifests)]);
   folder.remove();
-  expect(result).toMatchObject({ code: 0, out: expect.stringContaining('baseline: fine') });
+  expect(result).toMatchObject({ code: 0, out: expect.stringContaining('baseline: fine') as string });
 });
 
 test('no document runs npx audit-policy, because that package name is not ours', () => {

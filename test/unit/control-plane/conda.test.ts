@@ -58,7 +58,11 @@ test('tests and callers that name a version never get those binaries, even from 
 });
 
 test.each([
-  ['a failed download', () => 'echo first >&2; echo no network >&2; exit 1', /^conda failed: no network$/],
+  [
+    'a failed download',
+    () => 'printf "\\nDownload error\\nPlease report the error" >&2; exit 1',
+    /^conda failed: Download error$/,
+  ],
   ['a program that does not start', () => installer(1), /^conda failed: .*kube-apiserver --version$/],
 ])('%s is logged, leaves nothing in the cache, and Go is tried next', async (_, script, message) => {
   addProgram('conda', script());
