@@ -110,7 +110,7 @@ test('another writer keeps removing the reference: the operator restores it twic
   await rivalry;
   expect(reverts).toBe(3);
   expect(await s.hash('contested')).toBeUndefined();
-  // The operator tries again with another content.
+  // The operator tries again with another revision.
   await s.fleet.setReference('contested', 'request');
   await s.waitFor('contested', 'True', 'Succeeded');
 });

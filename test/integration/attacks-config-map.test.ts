@@ -159,7 +159,7 @@ describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
     );
   });
 
-  test('immutable content without any mark of the operator', async () => {
+  test('immutable content without any label or annotation of the operator', async () => {
     await expectRepaired('edited', 'immutable without a mark', () =>
       tenant.mergePatch(path('edited'), {
         metadata: {
@@ -256,7 +256,7 @@ describe('a tenant deletes our ConfigMap and makes another', () => {
     await expectWarning('swapped');
   });
 
-  test('a new ConfigMap with copies of all our marks is repaired, too', async () => {
+  test('a new ConfigMap with copies of all our metadata is repaired, too', async () => {
     await s.deliver('copied', 'metadata');
     const { labels, annotations, ownerReferences } = (await expectWhole('copied')).metadata;
     await expectRepaired('copied', 'made anew with our marks', () =>
@@ -267,7 +267,7 @@ describe('a tenant deletes our ConfigMap and makes another', () => {
 
   test.each([
     ['without marks', false],
-    ['with all our marks', true],
+    ['with all our metadata', true],
   ])(
     'a ConfigMap replaced while the operator is down is repaired at the next start, %s',
     async (_, isMarked) => {

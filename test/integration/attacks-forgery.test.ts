@@ -6,7 +6,7 @@ import { Scenario } from '../support/scenario.ts';
 import { asTenant } from '../support/tenant.ts';
 
 /**
- * A tenant may write ConfigMaps and read everything that the operator's marks are made of. With forged marks, the tenant tries to make the
+ * A tenant may write ConfigMaps and read everything that the operator's metadata is made of. With forged metadata, the tenant tries to make the
  * operator take over, overwrite or delete ConfigMaps, or stop a delivery.
  */
 let s: Scenario;
@@ -77,7 +77,7 @@ async function expectConflict(cluster: string, before: KubeObject): Promise<void
   await expectUntouched(before);
 }
 
-describe('forged marks on a foreign ConfigMap, which the operator leaves unchanged', () => {
+describe('forged metadata on a foreign ConfigMap, which the operator leaves unchanged', () => {
   test('the label of the operator', async () => {
     await prepare('label');
     await expectConflict('label', await forge('label-audit-policy', { labels: LABELS }));
@@ -96,12 +96,12 @@ describe('forged marks on a foreign ConfigMap, which the operator leaves unchang
     await expectConflict('uid', await forge('uid-audit-policy', { ...marks, annotations: other }));
   });
 
-  test('all marks with the right uid: the ConfigMap is not overwritten', async () => {
+  test('all metadata with the right uid: the ConfigMap is not overwritten', async () => {
     await prepare('all');
     await expectConflict('all', await forge('all-audit-policy', await forgedMarks('all')));
   });
 
-  test('all marks and the digest of a kept policy: the ConfigMap is not overwritten', async () => {
+  test('all metadata and the digest of a kept policy: the ConfigMap is not overwritten', async () => {
     await s.deliver('kept', 'metadata');
     const annotations = (await s.configMap('kept'))?.metadata.annotations;
     await prepare('digest');
@@ -109,7 +109,7 @@ describe('forged marks on a foreign ConfigMap, which the operator leaves unchang
     await expectConflict('digest', await forge('digest-audit-policy', marks));
   });
 
-  test('all marks and an expired retention: the ConfigMap is not deleted', async () => {
+  test('all metadata and an expired retention: the ConfigMap is not deleted', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await prepare('due');
     const marks = await forgedMarks('due');
@@ -118,7 +118,7 @@ describe('forged marks on a foreign ConfigMap, which the operator leaves unchang
     await s.restartOperator();
   });
 
-  test('all marks on a ConfigMap that belongs to no cluster', async () => {
+  test('all metadata on a ConfigMap that belongs to no cluster', async () => {
     await prepare('some');
     const marks = await forgedMarks('some');
     const found = [await forge('nobody-audit-policy', marks), await forge('unrelated', marks)];
@@ -133,7 +133,7 @@ describe('forged marks on a foreign ConfigMap, which the operator leaves unchang
   });
 });
 
-describe('forged marks on a ConfigMap with the right policy give the tenant no advantage', () => {
+describe('forged metadata on a ConfigMap with the right policy gives the tenant no advantage', () => {
   test('a ConfigMap with the desired policy is adopted, and its foreign owner stays', async () => {
     await s.deliver('model', 'metadata');
     await prepare('adopted');

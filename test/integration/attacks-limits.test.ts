@@ -43,7 +43,7 @@ test('a tenant can release a held edit by changing an annotation of the ConfigMa
   await s.waitForContent('held', 'level: Request\n');
 });
 
-test('a taken-over ConfigMap that loses our marks is treated as foreign: NameConflict', async () => {
+test('a taken-over ConfigMap that loses our label and annotations is treated as foreign: NameConflict', async () => {
   await s.deliver('model', 'metadata');
   const data = (await s.configMap('model'))?.data ?? {};
   const policyRef = { name: 'taken-audit-policy', key: 'policy', hash: METADATA_HASH };
@@ -57,7 +57,7 @@ test('a taken-over ConfigMap that loses our marks is treated as foreign: NameCon
   await s.waitUntilSettled('taken');
   await s.fleet.createDeployment('taken', { auditPolicy: 'metadata' });
   await s.waitFor('taken', 'True', 'Succeeded');
-  // The operator repairs the ConfigMap while it has the operator's marks.
+  // The operator repairs the ConfigMap while it has the operator's label and annotations.
   await tenant.mergePatch(path('taken'), { data: { policy: THEIRS } });
   await s.waitForContent('taken', 'level: Metadata');
   await tenant.mergePatch(path('taken'), {

@@ -143,7 +143,7 @@ describe('ownership of the CRDs', () => {
     );
     await release.install({ 'crds.own': false });
     expect(await ownerOf(REPORTS)).toBeNull();
-    // The error message names these marks, which give the CRD to this Helm release.
+    // The error message names this label and these annotations, which give the CRD to this Helm release.
     const annotations = { [OWNER]: RELEASE, [OWNER_NAMESPACE]: NAMESPACE };
     await api.mergePatch(crds(REPORTS), { metadata: { annotations, labels: { [MANAGED_BY]: 'Helm' } } });
     await release.upgrade();

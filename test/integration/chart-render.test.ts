@@ -217,7 +217,7 @@ function keysOf(value: unknown, prefix = ''): string[] {
 }
 
 describe('config/default', () => {
-  test('equals the objects of the chart, except for marks and hooks of Helm', async () => {
+  test('equals the objects of the chart, except for labels, annotations and hooks of Helm', async () => {
     const chart = (await template()).filter(
       (each) => dig(each, 'metadata', 'annotations', 'helm.sh/hook') === undefined,
     );

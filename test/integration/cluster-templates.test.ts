@@ -219,7 +219,7 @@ describe('invalid or conflicting values are refused with an explanation', () => 
       'Raise maxBatchSize',
     ],
     ['a file in a pod', 'k0smotron', { logPath: '/var/log/audit/a.log' }, 'keep no files'],
-    // Without a server, the chart finds no ConfigMap, and so no content with this hash.
+    // Without a server, the chart finds no ConfigMap, and so no policy with this hash.
     ['a policy that is not there', 'kubeadm', {}, 'has no policy with the hash 12345678'],
   ])('%s', async (_, chart, audit, message) => {
     await expect(render(audit, chart)).rejects.toThrow(message);

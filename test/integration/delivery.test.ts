@@ -34,7 +34,7 @@ describe('delivery on a real API server', () => {
     ]);
   });
 
-  test('an edit reaches all clusters of the policy, and its reversal restores the old content and hash', async () => {
+  test('an edit reaches all clusters of the policy, and its reversal restores the old revision', async () => {
     await s.fleet.createPolicy('edited', METADATA_RULES);
     await s.deliver('edited-1', 'edited');
     await s.deliver('edited-2', 'edited');

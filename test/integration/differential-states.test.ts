@@ -32,7 +32,7 @@ function capiCluster(name: string) {
   };
 }
 
-/** Returns the state of one cluster and its policies, without the revisions that keep earlier contents. */
+/** Returns the state of one cluster and its policies, without the ControllerRevisions of earlier policies. */
 async function stateOf(scenario: Scenario, name: string) {
   const {
     policies,
@@ -87,7 +87,7 @@ describe('a change and its reversal restore the previous state', () => {
       changes: 2,
     },
     {
-      what: 'a content that is refused',
+      what: 'a policy that is refused',
       there: (name) => edit(name, [{ level: 'None', user: ['x'] }]),
       back: (name) => edit(name, METADATA_RULES),
       changes: 0,

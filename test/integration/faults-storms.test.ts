@@ -117,7 +117,7 @@ describe('writes fail for five minutes', () => {
       fault: { do: 'answer', status: 409 },
       leastGapMs: 5,
     },
-    'values are answered 500, and a rehearsal is not': {
+    'values are answered 500, and a dry run is not': {
       match: { kind: 'helmreleases', isWrite: true },
       fault: { do: 'answer', status: 500 },
       leastGapMs: 5,

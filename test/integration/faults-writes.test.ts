@@ -37,7 +37,7 @@ const FAULTS: Record<string, Fault> = {
 };
 const edits = Object.entries(FAULTS).map(([how, fault]) => ({ how, fault, match: releases }));
 edits.push({
-  how: 'answered 500, and a rehearsal is not',
+  how: 'answered 500, and a dry run is not',
   fault: { do: 'answer', status: 500 },
   match: { ...releases, isWrite: true },
 });

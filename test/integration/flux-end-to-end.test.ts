@@ -213,7 +213,7 @@ describe('an upgrade that the API server refuses', () => {
     cluster: string,
     words = 'Flux could not roll it out (Stalled (RetriesExceeded)',
   ): Promise<RolledOut> => {
-    // Without this annotation, the edit could wait for the cluster of another test that still tries the same content.
+    // Without this annotation, the edit could wait for the cluster of another test that still tries the same revision.
     const annotations = { 'auditpolicy.dev/change-now': REQUEST };
     await s.api.mergePatch(clusterDeployments(s.namespace, cluster), { metadata: { annotations } });
     await s.fleet.editPolicy(cluster, REQUEST_RULES);

@@ -176,7 +176,7 @@ test('an unreadable namespace is reported, and only its clusters wait for the mi
   const isNamed = (line: string) => line.includes('not allowed to read') && line.includes(fourth.namespace);
   expect(log.filter(isNamed)).toHaveLength(1);
 
-  // Without the HelmReleases, kept contents would look unused, and clusters unfit. So the operator must write nothing yet.
+  // Without the HelmReleases, kept revisions would look unused, and clusters unfit. So the operator must write nothing yet.
   await grantIn(fourth.namespace, first.namespace, 'helmreleases');
   const { outcomes, writes } = operator;
   await eventually(() => expect(outcomes.map(({ key }) => key)).toContain(`${fourth.namespace}/c`));

@@ -15,7 +15,7 @@ import { Scenario } from '../support/scenario.ts';
 import { TimeLapse } from '../support/time-lapse.ts';
 
 /**
- * The program and the permissions of the first commit with version 0.1.0. This program does not know consent, waves, halts, or notes on a
+ * The program and the permissions of the first commit with version 0.1.0. This program does not know consent, waves, halts, or annotations on a
  * ControllerRevision.
  */
 const RELEASED = join(REPO_ROOT, 'test/fixtures/released/program/0.1.0-first');

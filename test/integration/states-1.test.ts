@@ -6,5 +6,5 @@ describeStates([
   'The policy is refused',
   'Stopped by annotation or dry run',
   'The HelmRelease is suspended or busy',
-  'Somebody changes the ConfigMap',
+  'Someone changes the ConfigMap',
 ]);

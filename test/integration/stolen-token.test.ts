@@ -141,7 +141,7 @@ const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][
   ['ClusterDeployments', WRITE, { group: K0RDENT, resource: 'clusterdeployments' }],
   ['CAPI Clusters', ['get', ...WRITE], { group: 'cluster.x-k8s.io', resource: 'clusters' }],
   ['changes of Machines', WRITE, { group: 'cluster.x-k8s.io', resource: 'machines' }],
-  // The operator may patch the notes on kept contents. The API server lets no user change the data.
+  // The operator may patch the annotations of ControllerRevisions. The API server lets no user change the data.
   [
     'kept contents, replaced',
     ['update', 'deletecollection'],

@@ -56,8 +56,8 @@ function warningsOf({ headers }: RawResponse): string[] {
 
 test('lint findings are warnings on create, dry run and edit, and the policy is accepted', async () => {
   const unreached = 'AP011 rule 2: rule 3 never matches, because this rule already matches every request';
-  const rehearsed = await create('poor', POOR, { query: { dryRun: 'All' } });
-  expect(warningsOf(rehearsed)).toContain(unreached);
+  const dryRun = await create('poor', POOR, { query: { dryRun: 'All' } });
+  expect(warningsOf(dryRun)).toContain(unreached);
   const made = await create('poor', POOR);
   expect(made.status).toBe(201);
   expect(warningsOf(made)[0]).toMatch(/^AP009 rule 1, verbs\[0\]: no request .* has the verb "edit"$/);

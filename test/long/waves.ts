@@ -145,7 +145,7 @@ function mostAtOnce(): number {
   return Math.max(...steps.toSorted((a, b) => a.version - b.version).map(({ change }) => (now += change)));
 }
 
-/** Checks that no cluster began with a content before all lower waves were done with it. */
+/** Checks that no cluster began with a revision before all lower waves were done with it. */
 function checkWaves(hash: string): void {
   const changes = providers.changes().filter((change) => change.hash === hash);
   for (const { name, begin } of changes) {

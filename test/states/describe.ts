@@ -6,11 +6,6 @@ import { STATES } from './table.ts';
 /** The number of rows that are played at the same time. */
 const AT_A_TIME = 6;
 
-/** Returns the test's title: first the ids of the matrix rows, then the state. */
-export function titleOf({ matrix = [], id, given }: StateRow): string {
-  return `${matrix.length > 0 ? `${matrix.join(', ')}: ` : ''}${id}: ${given}`;
-}
-
 type Order = 'side by side' | 'one by one';
 
 /** Defines a test for each row of some groups, on the shared API server. */
@@ -58,21 +53,19 @@ function describeRows(
         (error: unknown) => played.get(row.id)?.reject(error),
       ),
     );
-  }, 120_000);
+  });
   afterAll(async () => {
     await stage?.stop();
     await stop?.();
   });
   for (const group of new Set(rows.map((row) => row.group))) {
     describe(group, () => {
-      const cases = rows.filter((row) => row.group === group).map((row) => [titleOf(row), row.id] as const);
-      test.each(cases)(
-        '%s',
-        async (_title, id) => {
-          await played.get(id)?.promise;
-        },
-        120_000,
-      );
+      const cases = rows
+        .filter((row) => row.group === group)
+        .map(({ id, given }) => [`${id}: ${given}`, id] as const);
+      test.each(cases)('%s', async (_title, id) => {
+        await played.get(id)?.promise;
+      });
     });
   }
 }

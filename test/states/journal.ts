@@ -55,12 +55,12 @@ export class Journal {
 
   #isAboutTheCluster({ resource, name }: WriteRequest): boolean {
     if (NOT_COUNTED.includes(resource.kind) || name.namespace !== this.#namespace) return false;
-    // A revision belongs to its content, and each row has its own contents.
+    // Each row has its own policies, and so its own ControllerRevisions.
     if (resource.kind === 'ControllerRevision') return this.#revisions().has(name.name);
     return name.name === this.#cluster || name.name === `${this.#cluster}-audit-policy`;
   }
 
-  /** Finds the revisions of the row's contents by their text. Only the write that creates a revision has it. */
+  /** Finds the revisions of the row's policies by their text. Only the write that creates a revision has it. */
   #revisions(): Set<string> {
     const kept = this.#s.operator.writes.filter(
       ({ resource, body }) =>
@@ -70,7 +70,7 @@ export class Journal {
   }
 }
 
-/** Kinds that the states table shows in other columns, or on other pages. */
+/** Kinds that the states table shows in other columns, or that other tests cover. */
 const NOT_COUNTED = ['Event', 'ClusterAuditPolicy', 'ClusterAuditReport'];
 
 const METHODS = { create: 'POST', mergePatch: 'PATCH', jsonPatch: 'PATCH', apply: 'PATCH', delete: 'DELETE' };

@@ -3,13 +3,13 @@ import type { ReconcileOutcome } from '../../src/runtime/controller.ts';
 import { Journal } from './journal.ts';
 import type { Requeue, StateRow } from './row.ts';
 import type { Stage } from './stage.ts';
-import { World, sha256Hex, type InPlace } from './world.ts';
+import { World, sha256Hex, type Deployed } from './world.ts';
 
 const MINUTE = 60_000;
 /** An interrupted watch comes back after at most half a minute, even if it was interrupted many times. */
 const PATIENCE_MS = 60_000;
 
-/** Checks the time at which the operator asked to look at the cluster again. */
+/** Checks the time at which the operator asked to requeue the cluster. */
 const REQUEUES: Record<Requeue, (outcome: ReconcileOutcome, stage: Stage) => boolean> = {
   none: ({ outcome }) => outcome === 'done',
   'after 1m': ({ requeueAfterMs }) => requeueAfterMs === MINUTE,
@@ -17,17 +17,17 @@ const REQUEUES: Record<Requeue, (outcome: ReconcileOutcome, stage: Stage) => boo
   'after 5m': ({ requeueAfterMs }) => requeueAfterMs === 5 * MINUTE,
   'at the roll deadline': ({ requeueAfterMs = 0 }, { rollDeadlineMs }) =>
     requeueAfterMs <= rollDeadlineMs && requeueAfterMs > rollDeadlineMs * 0.9,
-  'when the retention has passed': ({ requeueAfterMs = 0 }) => isLittleLessThan(requeueAfterMs, 60 * MINUTE),
+  'when the retention has passed': ({ requeueAfterMs = 0 }) => isJustBelow(requeueAfterMs, 60 * MINUTE),
   'with back-off': ({ outcome }) => outcome === 'failed',
 };
 
-function isLittleLessThan(ms: number, limitMs: number): boolean {
+function isJustBelow(ms: number, limitMs: number): boolean {
   return ms <= limitMs && ms > limitMs - MINUTE;
 }
 
 /**
  * Plays one row: prepares the state before, makes the change, and checks the operator's writes, condition and Events.
- * Then checks that a second look at the same state changes nothing.
+ * Then checks that a second reconcile of the same state changes nothing.
  */
 export async function play(row: StateRow, stage: Stage): Promise<void> {
   if (row.hasOwnOperator !== true) return playOn(row, stage);
@@ -40,7 +40,7 @@ async function playOn(row: StateRow, stage: Stage): Promise<void> {
   try {
     await row.arrange(world);
     await world.idle();
-    const before = await look(world);
+    const before = await snapshot(world);
     const journal = new Journal(world);
     await row.act(world);
     const check = async (): Promise<void> => {
@@ -48,7 +48,7 @@ async function playOn(row: StateRow, stage: Stage): Promise<void> {
       await expectOutcome(row, world, journal, before);
     };
     await eventually(check, { timeoutMs: PATIENCE_MS }).catch((error: unknown) => {
-      // The condition alone does not show whether the operator never looked, saw another state, or failed.
+      // The condition alone does not show whether the operator never reconciled, saw another state, or failed.
       const did = JSON.stringify({ writes: journal.writes(), outcomes: journal.outcomes() }, null, 1);
       throw new Error(`not as the row says after ${PATIENCE_MS} ms; the operator did ${did}`, {
         cause: error,
@@ -56,41 +56,53 @@ async function playOn(row: StateRow, stage: Stage): Promise<void> {
     });
     await world.idle();
     await check();
-    await row.proves?.(world);
-    await lookAgain(row, world, journal, stage);
+    await row.verify?.(world);
+    await reconcileAgain(row, world, journal, stage);
   } finally {
     await world.end();
   }
 }
 
-interface Look {
+interface Snapshot {
   condition: unknown;
-  inPlace: InPlace;
+  deployed: Deployed;
   events: Map<string, number>;
 }
 
-async function look(world: World): Promise<Look> {
+async function snapshot(world: World): Promise<Snapshot> {
   return {
     condition: await world.condition(),
-    inPlace: await world.inPlace(),
+    deployed: await world.deployed(),
     events: new Map((await world.events()).map(({ name, count }) => [name, count])),
   };
 }
 
-async function expectOutcome(row: StateRow, world: World, journal: Journal, before: Look): Promise<void> {
+async function expectOutcome(row: StateRow, world: World, journal: Journal, before: Snapshot): Promise<void> {
   const { condition } = row;
   const found = await world.condition();
   if (condition === 'none') expect(found).toBeUndefined();
   else if (condition === 'unchanged') expect(found).toEqual(before.condition);
-  else {
-    expect(found).toMatchObject({ status: condition.status, reason: condition.reason });
-    for (const part of condition.says ?? []) expect(found?.message).toContain(part);
-  }
+  else expect(found).toMatchObject({ ...condition });
+  await expectMessage(found?.message, row.message, world);
   const isCertain = (write: string) => !row.racing?.some((each) => each === write);
   expect(writesOf(row, journal).filter(isCertain)).toEqual(row.writes.filter(isCertain));
-  await expectInPlace(row, world, before.inPlace);
+  await expectDeployed(row, world, before.deployed);
   const events = (await world.events()).filter(({ name, count }) => count > (before.events.get(name) ?? 0));
   expect(events.map(({ text }) => text)).toEqual(row.events);
+  await expectMessage(events.at(-1)?.message, row.eventMessage, world);
+}
+
+/** Compares a message with the text of a row, which has placeholders. */
+async function expectMessage(found: unknown, expected: string | undefined, world: World): Promise<void> {
+  if (expected === undefined) return;
+  const { hash } = await world.deployed();
+  const message = String(found)
+    .replaceAll(world.namespace, '<namespace>')
+    .replaceAll(/\b[0-9a-f]{64}\b/g, '<sha256>')
+    .replaceAll(/\b[0-9a-f]{8}\b/g, (each) => (each === hash ? '<deployed>' : '<hash>'))
+    .replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d UTC/g, '<time>');
+  const pattern = expected.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll('…', '.*');
+  expect(message).toMatch(new RegExp(`^${pattern}$`));
 }
 
 /** Returns the operator's writes. With back-off, the operator repeats them, so each counts once. */
@@ -99,13 +111,13 @@ function writesOf({ requeue }: StateRow, journal: Journal): string[] {
   return requeue === 'with back-off' ? [...new Set(writes)] : writes;
 }
 
-async function expectInPlace({ inPlace }: StateRow, world: World, before: InPlace): Promise<void> {
-  if (inPlace === 'other') return;
-  const now = await world.inPlace();
-  if (inPlace === 'as before') expect(now).toEqual(before);
-  else if (inPlace === 'previous') expect(now).toEqual(world.firstInPlace);
-  else if (inPlace === 'nothing') expect(now.hash).toBeUndefined();
-  else if (inPlace === 'hash only') expect(now).toEqual({ hash: before.hash, content: undefined });
+async function expectDeployed({ deployed }: StateRow, world: World, before: Deployed): Promise<void> {
+  if (deployed === 'other') return;
+  const now = await world.deployed();
+  if (deployed === 'as before') expect(now).toEqual(before);
+  else if (deployed === 'previous') expect(now).toEqual(world.firstRevision);
+  else if (deployed === 'nothing') expect(now.hash).toBeUndefined();
+  else if (deployed === 'hash only') expect(now).toEqual({ hash: before.hash, content: undefined });
   else {
     expect(now.hash).toBe(sha256Hex(now.content ?? '').slice(0, 8));
     const said = await world.policyHash();
@@ -116,10 +128,10 @@ async function expectInPlace({ inPlace }: StateRow, world: World, before: InPlac
 }
 
 /**
- * Touches the cluster, so that the operator looks at it again. Then checks the writes, and the time of the operator's
- * next look.
+ * Touches the cluster, so that the operator reconciles it again. Then checks the writes, and when the operator
+ * requeues it.
  */
-async function lookAgain(row: StateRow, world: World, journal: Journal, stage: Stage): Promise<void> {
+async function reconcileAgain(row: StateRow, world: World, journal: Journal, stage: Stage): Promise<void> {
   const second = new Journal(world);
   const isThere = await world.touch();
   if (isThere) {
@@ -127,7 +139,7 @@ async function lookAgain(row: StateRow, world: World, journal: Journal, stage: S
     await world.idle();
   }
   expect(writesOf(row, second)).toEqual(row.again ?? []);
-  // Right after a rollout, the operator looks once more without a change.
+  // Right after a rollout, the operator reconciles once more without a change.
   await eventually(() => {
     const last = (isThere ? second : journal).outcomes().at(-1);
     if (last === undefined || !REQUEUES[row.requeue](last, stage))

@@ -52,7 +52,7 @@ export async function rollingOut(w: World, kind?: ControlPlaneKind, nodes?: numb
   await w.beginRollout(kind);
 }
 
-/** Creates a cluster whose nodes all run the first content. */
+/** Creates a cluster whose nodes all run the first revision. */
 export async function rolledOut(w: World, kind?: ControlPlaneKind): Promise<void> {
   await rollingOut(w, kind);
   await w.replaceNodes();

@@ -13,7 +13,7 @@ export const GROUPS = [
   'Waves and halts',
   'The control plane',
   'The nodes are not replaced',
-  'Somebody changes the ConfigMap',
+  'Someone changes the ConfigMap',
   'Whose ConfigMap it is',
   'Other writers of the values',
   'The reference is cleared',
@@ -34,7 +34,7 @@ export type Write = Made | `${Made} (refused)`;
 
 export type ExpectedEvent = `${'Normal' | 'Warning'} ${EventReason}`;
 
-/** The time at which the operator looks at the cluster again although nothing has changed. */
+/** When the operator requeues the cluster although nothing has changed. */
 export type Requeue =
   | 'none'
   | 'after 1m'
@@ -47,8 +47,6 @@ export type Requeue =
 export interface ExpectedCondition {
   status: 'True' | 'False' | 'Unknown';
   reason: Reason;
-  /** Texts that the message contains. */
-  says?: readonly string[];
 }
 
 /** The stage on which a row is played. Each needs its own CRDs or permissions. */
@@ -59,8 +57,6 @@ export interface StateRow {
   /** Id in kebab-case. By default, it is also the name of the row's cluster. */
   id: string;
   group: Group;
-  /** Rows of the fault matrix that this row proves. The test's title begins with them. */
-  matrix?: readonly string[];
   /** The situation, in plain words. */
   given: string;
   /** The stage. By default, the row is played beside other rows on the shared server. */
@@ -82,17 +78,24 @@ export interface StateRow {
   racing?: readonly Write[];
   /** The condition afterwards. `none`: there is none. `unchanged`: it is exactly the one before. */
   condition: ExpectedCondition | 'none' | 'unchanged';
+  /**
+   * The whole message of the condition. `<deployed>` stands for the hash in the values, and `<hash>` for any other.
+   * `<sha256>`, `<namespace>` and `<time>` stand for those, and `…` for any text, such as that of another program.
+   */
+  message?: string;
   /** The Events about the cluster, in their order. */
   events: readonly ExpectedEvent[];
+  /** The whole message of the last Event, written like `message`. */
+  eventMessage?: string;
   requeue: Requeue;
   /**
-   * The hash in the values and the content of the ConfigMap afterwards. `wanted`: those of the current policy.
-   * `as before`: those before `act`. `previous`: those of the row's first content. `nothing`: the values have no hash. `hash only`: the values keep their hash, but
-   * there is no ConfigMap. `other`: `proves` checks them.
+   * The hash in the values and the content of the ConfigMap afterwards. `desired`: those of the current policy.
+   * `as before`: those before `act`. `previous`: those of the row's first revision. `nothing`: the values have no hash. `hash only`: the values keep their hash, but
+   * there is no ConfigMap. `other`: `verify` checks them.
    */
-  inPlace: 'wanted' | 'as before' | 'previous' | 'nothing' | 'hash only' | 'other';
-  /** The writes of a second look at the same state. By default, there are none. */
+  deployed: 'desired' | 'as before' | 'previous' | 'nothing' | 'hash only' | 'other';
+  /** The writes of a second reconcile of the same state. By default, there are none. */
   again?: readonly Write[];
   /** Checks further results. */
-  proves?: (world: World) => Promise<void>;
+  verify?: (world: World) => Promise<void>;
 }

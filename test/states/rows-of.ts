@@ -1,6 +1,6 @@
 import type { StateRow } from './row.ts';
 
-type Outcome = 'writes' | 'condition' | 'events' | 'requeue' | 'inPlace';
+type Outcome = 'writes' | 'condition' | 'events' | 'requeue' | 'deployed';
 
 /** A row in its file. It has only what differs from the defaults; `rowsOf` adds what all rows share. */
 type ShortRow = Omit<StateRow, Outcome | 'group'> & Partial<Pick<StateRow, Outcome | 'group'>>;
@@ -15,7 +15,7 @@ export function rowsOf(
     condition: 'unchanged',
     events: [],
     requeue: 'none',
-    inPlace: 'as before',
+    deployed: 'as before',
     ...shared,
     ...row,
   }));
@@ -28,21 +28,21 @@ export const CREATED = {
   writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
   condition: SUCCEEDED,
   events: ['Normal AuditPolicyConfigMapCreated'],
-  inPlace: 'wanted',
+  deployed: 'desired',
 } as const;
 
-/** An update to another content for a cluster that already has one. */
+/** An update to another revision for a cluster that already has one. */
 export const UPDATED = {
   writes: ['create ControllerRevision', 'patch ConfigMap', 'apply HelmRelease', 'status'],
   condition: SUCCEEDED,
   events: ['Normal AuditPolicyConfigMapUpdated'],
-  inPlace: 'wanted',
+  deployed: 'desired',
 } as const;
 
-/** An update to a content that another cluster of the namespace has already. */
+/** An update to a revision that another cluster of the namespace has already. */
 export const FOLLOWED = { ...UPDATED, writes: ['patch ConfigMap', 'apply HelmRelease', 'status'] } as const;
 
-/** A repair: the operator writes the deployed content again. */
+/** A repair: the operator writes the deployed revision again. */
 export const REPAIRED = {
   writes: ['patch ConfigMap'],
   events: ['Warning AuditPolicyConfigMapRepaired'],

@@ -26,7 +26,7 @@ export class Stage {
   readonly s: Scenario;
   readonly clock: ShiftedClock;
   /** The clusters that the simulated Flux skips. */
-  readonly still = new Set<string>();
+  readonly skippedByFlux = new Set<string>();
   readonly isWithoutPolicyStatus: boolean;
   readonly rollDeadlineMs: number;
   readonly #flux: RunningStandIn | undefined;
@@ -45,7 +45,7 @@ export class Stage {
         : s.flux.run({
             ...(prepareNamespace ? {} : { namespace: s.namespace }),
             intervalMs: 50,
-            skip: ({ metadata }) => this.still.has(metadata.name),
+            skip: ({ metadata }) => this.skippedByFlux.has(metadata.name),
           });
   }
 

@@ -1,18 +1,18 @@
 import type { StateRow } from './row.ts';
-import { bounded } from './rows/bounded.ts';
+import { concurrency } from './rows/concurrency.ts';
 import { clearedRows } from './rows/cleared.ts';
 import { controlPlanes } from './rows/control-planes.ts';
 import { definitions } from './rows/definitions.ts';
 import { delivery } from './rows/delivery.ts';
 import { kcm } from './rows/kcm.ts';
-import { lives } from './rows/lives.ts';
+import { recreated } from './rows/recreated.ts';
 import { missing } from './rows/missing.ts';
 import { nodes } from './rows/nodes.ts';
 import { ownership } from './rows/ownership.ts';
 import { refused } from './rows/refused.ts';
 import { remote } from './rows/remote.ts';
-import { restless } from './rows/restless.ts';
-import { rivals } from './rows/rivals.ts';
+import { helmReleaseRows } from './rows/helm-release.ts';
+import { otherWriters } from './rows/other-writers.ts';
 import { serverRefuses } from './rows/server-refuses.ts';
 import { stopped } from './rows/stopped.ts';
 import { tampered } from './rows/tampered.ts';
@@ -24,16 +24,16 @@ export const STATES: readonly StateRow[] = [
   ...missing,
   ...refused,
   ...stopped,
-  ...restless,
-  ...bounded,
+  ...helmReleaseRows,
+  ...concurrency,
   ...waves,
   ...controlPlanes,
   ...nodes,
   ...tampered,
   ...ownership,
-  ...rivals,
+  ...otherWriters,
   ...clearedRows,
-  ...lives,
+  ...recreated,
   ...remote,
   ...serverRefuses,
   ...definitions,

@@ -27,7 +27,7 @@ const WATCH_BACKOFF_MS = 2_000;
 type Json = Record<string, unknown>;
 
 /** The policy that a cluster runs, as the management cluster shows it: the hash in the values and the ConfigMap's content. */
-export interface InPlace {
+export interface Deployed {
   hash: unknown;
   content: string | undefined;
 }
@@ -40,7 +40,7 @@ export class World {
   readonly name: string;
   readonly policy: string;
   readonly otherPolicy: string;
-  /** Two contents that no other row has. */
+  /** Two policy revisions that no other row has. */
   readonly first: Json[];
   readonly second: Json[];
   readonly #undo: (() => unknown)[] = [];
@@ -115,7 +115,7 @@ export class World {
 
   /** Lets Cluster API show that all nodes run the deployed policy. */
   async seen(): Promise<void> {
-    const hash = String((await this.inPlace()).hash);
+    const hash = String((await this.deployed()).hash);
     await this.planes.create(this.name, 'K0sControlPlane', 3, hash);
     await eventually(async () => {
       const annotations = (await this.configMap())?.metadata.annotations;
@@ -163,7 +163,7 @@ export class World {
     return this.api.create(auditPolicies(this.namespace), policyManifest(this.policy, rules, annotations));
   }
 
-  /** Creates another policy, by default with the second content. */
+  /** Creates another policy, by default with the second revision. */
   createOtherPolicy(rules: unknown = this.second): Promise<KubeObject> {
     return this.api.create(auditPolicies(this.namespace), policyManifest(this.otherPolicy, rules));
   }
@@ -188,7 +188,7 @@ export class World {
     return this.api.create(clusterDeployments(this.namespace), manifest);
   }
 
-  /** Creates the policy, the cluster and its release. Resolves when the first content is deployed and Flux has settled. */
+  /** Creates the policy, the cluster and its release. Resolves when the first revision is deployed and Flux has settled. */
   async delivered(values: Json = {}, spec: Json = {}): Promise<void> {
     await this.createPolicy();
     await this.createRelease(values);
@@ -243,7 +243,7 @@ export class World {
   }
 
   /** Replaces the whole release with these values, as KCM does. */
-  async putValues(values: Json, fieldManager = 'rival'): Promise<void> {
+  async putValues(values: Json, fieldManager = 'other-writer'): Promise<void> {
     await eventually(async () => {
       const release = await this.release();
       await this.api.replace(
@@ -256,9 +256,9 @@ export class World {
 
   /** Stops the simulated Flux for the row's cluster until the row is over. The row then simulates it itself. */
   pauseFlux(): void {
-    const { still } = this.#stage;
-    still.add(this.name);
-    this.afterwards(() => still.delete(this.name));
+    const { skippedByFlux } = this.#stage;
+    skippedByFlux.add(this.name);
+    this.afterwards(() => skippedByFlux.delete(this.name));
   }
 
   /** Lets Flux fail with a message of Helm. */
@@ -281,11 +281,11 @@ export class World {
 
   /** Returns the path of the ControllerRevision that keeps a copy of the ConfigMap's current content. */
   async revisionPath(): Promise<string> {
-    const sha256 = sha256Hex((await this.inPlace()).content ?? '');
+    const sha256 = sha256Hex((await this.deployed()).content ?? '');
     return controllerRevisions(this.namespace, `audit-policy-${sha256}`);
   }
 
-  async inPlace(): Promise<InPlace> {
+  async deployed(): Promise<Deployed> {
     const release = await this.api.find(this.paths.release);
     return {
       hash: dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash'),
@@ -307,15 +307,15 @@ export class World {
     });
   }
 
-  /** Returns `firstInPlace`, and checks its hash against the one that the operator reports. */
+  /** Returns `firstRevision`, and checks its hash against the one that the operator reports. */
   async rendered(): Promise<{ hash: string; content: string }> {
     const said = await this.policyHash(this.policy);
-    if (said !== undefined) expect(this.firstInPlace.hash).toBe(said);
-    return this.firstInPlace;
+    if (said !== undefined) expect(this.firstRevision.hash).toBe(said);
+    return this.firstRevision;
   }
 
-  /** The rendered text of the row's first content, and its hash. */
-  get firstInPlace(): { hash: string; content: string } {
+  /** The rendered text of the row's first revision, and its hash. */
+  get firstRevision(): { hash: string; content: string } {
     const content = `apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\nrules:\n- level: Metadata\n  users:\n  - ${this.id}\n`;
     return { hash: sha256Hex(content).slice(0, 8), content };
   }
@@ -338,9 +338,9 @@ export class World {
     return eventually(async () => expect(await this.condition()).toBeUndefined());
   }
 
-  /** Waits until the values name the current content of the policy. */
-  untilWanted(): Promise<void> {
-    return eventually(async () => expect((await this.inPlace()).hash).toBe(await this.policyHash()));
+  /** Waits until the values name the current revision of the policy. */
+  untilDesired(): Promise<void> {
+    return eventually(async () => expect((await this.deployed()).hash).toBe(await this.policyHash()));
   }
 
   /** Waits until Flux has processed the current generation of the release. */
@@ -352,7 +352,7 @@ export class World {
   }
 
   /** Returns the Events about the cluster and their counts, oldest first. */
-  async events(): Promise<{ name: string; text: string; count: number }[]> {
+  async events(): Promise<{ name: string; text: string; message: string; count: number }[]> {
     const all = await this.api.list(coreEvents(this.namespace), {
       fieldSelector: `involvedObject.name=${this.name},involvedObject.kind=ClusterDeployment`,
     });
@@ -361,11 +361,12 @@ export class World {
       .map((event) => ({
         name: event.metadata.name,
         text: `${String(event.type)} ${String(event.reason)}`,
+        message: String(event.message),
         count: Number(event.count ?? 1),
       }));
   }
 
-  /** Makes a change without effect, so that the operator looks at the cluster again. Returns false when the cluster is gone. */
+  /** Makes a change without effect, so that the operator reconciles the cluster again. Returns false when the cluster is gone. */
   async touch(): Promise<boolean> {
     if ((await this.api.find(this.paths.deployment)) === undefined) return false;
     const now = new Date().toISOString();

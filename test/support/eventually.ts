@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export interface EventuallyOptions {
   /**
    * The time limit for calls that return at once. If calls take longer, because the machine is busy, the limit grows.
-   * Default 45,000: less than the minute after which the operator looks again without a change.
+   * Default 45,000: less than the minute after which the operator polls.
    */
   timeoutMs?: number;
   /** Default 50. */

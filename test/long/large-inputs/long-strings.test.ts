@@ -67,7 +67,7 @@ function slowOnes(read: (text: string) => unknown): string[] {
   );
 }
 
-test.each(Object.keys(FIELDS))('100 KB in %s of a policy are read, judged and rendered soon', (field) => {
+test.each(Object.keys(FIELDS))('100 KB in %s of a policy are read, validated and rendered soon', (field) => {
   const rule = FIELDS[field];
   expect(slowOnes((text) => readPolicySpec({ policy: { rules: [rule?.(text)] } }))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { CREATED, REPAIRED, rowsOf } from '../rows-of.ts';
 import type { World } from '../world.ts';
 import { takenOver } from './ownership.ts';
-import { givenUp } from './rivals.ts';
+import { givenUp } from './other-writers.ts';
 
 const group = 'The reference is cleared';
 const RETENTION_PASSED_MINUTES = 61;
@@ -33,10 +33,12 @@ export const clearedRows = rowsOf({ group }, [
     condition: 'none',
     events: ['Normal AuditPolicyCleared'],
     requeue: 'when the retention has passed',
-    inPlace: 'nothing',
-    proves: async (w) => {
+    deployed: 'nothing',
+    eventMessage:
+      'HelmRelease "cleared": hash <hash> removed from the values. The ConfigMap is deleted later.',
+    verify: async (w) => {
       expect((await w.release()).spec?.values).toEqual({ audit: { logPath: '-' }, other: 1 });
-      expect((await w.inPlace()).content).toContain('cleared');
+      expect((await w.deployed()).content).toContain('cleared');
     },
   },
   {
@@ -50,7 +52,7 @@ export const clearedRows = rowsOf({ group }, [
     // The delivery has reported the same, so the operator only increases the Event's count.
     events: ['Warning SingleControlPlane'],
     requeue: 'when the retention has passed',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'retention-passed',
@@ -61,13 +63,14 @@ export const clearedRows = rowsOf({ group }, [
     writes: ['delete ConfigMap'],
     condition: 'none',
     events: ['Normal AuditPolicyConfigMapDeleted'],
-    inPlace: 'nothing',
-    proves: async (w) => expect(await w.configMap()).toBeUndefined(),
+    deployed: 'nothing',
+    eventMessage:
+      'ConfigMap "retention-passed-audit-policy": deleted. The cluster no longer uses it, and its retention has passed.',
+    verify: async (w) => expect(await w.configMap()).toBeUndefined(),
   },
   {
     id: 'retention-passed-edited',
-    matrix: ['F31'],
-    given: 'The same, but somebody has changed the content of the ConfigMap during the retention.',
+    given: 'The same, but someone has changed the content of the ConfigMap during the retention.',
     hasOwnOperator: true,
     arrange: async (w) => {
       await cleared(w);
@@ -77,8 +80,8 @@ export const clearedRows = rowsOf({ group }, [
     writes: ['delete ConfigMap'],
     condition: 'none',
     events: ['Normal AuditPolicyConfigMapDeleted'],
-    inPlace: 'nothing',
-    proves: async (w) => expect(await w.configMap()).toBeUndefined(),
+    deployed: 'nothing',
+    verify: async (w) => expect(await w.configMap()).toBeUndefined(),
   },
   {
     id: 'retention-unsettled',
@@ -87,7 +90,9 @@ export const clearedRows = rowsOf({ group }, [
     arrange: clearedUnsettled,
     act: (w) => w.later(RETENTION_PASSED_MINUTES),
     writes: ['patch ConfigMap', 'status'],
-    condition: { status: 'Unknown', reason: 'RollingOut', says: ['Flux has not finished it in time'] },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message:
+      'The removal of the policy has not reached all control-plane nodes yet. The state of its nodes is unknown. Flux has not finished it in time. Check HelmRelease "retention-unsettled", and that helm-controller runs.',
   },
   {
     id: 'removal-fails',
@@ -95,14 +100,12 @@ export const clearedRows = rowsOf({ group }, [
       'Flux cannot apply the values without the reference, because a webhook of the provider refuses them.',
     arrange: clearedUnsettled,
     act: (w) => w.failUpgrade('stalled', `${'cannot patch "control-plane": '.repeat(10)}${WEBHOOK_DENIAL}`),
-    condition: {
-      status: 'False',
-      reason: 'RolloutFailed',
-      says: ['The removal of the policy: Flux could not roll it out', WEBHOOK_DENIAL],
-    },
+    condition: { status: 'False', reason: 'RolloutFailed' },
+    message:
+      'The removal of the policy: Flux could not roll it out (Stalled (RetriesExceeded): …admission webhook denied the request: clusterConfiguration: cannot be removed). Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n <namespace> removal-fails reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1".',
     events: ['Warning RolloutFailed'],
     requeue: 'at the roll deadline',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'named-again',
@@ -111,15 +114,14 @@ export const clearedRows = rowsOf({ group }, [
     act: (w) => w.setReference(),
     ...CREATED,
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
-    proves: async (w) => {
+    verify: async (w) => {
       const annotations = (await w.configMap())?.metadata.annotations;
       expect(annotations).not.toHaveProperty(['auditpolicy.dev/released-at']);
     },
   },
   {
     id: 'named-again-edited',
-    matrix: ['F31'],
-    given: 'The same, but somebody has changed the content of the ConfigMap meanwhile.',
+    given: 'The same, but someone has changed the content of the ConfigMap meanwhile.',
     arrange: async (w) => {
       await cleared(w);
       await w.patchConfigMap({ data: { policy: 'x' } });
@@ -149,16 +151,14 @@ export const clearedRows = rowsOf({ group }, [
       await w.idle();
     },
     act: (w) => w.setReference(null),
-    condition: {
-      status: 'False',
-      reason: 'HelmReleaseSuspended',
-      says: ['although spec.auditPolicy is cleared'],
-    },
+    condition: { status: 'False', reason: 'HelmReleaseSuspended' },
+    message:
+      'HelmRelease "cleared-suspended": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The HelmRelease is suspended. Resume it.',
   },
   {
     id: 'cleared-suspended-changed',
     given:
-      'The same, and somebody changes the ConfigMap. The operator repairs it, because the values still name it.',
+      'The same, and someone changes the ConfigMap. The operator repairs it, because the values still name it.',
     arrange: async (w) => {
       await w.delivered();
       await w.patchRelease({ spec: { suspend: true } });
@@ -176,11 +176,13 @@ export const clearedRows = rowsOf({ group }, [
       await w.delivered();
       w.pauseFlux();
       await w.editPolicy();
-      await w.untilWanted();
+      await w.untilDesired();
       await w.s.flux.begin(w.namespace, w.name);
     },
     act: (w) => w.setReference(null),
-    condition: { status: 'False', reason: 'RollInProgress', says: ['waits until the rollout of'] },
+    condition: { status: 'False', reason: 'RollInProgress' },
+    message:
+      'HelmRelease "cleared-rolling": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The removal of the policy waits until the rollout of hash <deployed> is finished. To change this cluster now, set annotation auditpolicy.dev/change-now: none on its ClusterDeployment.',
     requeue: 'at the roll deadline',
   },
   {
@@ -188,20 +190,18 @@ export const clearedRows = rowsOf({ group }, [
     given: 'The cluster names a policy again while Flux rolls out the values without one.',
     arrange: clearedUnsettled,
     act: (w) => w.setReference(),
-    condition: {
-      status: 'False',
-      reason: 'RollInProgress',
-      says: ['waits until the rollout without an audit policy is finished'],
-    },
+    condition: { status: 'False', reason: 'RollInProgress' },
+    message:
+      'ClusterAuditPolicy "named-again-rolling-policy" (hash <hash>) waits until the rollout without an audit policy is finished. To change this cluster now, set annotation auditpolicy.dev/change-now: <hash> on its ClusterDeployment.',
     requeue: 'at the roll deadline',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'cleared-owned-by-another',
     given: 'Another manager owns a part of the reference.',
     arrange: async (w) => {
       await w.delivered();
-      const { hash } = await w.inPlace();
+      const { hash } = await w.deployed();
       await w.api.apply(
         w.paths.release,
         {
@@ -214,23 +214,25 @@ export const clearedRows = rowsOf({ group }, [
       );
     },
     act: (w) => w.setReference(null),
-    condition: { status: 'False', reason: 'FieldConflict', says: ['owned by "kustomize-controller"'] },
+    condition: { status: 'False', reason: 'FieldConflict' },
+    message:
+      'HelmRelease "cleared-owned-by-another": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The reference is owned by "kustomize-controller". Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
   },
   {
     id: 'cleared-after-takeover',
-    given: 'KCM has left the reference, and it names exactly the deployed content.',
+    given: 'KCM has left the reference, and it names exactly the deployed revision.',
     arrange: takenOver,
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'patch HelmRelease', 'status'],
     condition: 'none',
     events: ['Normal AuditPolicyCleared'],
     requeue: 'when the retention has passed',
-    inPlace: 'nothing',
-    proves: async (w) => expect((await w.release()).spec?.values).toEqual({ audit: { logPath: '-' } }),
+    deployed: 'nothing',
+    verify: async (w) => expect((await w.release()).spec?.values).toEqual({ audit: { logPath: '-' } }),
   },
   {
     id: 'never-named',
-    given: 'The cluster never named a policy. Somebody has written a reference of this form into the values.',
+    given: 'The cluster never named a policy. Someone has written a reference of this form into the values.',
     arrange: async (w) => {
       await w.createRelease({
         audit: { policyRef: { name: `${w.name}-audit-policy`, key: 'policy', hash: '0badcafe' } },
@@ -250,7 +252,7 @@ export const clearedRows = rowsOf({ group }, [
     act: (w) => w.setReference(null),
     writes: ['status'],
     condition: 'none',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'cleared-release-deleting',
@@ -274,7 +276,7 @@ export const clearedRows = rowsOf({ group }, [
     writes: ['patch ConfigMap', 'status'],
     condition: 'none',
     requeue: 'when the retention has passed',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'cleared-dry-run',
@@ -293,10 +295,8 @@ export const clearedRows = rowsOf({ group }, [
       await w.until('False', 'RemoteTargetUnsupported');
     },
     act: (w) => w.setReference(null),
-    condition: {
-      status: 'False',
-      reason: 'RemoteTargetUnsupported',
-      says: ['although spec.auditPolicy is cleared'],
-    },
+    condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
+    message:
+      'HelmRelease "cleared-remote": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The release goes to region "eu" (status.region). Remote targets are not supported.',
   },
 ]);

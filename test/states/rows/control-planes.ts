@@ -40,7 +40,7 @@ async function serveKamaji({ api }: World, version: string): Promise<void> {
   await eventually(() => api.list(`/apis/${group}/${version}/${plural}`));
 }
 
-async function unwell(w: World): Promise<void> {
+async function unhealthy(w: World): Promise<void> {
   await rolledOut(w);
   await w.planes.rolled(w.name, K0S, false);
 }
@@ -73,14 +73,14 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     arrange: running,
     act: async (w) => {
       await w.setReference();
-      await w.untilWanted();
+      await w.untilDesired();
       await w.beginRollout();
     },
     writes: CANARY,
     condition: { status: 'Unknown', reason: 'RollingOut' },
     events: ['Normal AuditPolicyConfigMapCreated'],
     requeue: 'within 1m',
-    inPlace: 'wanted',
+    deployed: 'desired',
   },
   {
     id: 'rolled-out',
@@ -88,8 +88,10 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     arrange: rollingOut,
     act: (w) => w.replaceNodes(),
     writes: ENDED,
-    condition: { status: 'True', reason: 'Succeeded', says: ['The control plane reads it.'] },
-    inPlace: 'wanted',
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "rolled-out-policy" (hash <deployed>) is delivered by ConfigMap "rolled-out-audit-policy" and the values of HelmRelease "rolled-out". The control plane reads it. Checked for Kubernetes 1.35.',
+    deployed: 'desired',
   },
   {
     id: 'nothing-recorded',
@@ -102,9 +104,11 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     },
     act: (w) => w.replaceNodes(),
     writes: ENDED,
-    condition: { status: 'False', reason: 'NothingRecorded', says: ['neither audit-log-path nor'] },
+    condition: { status: 'False', reason: 'NothingRecorded' },
+    message:
+      'Policy "nothing-recorded-policy" (hash <deployed>) is in use, but nothing is recorded. K0sControlPlane "nothing-recorded": kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster\'s chart, for example to "-". See "kubectl audit-policy docs control-planes".',
     events: ['Warning PolicyNotConsumed'],
-    inPlace: 'wanted',
+    deployed: 'desired',
   },
   {
     id: 'not-consumed',
@@ -112,17 +116,21 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     arrange: ignored,
     act: (w) => w.later(1),
     writes: ENDED,
-    condition: { status: 'False', reason: 'NotConsumed', says: ['it has no audit-policy-file'] },
+    condition: { status: 'False', reason: 'NotConsumed' },
+    message:
+      'Policy "not-consumed-policy" (hash <deployed>) is delivered but not in use. K0sControlPlane "not-consumed": it has no audit-policy-file. The chart of the cluster does not use audit.policyRef. See "kubectl audit-policy docs control-planes".',
     events: ['Warning PolicyNotConsumed'],
     requeue: 'after 5m',
-    inPlace: 'wanted',
+    deployed: 'desired',
   },
   {
     id: 'not-consumed-edited',
-    given: 'Then somebody edits the policy. It is not delivered, because the new nodes would ignore it, too.',
+    given: 'Then someone edits the policy. It is not delivered, because the new nodes would ignore it, too.',
     arrange: notConsumed,
     act: (w) => w.editPolicy(),
-    condition: { status: 'False', reason: 'NotConsumed', says: ['waits until this is corrected'] },
+    condition: { status: 'False', reason: 'NotConsumed' },
+    message:
+      'K0sControlPlane "not-consumed-edited": it has no audit-policy-file. The chart of the cluster does not use audit.policyRef. See "kubectl audit-policy docs control-planes". ClusterAuditPolicy "not-consumed-edited-policy" (hash <hash>) waits until this is corrected. To change this cluster now, set annotation auditpolicy.dev/change-now: <hash> on its ClusterDeployment. Hash <deployed> stays deployed.',
     requeue: 'after 5m',
   },
   {
@@ -130,17 +138,10 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     given: 'The control plane is managed (EKS, AKS, GKE…), so only its provider configures the API servers.',
     arrange: (w) => running(w, 'AWSManagedControlPlane'),
     act: (w) => w.setReference(),
-    condition: {
-      status: 'False',
-      reason: 'NotConsumed',
-      says: [
-        'no policy of yours reaches them',
-        "Clear spec.auditPolicy, and switch on the provider's audit log",
-      ],
-    },
-    inPlace: 'nothing',
-    // The annotation `change-now` would only make the operator write values that nothing reads.
-    proves: async (w) => expect((await w.condition())?.message).not.toContain('change-now'),
+    condition: { status: 'False', reason: 'NotConsumed' },
+    message:
+      'AWSManagedControlPlane "managed-control-plane": its provider configures the API servers, so no policy of yours reaches them. Clear spec.auditPolicy, and switch on the provider\'s audit log. See "kubectl audit-policy docs control-planes".',
+    deployed: 'nothing',
   },
   {
     id: 'unknown-control-plane',
@@ -148,12 +149,10 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     arrange: (w) => ignored(w, 'OtherControlPlane'),
     act: (w) => w.later(1),
     writes: ENDED,
-    condition: {
-      status: 'True',
-      reason: 'Succeeded',
-      says: ['OtherControlPlane "unknown-control-plane": a kind that the operator does not read'],
-    },
-    inPlace: 'wanted',
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "unknown-control-plane-policy" (hash <deployed>) is delivered by ConfigMap "unknown-control-plane-audit-policy" and the values of HelmRelease "unknown-control-plane". The operator cannot see whether the control plane reads it. OtherControlPlane "unknown-control-plane": a kind that the operator does not read. Run kubectl audit-policy verify to ask its API servers. Checked for Kubernetes 1.34, which is assumed because the cluster\'s version is uncertain.',
+    deployed: 'desired',
   },
   {
     id: 'unknown-version',
@@ -164,44 +163,37 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     },
     act: (w) => w.later(1),
     writes: ENDED,
-    condition: {
-      status: 'True',
-      reason: 'Succeeded',
-      says: ['not served in a version that the operator reads (v1alpha2, v1alpha1)'],
-    },
-    inPlace: 'wanted',
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "unknown-version-policy" (hash <deployed>) is delivered by ConfigMap "unknown-version-audit-policy" and the values of HelmRelease "unknown-version". The operator cannot see whether the control plane reads it. KamajiControlPlane "unknown-version": not served in a version that the operator reads (v1alpha2, v1alpha1). Upgrade the operator or the provider. Checked for Kubernetes 1.34, which is assumed because the cluster\'s version is uncertain.',
+    deployed: 'desired',
   },
   {
-    id: 'unwell',
-    matrix: ['F21'],
-    given: 'Somebody edits the policy while the control plane is unhealthy.',
-    arrange: unwell,
+    id: 'unhealthy',
+    given: 'Someone edits the policy while the control plane is unhealthy.',
+    arrange: unhealthy,
     act: (w) => w.editPolicy(),
-    condition: {
-      status: 'False',
-      reason: 'ControlPlaneUnwell',
-      says: ['ControlPlaneMachinesUpToDate is False'],
-    },
+    condition: { status: 'False', reason: 'ControlPlaneUnwell' },
+    message:
+      'Cluster "unhealthy": ControlPlaneMachinesUpToDate is False. ClusterAuditPolicy "unhealthy-policy" (hash <hash>) waits until the control plane is healthy. To change this cluster now, set annotation auditpolicy.dev/change-now: <hash> on its ClusterDeployment. Hash <deployed> stays deployed.',
     requeue: 'after 1m',
   },
   {
-    id: 'unwell-cleared',
+    id: 'unhealthy-cleared',
     given:
-      'Somebody clears the reference while the control plane is unhealthy. This changes the control plane, too.',
-    arrange: unwell,
+      'Someone clears the reference while the control plane is unhealthy. This changes the control plane, too.',
+    arrange: unhealthy,
     act: (w) => w.setReference(null),
-    condition: {
-      status: 'False',
-      reason: 'ControlPlaneUnwell',
-      says: ['stays in the values', 'auditpolicy.dev/change-now: none'],
-    },
+    condition: { status: 'False', reason: 'ControlPlaneUnwell' },
+    message:
+      'HelmRelease "unhealthy-cleared": hash <deployed> stays in the values, although spec.auditPolicy is cleared. Cluster "unhealthy-cleared": ControlPlaneMachinesUpToDate is False. The removal of the policy waits until the control plane is healthy. To change this cluster now, set annotation auditpolicy.dev/change-now: none on its ClusterDeployment.',
     requeue: 'after 1m',
   },
   {
-    id: 'well-again',
+    id: 'healthy-again',
     given: 'Then the control plane is healthy again.',
     arrange: async (w) => {
-      await unwell(w);
+      await unhealthy(w);
       await w.editPolicy();
       await w.until('False', 'ControlPlaneUnwell');
     },
@@ -210,15 +202,12 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
   },
   {
     id: 'control-plane-paused',
-    matrix: ['F39'],
-    given: 'Somebody edits the policy while the Cluster or its control plane is paused in Cluster API.',
+    given: 'Someone edits the policy while the Cluster or its control plane is paused in Cluster API.',
     arrange: paused,
     act: (w) => w.editPolicy(),
-    condition: {
-      status: 'False',
-      reason: 'ControlPlanePaused',
-      says: ['K0sControlPlane "control-plane-paused": paused in Cluster API', 'stays deployed'],
-    },
+    condition: { status: 'False', reason: 'ControlPlanePaused' },
+    message:
+      'K0sControlPlane "control-plane-paused": paused in Cluster API. ClusterAuditPolicy "control-plane-paused-policy" (hash <hash>) waits until the pause ends. Hash <deployed> stays deployed.',
     requeue: 'after 1m',
   },
   {
@@ -237,9 +226,8 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
   },
   {
     id: 'status-lost',
-    matrix: ['F39'],
     given:
-      'Somebody edits the policy of a running cluster whose HelmRelease has no status, as after a restore from a backup.',
+      'Someone edits the policy of a running cluster whose HelmRelease has no status, as after a restore from a backup.',
     arrange: async (w) => {
       await rolledOut(w);
       const { status = {} } = await w.release();
@@ -249,12 +237,13 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
       );
     },
     act: (w) => w.editPolicy(),
-    condition: { status: 'False', reason: 'HelmReleasePending', says: ['stays deployed'] },
+    condition: { status: 'False', reason: 'HelmReleasePending' },
+    message:
+      'HelmRelease "status-lost": Flux has not tried its present values. ClusterAuditPolicy "status-lost-policy" (hash <hash>) waits until it has. Hash <deployed> stays deployed.',
   },
   {
     id: 'no-permission',
-    matrix: ['F27'],
-    given: 'Somebody edits the policy, but RBAC does not let the operator list Machines.',
+    given: 'Someone edits the policy, but RBAC does not let the operator list Machines.',
     stage: 'whole',
     hasOwnOperator: false,
     arrange: async (w) => {
@@ -262,11 +251,9 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
       await w.api.delete(roleBindings(w.namespace, 'writer'));
     },
     act: (w) => w.editPolicy(),
-    condition: {
-      status: 'False',
-      reason: 'RollInProgress',
-      says: ['lacks the permission to list machines.cluster.x-k8s.io', 'stays deployed'],
-    },
+    condition: { status: 'False', reason: 'RollInProgress' },
+    message:
+      'ClusterAuditPolicy "no-permission-policy" (hash <hash>) waits until the control plane can be read. K0sControlPlane "no-permission": the operator lacks the permission to list machines.cluster.x-k8s.io. Add it to the operator\'s role. Hash <deployed> stays deployed.',
     requeue: 'after 1m',
   },
   {
@@ -274,9 +261,11 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     given: 'A K0sControlPlane has one node or an even number of nodes, so a change can destroy its etcd.',
     arrange: consentNeeded,
     act: (w) => w.setReference(),
-    condition: { status: 'False', reason: 'ConsentNeeded', says: ['1 node', 'auditpolicy.dev/change-now'] },
+    condition: { status: 'False', reason: 'ConsentNeeded' },
+    message:
+      'The control plane has 1 node, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change. ClusterAuditPolicy "consent-needed-policy" (hash <hash>) waits for your consent. To change this cluster now, set annotation auditpolicy.dev/change-now: <hash> on its ClusterDeployment.',
     events: ['Warning SingleControlPlane'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'consent-given',
@@ -292,6 +281,6 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     condition: { status: 'Unknown', reason: 'RollingOut' },
     events: ['Warning SingleControlPlane'],
     requeue: 'after 1m',
-    inPlace: 'wanted',
+    deployed: 'desired',
   },
 ]);

@@ -61,7 +61,7 @@ export const definitions = rowsOf({ group, stage }, [
     arrange: (w) => w.createPolicy(),
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'release-kind-comes',
@@ -94,7 +94,7 @@ export const definitions = rowsOf({ group, stage }, [
     },
     writes: ['patch ConfigMap'],
     requeue: 'at the roll deadline',
-    proves: async (w) => {
+    verify: async (w) => {
       const owners = (await w.configMap())?.metadata.ownerReferences;
       expect(owners?.map(({ kind }) => kind)).toEqual(['Cluster']);
     },
@@ -104,7 +104,9 @@ export const definitions = rowsOf({ group, stage }, [
     given: 'The CRD of ClusterAuditPolicy is deleted, with every policy.',
     arrange: delivered,
     act: remove(POLICIES),
-    condition: { status: 'False', reason: 'PolicyNotFound', says: ['stays deployed'] },
+    condition: { status: 'False', reason: 'PolicyNotFound' },
+    message:
+      'ClusterAuditPolicy "policy-kind-removed-policy": not found in namespace "<namespace>". Create it, or correct spec.auditPolicy. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
     requeue: 'at the roll deadline',
   },
@@ -130,8 +132,8 @@ export const definitions = rowsOf({ group, stage }, [
     arrange: delivered,
     act: remove(RELEASES),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
-    inPlace: 'nothing',
-    proves: async (w) => expect((await w.inPlace()).content).toContain(w.id),
+    deployed: 'nothing',
+    verify: async (w) => expect((await w.deployed()).content).toContain(w.id),
   },
   {
     id: 'deployment-kind-removed',

@@ -10,9 +10,13 @@ export const delivery = rowsOf({ group }, [
     arrange: (w) => w.ready({ audit: { logPath: '-' }, other: 1 }),
     act: (w) => w.setReference(),
     ...CREATED,
-    condition: { status: 'True', reason: 'Succeeded', says: ['"first-delivery-policy"', 'which is assumed'] },
-    proves: async (w) => {
-      const { hash } = await w.inPlace();
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "first-delivery-policy" (hash <deployed>) is delivered by ConfigMap "first-delivery-audit-policy" and the values of HelmRelease "first-delivery". The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.34, which is assumed because the cluster\'s version is uncertain.',
+    eventMessage:
+      'Delivered policy "first-delivery-policy" (hash <deployed>) by ConfigMap "first-delivery-audit-policy" and the values of HelmRelease "first-delivery".',
+    verify: async (w) => {
+      const { hash } = await w.deployed();
       expect((await w.release()).spec?.values).toEqual({
         audit: { logPath: '-', policyRef: { name: 'first-delivery-audit-policy', key: 'policy', hash } },
         other: 1,
@@ -26,8 +30,8 @@ export const delivery = rowsOf({ group }, [
     },
   },
   {
-    id: 'content-known',
-    given: 'The same, but another cluster of the namespace already has the same content.',
+    id: 'revision-known',
+    given: 'The same, but another cluster of the namespace already has the same revision.',
     arrange: async (w) => {
       await w.delivered();
       await w.deleteDeployment();
@@ -45,9 +49,13 @@ export const delivery = rowsOf({ group }, [
     arrange: (w) => w.ready({ controlPlaneNumber: 2 }),
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
-    condition: { status: 'True', reason: 'Succeeded', says: ['2 nodes', 'docs rollouts'] },
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "one-node-policy" (hash <deployed>) is delivered by ConfigMap "one-node-audit-policy" and the values of HelmRelease "one-node". The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.34, which is assumed because the cluster\'s version is uncertain. The control plane has 2 nodes, an even number, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.',
     events: ['Warning SingleControlPlane'],
-    inPlace: 'wanted',
+    deployed: 'desired',
+    eventMessage:
+      'Delivered policy "one-node-policy" (hash <deployed>) by ConfigMap "one-node-audit-policy" and the values of HelmRelease "one-node". The control plane has 2 nodes, an even number, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.',
   },
   {
     id: 'version-unreadable',
@@ -58,11 +66,12 @@ export const delivery = rowsOf({ group }, [
     },
     act: (w) => w.setReference(),
     ...CREATED,
-    condition: { status: 'True', reason: 'Succeeded', says: ['is "newest", which is not a version'] },
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "version-unreadable-policy" (hash <deployed>) is delivered by ConfigMap "version-unreadable-audit-policy" and the values of HelmRelease "version-unreadable". The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "newest", which is not a version. Write it like "v1.34".',
   },
   {
     id: 'name-at-the-limit',
-    matrix: ['A9'],
     cluster: 'n'.repeat(240),
     given:
       'The name of the cluster has 240 characters. A longer one leaves no room for the name of the ConfigMap.',
@@ -72,13 +81,13 @@ export const delivery = rowsOf({ group }, [
   },
   {
     id: 'nothing-changed',
-    given: 'Somebody changes the HelmRelease, but nothing that matters here.',
+    given: 'Someone changes the HelmRelease, but nothing that matters here.',
     arrange: (w) => w.delivered(),
     act: (w) => w.patchRelease({ metadata: { annotations: { touched: 'yes' } } }),
   },
   {
     id: 'requested',
-    given: 'Somebody sets annotation `reconcile.fluxcd.io/requestedAt` on the ClusterDeployment.',
+    given: 'Someone sets annotation `reconcile.fluxcd.io/requestedAt` on the ClusterDeployment.',
     arrange: (w) => w.delivered(),
     act: (w) => w.annotateDeployment({ 'reconcile.fluxcd.io/requestedAt': '2026-11-21T10:00:00Z' }),
   },
@@ -91,14 +100,16 @@ export const delivery = rowsOf({ group }, [
   },
   {
     id: 'policy-edited',
-    given: 'Somebody edits the policy.',
+    given: 'Someone edits the policy.',
     arrange: (w) => w.delivered(),
     act: (w) => w.editPolicy(),
     ...UPDATED,
+    eventMessage:
+      'Delivered policy "policy-edited-policy" (hash <deployed>) by ConfigMap "policy-edited-audit-policy" and the values of HelmRelease "policy-edited". It replaces hash <hash>.',
   },
   {
     id: 'same-bytes',
-    given: 'Somebody edits the policy, but only its spelling.',
+    given: 'Someone edits the policy, but only its spelling.',
     arrange: (w) => w.delivered(),
     act: (w) => w.editPolicy([{ ...w.first[0], verbs: [] }]),
   },
@@ -111,7 +122,9 @@ export const delivery = rowsOf({ group }, [
     },
     act: (w) => w.setReference(w.otherPolicy),
     ...UPDATED,
-    condition: { status: 'True', reason: 'Succeeded', says: ['"another-policy-named-other"'] },
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "another-policy-named-other" (hash <deployed>) is delivered by ConfigMap "another-policy-named-audit-policy" and the values of HelmRelease "another-policy-named". The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.34, which is assumed because the cluster\'s version is uncertain.',
   },
   {
     id: 'audit-null',

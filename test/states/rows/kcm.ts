@@ -78,7 +78,7 @@ export const kcm = rowsOf({ group, stage }, [
     },
     act: (w) => w.createDeployment(),
     condition: 'none',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'managed-no-release',
@@ -86,30 +86,30 @@ export const kcm = rowsOf({ group, stage }, [
     arrange: (w) => w.createPolicy(),
     act: (w) => w.createDeployment(),
     condition: 'none',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'managed-changed',
-    given: 'Somebody changes the ConfigMap of KCM. The operator does not repair it, because KCM does.',
+    given: 'Someone changes the ConfigMap of KCM. The operator does not repair it, because KCM does.',
     arrange: madeByKcm,
     act: async (w) => {
       await w.patchConfigMap({ data: { policy: 'x' } });
       await w.touch();
     },
     condition: 'none',
-    inPlace: 'other',
-    proves: async (w) => expect((await w.inPlace()).content).toBe('x'),
+    deployed: 'other',
+    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
   },
   {
     id: 'managed-cleared',
-    given: 'Somebody clears the reference.',
+    given: 'Someone clears the reference.',
     arrange: madeByKcm,
     act: (w) => w.setReference(null),
     condition: 'none',
   },
   {
     id: 'not-managed',
-    given: 'Somebody else has created the HelmRelease, so it has no label of KCM.',
+    given: 'Someone else has created the HelmRelease, so it has no label of KCM.',
     arrange: (w) => w.ready({ other: 1 }),
     act: (w) => w.setReference(),
     ...CREATED,
@@ -129,7 +129,7 @@ export const kcm = rowsOf({ group, stage }, [
       await olderKcm(w);
     },
     act: (w) => w.s.restartOperator(),
-    proves: async (w) => {
+    verify: async (w) => {
       expect((await w.api.get(w.paths.deployment)).spec).not.toHaveProperty('auditPolicy');
       // The operator does not write to the clusters that KCM manages, either.
       expect(w.s.operator.writes.filter(({ resource }) => resource.kind === 'HelmRelease')).toEqual([]);

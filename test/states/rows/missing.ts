@@ -9,13 +9,15 @@ export const missing = rowsOf({ group }, [
     given: 'The cluster names a policy that does not exist.',
     arrange: (w) => w.createRelease(),
     act: (w) => w.createDeployment(),
-    condition: { status: 'False', reason: 'PolicyNotFound', says: ['"no-policy-policy": not found'] },
+    condition: { status: 'False', reason: 'PolicyNotFound' },
+    message:
+      'ClusterAuditPolicy "no-policy-policy": not found in namespace "<namespace>". Create it, or correct spec.auditPolicy.',
     events: ['Warning ClusterAuditPolicyError'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'policy-comes',
-    given: 'Then somebody creates the policy.',
+    given: 'Then someone creates the policy.',
     arrange: async (w) => {
       await w.createRelease();
       await w.createDeployment();
@@ -26,12 +28,15 @@ export const missing = rowsOf({ group }, [
   },
   {
     id: 'policy-deleted',
-    matrix: ['F24'],
-    given: 'Somebody deletes the policy of a cluster.',
+    given: 'Someone deletes the policy of a cluster.',
     arrange: (w) => w.delivered(),
     act: (w) => w.api.delete(w.paths.policy),
-    condition: { status: 'False', reason: 'PolicyNotFound', says: ['stays deployed'] },
+    condition: { status: 'False', reason: 'PolicyNotFound' },
+    message:
+      'ClusterAuditPolicy "policy-deleted-policy": not found in namespace "<namespace>". Create it, or correct spec.auditPolicy. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
+    eventMessage:
+      'ClusterAuditPolicy "policy-deleted-policy": not found in namespace "<namespace>". Create it, or correct spec.auditPolicy. Hash <deployed> stays deployed.',
   },
   {
     id: 'policy-deleting',
@@ -47,13 +52,14 @@ export const missing = rowsOf({ group }, [
   },
   {
     id: 'no-release',
-    matrix: ['F18'],
     given: 'The cluster has no HelmRelease.',
     arrange: (w) => w.createPolicy(),
     act: (w) => w.createDeployment(),
-    condition: { status: 'False', reason: 'HelmReleaseNotFound', says: ['waits for this HelmRelease'] },
-    inPlace: 'nothing',
-    proves: async (w) => expect(await w.configMap()).toBeUndefined(),
+    condition: { status: 'False', reason: 'HelmReleaseNotFound' },
+    message:
+      'HelmRelease "no-release": not found. Policy "no-release-policy" (hash <hash>) waits for this HelmRelease.',
+    deployed: 'nothing',
+    verify: async (w) => expect(await w.configMap()).toBeUndefined(),
   },
   {
     id: 'release-comes',
@@ -72,8 +78,8 @@ export const missing = rowsOf({ group }, [
     arrange: (w) => w.delivered(),
     act: (w) => w.api.delete(w.paths.release),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
-    inPlace: 'nothing',
-    proves: async (w) => expect((await w.inPlace()).content).toContain('release-gone'),
+    deployed: 'nothing',
+    verify: async (w) => expect((await w.deployed()).content).toContain('release-gone'),
   },
   {
     id: 'release-made-again',
@@ -86,7 +92,7 @@ export const missing = rowsOf({ group }, [
     act: (w) => w.createRelease(),
     ...CREATED,
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
-    proves: async (w) => {
+    verify: async (w) => {
       const uids = (await w.configMap())?.metadata.ownerReferences?.map(({ uid }) => uid);
       expect(uids).toEqual([(await w.release()).metadata.uid]);
     },

@@ -21,7 +21,7 @@ const FAILED = {
 /** Rolls out a policy with which the first new node does not start. */
 async function broken(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
   await rollingOut(w, kind);
-  await w.replaceNodes(w.firstInPlace.hash);
+  await w.replaceNodes(w.firstRevision.hash);
 }
 
 /** Corrects that policy. The provider has the correction, and still waits for the broken node. */
@@ -29,7 +29,7 @@ async function corrected(w: World, kind: ControlPlaneKind = KUBEADM): Promise<vo
   await broken(w, kind);
   await w.idle();
   await w.editPolicy();
-  await w.untilWanted();
+  await w.untilDesired();
   await w.beginRollout(kind);
 }
 
@@ -40,13 +40,13 @@ async function installed(w: World): Promise<void> {
   await w.createPolicy();
   await w.createRelease();
   await w.createDeployment();
-  await w.untilWanted();
+  await w.untilDesired();
   const [version] = controlPlaneVersions(HOSTED);
   await api.create(collectionPath(version, namespace), {
     apiVersion: `${version.group}/${version.version}`,
     kind: HOSTED,
     metadata: { name },
-    spec: specOf(HOSTED, name, 3, w.firstInPlace.hash),
+    spec: specOf(HOSTED, name, 3, w.firstRevision.hash),
   });
   await api.create(capiClusters(namespace), {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
@@ -65,97 +65,83 @@ export const nodes = rowsOf({ group, hasOwnOperator: true }, [
       'The first new Machine does not start, and the old ones keep serving. After a minute, the condition names it.',
     arrange: broken,
     act: (w) => w.later(1),
-    condition: { status: 'Unknown', reason: 'RollingOut', says: ['waits for Machine "new-node-m3" since'] },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message:
+      'Policy "new-node-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The provider waits for Machine "new-node-m3" since <time>.',
     requeue: 'after 1m',
-    // The provider would make the next Machine from the same revision.
-    proves: async (w) => expect((await w.condition())?.message).not.toContain('kubectl delete'),
   },
   {
-    id: 'rolled-out-late',
-    matrix: ['F20'],
+    id: 'deadline-exceeded',
     given: 'Then the roll deadline passes, which is 30 minutes for each node.',
     arrange: broken,
     act: (w) => w.later(31),
     ...FAILED,
-    condition: {
-      status: 'False',
-      reason: 'RolloutFailed',
-      says: ['has not finished in 30 minutes', 'Machine "rolled-out-late-m3"', 'Correct the policy.'],
-    },
+    condition: { status: 'False', reason: 'RolloutFailed' },
+    message:
+      'Policy "deadline-exceeded-policy" (hash <deployed>): the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "deadline-exceeded-m3" since <time>. Correct the policy. This cluster gets the correction first.',
   },
   {
     id: 'superseded',
-    matrix: ['F40'],
-    given: 'Or somebody corrects the policy. The correction does not wait for the deadline.',
+    given: 'Or someone corrects the policy. The correction does not wait for the deadline.',
     arrange: broken,
     act: (w) => w.editPolicy(),
     ...CANARY_UPDATED,
   },
   {
     id: 'old-node',
-    matrix: ['F40'],
     given:
       'Then the provider has the correction, but still waits for that Machine. The condition has the command that deletes it.',
     arrange: corrected,
     act: (w) => w.later(1),
-    condition: { status: 'Unknown', reason: 'RollingOut', says: ['has an earlier revision'] },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message:
+      'Policy "old-node-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. Machine "old-node-m3" has an earlier revision and has not started, and the provider waits for it. Delete it with "kubectl delete machine -n <namespace> old-node-m3".',
     requeue: 'after 1m',
-    proves: async (w) =>
-      expect((await w.condition())?.message).toContain(
-        `"kubectl delete machine -n ${w.namespace} old-node-m3"`,
-      ),
   },
   {
     id: 'old-pod',
-    matrix: ['F40'],
     given: 'The same with a pod of a hosted control plane.',
     arrange: (w) => corrected(w, HOSTED),
     act: (w) => w.later(1),
-    condition: { status: 'Unknown', reason: 'RollingOut', says: ['has an earlier revision'] },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message:
+      'Policy "old-pod-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. Pod "kmc-old-pod-2" has an earlier revision and has not started, and the provider waits for it. Delete it with "kubectl delete pod -n <namespace> kmc-old-pod-2".',
     requeue: 'after 1m',
-    proves: async (w) =>
-      expect((await w.condition())?.message).toContain(
-        `"kubectl delete pod -n ${w.namespace} kmc-old-pod-2"`,
-      ),
   },
   {
     id: 'healed',
-    matrix: ['F40'],
-    given: 'Then somebody deletes the Machine, and the provider replaces all nodes.',
+    given: 'Then someone deletes the Machine, and the provider replaces all nodes.',
     arrange: async (w) => {
       await corrected(w);
       await w.planes.deleteNode(w.name, 'healed-m3');
     },
-    act: (w) => w.replaceNodes(w.firstInPlace.hash),
+    act: (w) => w.replaceNodes(w.firstRevision.hash),
     writes: ['patch ConfigMap', 'patch ControllerRevision', 'status'],
     condition: { status: 'True', reason: 'Succeeded' },
-    inPlace: 'wanted',
+    deployed: 'desired',
   },
   {
     id: 'api-server-lost',
-    matrix: ['F33'],
     given: 'The API server stops answering during a rollout, for 4 minutes.',
     arrange: rollingOut,
     act: (w) => w.loseApiServer(4),
     ...FAILED,
-    condition: {
-      status: 'False',
-      reason: 'RolloutFailed',
-      says: ['the rollout has failed (its API server has not answered since'],
-    },
+    condition: { status: 'False', reason: 'RolloutFailed' },
+    message:
+      'Policy "api-server-lost-policy" (hash <deployed>): the rollout has failed (its API server has not answered since <time>). The provider waits for Machine "api-server-lost-m3" since <time>. Correct the policy. This cluster gets the correction first.',
   },
   {
     id: 'only-api-server-lost',
-    matrix: ['F33'],
     given: 'The same, but the control plane has only one node, whose replacement takes longer.',
     arrange: (w) => rollingOut(w, 'RKE2ControlPlane', 1),
     act: (w) => w.loseApiServer(5),
-    condition: { status: 'Unknown', reason: 'RollingOut', says: ['Its API server has not answered since'] },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message:
+      'Policy "only-api-server-lost-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. Its API server has not answered since <time>. The provider waits for Machine "only-api-server-lost-m1" since <time>. The control plane has 1 node, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.',
     requeue: 'after 1m',
   },
   {
     id: 'provider-idle',
-    matrix: ['F39'],
     given:
       'Flux is Ready and all conditions are True, but the provider does not run, so no node has changed.',
     arrange: async (w) => {
@@ -164,7 +150,9 @@ export const nodes = rowsOf({ group, hasOwnOperator: true }, [
       await w.beginRollout();
     },
     act: (w) => w.later(2),
-    condition: { status: 'Unknown', reason: 'RollingOut', says: ['its provider has not begun'] },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message:
+      'Policy "provider-idle-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. K0sControlPlane "provider-idle" names it, but its provider has not begun. Check that the provider runs.',
     requeue: 'after 1m',
   },
   {
@@ -172,12 +160,14 @@ export const nodes = rowsOf({ group, hasOwnOperator: true }, [
     given: 'Flux has installed a new cluster, but its control plane has no node yet.',
     arrange: installed,
     act: (w) => w.later(2),
-    condition: { status: 'Unknown', reason: 'RollingOut', says: ['reports no nodes'] },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message:
+      'Policy "no-nodes-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The state of its nodes is unknown. K0smotronControlPlane "no-nodes" reports no nodes. Check its conditions, and that its provider runs.',
     requeue: 'after 1m',
   },
   {
     id: 'removal-rolling',
-    given: 'Somebody clears the reference. Flux is Ready, but the old nodes still run the policy.',
+    given: 'Someone clears the reference. Flux is Ready, but the old nodes still run the policy.',
     arrange: rolledOut,
     act: async (w) => {
       await w.setReference(null);
@@ -185,13 +175,10 @@ export const nodes = rowsOf({ group, hasOwnOperator: true }, [
       await w.beginRollout();
     },
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
-    condition: {
-      status: 'Unknown',
-      reason: 'RollingOut',
-      says: ['The removal of the policy has not reached all'],
-    },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message: 'The removal of the policy has not reached all control-plane nodes yet.…',
     events: ['Normal AuditPolicyCleared'],
     requeue: 'within 1m',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
 ]);

@@ -5,7 +5,7 @@ const group = 'Whose ConfigMap it is';
 const OUR_LABEL = { labels: { 'app.kubernetes.io/managed-by': 'audit-policy-operator' } };
 
 /**
- * Creates the objects that an uninstalled KCM leaves: the ConfigMap and the values for the row's first content, written
+ * Creates the objects that an uninstalled KCM leaves: the ConfigMap and the values for the row's first revision, written
  * by updates.
  */
 export async function leftByKcm(w: World, values: Record<string, unknown> = {}): Promise<void> {
@@ -29,25 +29,21 @@ export async function takenOver(w: World): Promise<void> {
 export const ownership = rowsOf({ group }, [
   {
     id: 'foreign',
-    matrix: ['A1'],
-    given: 'Somebody else has created a ConfigMap with the name that ours needs.',
+    given: 'Someone else has created a ConfigMap with the name that ours needs.',
     arrange: async (w) => {
       await w.ready();
       await w.foreignConfigMap({ policy: 'theirs' });
     },
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap (refused)', 'status'],
-    condition: {
-      status: 'False',
-      reason: 'NameConflict',
-      says: ['"foreign-audit-policy": not the operator'],
-    },
+    condition: { status: 'False', reason: 'NameConflict' },
+    message:
+      'ConfigMap "foreign-audit-policy": not the operator\'s, so it is not changed. If it holds the deployed policy, label it app.kubernetes.io/managed-by=audit-policy-operator. Otherwise delete it.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 1m',
   },
   {
     id: 'forged',
-    matrix: ['A4'],
     given: 'The same, but with the label of the operator.',
     arrange: async (w) => {
       await w.ready();
@@ -60,8 +56,7 @@ export const ownership = rowsOf({ group }, [
   },
   {
     id: 'foreign-cleared',
-    matrix: ['A1'],
-    given: 'Then somebody clears the reference.',
+    given: 'Then someone clears the reference.',
     arrange: async (w) => {
       await w.ready();
       await w.foreignConfigMap({ policy: 'theirs' });
@@ -74,7 +69,7 @@ export const ownership = rowsOf({ group }, [
   },
   {
     id: 'forged-removed',
-    given: 'Then somebody deletes the foreign ConfigMap.',
+    given: 'Then someone deletes the foreign ConfigMap.',
     arrange: async (w) => {
       await w.ready();
       await w.foreignConfigMap({ policy: 'theirs' }, OUR_LABEL);
@@ -90,12 +85,14 @@ export const ownership = rowsOf({ group }, [
   {
     id: 'taken-over',
     given:
-      'KCM is uninstalled, and its ConfigMap has the desired content. The operator adopts it without a rollout.',
+      'KCM is uninstalled, and its ConfigMap has the desired revision. The operator adopts it without a rollout.',
     arrange: leftByKcm,
     act: (w) => w.createDeployment(),
     writes: ['create ControllerRevision', 'patch ConfigMap', 'status'],
     condition: { status: 'True', reason: 'Succeeded' },
     events: ['Normal AuditPolicyConfigMapUpdated'],
+    eventMessage:
+      'ConfigMap "taken-over-audit-policy": adopted with policy "taken-over-policy" (hash <deployed>). The HelmRelease values stay the same, so no rollout starts.',
   },
   {
     id: 'not-taken-over',
@@ -105,25 +102,23 @@ export const ownership = rowsOf({ group }, [
       await w.editPolicy();
     },
     act: (w) => w.createDeployment(),
-    condition: {
-      status: 'False',
-      reason: 'NameConflict',
-      says: ['label it app.kubernetes.io/managed-by=audit-policy-operator', 'stays deployed'],
-    },
+    condition: { status: 'False', reason: 'NameConflict' },
+    message:
+      'ConfigMap "not-taken-over-audit-policy": not the operator\'s, so it is not changed. If it holds the deployed policy, label it app.kubernetes.io/managed-by=audit-policy-operator. Otherwise delete it. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 1m',
   },
   {
     id: 'taken-over-edited',
     given:
-      'Somebody edits the policy after the takeover. The operator replaces the keys that KCM left in the values.',
+      'Someone edits the policy after the takeover. The operator replaces the keys that KCM left in the values.',
     arrange: takenOver,
     act: (w) => w.editPolicy(),
     ...UPDATED,
   },
   {
     id: 'taken-over-changed',
-    given: 'Somebody changes the content after the takeover, while the values are still those of KCM.',
+    given: 'Someone changes the content after the takeover, while the values are still those of KCM.',
     arrange: takenOver,
     act: (w) => w.patchConfigMap({ data: { policy: 'rules: [{level: None}]' } }),
     ...REPAIRED,

@@ -17,21 +17,25 @@ export const refused = rowsOf({ group }, [
       await w.createRelease();
     },
     act: (w) => w.createDeployment(),
-    condition: { status: 'False', reason: 'PolicyRefused', says: ['rule 1, user', '"users"'] },
+    condition: { status: 'False', reason: 'PolicyRefused' },
+    message:
+      'ClusterAuditPolicy "has-errors-policy": refused. rule 1, user: unknown field, did you mean "users"?',
     events: ['Warning ClusterAuditPolicyError'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'edited-into-errors',
-    given: 'Somebody edits a deployed policy and adds an error.',
+    given: 'Someone edits a deployed policy and adds an error.',
     arrange: (w) => w.delivered(),
     act: (w) => w.editPolicy(TYPO),
-    condition: { status: 'False', reason: 'PolicyRefused', says: ['stays deployed'] },
+    condition: { status: 'False', reason: 'PolicyRefused' },
+    message:
+      'ClusterAuditPolicy "edited-into-errors-policy": refused. rule 1, user: unknown field, did you mean "users"? Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
-    id: 'mended',
-    given: 'Then somebody corrects the error.',
+    id: 'corrected',
+    given: 'Then someone corrects the error.',
     arrange: async (w) => {
       await w.delivered();
       await w.editPolicy(TYPO);
@@ -45,20 +49,19 @@ export const refused = rowsOf({ group }, [
     given: 'The policy has no rules, so kube-apiserver would not start with it.',
     arrange: (w) => w.delivered(),
     act: (w) => w.editPolicy([]),
-    condition: { status: 'False', reason: 'PolicyRefused', says: ['rules'] },
+    condition: { status: 'False', reason: 'PolicyRefused' },
+    message:
+      'ClusterAuditPolicy "no-rules-policy": refused. rules: loaded illegal policy with 0 rules… Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
     id: 'too-large',
-    matrix: ['A11'],
     given: 'The rendered policy is too large for a ConfigMap.',
     arrange: (w) => w.delivered(),
     act: (w) => w.editPolicy([{ level: 'Metadata', users: manyUsers() }]),
-    condition: {
-      status: 'False',
-      reason: 'PolicyRefused',
-      says: ['the rendered policy has 1155088 bytes; a ConfigMap holds at most 1048576'],
-    },
+    condition: { status: 'False', reason: 'PolicyRefused' },
+    message:
+      'ClusterAuditPolicy "too-large-policy": refused. the rendered policy has 1155088 bytes; a ConfigMap holds at most 1048576: shorten it. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
@@ -70,9 +73,11 @@ export const refused = rowsOf({ group }, [
       await w.settled();
     },
     act: (w) => w.createDeployment({}, { 'auditpolicy.dev/kubernetes-version': 'v1.35.2+k0s.0' }),
-    condition: { status: 'False', reason: 'PolicyUnfit', says: ['not supported by kube-apiserver 1.35'] },
+    condition: { status: 'False', reason: 'PolicyUnfit' },
+    message:
+      'ClusterAuditPolicy "too-new-policy": not supported by kube-apiserver 1.35 of this cluster. rules[0].resources[0].group: Invalid value: … Checked for Kubernetes 1.35.',
     events: ['Warning ClusterAuditPolicyError'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'new-enough',
@@ -86,7 +91,9 @@ export const refused = rowsOf({ group }, [
     },
     act: (w) => w.api.patchStatus(w.paths.deployment, { k8sVersion: 'v1.36.1' }),
     ...CREATED,
-    condition: { status: 'True', reason: 'Succeeded', says: ['Checked for Kubernetes 1.36.'] },
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "new-enough-policy" (hash <deployed>) is delivered by ConfigMap "new-enough-audit-policy" and the values of HelmRelease "new-enough". The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.36.',
   },
   {
     id: 'too-old-for-what-it-runs',
@@ -100,7 +107,9 @@ export const refused = rowsOf({ group }, [
       await w.settled();
     },
     act: (w) => w.annotateDeployment({ 'auditpolicy.dev/kubernetes-version': 'v1.34.0' }),
-    condition: { status: 'False', reason: 'PolicyUnfit', says: ['1.34', 'stays deployed'] },
+    condition: { status: 'False', reason: 'PolicyUnfit' },
+    message:
+      'ClusterAuditPolicy "too-old-for-what-it-runs-policy": not supported by kube-apiserver 1.34 of this cluster. rules[0].resources[0].group: Invalid value: … Checked for Kubernetes 1.34. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
@@ -115,24 +124,23 @@ export const refused = rowsOf({ group }, [
       await w.settled();
     },
     act: (w) => w.annotateDeployment({ 'auditpolicy.dev/kubernetes-version': null }),
-    condition: {
-      status: 'True',
-      reason: 'Succeeded',
-      says: ['Checked for Kubernetes 1.34, which is assumed'],
-    },
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "version-unknown-again-policy" (hash <deployed>) is delivered by ConfigMap "version-unknown-again-audit-policy" and the values of HelmRelease "version-unknown-again". The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.34, which is assumed because the cluster\'s version is uncertain.',
   },
   {
     id: 'no-name',
     given: '`spec.auditPolicy` is not the name of an object, such as `other-namespace/policy`.',
     arrange: (w) => w.createRelease(),
     act: (w) => w.createDeployment({ auditPolicy: 'other-namespace/policy' }),
-    condition: { status: 'False', reason: 'InvalidReference', says: ['"other-namespace/policy"'] },
+    condition: { status: 'False', reason: 'InvalidReference' },
+    message:
+      'ClusterDeployment "no-name": spec.auditPolicy is "other-namespace/policy", which is not an object name. Name a ClusterAuditPolicy in the same namespace.',
     events: ['Warning ClusterAuditPolicyError'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'name-too-long',
-    matrix: ['A9'],
     cluster: 'x'.repeat(241),
     given:
       'The name of the cluster has more than 240 characters, so the name of the ConfigMap would be too long.',
@@ -141,14 +149,15 @@ export const refused = rowsOf({ group }, [
       await w.createRelease();
     },
     act: (w) => w.createDeployment(),
-    condition: { status: 'False', reason: 'InvalidReference', says: ['would have 254 characters'] },
+    condition: { status: 'False', reason: 'InvalidReference' },
+    message:
+      'ClusterDeployment: the name is too long. ConfigMap "<name>-audit-policy" would have 254 characters, and the API server accepts 253.',
     events: ['Warning ClusterAuditPolicyError'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'hash-collision',
-    matrix: ['A20'],
-    given: 'The namespace has a kept copy of other content with the same short hash.',
+    given: 'The namespace has a kept copy of another revision with the same short hash.',
     arrange: async (w) => {
       await w.delivered();
       await w.createOtherPolicy();
@@ -165,7 +174,9 @@ export const refused = rowsOf({ group }, [
       });
     },
     act: (w) => w.setReference(w.otherPolicy),
-    condition: { status: 'False', reason: 'HashCollision', says: ['has the same short hash'] },
+    condition: { status: 'False', reason: 'HashCollision' },
+    message:
+      'ClusterAuditPolicy "hash-collision-other": another policy in this namespace has the same short hash <hash>. Change any value of this one, for example the order of two verbs. Its sha256 is <sha256>, the other one is <sha256>. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
     requeue: 'after 1m',
   },

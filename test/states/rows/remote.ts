@@ -9,30 +9,31 @@ export const remote = rowsOf({ group }, [
     given: 'The HelmRelease installs into another cluster (`spec.kubeConfig`).',
     arrange: (w) => w.ready({}, { kubeConfig: { secretRef: { name: 'k' } } }),
     act: (w) => w.setReference(),
-    condition: { status: 'False', reason: 'RemoteTargetUnsupported', says: ['spec.kubeConfig'] },
+    condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
+    message:
+      'ClusterDeployment "other-cluster": the release goes to another cluster (spec.kubeConfig). Remote targets are not supported.',
     events: ['Warning AuditPolicyConfigMapError'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'other-namespace',
-    matrix: ['F18'],
     given: 'The HelmRelease installs into another namespace (`spec.targetNamespace`).',
     arrange: (w) => w.ready({}, { targetNamespace: 'elsewhere' }),
     act: (w) => w.setReference(),
-    condition: { status: 'False', reason: 'RemoteTargetUnsupported', says: ['namespace "elsewhere"'] },
+    condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
+    message:
+      'ClusterDeployment "other-namespace": the release goes to namespace "elsewhere" (spec.targetNamespace). Remote targets are not supported.',
     events: ['Warning AuditPolicyConfigMapError'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'region',
     given: 'A delivered cluster is in a region (`status.region`).',
     arrange: (w) => w.delivered(),
     act: (w) => w.api.patchStatus(w.paths.deployment, { region: 'eu' }),
-    condition: {
-      status: 'False',
-      reason: 'RemoteTargetUnsupported',
-      says: ['region "eu"', 'stays deployed'],
-    },
+    condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
+    message:
+      'ClusterDeployment "region": the release goes to region "eu" (status.region). Remote targets are not supported. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
   },
 ]);

@@ -34,33 +34,34 @@ async function forbid(w: World): Promise<void> {
 async function expectOthersToProceed(w: World): Promise<void> {
   const other = await w.neighbour('elsewhere');
   await other.delivered();
-  expect((await other.inPlace()).hash).toBe(await other.policyHash());
+  expect((await other.deployed()).hash).toBe(await other.policyHash());
 }
 
 /** Rows about refusals by quotas, permissions, admission and a namespace that is being deleted. */
 export const serverRefuses = rowsOf({ group, stage }, [
   {
     id: 'quota',
-    matrix: ['F27'],
     given: 'A ResourceQuota leaves no room for the ConfigMap.',
     arrange: exhaustQuota,
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap (refused)', 'status'],
-    condition: { status: 'False', reason: 'Forbidden', says: ['exceeded quota: none-left'] },
+    condition: { status: 'False', reason: 'Forbidden' },
+    message:
+      'ConfigMap "quota-audit-policy": the operator is not allowed to write it. …exceeded quota: none-left…',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
-    inPlace: 'nothing',
+    deployed: 'nothing',
     again: ['create ConfigMap (refused)'],
-    proves: expectOthersToProceed,
+    verify: expectOthersToProceed,
   },
   {
     id: 'quota-raised',
-    given: 'Then somebody raises the quota, and the operator tries again.',
+    given: 'Then someone raises the quota, and the operator tries again.',
     arrange: async (w) => {
       await exhaustQuota(w);
       await w.setReference();
       await w.until('False', 'Forbidden');
-      // Waits until the first look is over, so that the test does not take its end for the next look.
+      // Waits until the first reconcile has ended, so that the test does not mistake it for the next one.
       await w.idle(1_000);
       await w.api.delete(`${quotas(w)}/none-left`);
       await w.idle(1_000);
@@ -70,22 +71,22 @@ export const serverRefuses = rowsOf({ group, stage }, [
     writes: ['create ConfigMap', 'apply HelmRelease', 'status'],
   },
   {
-    id: 'no-right',
-    matrix: ['F27'],
+    id: 'no-permission-to-write',
     given: 'RBAC does not let the operator write ConfigMaps in this namespace.',
     arrange: forbid,
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap (refused)', 'status'],
-    condition: { status: 'False', reason: 'Forbidden', says: ['cannot create resource "configmaps"'] },
+    condition: { status: 'False', reason: 'Forbidden' },
+    message:
+      'ConfigMap "no-permission-to-write-audit-policy": the operator is not allowed to write it. …cannot create resource "configmaps"…',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
-    inPlace: 'nothing',
+    deployed: 'nothing',
     again: ['create ConfigMap (refused)'],
-    proves: expectOthersToProceed,
+    verify: expectOthersToProceed,
   },
   {
     id: 'namespace-terminating',
-    matrix: ['F27'],
     given: 'The namespace is being deleted, so nothing can be created in it.',
     arrange: async (w) => {
       await w.ready();
@@ -93,13 +94,15 @@ export const serverRefuses = rowsOf({ group, stage }, [
     },
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision (refused)', 'status'],
-    condition: { status: 'False', reason: 'Forbidden', says: ['because it is being terminated'] },
+    condition: { status: 'False', reason: 'Forbidden' },
+    message:
+      'ControllerRevision "audit-policy-<sha256>": the operator is not allowed to write it. …because it is being terminated',
     // The API server refuses new Events in that namespace, too.
     events: [],
     requeue: 'after 5m',
-    inPlace: 'nothing',
+    deployed: 'nothing',
     again: ['create ControllerRevision (refused)'],
-    proves: expectOthersToProceed,
+    verify: expectOthersToProceed,
   },
   {
     id: 'change-freeze',
@@ -125,7 +128,8 @@ export const serverRefuses = rowsOf({ group, stage }, [
       'patch ConfigMap',
       'status',
     ],
-    condition: { status: 'False', reason: 'WriteRefused', says: ['change freeze'] },
+    condition: { status: 'False', reason: 'WriteRefused' },
+    message: 'HelmRelease "change-freeze": the write was refused. …change freeze',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
   },
@@ -138,14 +142,12 @@ export const serverRefuses = rowsOf({ group, stage }, [
     },
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
-    condition: {
-      status: 'False',
-      reason: 'WriteRefused',
-      says: ['does not keep spec.values.audit.policyRef'],
-    },
+    condition: { status: 'False', reason: 'WriteRefused' },
+    message:
+      'HelmRelease "values-not-kept": the write was refused. A mutating webhook or admission policy does not keep spec.values.audit.policyRef as it is written.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'status-refused',
@@ -167,13 +169,12 @@ export const serverRefuses = rowsOf({ group, stage }, [
     condition: 'none',
     events: ['Normal AuditPolicyConfigMapCreated'],
     requeue: 'with back-off',
-    inPlace: 'wanted',
+    deployed: 'desired',
     again: ['status (refused)'],
   },
   {
     id: 'release-in-another-namespace',
     group: 'Something is missing',
-    matrix: ['F18'],
     given: 'Only another namespace has a HelmRelease of this name.',
     arrange: async (w) => {
       await w.createPolicy();
@@ -182,6 +183,6 @@ export const serverRefuses = rowsOf({ group, stage }, [
     },
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
 ]);

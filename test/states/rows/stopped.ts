@@ -7,25 +7,25 @@ const PAUSED = { 'auditpolicy.dev/paused': 'true' };
 export const stopped = rowsOf({ group }, [
   {
     id: 'paused',
-    given: 'Somebody pauses a ClusterDeployment that has the desired policy.',
+    given: 'Someone pauses a ClusterDeployment that has the desired policy.',
     arrange: (w) => w.delivered(),
     act: (w) => w.annotateDeployment(PAUSED),
-    condition: { status: 'True', reason: 'Paused', says: ['ClusterDeployment "paused": paused'] },
+    condition: { status: 'True', reason: 'Paused' },
+    message:
+      'ClusterDeployment "paused": paused by annotation auditpolicy.dev/paused. Nothing is written. Hash <deployed> is deployed.',
   },
   {
     id: 'policy-paused',
-    given: 'Somebody pauses a policy, and edits it.',
+    given: 'Someone pauses a policy, and edits it.',
     arrange: async (w) => {
       await w.delivered();
       await w.annotatePolicy(PAUSED);
       await w.until('True', 'Paused');
     },
     act: (w) => w.editPolicy(),
-    condition: {
-      status: 'False',
-      reason: 'Paused',
-      says: ['ClusterAuditPolicy "policy-paused-policy": paused', 'is deployed', 'is desired'],
-    },
+    condition: { status: 'False', reason: 'Paused' },
+    message:
+      'ClusterAuditPolicy "policy-paused-policy": paused by annotation auditpolicy.dev/paused. Nothing is written. Hash <deployed> is deployed. Hash <hash> is desired.',
   },
   {
     id: 'pause-ends',
@@ -45,12 +45,14 @@ export const stopped = rowsOf({ group }, [
     given: 'A cluster is paused before its first delivery.',
     arrange: (w) => w.ready(),
     act: (w) => w.patchDeployment({ metadata: { annotations: PAUSED }, spec: { auditPolicy: w.policy } }),
-    condition: { status: 'False', reason: 'Paused', says: ['No policy is deployed. Hash'] },
-    inPlace: 'nothing',
+    condition: { status: 'False', reason: 'Paused' },
+    message:
+      'ClusterDeployment "paused-first": paused by annotation auditpolicy.dev/paused. Nothing is written. No policy is deployed. Hash <hash> is desired.',
+    deployed: 'nothing',
   },
   {
     id: 'paused-tampered',
-    given: 'Somebody changes the ConfigMap of a paused cluster. The operator does not even repair it.',
+    given: 'Someone changes the ConfigMap of a paused cluster. The operator does not even repair it.',
     arrange: async (w) => {
       await w.delivered();
       await w.annotateDeployment(PAUSED);
@@ -58,19 +60,23 @@ export const stopped = rowsOf({ group }, [
     },
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     condition: { status: 'False', reason: 'Paused' },
-    inPlace: 'other',
-    proves: async (w) => expect((await w.inPlace()).content).toBe('x'),
+    message:
+      'ClusterDeployment "paused-tampered": paused by annotation auditpolicy.dev/paused. Nothing is written. Hash <deployed> is deployed.',
+    deployed: 'other',
+    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
   },
   {
     id: 'paused-cleared',
-    given: 'Somebody clears the reference of a paused cluster.',
+    given: 'Someone clears the reference of a paused cluster.',
     arrange: async (w) => {
       await w.delivered();
       await w.annotateDeployment(PAUSED);
       await w.until('True', 'Paused');
     },
     act: (w) => w.setReference(null),
-    condition: { status: 'False', reason: 'Paused', says: ['is deployed.'] },
+    condition: { status: 'False', reason: 'Paused' },
+    message:
+      'ClusterDeployment "paused-cleared": paused by annotation auditpolicy.dev/paused. Nothing is written. Hash <deployed> is deployed.',
   },
   {
     id: 'paused-nothing',
@@ -78,15 +84,17 @@ export const stopped = rowsOf({ group }, [
     arrange: (w) => w.ready(),
     act: (w) => w.annotateDeployment(PAUSED),
     condition: 'none',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'dry-run',
     given: '`spec.dryRun` is true before the first delivery.',
     arrange: (w) => w.ready(),
     act: (w) => w.patchDeployment({ spec: { dryRun: true, auditPolicy: w.policy } }),
-    condition: { status: 'False', reason: 'DryRun', says: ['No policy is deployed.'] },
-    inPlace: 'nothing',
+    condition: { status: 'False', reason: 'DryRun' },
+    message:
+      'ClusterDeployment "dry-run": spec.dryRun is true. Nothing is written. No policy is deployed. Hash <hash> is desired.',
+    deployed: 'nothing',
   },
   {
     id: 'dry-run-later',
@@ -94,5 +102,7 @@ export const stopped = rowsOf({ group }, [
     arrange: (w) => w.delivered(),
     act: (w) => w.patchDeployment({ spec: { dryRun: true } }),
     condition: { status: 'True', reason: 'DryRun' },
+    message:
+      'ClusterDeployment "dry-run-later": spec.dryRun is true. Nothing is written. Hash <deployed> is deployed.',
   },
 ]);

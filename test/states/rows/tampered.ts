@@ -2,7 +2,7 @@ import { capiClusters } from '../../support/kinds.ts';
 import { REPAIRED, rowsOf } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
-const group = 'Somebody changes the ConfigMap';
+const group = 'Someone changes the ConfigMap';
 const OTHER = { data: { policy: 'rules: [{level: None}]' } };
 const TYPO = [{ level: 'None', user: ['x'] }];
 
@@ -37,27 +37,28 @@ async function waitsForRollout(w: World): Promise<void> {
   await w.createOtherPolicy();
   w.pauseFlux();
   await w.editPolicy([{ level: 'None', users: [w.name] }, ...w.first]);
-  await w.untilWanted();
+  await w.untilDesired();
   await w.setReference(w.otherPolicy);
   await w.until('False', 'RollInProgress');
 }
 
 /**
- * Rows about a changed, deleted or stripped ConfigMap. The operator restores the content that the values name, even if
+ * Rows about a changed, deleted or stripped ConfigMap. The operator restores the revision that the values name, even if
  * another one is desired by now.
  */
 export const tampered = rowsOf({ group }, [
   {
     id: 'changed',
-    given: 'Somebody changes the content.',
+    given: 'Someone changes the content.',
     arrange: (w) => w.delivered(),
     act: (w) => w.patchConfigMap({ data: { policy: 'rules: [{level: None}]', extra: 'x' } }),
     ...REPAIRED,
-    proves: async (w) => expect(Object.keys((await w.configMap())?.data ?? {})).toEqual(['policy']),
+    eventMessage:
+      'ConfigMap "changed-audit-policy": changed by another writer. Restored policy "changed-policy" (hash <deployed>).',
+    verify: async (w) => expect(Object.keys((await w.configMap())?.data ?? {})).toEqual(['policy']),
   },
   {
     id: 'changed-many-keys',
-    matrix: ['A26'],
     given: 'The same, with more keys and owners than the operator keeps in memory.',
     arrange: (w) => w.delivered(),
     act: (w) => {
@@ -71,7 +72,7 @@ export const tampered = rowsOf({ group }, [
       });
     },
     ...REPAIRED,
-    proves: async (w) => {
+    verify: async (w) => {
       const configMap = await w.configMap();
       expect(Object.keys(configMap?.data ?? {})).toEqual(['policy']);
       expect(configMap).not.toHaveProperty('binaryData');
@@ -80,15 +81,17 @@ export const tampered = rowsOf({ group }, [
   },
   {
     id: 'deleted',
-    given: 'Somebody deletes the ConfigMap.',
+    given: 'Someone deletes the ConfigMap.',
     arrange: (w) => w.delivered(),
     act: (w) => w.api.delete(w.paths.configMap),
     writes: ['create ConfigMap'],
     events: ['Warning AuditPolicyConfigMapRepaired'],
+    eventMessage:
+      'ConfigMap "deleted-audit-policy": deleted by another writer. Restored policy "deleted-policy" (hash <deployed>).',
   },
   {
     id: 'immutable',
-    given: 'Somebody changes the content and makes the ConfigMap immutable.',
+    given: 'Someone changes the content and makes the ConfigMap immutable.',
     arrange: (w) => w.delivered(),
     act: (w) => w.patchConfigMap({ ...OTHER, immutable: true }),
     writes: ['delete ConfigMap', 'create ConfigMap'],
@@ -97,36 +100,34 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'replaced',
     given:
-      'Somebody deletes the ConfigMap and creates another one, with other content and without our marks.',
+      'Someone deletes the ConfigMap and creates another one, with other content and without our labels and annotations.',
     arrange: (w) => w.delivered(),
     act: async (w) => {
       const made = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `${w.name}-audit-policy` } };
       await w.api.replace(w.paths.configMap, { ...made, ...OTHER });
     },
     ...REPAIRED,
-    proves: expectMetadata,
+    verify: expectMetadata,
   },
   {
     id: 'owner-stripped',
-    matrix: ['F12'],
-    given: 'Somebody removes the owner and the annotations.',
+    given: 'Someone removes the owner and the annotations.',
     arrange: (w) => w.delivered(),
     act: (w) => w.patchConfigMap({ metadata: { ownerReferences: null, annotations: null } }),
     writes: ['patch ConfigMap'],
-    proves: expectMetadata,
+    verify: expectMetadata,
   },
   {
     id: 'label-stripped',
-    matrix: ['F12'],
-    given: 'Somebody removes the label, so the watch no longer shows the ConfigMap.',
+    given: 'Someone removes the label, so the watch no longer shows the ConfigMap.',
     arrange: (w) => w.delivered(),
     act: (w) => w.patchConfigMap({ metadata: { labels: null } }),
     writes: ['patch ConfigMap'],
-    proves: expectMetadata,
+    verify: expectMetadata,
   },
   {
     id: 'changed-policy-refused',
-    given: 'Somebody changes the content while the policy is refused.',
+    given: 'Someone changes the content while the policy is refused.',
     arrange: async (w) => {
       await w.delivered();
       await w.editPolicy(TYPO);
@@ -158,12 +159,11 @@ export const tampered = rowsOf({ group }, [
     act: (w) => w.patchConfigMap({ data: { extra: 'x' }, immutable: true }),
     writes: ['delete ConfigMap', 'create ConfigMap'],
     events: ['Warning AuditPolicyConfigMapRepaired'],
-    proves: async (w) => expect(Object.keys((await w.configMap())?.data ?? {})).toEqual(['policy']),
+    verify: async (w) => expect(Object.keys((await w.configMap())?.data ?? {})).toEqual(['policy']),
   },
   {
     id: 'changed-policy-deleted',
-    matrix: ['F24'],
-    given: 'Somebody deletes the policy, and then the ConfigMap.',
+    given: 'Someone deletes the policy, and then the ConfigMap.',
     arrange: async (w) => {
       await w.delivered();
       await w.api.delete(w.paths.policy);
@@ -172,11 +172,13 @@ export const tampered = rowsOf({ group }, [
     act: (w) => w.api.delete(w.paths.configMap),
     writes: ['create ConfigMap'],
     events: ['Warning AuditPolicyConfigMapRepaired'],
+    eventMessage:
+      'ConfigMap "changed-policy-deleted-audit-policy": deleted by another writer. Restored hash <deployed>, which the HelmRelease values name.',
   },
   {
     id: 'changed-suspended',
     given:
-      'Somebody changes the content while an edit waits for a suspended HelmRelease. The deployed content is restored.',
+      'Someone changes the content while an edit waits for a suspended HelmRelease. The deployed revision is restored.',
     arrange: async (w) => {
       await w.delivered();
       await w.patchRelease({ spec: { suspend: true } });
@@ -189,7 +191,7 @@ export const tampered = rowsOf({ group }, [
   },
   {
     id: 'changed-rolling',
-    given: 'Somebody changes the content while an edit waits for a rollout.',
+    given: 'Someone changes the content while an edit waits for a rollout.',
     arrange: waitsForRollout,
     act: (w) => w.patchConfigMap(OTHER),
     ...REPAIRED,
@@ -197,8 +199,7 @@ export const tampered = rowsOf({ group }, [
   },
   {
     id: 'deleted-rolling',
-    matrix: ['F11'],
-    given: 'Somebody deletes the ConfigMap while an edit waits for a rollout.',
+    given: 'Someone deletes the ConfigMap while an edit waits for a rollout.',
     arrange: waitsForRollout,
     act: (w) => w.api.delete(w.paths.configMap),
     writes: ['create ConfigMap'],
@@ -207,7 +208,7 @@ export const tampered = rowsOf({ group }, [
   },
   {
     id: 'kept-copy-deleted',
-    given: 'Somebody deletes the kept copy of the deployed content (ControllerRevision).',
+    given: 'Someone deletes the kept copy of the deployed revision (ControllerRevision).',
     arrange: (w) => w.delivered(),
     act: async (w) => w.api.delete(await w.revisionPath()),
     writes: ['create ControllerRevision'],
@@ -215,7 +216,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'both-copies-lost',
     given:
-      'Somebody deletes the policy, the kept copy and the ConfigMap. The condition says that nothing can be restored.',
+      'Someone deletes the policy, the kept copy and the ConfigMap. The condition says that nothing can be restored.',
     arrange: async (w) => {
       await w.delivered();
       await w.api.delete(w.paths.policy);
@@ -224,13 +225,15 @@ export const tampered = rowsOf({ group }, [
       await w.idle();
     },
     act: (w) => w.api.delete(w.paths.configMap),
-    condition: { status: 'False', reason: 'PolicyNotFound', says: ['No copy of hash'] },
+    condition: { status: 'False', reason: 'PolicyNotFound' },
+    message:
+      'ClusterAuditPolicy "both-copies-lost-policy": not found in namespace "<namespace>". Create it, or correct spec.auditPolicy. ConfigMap "both-copies-lost-audit-policy": deleted by another writer. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
-    inPlace: 'hash only',
+    deployed: 'hash only',
   },
   {
     id: 'kept-copy-damaged',
-    given: 'Somebody changes the kept copy, and deletes the policy and the ConfigMap.',
+    given: 'Someone changes the kept copy, and deletes the policy and the ConfigMap.',
     arrange: async (w) => {
       await w.delivered();
       const path = await w.revisionPath();
@@ -249,10 +252,12 @@ export const tampered = rowsOf({ group }, [
       });
     },
     act: (w) => w.api.delete(w.paths.configMap),
-    condition: { status: 'False', reason: 'WriteRefused', says: ['is deleted, or its content was changed'] },
+    condition: { status: 'False', reason: 'WriteRefused' },
+    message:
+      'ConfigMap "kept-copy-damaged-audit-policy": the write was refused. ControllerRevision "audit-policy-<sha256>" is deleted, or its content was changed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
-    inPlace: 'hash only',
+    deployed: 'hash only',
   },
   {
     id: 'cluster-appears',
@@ -260,7 +265,7 @@ export const tampered = rowsOf({ group }, [
     arrange: (w) => w.delivered(),
     act: createCluster,
     writes: ['patch ConfigMap'],
-    proves: async (w) => {
+    verify: async (w) => {
       const cluster = await w.api.get(capiClusters(w.namespace, w.name));
       await expectOwner(w, 'Cluster', cluster.metadata.uid);
     },
@@ -276,7 +281,7 @@ export const tampered = rowsOf({ group }, [
     },
     act: (w) => w.api.delete(capiClusters(w.namespace, w.name)),
     writes: ['patch ConfigMap'],
-    proves: expectMetadata,
+    verify: expectMetadata,
   },
   {
     id: 'restored-from-backup',
@@ -293,6 +298,6 @@ export const tampered = rowsOf({ group }, [
       });
     },
     writes: ['patch ConfigMap'],
-    proves: expectMetadata,
+    verify: expectMetadata,
   },
 ]);

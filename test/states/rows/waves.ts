@@ -12,7 +12,7 @@ const HALT_ENDED = {
   ...FOLLOWED,
   writes: ['patch ControllerRevision', ...FOLLOWED.writes],
   racing: ['patch ControllerRevision', 'status'],
-  proves: async (w: World) => {
+  verify: async (w: World) => {
     const { metadata } = await w.api.get(await w.revisionPath());
     expect(metadata.annotations).not.toHaveProperty(['auditpolicy.dev/broke']);
   },
@@ -32,7 +32,7 @@ async function twoWaves(w: World, policy: Record<string, string> = {}): Promise<
 async function secondWave(w: World, policy: Record<string, string> = {}): Promise<World> {
   const first = await twoWaves(w, policy);
   await w.editPolicy();
-  await first.untilWanted();
+  await first.untilDesired();
   await w.until('False', 'ChangeQueued');
   return first;
 }
@@ -44,7 +44,7 @@ async function seenFirst(w: World): Promise<World> {
   const first = await twoWaves(w);
   await first.seen();
   await w.editPolicy();
-  await first.untilWanted();
+  await first.untilDesired();
   await w.until('False', 'ChangeQueued');
   await first.beginRollout();
   return first;
@@ -72,7 +72,7 @@ async function tried(w: World): Promise<World> {
   await w.annotateDeployment(PAUSED);
   await w.until('True', 'Paused');
   await w.editPolicy();
-  await first.untilWanted();
+  await first.untilDesired();
   return first;
 }
 
@@ -83,27 +83,25 @@ async function waitsForCanary(w: World): Promise<void> {
 }
 
 /**
- * Rows about changes in waves. A new content goes to one cluster after the other, and no further when it breaks one.
+ * Rows about changes in waves. A new revision goes to the canary first, and is halted when it breaks a cluster.
  * The number of concurrent changes has no limit here.
  */
 export const waves = rowsOf({ group, hasOwnOperator: true }, [
   {
     id: 'wave',
     given:
-      'The ClusterDeployment has annotation `auditpolicy.dev/wave: "1"`, and a cluster of a lower wave is changing to the same content.',
+      'The ClusterDeployment has annotation `auditpolicy.dev/wave: "1"`, and a cluster of a lower wave is changing to the same revision.',
     arrange: async (w) => {
       const first = await twoWaves(w);
       await w.annotateDeployment(PAUSED);
       await w.until('True', 'Paused');
       await w.editPolicy();
-      await first.untilWanted();
+      await first.untilDesired();
     },
     act: (w) => w.annotateDeployment(RELEASED),
-    condition: {
-      status: 'False',
-      reason: 'ChangeQueued',
-      says: ['Wave 1 waits until all lower waves are done.'],
-    },
+    condition: { status: 'False', reason: 'ChangeQueued' },
+    message:
+      'ClusterAuditPolicy "wave-policy" (hash <hash>) waits for its turn. Wave 1 waits until all lower waves are done. Hash <deployed> stays deployed.',
   },
   {
     id: 'wave-comes',
@@ -121,31 +119,24 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
       await w.touch();
     },
     writes: [],
-    condition: {
-      status: 'False',
-      reason: 'ChangeQueued',
-      says: ['until all lower waves have run this policy for 30 min'],
-    },
+    condition: { status: 'False', reason: 'ChangeQueued' },
+    message:
+      'ClusterAuditPolicy "wave-soaks-policy" (hash <hash>) waits for its turn. Wave 1 waits until all lower waves have run this policy for 30 min. Hash <deployed> stays deployed.',
   },
   {
     id: 'halted',
-    matrix: ['F20'],
-    given:
-      'The first cluster was healthy, and its API server does not answer for 4 minutes after the change.',
+    given: 'The canary was healthy, and its API server does not answer for 4 minutes after the change.',
     arrange: seenFirst,
     act: breakFirst,
     writes: ['patch ControllerRevision', 'status'],
-    condition: {
-      status: 'False',
-      reason: 'ChangeHalted',
-      says: ['it broke cluster "halted-partner" (its API server has not answered since'],
-    },
+    condition: { status: 'False', reason: 'ChangeHalted' },
+    message:
+      'ClusterAuditPolicy "halted-policy" (hash <hash>) is halted, because it broke cluster "halted-partner" (its API server has not answered since <time>). Correct the policy. If it was not the cause, see "kubectl audit-policy docs rollouts" for how a halt ends. Hash <deployed> stays deployed.',
     events: ['Warning ChangeHalted'],
   },
   {
-    id: 'halted-notes-deleted',
-    matrix: ['F11'],
-    given: 'The same, but somebody has deleted the ConfigMap of the first cluster during the change.',
+    id: 'halted-record-deleted',
+    given: 'The same, but someone has deleted the ConfigMap of the canary during the change.',
     arrange: async (w) => {
       const first = await seenFirst(w);
       await w.api.delete(first.paths.configMap);
@@ -173,14 +164,14 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
   },
   {
     id: 'halted-new',
-    given: 'Or somebody creates another cluster, which Flux has not installed yet.',
+    given: 'Or someone creates another cluster, which Flux has not installed yet.',
     arrange: async (w) => {
       await w.createPolicy(w.first);
       const first = await w.partner().joined();
       first.pauseFlux();
       await first.seen();
       await w.editPolicy();
-      await first.untilWanted();
+      await first.untilDesired();
       await first.beginRollout();
       await first.loseApiServer(5);
       await first.until('False', 'RolloutFailed');
@@ -190,18 +181,18 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'ChangeHalted' },
     events: ['Warning ChangeHalted'],
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'halt-ends',
-    given: 'Or somebody repairs the broken cluster.',
+    given: 'Or someone repairs the broken cluster.',
     arrange: halted,
     act: (w) => w.planes.rolled(`${w.id}-partner`, K0S, true),
     ...HALT_ENDED,
   },
   {
     id: 'halt-ends-elsewhere',
-    given: 'Or another cluster gets the content by `auditpolicy.dev/change-now`, and all its nodes run it.',
+    given: 'Or another cluster gets the revision by `auditpolicy.dev/change-now`, and all its nodes run it.',
     arrange: async (w) => {
       await halted(w);
       const other = w.partner('other');
@@ -212,7 +203,7 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
       await other.createDeployment();
       await other.until('False', 'ChangeHalted');
       await other.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() });
-      await other.untilWanted();
+      await other.untilDesired();
       await other.beginRollout();
     },
     act: (w) => w.planes.rolled(`${w.id}-other`, K0S, true),
@@ -220,9 +211,8 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
   },
   {
     id: 'queued-paused',
-    matrix: ['F23'],
     given:
-      'Somebody pauses the policy while the first cluster is changing. That cluster finishes, and no other one starts.',
+      'Someone pauses the policy while the canary is changing. That cluster finishes, and no other one starts.',
     arrange: secondWave,
     act: async (w) => {
       await w.annotatePolicy({ 'auditpolicy.dev/paused': 'true' });
@@ -231,26 +221,24 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
     condition: { status: 'False', reason: 'Paused' },
   },
   {
-    id: 'first',
+    id: 'canary',
     given: 'Another cluster of the same wave is the canary of a revision that is not promoted yet.',
     arrange: tried,
     act: (w) => w.annotateDeployment(RELEASED),
-    condition: {
-      status: 'False',
-      reason: 'ChangeQueued',
-      says: ['Another cluster gets this policy first, as the canary (--canary).'],
-    },
+    condition: { status: 'False', reason: 'ChangeQueued' },
+    message:
+      'ClusterAuditPolicy "canary-policy" (hash <hash>) waits for its turn. Another cluster gets this policy first, as the canary (--canary). Hash <deployed> stays deployed.',
   },
   {
-    id: 'first-finishes',
+    id: 'canary-finishes',
     given: 'Then that cluster finishes.',
     arrange: waitsForCanary,
     act: settleFirst,
     ...FOLLOWED,
   },
   {
-    id: 'first-fails-in-flux',
-    given: 'Or Flux fails there. This proves nothing and halts nothing.',
+    id: 'canary-fails-in-flux',
+    given: 'Or Flux fails there. That neither promotes nor halts the revision.',
     arrange: waitsForCanary,
     act: async (w) => {
       await w.s.flux.stall(w.namespace, `${w.id}-partner`);
@@ -259,31 +247,26 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
     },
   },
   {
-    id: 'first-is-stuck',
+    id: 'canary-is-stuck',
     given:
       'Or Flux has not tried it there at the roll deadline. The operator reverts that change, and this cluster becomes the canary.',
     arrange: waitsForCanary,
     act: (w) => w.partner().later(31),
     ...FOLLOWED,
-    proves: async (w) => expect(await w.partner().inPlace()).toEqual(w.firstInPlace),
+    verify: async (w) => expect(await w.partner().deployed()).toEqual(w.firstRevision),
   },
   {
     id: 'canary-deleted',
-    matrix: ['F37'],
-    given: 'Somebody deletes the canary while its nodes are replaced. The revision may have broken it.',
+    given: 'Someone deletes the canary while its nodes are replaced. The revision may have broken it.',
     arrange: seenFirst,
     act: deleteFirst,
-    condition: {
-      status: 'False',
-      reason: 'CanaryDeleted',
-      says: ['Its canary was deleted before the result was known', 'auditpolicy.dev/change-now'],
-    },
+    condition: { status: 'False', reason: 'CanaryDeleted' },
+    message:
+      'ClusterAuditPolicy "canary-deleted-policy" (hash <hash>) waits. Its canary was deleted before the result was known, and the policy may have broken it. If it has not, choose one new canary: set annotation auditpolicy.dev/change-now: <hash> on its ClusterDeployment. Hash <deployed> stays deployed.',
   },
   {
     id: 'canary-chosen',
-    matrix: ['F37'],
-    given:
-      'Then somebody chooses this cluster as the new canary, by annotation `auditpolicy.dev/change-now`.',
+    given: 'Then someone chooses this cluster as the new canary, by annotation `auditpolicy.dev/change-now`.',
     arrange: async (w) => {
       await seenFirst(w);
       await deleteFirst(w);
@@ -294,7 +277,6 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
   },
   {
     id: 'halted-elsewhere',
-    matrix: ['F38'],
     given:
       'The same revision has failed on a cluster in another namespace. The operator copies the halt, but no name or text.',
     stage: 'whole',
@@ -305,14 +287,15 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
       await other.delivered();
       other.pauseFlux();
       await other.editPolicy(w.second);
-      await other.untilWanted();
+      await other.untilDesired();
       await w.s.flux.remediate(other.namespace, other.name);
       await other.until('False', 'RolloutFailed');
     },
     act: (w) => w.editPolicy(),
     writes: ['create ControllerRevision', 'patch ControllerRevision', 'status'],
-    condition: { status: 'False', reason: 'ChangeHalted', says: ['it broke a cluster in another namespace'] },
+    condition: { status: 'False', reason: 'ChangeHalted' },
+    message:
+      'ClusterAuditPolicy "halted-elsewhere-policy" (hash <hash>) is halted, because it broke a cluster in another namespace. Correct the policy. If it was not the cause, see "kubectl audit-policy docs rollouts" for how a halt ends. Hash <deployed> stays deployed.',
     events: ['Warning ChangeHalted'],
-    proves: async (w) => expect((await w.condition())?.message).not.toMatch(/neighbour|Flux/),
   },
 ]);

@@ -243,7 +243,7 @@ async function allHave(world: World, hash: string): Promise<void> {
 }
 
 /**
- * Checks that the policy is refused, and that every cluster has the complete content that its values name, whether old
+ * Checks that the policy is refused, and that every cluster has the complete revision that its values name, whether old
  * or new.
  */
 async function keepLastGood(world: World): Promise<void> {

@@ -108,7 +108,7 @@ export function withSpec(plane: Plane, spec: Json, generation = plane.desired.ge
   };
 }
 
-/** Makes the provider look at the object again, as a new annotation or its own restart does. */
+/** Makes the provider reconcile the object, as a new annotation or its own restart does. */
 export function woken(plane: Plane): Plane {
   return plane.pause === 'spec' ? plane : { ...plane, hasMissedSpec: false };
 }
@@ -292,7 +292,7 @@ function reportOf(plane: Plane): Report {
 }
 
 function availability(plane: Plane): Status {
-  // K0sControlPlane never takes Available back.
+  // K0sControlPlane never resets Available.
   if (isReachable(plane) || isK0s(plane)) return 'True';
   return isHosted(plane) ? 'False' : 'Unknown';
 }

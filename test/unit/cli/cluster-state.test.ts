@@ -9,7 +9,7 @@ import {
   delivered,
   deployment,
   helmRelease,
-  inPlaceOf,
+  deployedCluster,
   KCM,
   observed,
   policy,
@@ -21,7 +21,7 @@ import {
 import { halted } from './halted.ts';
 
 const metadata = accepted(policy());
-const inPlace = inPlaceOf(metadata);
+const inPlace = deployedCluster(metadata);
 const ROLLING = { ...SETTLED, observedGeneration: 0, lastAttemptedGeneration: 0 };
 const FAILED = { ...SETTLED, conditions: [{ type: 'Stalled', status: 'True', reason: 'RetriesExceeded' }] };
 const MANAGED = { labels: { 'k0rdent.mirantis.com/managed': 'true' } };
@@ -165,7 +165,7 @@ test.each<[string, string, string, Partial<Observed>]>([
   ['done', 'only Flux', 'InPlace', {}],
   ['rolling', 'only Flux', 'RollingOut', {}],
   ['applied', 'that the control plane does not read it', 'NotConsumed', UNREAD],
-])('a rollout that the operator has noted as %s, while the user sees %s', (noted, _, state, seen) => {
+])('a rollout that the operator has recorded as %s, while the user sees %s', (recorded, _, state, seen) => {
   const conditions = [
     {
       type: 'ClusterAuditPolicyReady',
@@ -175,7 +175,7 @@ test.each<[string, string, string, Partial<Observed>]>([
       observedGeneration: 3,
     },
   ];
-  const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/${noted}/2026-11-01T11:55:00Z` };
+  const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/${recorded}/2026-11-01T11:55:00Z` };
   const given = {
     ...inPlace,
     capiCluster: { ...capiCluster(), controlPlane: { kind: 'KubeadmControlPlane', name: 'c' } },
@@ -271,7 +271,7 @@ describe('the facts about the control plane', () => {
     expect(clusterState(given, settings, false).changes[0]?.state).toBe('rolling');
   });
 
-  test('know the deadline of the operator from its condition and notes', () => {
+  test('know the deadline of the operator from its condition and annotations', () => {
     const owners = [{ manager: 'audit-policy-operator', operation: 'Apply', time: '2026-11-01T11:00:00Z' }];
     const rolling = delivered(metadata.hash, { status: ROLLING, owners });
     const changeOf = (state: string) => {

@@ -6,7 +6,7 @@ import {
   delivered,
   deployment,
   helmRelease,
-  inPlaceOf,
+  deployedCluster,
   policy,
   SETTLED,
   without,
@@ -14,7 +14,7 @@ import {
 import { halted } from './halted.ts';
 
 const metadata = accepted(policy());
-const inPlace = inPlaceOf(metadata);
+const inPlace = deployedCluster(metadata);
 const ROLLING = { ...SETTLED, observedGeneration: 0, lastAttemptedGeneration: 0 };
 const FAILED = { ...SETTLED, conditions: [{ type: 'Stalled', status: 'True', reason: 'RetriesExceeded' }] };
 const marked = configMap(metadata, {

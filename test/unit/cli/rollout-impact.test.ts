@@ -4,7 +4,7 @@ import {
   accepted,
   delivered,
   deployment,
-  inPlaceOf,
+  deployedCluster,
   observed,
   policy,
   settings,
@@ -12,7 +12,7 @@ import {
 } from '../plan/fixtures.ts';
 
 const metadata = accepted(policy());
-const inPlace = inPlaceOf(metadata);
+const inPlace = deployedCluster(metadata);
 const edited: Observed = { ...inPlace, policy: policy([{ level: 'Request' }]) };
 const MANAGED = { labels: { 'k0rdent.mirantis.com/managed': 'true' } };
 const byKcm = (hash: string, parts: Partial<Observed> = {}, nodes = 3): Observed => ({

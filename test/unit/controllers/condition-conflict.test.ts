@@ -53,7 +53,7 @@ test('a replaced condition counts once, however often the cluster is read', () =
   expect(rests).toEqual([]);
 });
 
-test('a condition that stood for ten minutes starts the count anew', () => {
+test('a condition that lasted ten minutes resets the count', () => {
   const { it, rests, round } = contest();
   for (const at of [0, 2000]) round(at);
   it.written(bare, OURS, 4000);

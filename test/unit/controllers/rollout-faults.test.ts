@@ -148,7 +148,7 @@ function setFlux(traits: Partial<Traits>): void {
   for (const cluster of clusters) cluster.traits = { ...cluster.traits, waits: true, ...traits };
 }
 
-test('a revision that Flux rolls back is never reported as in place, and reaches no other cluster', async () => {
+test('a revision that Flux rolls back is never reported as deployed, and reaches no other cluster', async () => {
   await start();
   setFlux({ rollbacks: 1 });
   edit('breaks all');

@@ -3,7 +3,7 @@ import { configMapBody } from '../../../src/plan/manifests.ts';
 import type { Action, ConfigMapContent, Observed } from '../../../src/plan/types.ts';
 import { SETTLED, helmRelease } from './fixtures.ts';
 
-/** The contents of a property test by digest. They stand for the kept revisions. */
+/** The policies of a property test by digest. They stand for the ControllerRevisions. */
 export type Contents = ReadonlyMap<string, string>;
 
 /**

@@ -123,7 +123,7 @@ function readWith(policyFile: string): Partial<Observed> {
 
 const ROWS: [title: string, observed: Observed, reason: string, words: string[]][] = [
   [
-    'a reference that is no name',
+    'a reference that is not an object name',
     kcmCluster({ deployment: f.deployment({ auditPolicy: '../p' }) }),
     'InvalidReference',
     ['"../p"', 'KCM has written hash "da099788".'],
@@ -141,7 +141,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     ['kube-apiserver would not start with it', 'KCM has written hash "da099788".'],
   ],
   [
-    'a policy that would be read otherwise, not written yet',
+    'a policy that would be misread, not written yet',
     f.without(
       kcmCluster({ policy: f.policy([{ level: 'None', user: ['x'] }]), helmRelease: released() }),
       'configMap',
@@ -150,7 +150,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     ['rule 1, user', 'KCM has written nothing.'],
   ],
   [
-    'a policy that the cluster is too old for, written all the same',
+    'a policy that the cluster is too old for, but that KCM has written',
     kcmCluster({
       deployment: old,
       policy: f.policy(starGroup),
@@ -189,7 +189,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     [`hash "${other.hash}"`, 'They should name "c-audit-policy", "policy", "da099788"'],
   ],
   [
-    'another ConfigMap, with a hash that is none',
+    'another ConfigMap, with an invalid hash',
     kcmCluster({
       helmRelease: released({ values: { audit: { policyRef: { name: 'mine', key: 'policy', hash: 7 } } } }),
     }),
@@ -315,7 +315,7 @@ describe('whether there is a report', () => {
     ['a HelmRelease that is not KCM’s', kcmCluster({ helmRelease: f.delivered(content.hash) }), false],
     ['no HelmRelease yet', f.without(kcmCluster(), 'helmRelease', 'configMap'), true],
     [
-      'no policy, nothing in place',
+      'no policy is named or deployed',
       f.without(kcmCluster({ deployment: cleared, helmRelease: released() }), 'configMap'),
       false,
     ],
@@ -345,7 +345,7 @@ describe('one write per change', () => {
   const conditions = (message: string) =>
     listAt(before, 'status', 'conditions').map((one) => ({ ...(one as object), message }));
 
-  test('no write when nothing changed, however late', () => {
+  test('no write when nothing changed, however much time has passed', () => {
     expect(plan(kcmCluster({ now: f.NOW + 86_400_000 }), { before })).toEqual({ type: 'keep' });
   });
 
@@ -375,9 +375,9 @@ describe('one write per change', () => {
     ['no owner', { ...before, owners: [] }],
     ['the owner before a restore', { ...before, owners: before.owners.map((o) => ({ ...o, uid: 'old' })) }],
     ['a field of ours with another value', withStatus({ written: { ...written, hash: 'x' } })],
-    ['a field of ours less', withStatus({ wanted: undefined })],
+    ['a missing field of ours', withStatus({ wanted: undefined })],
     ['conditions emptied', withStatus({ conditions: [] })],
-    ['a condition reworded', withStatus({ conditions: conditions('all is well') })],
+    ['a condition with another message', withStatus({ conditions: conditions('all is well') })],
     ['nothing left', { ...before, status: {} }],
   ])('%s is corrected', (_title, found) => {
     const body = applied(plan(kcmCluster(), { before: found }));

@@ -35,39 +35,39 @@ const rows: {
   condition?: string;
   requeueAfterMs?: number;
 }[] = [
-  { state: 'no policy, nothing in place', given: none },
+  { state: 'no policy is named or deployed', given: none },
   {
-    state: 'cleared: values first, the ConfigMap is only marked',
+    state: 'the reference is cleared: the values change, and the ConfigMap only gets annotation released-at',
     given: named,
     actions: ['MarkReleased', 'ReleasePolicyRef'],
     requeueAfterMs: 60 * 60_000,
   },
   {
     state:
-      'killed after the mark, and the values follow much later: the mark is made anew, since the rollout counts from it',
+      'killed long ago, before the values were written: released-at is renewed, since the rollout begins now',
     given: { ...named, configMap: releasedAt('2026-11-01T11:20:00Z', VALUES_UNWRITTEN) },
     actions: ['MarkReleased', 'ReleasePolicyRef'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'the values are refused, and tried again soon: the mark stays',
+    state: 'the values were refused, and are retried soon: released-at stays',
     given: { ...named, configMap: releasedAt('2026-11-01T11:59:50Z', VALUES_UNWRITTEN) },
     actions: ['ReleasePolicyRef'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'killed after the values: the mark follows',
+    state: 'killed after the values were written: released-at is added',
     given: { ...named, helmRelease: helmRelease() },
     actions: ['MarkReleased'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'the retention runs',
+    state: 'the retention has not passed yet',
     given: { ...named, helmRelease: helmRelease(), configMap: releasedAt('2026-11-01T11:30:00Z') },
     requeueAfterMs: 30 * 60_000,
   },
   {
-    state: 'the retention has passed, but Flux has not settled without it',
+    state: 'the retention has passed, but Flux has not applied the removal',
     given: {
       ...named,
       helmRelease: helmRelease({ status: ROLLING }),
@@ -81,7 +81,7 @@ const rows: {
     actions: ['DeleteConfigMap'],
   },
   {
-    state: 'the retention has passed while the API server was out of sight: it runs anew',
+    state: 'the retention has passed while the API server was unreachable: it begins again',
     given: {
       ...named,
       helmRelease: helmRelease(),
@@ -91,13 +91,13 @@ const rows: {
     requeueAfterMs: 50 * 60_000,
   },
   {
-    state: 'a mark that lies ahead: made anew, or it would never end',
+    state: 'released-at is in the future: it is renewed, or the retention would never end',
     given: { ...named, helmRelease: helmRelease(), configMap: releasedAt('9999-12-31T00:00:00Z') },
     actions: ['MarkReleased'],
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'the ConfigMap is going away already, and a finalizer keeps it',
+    state: 'the ConfigMap is being deleted, and a finalizer keeps it',
     given: {
       ...named,
       helmRelease: helmRelease(),
@@ -105,7 +105,7 @@ const rows: {
     },
   },
   {
-    state: 'the HelmRelease is gone: its owner reference sees to the ConfigMap',
+    state: 'the HelmRelease is gone: the garbage collector deletes the ConfigMap',
     given: without({ ...named, configMap: releasedAt('2026-11-01T10:00:00Z') }, 'helmRelease'),
   },
   {
@@ -114,7 +114,7 @@ const rows: {
     condition: 'False HelmReleaseSuspended',
   },
   {
-    state: 'cleared while a roll-out is under way',
+    state: 'cleared during a rollout',
     given: { ...named, helmRelease: delivered(metadata.hash, { status: ROLLING }) },
     condition: 'False RollInProgress',
     requeueAfterMs: 30 * 60_000,
@@ -125,11 +125,11 @@ const rows: {
     condition: 'False RemoteTargetUnsupported',
   },
   {
-    state: 'cleared in dry run: nothing at all',
+    state: 'cleared in a dry run: nothing is written',
     given: { ...named, deployment: deployment({ dryRun: true }) },
   },
   {
-    state: 'keys that KCM left behind, exactly what is in place',
+    state: 'KCM has left a reference that matches the ConfigMap',
     given: {
       ...named,
       helmRelease: delivered(metadata.hash, {
@@ -140,7 +140,7 @@ const rows: {
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'keys of another that are not what is in place',
+    state: 'another writer has left a reference that does not match the ConfigMap',
     given: {
       ...named,
       helmRelease: delivered('00000000', { owners: [{ manager: 'somebody', time: '2026-10-01T00:00:00Z' }] }),
@@ -148,7 +148,7 @@ const rows: {
     condition: 'False FieldConflict',
   },
   {
-    state: 'keys that are ours and KCM’s together',
+    state: 'the operator and KCM own the reference together',
     given: {
       ...named,
       helmRelease: delivered(metadata.hash, {
@@ -159,7 +159,7 @@ const rows: {
     requeueAfterMs: 60 * 60_000,
   },
   {
-    state: 'keys that another writer applies, though they say what is in place',
+    state: 'another writer applies a reference that matches the ConfigMap',
     given: {
       ...named,
       helmRelease: delivered(metadata.hash, {
@@ -169,7 +169,7 @@ const rows: {
     condition: 'False FieldConflict',
   },
   {
-    state: 'the same, and the ConfigMap was tampered with: it is kept right as long as the values name it',
+    state: 'another writer applies the reference, and the ConfigMap was changed: it is repaired',
     given: {
       ...named,
       configMap: configMap(metadata, { data: { policy: 'x' } }),
@@ -181,7 +181,7 @@ const rows: {
     condition: 'False FieldConflict',
   },
   {
-    state: 'a reference of this form that somebody wrote by hand, without any policy named: his own business',
+    state: 'a user has written the reference by hand, and never named a policy: it stays',
     given: {
       ...none,
       helmRelease: delivered(metadata.hash, {
@@ -194,7 +194,7 @@ const rows: {
     given: { ...none, configMap: configMap(metadata, { labels: {} }) },
   },
   {
-    state: 'the values name another ConfigMap, which is the user’s own business',
+    state: 'the values name a ConfigMap of the user: the reference stays',
     given: {
       ...none,
       helmRelease: helmRelease({

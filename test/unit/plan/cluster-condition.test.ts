@@ -22,15 +22,15 @@ test('the condition names the generation that the operator read', () =>
   }));
 
 test.each([
-  ['nothing was said before', observed()],
-  ['another status was said', saying({ ...condition, status: 'True' })],
-  ['another reason was said', saying({ ...condition, reason: 'PolicyRefused' })],
-  ['other words were said', saying({ ...condition, message: 'it is bad' })],
+  ['there was no condition', observed()],
+  ['the status changes', saying({ ...condition, status: 'True' })],
+  ['the reason changes', saying({ ...condition, reason: 'PolicyRefused' })],
+  ['the message changes', saying({ ...condition, message: 'it is bad' })],
 ])('an Event when %s', (_case, given) =>
   expect(eventOnChange(given, condition, REASON)).toEqual([{ reason: REASON, message: 'it is missing' }]),
 );
 
 test.each([
-  ['the same was said', saying(condition)],
-  ['the same was said of an older generation', saying({ ...condition, observedGeneration: 1 })],
+  ['the condition is unchanged', saying(condition)],
+  ['only the generation changes', saying({ ...condition, observedGeneration: 1 })],
 ])('no Event when %s', (_case, given) => expect(eventOnChange(given, condition, REASON)).toEqual([]));

@@ -1,8 +1,8 @@
 import { planCluster } from '../../../src/plan/cluster.ts';
+import { readClusterAuditPolicy } from '../../../src/plan/observed/audit-policy.ts';
 import type { Observed } from '../../../src/plan/types.ts';
 import {
   accepted,
-  capiCluster,
   configMap,
   delivered,
   deployment,
@@ -20,6 +20,18 @@ import {
   steady,
 } from './fixtures.ts';
 
+/** The states that the table in test/states lacks, most of them because a real API server hardly stops there. */
+
+const DELIVERED =
+  'Policy "p" (hash da099788) is delivered by ConfigMap "c-audit-policy" and the values of HelmRelease "c". The operator cannot see whether the control plane reads it.';
+const ASSUMED = "Checked for Kubernetes 1.34, which is assumed because the cluster's version is uncertain.";
+const STAYS = 'Hash 61d03756 stays deployed.';
+const REMOVE_IT = 'Remove it from its source, such as a manifest in Git.';
+const FIRST_DELIVERY = {
+  actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
+  events: ['AuditPolicyConfigMapCreated'],
+};
+
 const anyGroup = policy([{ level: 'Metadata', resources: [{ group: '*' }] }]);
 const typo = policy([{ level: 'None', user: ['system:kube-proxy'] }, { level: 'Metadata' }]);
 
@@ -30,35 +42,15 @@ interface Row {
   actions?: string[];
   /** Status and reason of the condition, or `keep` or `remove`; `True Succeeded` by default. */
   condition?: string;
-  /** Texts that the message of the condition must contain. */
-  says?: string[];
+  /** The whole message of the condition, or a pattern. */
+  message?: string | RegExp;
   events?: string[];
   requeueAfterMs?: number;
 }
 
 const rows: Row[] = [
   {
-    state: 'first delivery',
-    given: observed(),
-    actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
-    says: ['"p"', 'da099788', '"c-audit-policy"', '1.34, which is assumed'],
-    events: ['AuditPolicyConfigMapCreated'],
-  },
-  {
-    state: 'the content is kept already',
-    given: observed({ keptRevisions: [metadata.sha256] }),
-    actions: ['CreateConfigMap', 'SetPolicyRef'],
-    events: ['AuditPolicyConfigMapCreated'],
-  },
-  { state: 'steady', given: steady },
-  {
-    state: 'policy edited or another one named',
-    given: edited,
-    actions: ['KeepRevision', 'PatchConfigMap', 'SetPolicyRef'],
-    events: ['AuditPolicyConfigMapUpdated'],
-  },
-  {
-    state: 'killed between ConfigMap and values',
+    state: 'the operator was killed between the ConfigMap and the values: it writes only the values',
     given: observed({
       helmRelease: delivered(request.hash),
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } }),
@@ -68,7 +60,8 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapUpdated'],
   },
   {
-    state: 'the HelmRelease was changed since: somebody may have taken the reference out',
+    state:
+      'the HelmRelease has changed since the ConfigMap was written: a missing reference counts as removed',
     given: observed({
       helmRelease: helmRelease({ metadata: { generation: 2 } }),
       configMap: configMap(metadata, {
@@ -83,7 +76,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
-    state: 'another HelmRelease of the same generation stands there now',
+    state: 'the HelmRelease was recreated with the same generation: a missing reference counts as removed',
     given: observed({
       helmRelease: helmRelease(),
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/helmrelease-before': 'old-uid/1' } }),
@@ -93,13 +86,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
-    state: 'another writer took the reference out, once',
-    given: { ...steady, helmRelease: helmRelease() },
-    actions: ['PatchConfigMap revert 1', 'SetPolicyRef'],
-    events: ['AuditPolicyConfigMapCreated'],
-  },
-  {
-    state: 'another writer put its own content under our names, once',
+    state: 'another writer has replaced the ConfigMap and the hash once: both are restored',
     given: {
       ...steady,
       helmRelease: delivered(request.hash, { owners: [KCM] }),
@@ -109,7 +96,7 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapUpdated'],
   },
   {
-    state: 'a third time: stopped, what it put there stays',
+    state: 'another writer has replaced the ConfigMap and the hash three times: its revision stays',
     given: {
       ...steady,
       helmRelease: delivered(request.hash, { owners: [KCM] }),
@@ -119,11 +106,12 @@ const rows: Row[] = [
       }),
     },
     condition: 'False Reverted',
-    says: ['"manager"', 'HelmRelease "c": another writer has changed spec.values.audit.policyRef 3 times'],
+    message: `HelmRelease "c": another writer has changed spec.values.audit.policyRef 3 times. Each rewrite rolls the control plane, so the operator no longer restores it. The last known writer of spec.values is "manager". Make that writer keep the key. Then change the policy, or remove annotation auditpolicy.dev/reverted from ConfigMap "c-audit-policy". ${STAYS}`,
     events: ['AuditPolicyConfigMapError'],
   },
   {
-    state: 'it has put its bytes into the ConfigMap and not yet its hash into the values: the count stays',
+    state:
+      'another writer has replaced the ConfigMap, but not yet the hash: the repair keeps the count of reverts',
     given: {
       ...steady,
       configMap: configMap(metadata, {
@@ -135,36 +123,13 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapRepaired'],
   },
   {
-    state: 'our own values write failed before: that is no revert',
+    state: "the operator's own write of the values has failed: that is not counted as a revert",
     given: { ...steady, helmRelease: helmRelease(), isValuesWriteUnfinished: true },
     actions: ['PatchConfigMap', 'SetPolicyRef'],
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
-    state: 'a third time: stopped, the writer is named',
-    given: {
-      ...steady,
-      helmRelease: helmRelease({
-        owners: [{ manager: 'manager', operation: 'Update', time: '2026-11-01T11:59:00Z' }],
-      }),
-      configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } }),
-    },
-    condition: 'False Reverted',
-    says: ['"manager"', '3 times', 'c-audit-policy'],
-    events: ['AuditPolicyConfigMapError'],
-  },
-  {
-    state: 'stopped, but another content is wanted: it starts anew',
-    given: {
-      ...edited,
-      helmRelease: helmRelease(),
-      configMap: configMap(request, { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } }),
-    },
-    actions: ['KeepRevision', 'PatchConfigMap', 'SetPolicyRef'],
-    events: ['AuditPolicyConfigMapCreated'],
-  },
-  {
-    state: 'the count of another HelmRelease of this name does not count',
+    state: 'the reverts were counted for an earlier HelmRelease of this name: the count begins again',
     given: {
       ...steady,
       helmRelease: helmRelease(),
@@ -174,30 +139,20 @@ const rows: Row[] = [
     events: ['AuditPolicyConfigMapCreated'],
   },
   {
-    state: 'stripped of label and annotations, with other bytes: ours still, since our values name it',
-    given: {
-      ...steady,
-      configMap: configMap(metadata, { labels: {}, annotations: {}, data: { policy: 'x' } }),
-    },
-    actions: ['PatchConfigMap'],
-    events: ['AuditPolicyConfigMapRepaired'],
-  },
-  {
-    state:
-      'stripped of its label while the policy is refused: the label comes back, or nobody would watch it',
+    state: 'the ConfigMap has lost its label while the policy is refused: the label is restored',
     given: { ...edited, policy: typo, configMap: configMap(request, { labels: {} }) },
     actions: [`PatchConfigMap ${request.hash} from the revision`],
     condition: 'False PolicyRefused',
     events: ['AuditPolicyConfigMapRepaired', 'ClusterAuditPolicyError'],
   },
   {
-    state: 'immutable, with other bytes: made anew',
+    state: 'the policy is edited, and the ConfigMap is immutable: it is recreated',
     given: { ...edited, configMap: { ...configMap(request), immutable: true } },
     actions: ['KeepRevision', 'DeleteConfigMap', 'CreateConfigMap', 'SetPolicyRef'],
     events: ['AuditPolicyConfigMapUpdated'],
   },
   {
-    state: 'an owner that somebody else added stays, and is no reason to write',
+    state: 'another writer has added an owner to the ConfigMap: nothing is written',
     given: {
       ...steady,
       configMap: configMap(metadata, {
@@ -211,66 +166,18 @@ const rows: Row[] = [
     },
   },
   {
-    state: 'policy missing, nothing in place',
-    given: without(observed(), 'policy'),
-    condition: 'False PolicyNotFound',
-    says: ['"p"', '"ns"'],
-    events: ['ClusterAuditPolicyError'],
-  },
-  {
-    state: 'policy missing, another in place',
-    given: without(edited, 'policy'),
-    condition: 'False PolicyNotFound',
-    says: [`Hash ${request.hash} stays deployed`],
-    events: ['ClusterAuditPolicyError'],
-  },
-  {
-    state: 'policy refused',
-    given: { ...edited, policy: typo },
-    condition: 'False PolicyRefused',
-    says: ['rule 1, user', 'users', request.hash],
-    events: ['ClusterAuditPolicyError'],
-  },
-  {
-    state: 'zero rules',
-    given: observed({ policy: policy([]) }),
-    condition: 'False PolicyRefused',
-    says: ['rule'],
-    events: ['ClusterAuditPolicyError'],
-  },
-  {
-    state: 'unfit for the version of this cluster',
-    given: observed({
-      policy: anyGroup,
-      deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.35.2+k0s.0' }),
-    }),
-    condition: 'False PolicyUnfit',
-    says: ['1.35', 'rules[0].resources[0].group'],
-    events: ['ClusterAuditPolicyError'],
-  },
-  {
-    state: 'fit for the version of this cluster',
-    given: observed({
-      policy: anyGroup,
-      deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
-    }),
-    actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
-    says: ['Checked for Kubernetes 1.36.'],
-    events: ['AuditPolicyConfigMapCreated'],
-  },
-  {
-    state: 'version raised while the machines are not there yet',
+    state: 'status.k8sVersion may be ahead of the nodes during a rollout: the assumed version counts',
     given: observed({
       policy: anyGroup,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
       helmRelease: helmRelease({ status: ROLLING }),
     }),
     condition: 'False PolicyUnfit',
-    says: ['1.34, which is assumed'],
+    message: /^ClusterAuditPolicy "p": not supported by kube-apiserver 1\.34 .*which is assumed/,
     events: ['ClusterAuditPolicyError'],
   },
   {
-    state: 'what is in place is not judged anew while the version is uncertain',
+    state: 'the version is uncertain during a rollout: the deployed policy is not validated again',
     given: observed({
       policy: anyGroup,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
@@ -281,67 +188,17 @@ const rows: Row[] = [
     requeueAfterMs: 30 * 60_000,
   },
   {
-    state: 'the words do not change with the roll-out of our own write',
+    state: "Flux rolls out the operator's own write: the message keeps the version of the status",
     given: {
       ...steady,
       deployment: deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.0' }),
       helmRelease: delivered(metadata.hash, { status: ROLLING }),
     },
     requeueAfterMs: 30 * 60_000,
-    says: ['Checked for Kubernetes 1.36.'],
+    message: `${DELIVERED} Checked for Kubernetes 1.36.`,
   },
   {
-    state: 'the annotation is no version',
-    given: observed({
-      deployment: deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/kubernetes-version': 'newest' }),
-    }),
-    actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
-    says: ['"newest"', 'v1.34'],
-    events: ['AuditPolicyConfigMapCreated'],
-  },
-  {
-    state: 'HelmRelease missing',
-    given: without(observed(), 'helmRelease'),
-    condition: 'False HelmReleaseNotFound',
-    says: ['"c"', 'not found'],
-  },
-  {
-    state: 'HelmRelease being deleted',
-    given: observed({
-      helmRelease: helmRelease({ metadata: { deletionTimestamp: '2026-11-01T00:00:00Z' } }),
-    }),
-    condition: 'False HelmReleaseDeleting',
-  },
-  {
-    state: 'suspended, a change waits',
-    given: observed({ helmRelease: helmRelease({ spec: { suspend: true } }) }),
-    condition: 'False HelmReleaseSuspended',
-  },
-  {
-    state: 'suspended, nothing to change',
-    given: { ...steady, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
-    says: ['suspended'],
-  },
-  {
-    state: 'suspended, ConfigMap tampered with: what is in place is restored, not what is wanted',
-    given: {
-      ...edited,
-      helmRelease: delivered(request.hash, { spec: { suspend: true } }),
-      configMap: configMap(request, { data: { policy: 'rules: []' } }),
-    },
-    actions: [`PatchConfigMap ${request.hash} from the revision`],
-    condition: 'False HelmReleaseSuspended',
-    events: ['AuditPolicyConfigMapRepaired'],
-  },
-  {
-    state: 'a roll-out is under way, a change waits until its deadline',
-    given: { ...edited, helmRelease: delivered(request.hash, { status: ROLLING }) },
-    condition: 'False RollInProgress',
-    says: [request.hash, metadata.hash],
-    requeueAfterMs: 30 * 60_000,
-  },
-  {
-    state: 'the deadline has passed, and Flux has not tried the values: the change still waits',
+    state: 'the deadline has passed, and Flux has not tried the values: the next change still waits',
     given: {
       ...edited,
       helmRelease: delivered(request.hash, { status: ROLLING }),
@@ -349,25 +206,9 @@ const rows: Row[] = [
     },
     actions: ['MarkChange'],
     condition: 'False HelmReleasePending',
-    says: ['Flux has not tried its present values'],
   },
   {
-    state: 'the roll-out has failed: fix forward',
-    given: {
-      ...edited,
-      helmRelease: delivered(request.hash, {
-        status: {
-          lastAttemptedGeneration: 1,
-          conditions: [{ type: 'Ready', status: 'False', reason: 'UpgradeFailed' }],
-          history: [{ status: 'failed' }],
-        },
-      }),
-    },
-    actions: ['KeepRevision', 'PatchConfigMap', 'SetPolicyRef'],
-    events: ['AuditPolicyConfigMapUpdated'],
-  },
-  {
-    state: 'an older failure does not end the roll-out of newer values',
+    state: 'Flux has failed with an older generation: the rollout of the newer values goes on',
     given: {
       ...edited,
       helmRelease: delivered(request.hash, {
@@ -382,119 +223,14 @@ const rows: Row[] = [
     requeueAfterMs: 30 * 60_000,
   },
   {
-    state: 'ConfigMap tampered with',
-    given: { ...steady, configMap: configMap(metadata, { data: { policy: 'rules: []' } }) },
-    actions: ['PatchConfigMap'],
-    events: ['AuditPolicyConfigMapRepaired'],
-  },
-  {
-    state: 'another key in the ConfigMap',
-    given: { ...steady, configMap: configMap(metadata, { data: { policy: metadata.yaml, other: 'x' } }) },
-    actions: ['PatchConfigMap'],
-    events: ['AuditPolicyConfigMapRepaired'],
-  },
-  {
-    state: 'ConfigMap deleted',
-    given: without(steady, 'configMap'),
-    actions: ['CreateConfigMap'],
-    events: ['AuditPolicyConfigMapRepaired'],
-  },
-  {
-    state: 'ConfigMap deleted while the policy is refused: restored from the kept revision',
-    given: { ...without(edited, 'configMap'), policy: typo },
-    actions: [`CreateConfigMap ${request.hash} from the revision`],
-    condition: 'False PolicyRefused',
-    events: ['AuditPolicyConfigMapRepaired', 'ClusterAuditPolicyError'],
-  },
-  {
-    state: 'ConfigMap deleted, policy gone, no copy kept',
-    given: { ...without(edited, 'configMap', 'policy'), keptRevisions: [] },
-    condition: 'False PolicyNotFound',
-    says: ['deleted by another writer', 'No copy of hash'],
-    events: ['ClusterAuditPolicyError'],
-  },
-  {
-    state: 'owner becomes the CAPI Cluster',
-    given: { ...steady, capiCluster: capiCluster() },
-    actions: ['PatchConfigMap'],
-  },
-  {
-    state: 'foreign ConfigMap of our name',
-    given: observed({ configMap: configMap(request, { labels: {}, annotations: {} }) }),
-    condition: 'False NameConflict',
-    says: ['"c-audit-policy"', 'not changed'],
-    events: ['AuditPolicyConfigMapError'],
-    requeueAfterMs: 60_000,
-  },
-  {
-    state: 'foreign ConfigMap with the wanted bytes that nobody names',
+    state: 'a foreign ConfigMap has the desired bytes, but the values do not name it: it is not adopted',
     given: observed({ configMap: configMap(metadata, { labels: {} }) }),
     condition: 'False NameConflict',
     events: ['AuditPolicyConfigMapError'],
     requeueAfterMs: 60_000,
   },
   {
-    state: 'foreign ConfigMap that wears our label',
-    given: observed({
-      configMap: configMap(request, { annotations: { 'auditpolicy.dev/cluster-deployment-uid': 'another' } }),
-    }),
-    condition: 'False NameConflict',
-    events: ['AuditPolicyConfigMapError'],
-    requeueAfterMs: 60_000,
-  },
-  {
-    state: 'ours after a restore, which changed all uids',
-    given: {
-      ...steady,
-      configMap: configMap(metadata, {
-        annotations: { 'auditpolicy.dev/cluster-deployment-uid': 'old' },
-        metadata: {
-          ownerReferences: [
-            { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', name: 'c', uid: 'old' },
-          ],
-        },
-      }),
-    },
-    actions: ['PatchConfigMap'],
-  },
-  {
-    state: "KCM's ConfigMap with the same bytes: taken over without a roll",
-    given: {
-      ...steady,
-      helmRelease: delivered(metadata.hash, {
-        owners: [{ manager: 'manager', time: '2026-10-01T00:00:00Z' }],
-      }),
-      configMap: configMap(metadata, { labels: {}, annotations: {} }),
-    },
-    actions: ['PatchConfigMap'],
-    events: ['AuditPolicyConfigMapUpdated'],
-  },
-  {
-    state: "KCM's ConfigMap with other bytes",
-    given: {
-      ...edited,
-      helmRelease: delivered(request.hash, { owners: [KCM] }),
-      configMap: configMap(request, { labels: {}, annotations: {} }),
-    },
-    condition: 'False NameConflict',
-    events: ['AuditPolicyConfigMapError'],
-    requeueAfterMs: 60_000,
-  },
-  {
-    state: 'edited after a takeover: over the keys that KCM left behind',
-    given: { ...edited, helmRelease: delivered(request.hash, { owners: [KCM] }) },
-    actions: ['KeepRevision', 'PatchConfigMap', 'SetPolicyRef over what was left behind'],
-    events: ['AuditPolicyConfigMapUpdated'],
-  },
-  {
-    state: 'another writer applies the reference: not even the ConfigMap is changed',
-    given: { ...edited, helmRelease: delivered(request.hash, { owners: [GITOPS] }) },
-    condition: 'False FieldConflict',
-    says: ['"kustomize-controller"', request.hash],
-    events: ['AuditPolicyConfigMapError'],
-  },
-  {
-    state: 'somebody wrote a reference of his own, which is not what is in place',
+    state: 'a user has written a reference to another ConfigMap with kubectl edit: it is not overwritten',
     given: observed({
       helmRelease: helmRelease({
         values: { audit: { policyRef: { name: 'theirs', key: 'k', hash: 'h' } } },
@@ -502,118 +238,126 @@ const rows: Row[] = [
       }),
     }),
     condition: 'False FieldConflict',
-    says: ['"kubectl-edit"'],
+    message: `HelmRelease "c": spec.values.audit.policyRef is owned by "kubectl-edit". ${REMOVE_IT}`,
     events: ['AuditPolicyConfigMapError'],
   },
   {
-    state: 'two contents with one short hash',
-    given: observed({ keptRevisions: [metadata.hash.padEnd(64, '0')] }),
-    condition: 'False HashCollision',
-    says: [metadata.sha256],
-    events: ['ClusterAuditPolicyError'],
-    requeueAfterMs: 60_000,
-  },
-  {
-    state: 'ClusterDeployment paused',
-    given: {
-      ...edited,
-      deployment: deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/paused': 'true' }),
-    },
-    condition: 'False Paused',
-    says: ['ClusterDeployment "c"', `Hash ${request.hash} is deployed. Hash ${metadata.hash} is desired`],
-  },
-  {
-    state: 'policy paused, and in place',
-    given: { ...steady, policy: policy([{ level: 'Metadata' }], { 'auditpolicy.dev/paused': 'true' }) },
-    condition: 'True Paused',
-    says: ['ClusterAuditPolicy "p"'],
-  },
-  {
-    state: 'dry run',
-    given: observed({ deployment: deployment({ auditPolicy: 'p', dryRun: true }) }),
-    condition: 'False DryRun',
-  },
-  {
-    state: 'remote target: another cluster',
-    given: observed({ helmRelease: helmRelease({ spec: { kubeConfig: { secretRef: { name: 'x' } } } }) }),
-    condition: 'False RemoteTargetUnsupported',
-    says: ['spec.kubeConfig'],
-    events: ['AuditPolicyConfigMapError'],
-  },
-  {
-    state: 'remote target: another namespace, and not even a repair',
+    state: 'the release has a remote target: a deleted ConfigMap is not restored',
     given: {
       ...without(steady, 'configMap'),
       helmRelease: delivered(metadata.hash, { spec: { targetNamespace: 'elsewhere' } }),
     },
     condition: 'False RemoteTargetUnsupported',
-    says: ['"elsewhere"', metadata.hash],
     events: ['AuditPolicyConfigMapError'],
   },
   {
-    state: 'remote target: a region',
-    given: observed({ deployment: deployment({ auditPolicy: 'p' }, { region: 'eu' }) }),
-    condition: 'False RemoteTargetUnsupported',
-    says: ['"eu"'],
-    events: ['AuditPolicyConfigMapError'],
+    state: 'only the ClusterDeployment has the number of nodes: an even number gets the warning',
+    given: observed({ deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 4 } }) }),
+    actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
+    message: `${DELIVERED} ${ASSUMED} The control plane has 4 nodes, an even number, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.`,
+    events: ['SingleControlPlane'],
   },
   {
-    state: 'the reference leaves the namespace',
-    given: without(observed({ deployment: deployment({ auditPolicy: '../other/p' }) }), 'policy'),
+    state: 'the values have three nodes, and the ClusterDeployment has one: the values count',
+    given: observed({
+      deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 1 } }),
+      helmRelease: helmRelease({ values: { controlPlaneNumber: 3 } }),
+    }),
+    ...FIRST_DELIVERY,
+    message: `${DELIVERED} ${ASSUMED}`,
+  },
+  {
+    state: 'the values have zero nodes: there is no warning',
+    given: observed({ helmRelease: helmRelease({ values: { controlPlaneNumber: 0 } }) }),
+    ...FIRST_DELIVERY,
+    message: `${DELIVERED} ${ASSUMED}`,
+  },
+  {
+    state: 'the version annotation is long and invalid: the message quotes its beginning',
+    given: observed({
+      deployment: deployment(
+        { auditPolicy: 'p' },
+        {},
+        { 'auditpolicy.dev/kubernetes-version': 'x'.repeat(50) },
+      ),
+    }),
+    ...FIRST_DELIVERY,
+    message: `${DELIVERED} Checked for Kubernetes 1.34. Annotation auditpolicy.dev/kubernetes-version is "${'x'.repeat(40)}", which is not a version. Write it like "v1.34".`,
+  },
+  {
+    state: 'the reference is long and no object name: the message quotes its beginning',
+    given: observed({ deployment: deployment({ auditPolicy: `A/${'x'.repeat(100)}` }) }),
     condition: 'False InvalidReference',
+    message: `ClusterDeployment "c": spec.auditPolicy is "A/${'x'.repeat(78)}", which is not an object name. Name a ClusterAuditPolicy in the same namespace.`,
     events: ['ClusterAuditPolicyError'],
   },
   {
-    state: 'one control-plane node',
-    given: observed({ helmRelease: helmRelease({ values: { controlPlaneNumber: 1 } }) }),
-    actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
-    says: ['1 node', 'docs rollouts'],
-    events: ['SingleControlPlane'],
-  },
-  {
-    state: 'an even number of control-plane nodes, told by the deployment',
-    given: observed({ deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 4 } }) }),
-    actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
-    says: ['4 nodes'],
-    events: ['SingleControlPlane'],
-  },
-  {
-    state: 'three control-plane nodes',
-    given: observed({ helmRelease: helmRelease({ values: { controlPlaneNumber: 3 } }) }),
-    actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
-    events: ['AuditPolicyConfigMapCreated'],
-  },
-  {
-    state: 'observer: KCM manages the release',
+    state: 'the policy has an error and a warning: the message has only the error',
     given: observed({
-      kcmPresent: true,
-      helmRelease: helmRelease({ metadata: { labels: { 'k0rdent.mirantis.com/managed': 'true' } } }),
+      policy: readClusterAuditPolicy({
+        metadata: { name: 'p' },
+        spec: { policy: { kind: 'Policy', rules: [] } },
+      }),
     }),
-    condition: 'keep',
+    condition: 'False PolicyRefused',
+    message: /^(?!.*kind)/,
+    events: ['ClusterAuditPolicyError'],
   },
   {
-    state: 'observer: KCM will make the release',
-    given: without(observed({ kcmPresent: true }), 'helmRelease'),
-    condition: 'keep',
+    state: 'the cluster is paused, and its policy is missing: the message names no desired hash',
+    given: without({ ...edited, deployment: { ...deployment(), paused: true } }, 'policy'),
+    condition: 'False Paused',
+    message:
+      'ClusterDeployment "c": paused by annotation auditpolicy.dev/paused. Nothing is written. Hash 61d03756 is deployed.',
   },
   {
-    state: 'KCM runs here, but not this release',
-    given: observed({ kcmPresent: true }),
-    actions: ['KeepRevision', 'CreateConfigMap', 'SetPolicyRef'],
-    events: ['AuditPolicyConfigMapCreated'],
+    state: 'the ConfigMap is changed, and neither the policy nor a copy is left: the loss is reported',
+    given: {
+      ...without(edited, 'policy'),
+      configMap: configMap(request, { data: { policy: 'x' } }),
+      keptRevisions: [],
+    },
+    condition: 'False PolicyNotFound',
+    message: `ClusterAuditPolicy "p": not found in namespace "ns". Create it, or correct spec.auditPolicy. ConfigMap "c-audit-policy": changed by another writer. No copy of hash 61d03756 is left to restore it. ${STAYS}`,
+    events: ['ClusterAuditPolicyError'],
+  },
+  {
+    state: 'two field managers own the reference: the message names both',
+    given: { ...edited, helmRelease: delivered(request.hash, { owners: [GITOPS, KCM] }) },
+    condition: 'False FieldConflict',
+    message: `HelmRelease "c": spec.values.audit.policyRef is owned by "kustomize-controller", "manager". ${REMOVE_IT} ${STAYS}`,
+    events: ['AuditPolicyConfigMapError'],
+  },
+  {
+    state: 'spec.auditPolicy is cleared, and the values have a reference without owner or hash: it stays',
+    given: {
+      ...edited,
+      deployment: deployment({}),
+      helmRelease: helmRelease({ values: { audit: { policyRef: { name: 'c-audit-policy' } } } }),
+    },
+    condition: 'False FieldConflict',
+    message:
+      'HelmRelease "c": hash (none) stays in the values, although spec.auditPolicy is cleared. The reference is owned by another writer. Remove spec.values.audit.policyRef from its source, such as a manifest in Git.',
   },
 ];
 
 describe('planCluster', () => {
   test.each(rows)('$state', (row) => {
-    const { given, actions = [], condition = 'True Succeeded', says = [], events = [], requeueAfterMs } = row;
+    const {
+      given,
+      actions = [],
+      condition = 'True Succeeded',
+      message = /^/,
+      events = [],
+      requeueAfterMs,
+    } = row;
     const plan = planCluster(given, settings);
     expect(plan.actions.map(describeAction)).toEqual(actions);
     expect(describeCondition(plan.condition)).toBe(condition);
     expect(plan.events.map(({ reason }) => reason)).toEqual(events);
     expect(plan.requeueAfterMs).toBe(requeueAfterMs);
-    const message = typeof plan.condition === 'string' ? '' : plan.condition.message;
-    for (const part of says) expect(message).toContain(part);
+    const found = typeof plan.condition === 'string' ? '' : plan.condition.message;
+    expect(found).toEqual(typeof message === 'string' ? message : expect.stringMatching(message));
   });
 
   test('no Event is sent again once the condition is written', () => {

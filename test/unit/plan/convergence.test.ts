@@ -180,7 +180,7 @@ describe('properties of the plan, in any state', () => {
     );
   });
 
-  test('content is kept as a revision before the values name its hash', () => {
+  test('a ControllerRevision is created before the values name its hash', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const kept = [...observed.keptRevisions];
@@ -196,7 +196,7 @@ describe('properties of the plan, in any state', () => {
     );
   });
 
-  test('a foreign ConfigMap is not written, except to take over exactly the desired content', () => {
+  test('a foreign ConfigMap is not written, except to adopt exactly the desired revision', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
         const { configMap: found, policy: named, helmRelease: release } = observed;

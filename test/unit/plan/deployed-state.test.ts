@@ -23,7 +23,7 @@ import {
   type ConfigMapParts,
 } from './fixtures.ts';
 
-const wanted = accepted(policy());
+const desired = accepted(policy());
 const other = accepted(policy([{ level: 'Request' }]));
 /** Returns a cluster whose values name this hash, as KCM wrote them. */
 const named = (hash: string, parts: Partial<Observed> = {}) =>
@@ -86,37 +86,37 @@ test('foreignOwners: all but the kinds that mount the policy', () => {
     owner('cluster.x-k8s.io/v1beta2', 'Machine'),
     owner('example.org/v1', 'Cluster'),
   ];
-  const found = configMap(wanted, { metadata: { ownerReferences: [...ours, ...theirs] } });
+  const found = configMap(desired, { metadata: { ownerReferences: [...ours, ...theirs] } });
   expect(foreignOwners(found).map(({ raw }) => raw)).toEqual(theirs);
 });
 
-describe('contentOf: the content behind a hash', () => {
+describe('contentOf: the revision behind a hash', () => {
   const find = (hash: string, given: Observed) => contentOf(hash, assess(given, settings));
   test('the named policy gives its own text', () =>
-    expect(find(wanted.hash, observed())).toStrictEqual({ sha256: wanted.sha256, yaml: wanted.yaml }));
+    expect(find(desired.hash, observed())).toStrictEqual({ sha256: desired.sha256, yaml: desired.yaml }));
   test('the named policy gives its own text, although a revision is kept', () =>
-    expect(find(wanted.hash, observed({ keptRevisions: [wanted.sha256] }))).toStrictEqual({
-      sha256: wanted.sha256,
-      yaml: wanted.yaml,
+    expect(find(desired.hash, observed({ keptRevisions: [desired.sha256] }))).toStrictEqual({
+      sha256: desired.sha256,
+      yaml: desired.yaml,
     }));
   test('another hash gives its kept revision', () =>
-    expect(find(other.hash, observed({ keptRevisions: [wanted.sha256, other.sha256] }))).toStrictEqual({
+    expect(find(other.hash, observed({ keptRevisions: [desired.sha256, other.sha256] }))).toStrictEqual({
       sha256: other.sha256,
       fromRevision: true,
     }));
   test('a kept revision wins over the named policy with the same short hash', () => {
-    const twin = wanted.hash.padEnd(64, '0');
-    expect(find(wanted.hash, observed({ keptRevisions: [twin] }))).toStrictEqual({
+    const twin = desired.hash.padEnd(64, '0');
+    expect(find(desired.hash, observed({ keptRevisions: [twin] }))).toStrictEqual({
       sha256: twin,
       fromRevision: true,
     });
   });
-  test('an unknown hash gives no content', () =>
-    expect(find(other.hash, observed({ keptRevisions: [wanted.sha256] }))).toBeUndefined());
+  test('an unknown hash gives no revision', () =>
+    expect(find(other.hash, observed({ keptRevisions: [desired.sha256] }))).toBeUndefined());
 });
 
 describe('ownership', () => {
-  const rows: [string, ConfigMapParts, typeof wanted, Observed, string][] = [
+  const rows: [string, ConfigMapParts, typeof desired, Observed, string][] = [
     [
       'label and uid, on bytes that we have kept',
       {},
@@ -124,8 +124,8 @@ describe('ownership', () => {
       observed({ keptRevisions: [other.sha256] }),
       'ours',
     ],
-    ['label and uid, on bytes that nobody knows', {}, other, observed(), 'foreign'],
-    ['label and uid, and the values name it', {}, other, named(wanted.hash), 'ours'],
+    ['label and uid, on unknown bytes', {}, other, observed(), 'foreign'],
+    ['label and uid, and the values name it', {}, other, named(desired.hash), 'ours'],
     [
       'our label on kept bytes, of another uid, and an owner of this name',
       OF_ANOTHER,
@@ -147,56 +147,62 @@ describe('ownership', () => {
       observed({ keptRevisions: [KEPT] }),
       'ours',
     ],
-    ['released with bytes that nobody knows', RELEASED, other, observed(), 'foreign'],
-    ['label and the wanted bytes', OF_ANOTHER, wanted, observed(), 'ours'],
-    ['label and the bytes in place', OF_ANOTHER, other, named(other.hash), 'ours'],
-    ['label and other bytes than those in place', OF_ANOTHER, other, named(wanted.hash), 'foreign'],
+    ['released with unknown bytes', RELEASED, other, observed(), 'foreign'],
+    ['label and the desired bytes', OF_ANOTHER, desired, observed(), 'ours'],
+    ['label and the deployed bytes', OF_ANOTHER, other, named(other.hash), 'ours'],
+    ['label and other bytes than the deployed ones', OF_ANOTHER, other, named(desired.hash), 'foreign'],
     ['label alone', OF_ANOTHER, other, observed(), 'foreign'],
     ['label, and no policy in it', { ...OF_ANOTHER, data: {} }, other, named(other.hash), 'foreign'],
-    ['no label, though the uid is right', { labels: {} }, wanted, observed(), 'foreign'],
-    ['in place and wanted, left by KCM', BARE, wanted, named(wanted.hash), 'adoptable'],
-    ['wanted, with the label of KCM', OF_KCM, wanted, observed(), 'adoptable'],
-    ['wanted, but nobody says that KCM made it', BARE, wanted, observed(), 'foreign'],
-    ['wanted, but another is in place', BARE, wanted, named(other.hash), 'foreign'],
-    ['of KCM, but not what is wanted', OF_KCM, other, named(other.hash), 'foreign'],
+    ['no label, though the uid is right', { labels: {} }, desired, observed(), 'foreign'],
+    ['deployed and desired, left by KCM', BARE, desired, named(desired.hash), 'adoptable'],
+    ['desired, with the label of KCM', OF_KCM, desired, observed(), 'adoptable'],
+    ['desired, but without evidence that KCM made it', BARE, desired, observed(), 'foreign'],
+    ['desired, but another revision is deployed', BARE, desired, named(other.hash), 'foreign'],
+    ['made by KCM, but not the desired revision', OF_KCM, other, named(other.hash), 'foreign'],
     [
-      'of KCM, with a key more',
-      { ...OF_KCM, data: { policy: wanted.yaml, more: 'x' } },
-      wanted,
-      named(wanted.hash),
+      'made by KCM, with an additional key',
+      { ...OF_KCM, data: { policy: desired.yaml, more: 'x' } },
+      desired,
+      named(desired.hash),
       'foreign',
     ],
-    ['of KCM, and no policy in it', { ...OF_KCM, data: {} }, wanted, observed(), 'foreign'],
+    ['made by KCM, without a policy', { ...OF_KCM, data: {} }, desired, observed(), 'foreign'],
     [
-      'of KCM, no policy in it and none wanted',
+      'made by KCM without a policy, and none is desired',
       { ...OF_KCM, data: {} },
-      wanted,
+      desired,
       without(observed(), 'policy'),
       'foreign',
     ],
-    ['in place, and no policy in it', { ...BARE, data: {} }, wanted, named(wanted.hash), 'foreign'],
+    [
+      'named by the values, but without a policy',
+      { ...BARE, data: {} },
+      desired,
+      named(desired.hash),
+      'foreign',
+    ],
   ];
   test.each(rows)('%s', (_case, parts, content, given, expected) =>
     expect(ownership(configMap(content, parts), given)).toBe(expected),
   );
   test('a ConfigMap of KCM with an additional binary key is foreign', () => {
-    const found = { ...configMap(wanted, OF_KCM), extraBinaryKeys: ['more'] };
-    expect(ownership(found, named(wanted.hash))).toBe('foreign');
+    const found = { ...configMap(desired, OF_KCM), extraBinaryKeys: ['more'] };
+    expect(ownership(found, named(desired.hash))).toBe('foreign');
   });
 });
 
 test('holdsExactly: these bytes, and no key beside them', () => {
-  const right = configMap(wanted);
-  expect(holdsExactly(right, wanted.sha256)).toBe(true);
+  const right = configMap(desired);
+  expect(holdsExactly(right, desired.sha256)).toBe(true);
   expect(holdsExactly(right, other.sha256)).toBe(false);
-  expect(holdsExactly({ ...right, extraKeys: ['x'] }, wanted.sha256)).toBe(false);
-  expect(holdsExactly({ ...right, extraBinaryKeys: ['x'] }, wanted.sha256)).toBe(false);
+  expect(holdsExactly({ ...right, extraKeys: ['x'] }, desired.sha256)).toBe(false);
+  expect(holdsExactly({ ...right, extraBinaryKeys: ['x'] }, desired.sha256)).toBe(false);
 });
 
 describe('hasDesiredMetadata', () => {
   const owner = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', name: 'c', uid: 'hr-uid' };
   const check = (parts: ConfigMapParts) =>
-    hasDesiredMetadata(observed({ configMap: configMap(wanted, parts) }), wanted.sha256);
+    hasDesiredMetadata(observed({ configMap: configMap(desired, parts) }), desired.sha256);
 
   test('true for complete metadata', () => expect(check({})).toBe(true));
   test.each<[string, ConfigMapParts]>([
@@ -208,24 +214,27 @@ describe('hasDesiredMetadata', () => {
     ['an owner that is gone', { metadata: { ownerReferences: [{ ...owner, uid: 'old' }] } }],
     ['an owner of another name', { metadata: { ownerReferences: [{ ...owner, name: 'd' }] } }],
     [
-      'an owner of no version',
+      'an owner without an API version',
       { metadata: { ownerReferences: [{ ...owner, apiVersion: 'helm.toolkit.fluxcd.io/v9' }] } },
     ],
     ['a controlling owner', { metadata: { ownerReferences: [{ ...owner, controller: true }] } }],
-    ['an owner held up', { metadata: { ownerReferences: [{ ...owner, blockOwnerDeletion: true }] } }],
+    [
+      'an owner with blockOwnerDeletion',
+      { metadata: { ownerReferences: [{ ...owner, blockOwnerDeletion: true }] } },
+    ],
     ['an old owner beside it', { metadata: { ownerReferences: [owner, { ...owner, uid: 'old' }] } }],
   ])('%s', (_case, parts) => expect(check(parts)).toBe(false));
 });
 
 describe('isDelivered: ConfigMap and values have the desired policy', () => {
-  const right = observed({ helmRelease: delivered(wanted.hash), configMap: configMap(wanted) });
+  const right = observed({ helmRelease: delivered(desired.hash), configMap: configMap(desired) });
   test('true if both have the desired policy', () => expect(isDelivered(right)).toBe(true));
   test.each<[string, Observed]>([
     ['no ConfigMap', without(right, 'configMap')],
     ['no policy', without(right, 'policy')],
     ['other values', { ...right, helmRelease: delivered(other.hash) }],
     ['other bytes', { ...right, configMap: configMap(other) }],
-    ['another policy is wanted', { ...right, policy: policy([{ level: 'Request' }]) }],
-    ['a refused policy is wanted', { ...right, policy: policy([]) }],
+    ['another policy is desired', { ...right, policy: policy([{ level: 'Request' }]) }],
+    ['a refused policy is desired', { ...right, policy: policy([]) }],
   ])('not with %s', (_case, given) => expect(isDelivered(given)).toBe(false));
 });

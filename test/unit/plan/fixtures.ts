@@ -180,7 +180,7 @@ export function observed(parts: Partial<Observed> = {}): Observed {
 }
 
 /** Returns a cluster in which this content is deployed, kept as a revision, and settled. */
-export function inPlaceOf(content: AcceptedPolicy): Observed {
+export function deployedCluster(content: AcceptedPolicy): Observed {
   return observed({
     helmRelease: delivered(content.hash),
     configMap: configMap(content),
@@ -203,7 +203,7 @@ export const metadata = accepted(policy());
 export const request = accepted(policy([{ level: 'Request' }]));
 
 /** A cluster in which the desired policy is deployed, so that nothing is left to do. */
-export const steady = inPlaceOf(metadata);
+export const steady = deployedCluster(metadata);
 /** `request` is deployed, and `metadata` is desired. */
 export const edited = observed({
   helmRelease: delivered(request.hash),

@@ -71,7 +71,7 @@ describe('fields read from spec', () => {
     ['an empty map', {}, ['.spec.values', '.spec.values.audit']],
     ['other values', { a: 1 }, ['.spec.values.audit']],
     ['audit null', { audit: null }, ['.spec.values.audit']],
-    ['audit a word', { audit: 'x' }, []],
+    ['audit is a string', { audit: 'x' }, []],
     ['audit with content', { audit: { a: 1 } }, []],
   ])('empty containers: %s', (_case, values, expected) =>
     expect(readHelmRelease({ spec: { values } }).emptyContainers).toEqual(expected),
@@ -100,3 +100,10 @@ describe('fields read from spec', () => {
     ]);
   });
 });
+
+test('a release without version and digest does not count as the last attempt', () =>
+  expect(helmRelease({ status: { history: [{ status: 'failed' }] } }).newest).toEqual({
+    version: 0,
+    digest: '',
+    isAttempt: false,
+  }));

@@ -72,7 +72,7 @@ describe('KubeadmControlPlane and RKE2ControlPlane', () => {
     ],
     [
       'unready',
-      'those count before the old ones',
+      'status.v1beta2 overrides the old conditions',
       {
         ...current,
         conditions: legacy,

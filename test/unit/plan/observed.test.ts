@@ -236,7 +236,7 @@ describe('a HelmRelease', () => {
     expect(readHelmRelease({ status }).failure).toBe('Stalled (no reason given)');
   });
 
-  test('a failure has the words of Flux, also while Flux retries', () => {
+  test('a failure has the message of Flux, also while Flux retries', () => {
     const failed = {
       type: 'Ready',
       status: 'False',
@@ -312,10 +312,10 @@ describe('the last other writer of the values', () => {
   });
   test.each<[string, unknown[], string | undefined]>([
     ['nobody', [], undefined],
-    ['the newest, wherever it stands', [entry('a', 1), entry('b', 3), entry('c', 2)], 'b'],
+    ['the newest writer, in any position', [entry('a', 1), entry('b', 3), entry('c', 2)], 'b'],
     ['not ourselves', [entry('a', 1), entry('audit-policy-operator', 2)], 'a'],
-    ['not who wrote the status', [entry('a', 1), entry('b', 2, { subresource: 'status' })], 'a'],
-    ['not who wrote beside the values', [entry('a', 1), entry('b', 2, { fieldsV1: { 'f:spec': {} } })], 'a'],
+    ['not a writer of the status', [entry('a', 1), entry('b', 2, { subresource: 'status' })], 'a'],
+    ['not a writer of other fields', [entry('a', 1), entry('b', 2, { fieldsV1: { 'f:spec': {} } })], 'a'],
     ['one without a name', [entry(undefined, 1)], ''],
   ])('%s', (_case, managedFields, expected) =>
     expect(readValuesWriter({ metadata: { managedFields } })).toBe(expected),
@@ -384,7 +384,7 @@ describe('other objects', () => {
     expect(bare.status).toStrictEqual({ conditions: [] });
   });
 
-  test('a ClusterAuditPolicy is decoded again only for new content, whatever its generation', () => {
+  test('a ClusterAuditPolicy is decoded again only for a new spec, whatever its generation', () => {
     const read = (meta: object, level: string, before?: ReturnType<typeof readClusterAuditPolicy>) =>
       readClusterAuditPolicy(
         { metadata: { ...META, ...meta }, spec: { policy: { rules: [{ level }] } } },

@@ -43,7 +43,7 @@ const names = (owners: readonly { manager: string }[]) => owners.map(({ manager 
 describe('ownersInTheWay: the managers whose keys would change', () => {
   test.each<[string, object | undefined, Record<string, string[]>, string, string[]]>([
     ['nobody owns anything', undefined, {}, content.hash, []],
-    ['all is right already', REF, { a: ['name', 'key', 'hash'] }, content.hash, []],
+    ['the reference is up to date', REF, { a: ['name', 'key', 'hash'] }, content.hash, []],
     ['another hash, which one of them owns', REF, { a: ['name', 'key'], b: ['hash'] }, other.hash, ['b']],
     ['another name', { ...REF, name: 'x' }, { a: ['name'], b: ['hash', 'key'] }, content.hash, ['a']],
     ['another key', { ...REF, key: 'x' }, { a: ['name', 'hash'], b: ['key'] }, content.hash, ['b']],
@@ -88,11 +88,14 @@ describe('areLeftovers', () => {
         helmRelease: delivered(content.hash, { owners: [KCM, { ...KCM, operation: 'Apply', manager: 'x' }] }),
       },
     ],
-    ['a key more', { ...left, helmRelease: values({ ...REF, more: 'x' }) }],
-    ['another hash than the content', { ...left, helmRelease: delivered(other.hash, { owners: [KCM] }) }],
-    ['another content that is ours', { ...left, configMap: configMap(other) }],
-    ['ours, and empty', { ...left, configMap: configMap(content, { data: {} }) }],
-    ['a ConfigMap that is nobody’s', { ...left, policy: policy([{ level: 'None' }]) }],
+    ['an additional key', { ...left, helmRelease: values({ ...REF, more: 'x' }) }],
+    [
+      'a hash that does not match the ConfigMap',
+      { ...left, helmRelease: delivered(other.hash, { owners: [KCM] }) },
+    ],
+    ['our ConfigMap with another revision', { ...left, configMap: configMap(other) }],
+    ['our ConfigMap without a policy', { ...left, configMap: configMap(content, { data: {} }) }],
+    ['a foreign ConfigMap', { ...left, policy: policy([{ level: 'None' }]) }],
     ['another ConfigMap', { ...left, helmRelease: values({ ...REF, name: 'x' }) }],
     ['no ConfigMap', without(left, 'configMap')],
     ['no HelmRelease', without(left, 'helmRelease')],

@@ -37,10 +37,10 @@ test.each<[string, unknown, object, object]>([
   ['the rules', GOOD, good, { rules: 2 }],
   ['no condition', GOOD, good, { conditions: [] }],
   ['another message', GOOD, good, { conditions: [{ ...good.conditions[0], message: 'x' }] }],
-  ['a stall that is over', GOOD, good, { conditions: [...good.conditions, stalled] }],
-  ['a hash left of better days', BAD, bad, { hash: good.hash }],
-  ['a digest left of better days', BAD, bad, { sha256: good.sha256 }],
-  ['rules left of better days', BAD, bad, { rules: 1 }],
+  ['an outdated Stalled condition', GOOD, good, { conditions: [...good.conditions, stalled] }],
+  ['a hash from before the refusal', BAD, bad, { hash: good.hash }],
+  ['a digest from before the refusal', BAD, bad, { sha256: good.sha256 }],
+  ['a count of rules from before the refusal', BAD, bad, { rules: 1 }],
   ['only one of two conditions', BAD, bad, { conditions: [ready] }],
   ['one of two conditions is wrong', BAD, bad, { conditions: [ready, { ...stalled, status: 'False' }] }],
   ['one of two conditions comes twice', BAD, bad, { conditions: [ready, ready] }],
@@ -55,9 +55,9 @@ test('a policy that is refused again with the same message gets no second Event'
 });
 
 test.each([
-  ['refused in other words', { conditions: [{ ...ready, message: 'other words' }] }],
+  ['refused with another message', { conditions: [{ ...ready, message: 'other words' }] }],
   ['accepted', good],
-  ['stalled with those words, but not refused with them', { conditions: [{ ...ready, type: 'Stalled' }] }],
+  ['Stalled with that message, but Ready had another', { conditions: [{ ...ready, type: 'Stalled' }] }],
 ])('an Event reports the refusal of a policy that was %s', (_case, status) =>
   expect(planPolicyStatus(read(BAD, status), COUNTS, NOW).events).toEqual([
     { reason: 'PolicyRefused', message: ready?.message },

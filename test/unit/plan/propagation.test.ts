@@ -17,7 +17,7 @@ const before = accepted(policy());
 const REQUEST = [{ level: 'Request' }];
 const wanted = accepted(policy(REQUEST));
 
-/** Returns a cluster that still runs the content from before an edit of its policy. */
+/** Returns a cluster that still runs the revision from before an edit of its policy. */
 function edited(annotation: string | undefined, parts: Partial<Observed> = {}): Observed {
   return observed({
     policy: policy(REQUEST, annotation === undefined ? {} : { 'auditpolicy.dev/propagation': annotation }),
@@ -43,7 +43,7 @@ describe('an edit of a deployed policy', () => {
     ['while ten others change', edited(undefined, { fleet: others(10) }), 'ChangeQueued'],
     ['with Immediate, whatever changes', edited('Immediate', { fleet: others(10) }), 'started'],
     ['with Hold', edited('Hold'), 'ChangeHeld'],
-    ['with a value that nobody defined', edited('immediate'), 'ChangeHeld'],
+    ['with an unknown value', edited('immediate'), 'ChangeHeld'],
     ['with an empty value', edited(''), 'ChangeHeld'],
     [
       'of which only the ConfigMap is written, while ten others change',
@@ -82,7 +82,7 @@ describe('not an edit, so never held back', () => {
   ])('%s', (_case, given) => expect(outcome(given)).toBe('started'));
 });
 
-test('while an edit waits, a changed ConfigMap gets its old content back, not the desired content', () => {
+test('while an edit waits, a changed ConfigMap is restored to the deployed revision, not the desired one', () => {
   const tampered = edited('Hold', { configMap: configMap(before, { data: { policy: 'x' } }) });
   expect(planCluster(tampered, settings).actions).toEqual([
     expect.objectContaining({
@@ -100,7 +100,7 @@ describe('a restore that was killed between its two writes', () => {
   };
   const half = { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) };
 
-  test('is finished with the old content while the edit waits, and is not counted twice', () => {
+  test('is finished with the old revision while the edit waits, and is not counted twice', () => {
     const plan = planCluster(edited(undefined, { ...half, fleet: others(10) }), settings);
     expect(plan.condition).toMatchObject({ reason: 'ChangeQueued' });
     expect(plan.actions).toMatchObject([
@@ -121,7 +121,7 @@ test('a restored ConfigMap names no policy if its policy is unknown', () => {
   expect(create).not.toHaveProperty('policy');
 });
 
-test('another policy with the same content: only the ConfigMap is updated, without a rollout', () => {
+test('another policy with the same rules: only the ConfigMap is updated, without a rollout', () => {
   const given = observed({
     helmRelease: delivered(before.hash),
     configMap: FROM_ANOTHER,
@@ -194,10 +194,10 @@ describe('another writer removes the old hash from the values while the edit wai
 
   test.each([
     [
-      'the reference was cleared and is named anew',
+      'the reference was cleared and is named again',
       { 'auditpolicy.dev/released-at': '2026-11-01T11:00:00Z' },
     ],
-    ['it was of another policy', { 'auditpolicy.dev/policy': 'q' }],
+    ['the hash came from another policy', { 'auditpolicy.dev/policy': 'q' }],
     ['it was killed before it wrote the values', { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' }],
   ])('the edit is deployed at once when %s', (_case, annotations) =>
     expect(outcome(bare(annotations))).toBe('started'),

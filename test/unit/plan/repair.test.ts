@@ -49,7 +49,7 @@ test.each([
   ],
 ])('the repair does nothing when %s', (_case, state) => expect(repair(state)).toEqual(NOTHING));
 
-test('a changed ConfigMap is patched back to the content that the values name', () =>
+test('a changed ConfigMap is restored to the revision that the values name', () =>
   expect(repair({ ...given, configMap: tampered }).actions).toStrictEqual([
     { type: 'PatchConfigMap', configMap: tampered, content: restored, owner, ...record },
   ]));
@@ -105,8 +105,8 @@ test('after another writer has replaced the values, the repair keeps the deploye
       ...usurped,
       configMap: { ...usurped.configMap, before: { ...before, generation: 1 } },
     },
-    'our own write was not done': { ...usurped, isValuesWriteUnfinished: true },
-    'what was delivered is in place': { ...usurped, configMap: { ...tampered, before } },
+    "the operator's own write is unfinished": { ...usurped, isValuesWriteUnfinished: true },
+    'the values still name the delivered revision': { ...usurped, configMap: { ...tampered, before } },
   })) {
     const [action] = repair(state).actions;
     expect([why, action]).toEqual([

@@ -6,7 +6,7 @@ import {
   delivered,
   deployment,
   helmRelease,
-  inPlaceOf,
+  deployedCluster,
   observed,
   policy,
   settings,
@@ -15,7 +15,7 @@ import {
   metadata,
 } from './fixtures.ts';
 
-const inPlace = inPlaceOf(metadata);
+const inPlace = deployedCluster(metadata);
 const leftByKcm = configMap(metadata, {
   labels: {},
   annotations: { 'auditpolicy.dev/cluster-deployment-uid': '' },
@@ -24,22 +24,22 @@ const leftByKcm = configMap(metadata, {
 /** Returns the cluster with the condition that the operator writes for it. */
 function said(given: Observed): Observed {
   const { condition } = planCluster(given, settings);
-  if (typeof condition === 'string') throw new Error('nothing is said of it');
+  if (typeof condition === 'string') throw new Error('no policy is named');
   const conditions = [{ ...condition, lastTransitionTime: '2026-11-01T11:00:00Z' }];
   return { ...given, deployment: deployment({ auditPolicy: 'p' }, { conditions }) };
 }
 
 const rows: [state: string, given: Observed, outlook: string, willRoll: boolean, reason?: string][] = [
-  ['all is right', said(inPlace), 'nothing', false],
-  ['all is right, but not yet said', inPlace, 'condition', false],
+  ['the policy is deployed', said(inPlace), 'nothing', false],
+  ['the policy is deployed, but has no condition yet', inPlace, 'condition', false],
   [
-    'KCM has left what is wanted',
+    'KCM has left the desired revision',
     { ...inPlace, configMap: leftByKcm, keptRevisions: [] },
     'configMap',
     false,
   ],
-  ['nothing is there yet', observed(), 'rolls', true],
-  ['another content is in place', observed({ helmRelease: delivered('00000000') }), 'rolls', true],
+  ['nothing is deployed yet', observed(), 'rolls', true],
+  ['another revision is deployed', observed({ helmRelease: delivered('00000000') }), 'rolls', true],
   [
     'the reference is cleared, the values still name it',
     without({ ...inPlace, deployment: deployment({}) }, 'policy'),
@@ -65,7 +65,7 @@ const rows: [state: string, given: Observed, outlook: string, willRoll: boolean,
     'ChangeHeld',
   ],
   [
-    'a roll-out under way',
+    'a rollout in progress',
     observed({ helmRelease: delivered('00000000', { status: ROLLING }) }),
     'waits',
     true,

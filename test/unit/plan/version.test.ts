@@ -17,16 +17,16 @@ const at = (status?: string, annotation?: string) =>
 describe('targetVersion: the lowest version that may read the policy', () => {
   test.each([
     ['nothing tells', at(), settled, 34, true],
-    ['the status tells', at('v1.36.0'), settled, 36, false],
-    ['the status of a cluster that was never installed tells', at('v1.36.0'), neverInstalled, 36, false],
+    ['from the status', at('v1.36.0'), settled, 36, false],
+    ['from the status of a cluster that was never installed', at('v1.36.0'), neverInstalled, 36, false],
     ['no HelmRelease yet', at('v1.36.0'), undefined, 36, false],
     ['the status may have jumped ahead of the machines', at('v1.36.0'), rolling, 34, true],
-    ['even then no more than the status says', at('v1.33.1'), rolling, 33, true],
-    ['the annotation tells', at(undefined, '1.35'), settled, 35, false],
+    ['never higher than the status', at('v1.33.1'), rolling, 33, true],
+    ['from the annotation', at(undefined, '1.35'), settled, 35, false],
     ['the annotation is lower than the status', at('v1.36.0', '1.35'), settled, 35, false],
     ['the status is lower than the annotation', at('v1.35.1+k0s.0', '1.36'), settled, 35, false],
-    ['the annotation makes a roll-out certain', at('v1.36.0', '1.36'), rolling, 36, false],
-    ['an unreadable status counts for nothing', at('latest'), settled, 34, true],
+    ['the annotation makes the version certain during a rollout', at('v1.36.0', '1.36'), rolling, 36, false],
+    ['an unreadable status is ignored', at('latest'), settled, 34, true],
   ])('%s', (_case, cluster, release, minor, assumed) => {
     expect(targetVersion({ deployment: cluster, helmRelease: release }, ASSUMED)).toMatchObject({
       version: { major: 1, minor },

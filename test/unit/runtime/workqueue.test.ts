@@ -60,7 +60,7 @@ describe('WorkQueue', () => {
     expect(clock.timers).toBe(0);
   });
 
-  test('the back-off of a key doubles up to the longest, and starts anew once forgotten', () => {
+  test('the back-off of a key doubles up to the longest, and is reset once forgotten', () => {
     const { queue } = make();
     const delays = Array.from({ length: 18 }, () => queue.addRateLimited('a'));
     expect(delays.slice(0, 3)).toEqual([5, 10, 20]);

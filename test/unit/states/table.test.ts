@@ -1,6 +1,5 @@
 import { EVENTS } from '../../../src/api/events.ts';
 import { REASONS } from '../../../src/api/reasons.ts';
-import { titleOf } from '../../states/describe.ts';
 import { STATES } from '../../states/table.ts';
 
 describe('the state table', () => {
@@ -11,23 +10,23 @@ describe('the state table', () => {
   });
 
   test('has a unique description for each state', () => {
-    const said = STATES.map(({ group, given }) => `${group}: ${given}`);
-    expect(said.filter((text, index) => said.indexOf(text) !== index)).toEqual([]);
+    const descriptions = STATES.map(({ group, given }) => `${group}: ${given}`);
+    expect(descriptions.filter((text, index) => descriptions.indexOf(text) !== index)).toEqual([]);
   });
 
   test('has a row for every reason', () => {
-    const told = new Set<string>(
+    const covered = new Set<string>(
       STATES.map(({ condition }) => (typeof condition === 'string' ? '' : condition.reason)),
     );
-    expect(Object.keys(REASONS).filter((reason) => !told.has(reason))).toEqual([]);
+    expect(Object.keys(REASONS).filter((reason) => !covered.has(reason))).toEqual([]);
   });
 
   test('has a row for every event on a ClusterDeployment', () => {
-    const told = new Set(STATES.flatMap(({ events }) => events.map((event) => event.split(' ')[1])));
+    const covered = new Set(STATES.flatMap(({ events }) => events.map((event) => event.split(' ')[1])));
     const onPolicies = ['PolicyRefused'];
-    expect(Object.keys(EVENTS).filter((reason) => !told.has(reason) && !onPolicies.includes(reason))).toEqual(
-      [],
-    );
+    expect(
+      Object.keys(EVENTS).filter((reason) => !covered.has(reason) && !onPolicies.includes(reason)),
+    ).toEqual([]);
   });
 
   test('has the statuses and Event types of src/api', () => {
@@ -45,10 +44,5 @@ describe('the state table', () => {
       );
     });
     expect(wrong.map(({ id }) => id)).toEqual([]);
-  });
-
-  test('begins the title of a test with the ids of its matrix rows', () => {
-    const row = STATES.find(({ id }) => id === 'owner-stripped');
-    expect(row && titleOf(row)).toMatch(/^F12: owner-stripped: /);
   });
 });

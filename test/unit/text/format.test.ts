@@ -6,6 +6,7 @@ import {
   numberText,
   rateText,
   shareText,
+  summarize,
   timeText,
 } from '../../../src/text/format.ts';
 
@@ -55,4 +56,11 @@ test('rates, durations and times have units, and invalid numbers are unknown', (
   expect([timeText(9e15), timeText(8e15), numberText(NaN), rateText(Infinity)]).toEqual(
     Array(4).fill('unknown'),
   );
+});
+
+test('summarize: names three findings, and counts the others', () => {
+  expect(summarize(['a'])).toBe('a.');
+  expect(summarize(['a', 'b.'])).toBe('a; b.');
+  expect(summarize(['a', 'b', 'c'])).toBe('a; b; c.');
+  expect(summarize(['a', 'b', 'c', 'd', 'e'])).toBe('a; b; c; and 2 more.');
 });

@@ -104,7 +104,7 @@ test.each<[boolean, string, Observed, Observed]>([
     waiting(NEW, healthy(OTHER)),
   ],
   [false, 'not consumed', at('notConsumed', healthy()), waiting()],
-])('promoted is %s after %s', (isPromoted, _, first, second) =>
+])('isPromoted is %s after %s', (isPromoted, _, first, second) =>
   expect(summarize(NEW, [member('ns/a', first), member('ns/b', second)], [], settings).isPromoted).toBe(
     isPromoted,
   ),
@@ -119,9 +119,7 @@ test.each<[boolean, string, Observed]>([
   [false, 'being installed', at('rolling', broken(), { annotations: { well: 'new' } })],
   [false, 'failed', at('failed', broken())],
   [false, 'done', verified],
-])('counts against the concurrency limit is %s: %s', (takesSlot, _, given) =>
-  expect(memberOf(given)?.takesSlot).toBe(takesSlot),
-);
+])('takesSlot is %s: %s', (takesSlot, _, given) => expect(memberOf(given)?.takesSlot).toBe(takesSlot));
 
 test('a cluster that failed with the last edit does not take the place of a deleted canary', () => {
   const failed = cluster(healthy(), { record: [`${OLD}/failed`], desired: NEW });

@@ -26,7 +26,7 @@ import {
 
 const haltWrites = (given: Observed) =>
   planOf(given).actions.filter((action) => action.type === 'MarkBroken');
-const late = { minutes: 30 };
+const pastDeadline = { minutes: 30 };
 const promoted = { fleet: fleet({ recorded: PROMOTED }) };
 const broke = (minute: number, namespace = 'ns', name = 'c') =>
   revision(NEW, { broke: JSON.stringify({ [name]: 'secret words' }), 'broke-at': timeAt(minute) }, namespace);
@@ -40,11 +40,11 @@ function marked(...revisions: KeptRevision[]): Parts {
 
 describe('a failure', () => {
   test.each<[string, Observed, string]>([
-    ['a new node is not ready', cluster(broken(), late), 'it has not finished in 30 minutes'],
+    ['a new node is not ready', cluster(broken(), pastDeadline), 'it has not finished in 30 minutes'],
     ['the API server is down', cluster(down(), { minutes: 4 }), 'its API server does not answer'],
     [
       'a promoted revision breaks a node',
-      cluster(broken(), { ...late, ...promoted }),
+      cluster(broken(), { ...pastDeadline, ...promoted }),
       'it has not finished in 30 minutes',
     ],
     ['Flux rolls back', cluster(healthy(), { flux: FLUX.rolledBack }), 'Flux has rolled it back'],
@@ -56,15 +56,18 @@ describe('a failure', () => {
   );
 
   test.each<[string, Observed]>([
-    ['the cluster was unhealthy before', cluster(broken(), { ...late, annotations: { well: 'false' } })],
-    ['the cluster is being installed', cluster(down(), { ...late, annotations: { well: 'new' } })],
+    [
+      'the cluster was unhealthy before',
+      cluster(broken(), { ...pastDeadline, annotations: { well: 'false' } }),
+    ],
+    ['the cluster is being installed', cluster(down(), { ...pastDeadline, annotations: { well: 'new' } })],
     ['Flux rolls a promoted revision back', cluster(healthy(), { flux: FLUX.rolledBack, ...promoted })],
     [
       'the broken node has the earlier revision',
-      cluster(corrected(), { ...late, record: [`${FIX}/rolling`, `${NEW}/rolling`] }),
+      cluster(corrected(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/rolling`] }),
     ],
     [
-      'another cluster has proved the revision since',
+      'another cluster has run the revision successfully since',
       cluster(broken(), { record: [`${NEW}/failed`], ...marked(revision(NEW, { 'broke-at': timeAt(-5) })) }),
     ],
   ])('halts nothing: %s', (_, given) => expect(haltWrites(given)).toEqual([]));
@@ -163,7 +166,7 @@ describe('the name of the canary', () => {
 
   test.each<[string, Observed]>([
     ['stays while it is rolling', cluster(broken(), named)],
-    ['stays after a failure', cluster(broken(), { ...named, ...late })],
+    ['stays after a failure', cluster(broken(), { ...named, ...pastDeadline })],
     [
       'is not removed by a cluster that was recreated under it',
       cluster(updated(), { markedRevisions: [revision(NEW, { canary: 'ns/c/other' })] }),

@@ -32,7 +32,7 @@ import {
 } from './fixtures.ts';
 
 type Row = [phase: string, situation: string, given: Observed];
-const late = { minutes: 30 };
+const pastDeadline = { minutes: 30 };
 const stopped = (how: Partial<Plane>, plane = healthy()) => atRest(naming({ ...plane, ...how }));
 
 describe('the phase of a rollout', () => {
@@ -63,7 +63,7 @@ describe('the phase of a rollout', () => {
       cluster({ ...healthy(), pause: 'cluster-annotation' }, { flux: FLUX.rolledBack }),
     ],
     ['rolling', 'a new node is not ready', cluster(broken(), { minutes: 29 })],
-    ['failed', 'a new node is not ready at the deadline', cluster(broken(), late)],
+    ['failed', 'a new node is not ready at the deadline', cluster(broken(), pastDeadline)],
     ['rolling', 'two ready nodes have extended the deadline', cluster(broken(), { elapsed: elapsed(89, 2) })],
     [
       'failed',
@@ -73,7 +73,7 @@ describe('the phase of a rollout', () => {
     [
       'stuck',
       'a node of the earlier revision blocks the correction',
-      cluster(corrected(), { ...late, record: [`${FIX}/rolling`, `${NEW}/failed`] }),
+      cluster(corrected(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/failed`] }),
     ],
     ['done', 'all nodes run the revision', cluster(updated())],
     ['done', 'the same, while Flux waits', cluster(updated(), { flux: FLUX.working })],
@@ -84,21 +84,25 @@ describe('the phase of a rollout', () => {
     [
       'failed',
       'an unknown kind is not ready at the deadline',
-      cluster(atRest(unreachable(updated(OTHER))), late),
+      cluster(atRest(unreachable(updated(OTHER))), pastDeadline),
     ],
     ['applied', 'there is no Cluster', cluster(undefined)],
     ['rolling', 'Flux has not tried the values', cluster(healthy(), { flux: FLUX.untried })],
     [
       'stuck',
       'Flux has not tried the values at the deadline',
-      cluster(healthy(), { ...late, flux: FLUX.untried }),
+      cluster(healthy(), { ...pastDeadline, flux: FLUX.untried }),
     ],
     [
       'rolling',
       'an installation has no API server yet',
       cluster(down(), { minutes: 29, annotations: { well: 'new' } }),
     ],
-    ['stuck', 'an installation is late', cluster(down(), { ...late, annotations: { well: 'new' } })],
+    [
+      'stuck',
+      'an installation exceeds the deadline',
+      cluster(down(), { ...pastDeadline, annotations: { well: 'new' } }),
+    ],
   ])('%s: %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
 });
 
@@ -123,7 +127,7 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
     const start = naming(healthy(kind));
     const steps = [start, ...stepsToRest(start, (hash) => hash === NEW)];
     expect(new Set(steps.map((plane) => phaseOf(cluster(plane))))).toEqual(new Set(['rolling']));
-    expect(phaseOf(cluster(broken(kind), late))).toBe('failed');
+    expect(phaseOf(cluster(broken(kind), pastDeadline))).toBe('failed');
   });
 
   const plane = naming(healthy(kind));
@@ -148,7 +152,7 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
     ],
   ])('silence is neither success nor failure: %s', (_, silent, parts) => {
     expect(phaseOf(cluster(silent, parts))).toBe('rolling');
-    expect(phaseOf(cluster(silent, { ...parts, ...late }))).toBe('stuck');
+    expect(phaseOf(cluster(silent, { ...parts, ...pastDeadline }))).toBe('stuck');
   });
 });
 
@@ -173,17 +177,21 @@ describe('after a recorded phase', () => {
   const verified = { annotations: { verified: NEW } };
   const replaced = { ...broken(), nodes: healthy().nodes };
   test.each<Row>([
-    ['done', 'verified, and the API server is lost later', after('done', down(), { ...verified, ...late })],
+    [
+      'done',
+      'verified, and the API server is lost later',
+      after('done', down(), { ...verified, ...pastDeadline }),
+    ],
     [
       'done',
       'verified, and a later upgrade replaces the nodes',
-      after('done', broken(), { ...verified, ...late }),
+      after('done', broken(), { ...verified, ...pastDeadline }),
     ],
     ['notConsumed', 'verified, and a new chart drops the policy', after('done', healthy(), verified)],
     [
       'applied',
       'applied, and the API server is lost later',
-      after('applied', unreachable(updated(OTHER)), late),
+      after('applied', unreachable(updated(OTHER)), pastDeadline),
     ],
     ['failed', 'failed, and the operator restarts', after('failed', broken(), { minutes: 0 })],
     ['failed', 'failed, and a health check has removed the Machine', after('failed', replaced)],
@@ -279,7 +287,7 @@ test.each<[string, number, Observed]>([
   ['a rollout is polled', 1, cluster(broken())],
   ['the deadline is sooner', 0.25, cluster(broken(), { minutes: 29.75 })],
   ['the API server counts as down sooner', 0.5, cluster(down(), { minutes: 3.5 })],
-  ['a failed one is polled less often', 5, cluster(broken(), late)],
+  ['a failed one is polled less often', 5, cluster(broken(), pastDeadline)],
   ['without a Cluster, only the deadline matters', 28, cluster(undefined, { flux: FLUX.working })],
 ])('requeue: %s, after %d minutes', (_, minutes, given) =>
   expect(rolloutOf(given, settings).requeueAfterMs).toBe(minutes * MINUTE),

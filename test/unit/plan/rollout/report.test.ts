@@ -31,7 +31,7 @@ const ROLLING = `${POLICY} is delivered. Not all control-plane nodes use it yet.
 const FIRST = 'This cluster gets the correction first.';
 const RETRY = (value: string) =>
   `Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=${value} reconcile.fluxcd.io/resetAt=${value}".`;
-const late = { minutes: 30 };
+const pastDeadline = { minutes: 30 };
 const correction = {
   record: [`${FIX}/rolling`, `${NEW}/failed`, `${OLD}/done`],
   annotations: { well: 'false' },
@@ -87,12 +87,12 @@ test.each<[string, Observed, string]>([
 test.each<[string, Observed, string]>([
   [
     'the deadline',
-    cluster(broken(), late),
+    cluster(broken(), pastDeadline),
     `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Correct the policy. ${FIRST}`,
   ],
   [
     'policies cannot be edited',
-    cluster(broken(), { ...late, arePoliciesImmutable: true }),
+    cluster(broken(), { ...pastDeadline, arePoliciesImmutable: true }),
     `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Write a corrected policy under a new name, and name it in spec.auditPolicy. ${FIRST}`,
   ],
   [
@@ -146,7 +146,7 @@ describe.each([
   const command = `"kubectl delete ${resource} -n ns ${name}"`;
 
   test.each<[string, Observed]>([
-    ['before a correction', cluster(broken(kind), late)],
+    ['before a correction', cluster(broken(kind), pastDeadline)],
     ['before the spec names the correction', cluster(broken(kind), { ...correction, flux: FLUX.working })],
     ['while the provider is paused', cluster({ ...corrected(kind), pause: 'spec' }, correction)],
   ])('is not to be deleted %s', (_, given) => expect(messageOf(given)).not.toContain('kubectl delete'));
@@ -157,7 +157,7 @@ describe.each([
       'after Flux has given up on the correction',
       cluster(corrected(kind), { ...correction, flux: FLUX.timedOut }),
     ],
-    ['after the deadline of the correction', cluster(corrected(kind), { ...correction, ...late })],
+    ['after the deadline of the correction', cluster(corrected(kind), { ...correction, ...pastDeadline })],
   ])('is to be deleted %s, and the correction is not blamed', (_, given) => {
     expect(messageOf(given)).toContain(command);
     expect(reasonOf(given)).toBe('RollingOut');

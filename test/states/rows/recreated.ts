@@ -3,12 +3,12 @@ import type { World } from '../world.ts';
 
 const group = 'Deleted and created again';
 
-/** Edits the policy, and begins its rollout: the values name the second content, and Flux has begun to roll it out. */
+/** Edits the policy, and begins its rollout: the values name the second revision, and Flux has begun to roll it out. */
 async function midRoll(w: World): Promise<void> {
   await w.delivered();
   w.pauseFlux();
   await w.editPolicy();
-  await w.untilWanted();
+  await w.untilDesired();
   await w.until('True', 'Succeeded');
   await w.s.flux.begin(w.namespace, w.name);
 }
@@ -20,7 +20,7 @@ async function expectNewUid(w: World): Promise<void> {
 }
 
 /** Rows about ClusterDeployments that are deleted and created again. */
-export const lives = rowsOf({ group }, [
+export const recreated = rowsOf({ group }, [
   {
     id: 'deployment-deleted',
     given: 'The ClusterDeployment is deleted, but its HelmRelease stays.',
@@ -31,19 +31,19 @@ export const lives = rowsOf({ group }, [
   {
     id: 'deployment-deleted-changed',
     given:
-      'Then somebody changes the ConfigMap. The operator does not repair it, because nobody manages the cluster.',
+      'Then someone changes the ConfigMap. The operator does not repair it, because nobody manages the cluster.',
     arrange: async (w) => {
       await w.delivered();
       await w.deleteDeployment();
     },
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     condition: 'none',
-    inPlace: 'other',
-    proves: async (w) => expect((await w.inPlace()).content).toBe('x'),
+    deployed: 'other',
+    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
   },
   {
     id: 'deployment-deleting',
-    given: 'The ClusterDeployment is being deleted, a finalizer keeps it, and somebody edits the policy.',
+    given: 'The ClusterDeployment is being deleted, a finalizer keeps it, and someone edits the policy.',
     arrange: async (w) => {
       await w.delivered();
       await w.patchDeployment({ metadata: { finalizers: ['example.com/hold'] } });
@@ -55,7 +55,6 @@ export const lives = rowsOf({ group }, [
   },
   {
     id: 'deployment-made-again',
-    matrix: ['F25'],
     given:
       'The ClusterDeployment is deleted during a rollout, and created again with the same name and policy.',
     arrange: async (w) => {
@@ -67,11 +66,10 @@ export const lives = rowsOf({ group }, [
     writes: ['patch ConfigMap', 'status'],
     condition: { status: 'True', reason: 'Succeeded' },
     requeue: 'at the roll deadline',
-    proves: expectNewUid,
+    verify: expectNewUid,
   },
   {
     id: 'deployment-made-again-otherwise',
-    matrix: ['F25'],
     given: 'The same, but with another policy. It waits for the rollout.',
     arrange: async (w) => {
       await midRoll(w);
@@ -85,7 +83,6 @@ export const lives = rowsOf({ group }, [
   },
   {
     id: 'deployment-made-again-bare',
-    matrix: ['F25'],
     given:
       'The ClusterDeployment is created again without a policy, after the rollout. The operator clears the old values.',
     arrange: async (w) => {
@@ -98,11 +95,10 @@ export const lives = rowsOf({ group }, [
     condition: 'none',
     events: ['Normal AuditPolicyCleared'],
     requeue: 'when the retention has passed',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'deployment-made-again-in-retention',
-    matrix: ['F31'],
     given:
       'The ClusterDeployment is created again with another policy, during the retention of the old ConfigMap.',
     arrange: async (w) => {
@@ -116,11 +112,10 @@ export const lives = rowsOf({ group }, [
     act: (w) => w.createDeployment({ auditPolicy: w.otherPolicy }),
     ...UPDATED,
     events: ['Normal AuditPolicyConfigMapCreated'],
-    proves: expectNewUid,
+    verify: expectNewUid,
   },
   {
     id: 'all-made-again',
-    matrix: ['F31'],
     given:
       'ClusterDeployment and HelmRelease are created again with another policy, while the old ConfigMap still exists.',
     arrange: async (w) => {
@@ -133,6 +128,6 @@ export const lives = rowsOf({ group }, [
     act: (w) => w.createDeployment({ auditPolicy: w.otherPolicy }),
     ...UPDATED,
     events: ['Normal AuditPolicyConfigMapCreated'],
-    proves: expectNewUid,
+    verify: expectNewUid,
   },
 ]);

@@ -15,13 +15,13 @@ async function pending(w: World): Promise<void> {
   await w.patchRelease({ spec: { values: { other: 1 } } });
 }
 
-/** Delivers a policy and edits it. The values name the second content, and Flux has not rolled it out. */
+/** Delivers a policy and edits it. The values name the second revision, and Flux has not rolled it out. */
 async function rolling(w: World): Promise<void> {
   await w.delivered();
   await w.createOtherPolicy([{ level: 'None', users: [w.name] }, ...w.first]);
   w.pauseFlux();
   await w.editPolicy();
-  await w.untilWanted();
+  await w.untilDesired();
   await w.until('True', 'Succeeded');
 }
 
@@ -31,19 +31,20 @@ async function failed(w: World): Promise<void> {
 }
 
 /** Rows about HelmReleases that are suspended, being deleted, rolling out or failed. */
-export const restless = rowsOf({ group }, [
+export const helmReleaseRows = rowsOf({ group }, [
   {
     id: 'suspended-first',
-    matrix: ['F18'],
     given: 'The HelmRelease is suspended before the first delivery.',
     arrange: (w) => w.ready({}, { suspend: true }),
     act: (w) => w.setReference(),
-    condition: { status: 'False', reason: 'HelmReleaseSuspended', says: [': suspended.'] },
-    inPlace: 'nothing',
+    condition: { status: 'False', reason: 'HelmReleaseSuspended' },
+    message:
+      'HelmRelease "suspended-first": suspended. Resume it to deliver policy "suspended-first-policy" (hash <hash>).',
+    deployed: 'nothing',
   },
   {
     id: 'resumed',
-    given: 'Then somebody resumes the HelmRelease.',
+    given: 'Then someone resumes the HelmRelease.',
     arrange: async (w) => {
       await w.ready({}, { suspend: true });
       await w.setReference();
@@ -53,32 +54,29 @@ export const restless = rowsOf({ group }, [
     ...CREATED,
   },
   {
-    id: 'suspended-in-place',
-    matrix: ['F18'],
-    given: 'Somebody suspends the HelmRelease while the desired policy is deployed.',
+    id: 'suspended-deployed',
+    given: 'Someone suspends the HelmRelease while the desired policy is deployed.',
     arrange: (w) => w.delivered(),
     act: (w) => w.patchRelease({ spec: { suspend: true } }),
-    condition: { status: 'True', reason: 'Succeeded', says: ['Flux does not roll changes out'] },
+    condition: { status: 'True', reason: 'Succeeded' },
+    message:
+      'Policy "suspended-deployed-policy" (hash <deployed>) is delivered by ConfigMap "suspended-deployed-audit-policy" and the values of HelmRelease "suspended-deployed". The HelmRelease is suspended, so Flux does not roll changes out. The operator cannot see whether the control plane reads it. Checked for Kubernetes 1.34, which is assumed because the cluster\'s version is uncertain.',
   },
   {
     id: 'suspended-change',
-    matrix: ['F18'],
-    given: 'Somebody edits the policy while the HelmRelease is suspended.',
+    given: 'Someone edits the policy while the HelmRelease is suspended.',
     arrange: async (w) => {
       await w.delivered();
       await w.patchRelease({ spec: { suspend: true } });
       await w.idle();
     },
     act: (w) => w.editPolicy(),
-    condition: {
-      status: 'False',
-      reason: 'HelmReleaseSuspended',
-      says: ['Resume it to deliver', 'stays deployed'],
-    },
+    condition: { status: 'False', reason: 'HelmReleaseSuspended' },
+    message:
+      'HelmRelease "suspended-change": suspended. Resume it to deliver policy "suspended-change-policy" (hash <hash>). Hash <deployed> stays deployed.',
   },
   {
     id: 'release-deleting',
-    matrix: ['F18'],
     given: 'The HelmRelease is being deleted, and Flux keeps it during the uninstall.',
     arrange: async (w) => {
       await w.delivered();
@@ -87,11 +85,11 @@ export const restless = rowsOf({ group }, [
     },
     act: (w) => w.api.delete(w.paths.release),
     condition: { status: 'False', reason: 'HelmReleaseDeleting' },
+    message: 'HelmRelease "release-deleting": being deleted. Hash <deployed> stays deployed.',
   },
   {
     id: 'release-deleting-edited',
-    matrix: ['F18'],
-    given: 'Then somebody edits the policy and changes the ConfigMap.',
+    given: 'Then someone edits the policy and changes the ConfigMap.',
     arrange: async (w) => {
       await w.delivered();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
@@ -103,13 +101,12 @@ export const restless = rowsOf({ group }, [
       await w.editPolicy();
       await w.patchConfigMap({ data: { policy: 'x' } });
     },
-    inPlace: 'other',
-    proves: async (w) => expect((await w.inPlace()).content).toBe('x'),
+    deployed: 'other',
+    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
   },
   {
     id: 'release-deleting-no-policy',
-    matrix: ['F18'],
-    given: 'Then somebody deletes the policy and changes the ConfigMap.',
+    given: 'Then someone deletes the policy and changes the ConfigMap.',
     arrange: async (w) => {
       await w.delivered();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
@@ -120,18 +117,20 @@ export const restless = rowsOf({ group }, [
       await w.until('False', 'PolicyNotFound');
     },
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
-    inPlace: 'other',
-    proves: async (w) => expect((await w.inPlace()).content).toBe('x'),
+    deployed: 'other',
+    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
   },
   {
     id: 'rolling',
-    given: 'Somebody edits the policy while Flux rolls out an earlier edit.',
+    given: 'Someone edits the policy while Flux rolls out an earlier edit.',
     arrange: async (w) => {
       await rolling(w);
       await w.s.flux.begin(w.namespace, w.name);
     },
     act: (w) => w.setReference(w.otherPolicy),
-    condition: { status: 'False', reason: 'RollInProgress', says: ['waits until the rollout of hash'] },
+    condition: { status: 'False', reason: 'RollInProgress' },
+    message:
+      'ClusterAuditPolicy "rolling-other" (hash <hash>) waits until the rollout of hash <deployed> is finished. To change this cluster now, set annotation auditpolicy.dev/change-now: <hash> on its ClusterDeployment. Hash <deployed> stays deployed.',
     requeue: 'at the roll deadline',
   },
   {
@@ -148,7 +147,6 @@ export const restless = rowsOf({ group }, [
   },
   {
     id: 'never-rolled',
-    matrix: ['F20'],
     given:
       'Flux has not tried an edit at the roll deadline (30 minutes). The operator reverts it, or it would start at a time that nobody chose.',
     hasOwnOperator: true,
@@ -157,7 +155,7 @@ export const restless = rowsOf({ group }, [
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
     condition: { status: 'False', reason: 'HelmReleasePending' },
     events: ['Warning RolloutReverted'],
-    inPlace: 'previous',
+    deployed: 'previous',
   },
   {
     id: 'never-finished',
@@ -169,22 +167,18 @@ export const restless = rowsOf({ group }, [
     },
     act: (w) => w.later(31),
     writes: ['patch ConfigMap', 'status'],
-    condition: {
-      status: 'Unknown',
-      reason: 'RollingOut',
-      says: ['The state of its nodes is unknown.', 'that helm-controller runs'],
-    },
+    condition: { status: 'Unknown', reason: 'RollingOut' },
+    message:
+      'Policy "never-finished-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The state of its nodes is unknown. Flux has not finished it in time. Check HelmRelease "never-finished", and that helm-controller runs.',
   },
   {
     id: 'release-pending',
-    given: 'Somebody edits the policy while Flux has not tried the present values of the HelmRelease.',
+    given: 'Someone edits the policy while Flux has not tried the present values of the HelmRelease.',
     arrange: pending,
     act: (w) => w.editPolicy(),
-    condition: {
-      status: 'False',
-      reason: 'HelmReleasePending',
-      says: ['Flux has not tried its present values', 'stays deployed'],
-    },
+    condition: { status: 'False', reason: 'HelmReleasePending' },
+    message:
+      'HelmRelease "release-pending": Flux has not tried its present values. ClusterAuditPolicy "release-pending-policy" (hash <hash>) waits until it has. Hash <deployed> stays deployed.',
   },
   {
     id: 'release-tried',
@@ -200,15 +194,12 @@ export const restless = rowsOf({ group }, [
   },
   {
     id: 'upgrade-failed',
-    matrix: ['F19'],
     given: 'The upgrade to the desired policy fails, and Flux will try again.',
     arrange: rolling,
     act: (w) => w.s.flux.fail(w.namespace, w.name),
-    condition: {
-      status: 'False',
-      reason: 'RolloutFailed',
-      says: ['Flux could not roll it out (UpgradeFailed: '],
-    },
+    condition: { status: 'False', reason: 'RolloutFailed' },
+    message:
+      'Policy "upgrade-failed-policy" (hash <deployed>): Flux could not roll it out (UpgradeFailed: Helm upgrade failed for release <namespace>/upgrade-failed: timed out waiting for the condition). Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "upgrade-failed" if they need more time.',
     events: ['Warning RolloutFailed'],
     requeue: 'at the roll deadline',
   },
@@ -217,25 +208,24 @@ export const restless = rowsOf({ group }, [
     given: 'The upgrade to the desired policy fails, and Flux gives up.',
     arrange: rolling,
     act: (w) => w.s.flux.stall(w.namespace, w.name),
-    condition: { status: 'False', reason: 'RolloutFailed', says: ['Stalled (RetriesExceeded)'] },
+    condition: { status: 'False', reason: 'RolloutFailed' },
+    message:
+      'Policy "stalled-policy" (hash <deployed>): Flux could not roll it out (Stalled (RetriesExceeded): Helm upgrade failed for release <namespace>/stalled: timed out waiting for the condition). Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "stalled" if they need more time.',
     events: ['Warning RolloutFailed'],
     requeue: 'at the roll deadline',
   },
   {
     id: 'remediated',
-    matrix: ['F19'],
     given:
       'The upgrade times out, and Flux rolls the release back. The operator halts the revision, because no cluster runs it yet.',
     arrange: rolling,
     act: (w) => w.s.flux.remediate(w.namespace, w.name),
     writes: ['patch ControllerRevision', 'patch ConfigMap', 'status'],
-    condition: {
-      status: 'False',
-      reason: 'RolloutFailed',
-      says: ['Flux has rolled it back', 'timed out waiting for the condition', 'raise spec.timeout'],
-    },
+    condition: { status: 'False', reason: 'RolloutFailed' },
+    message:
+      'Policy "remediated-policy" (hash <deployed>): the rollout has failed (Flux has rolled it back). Flux says: Stalled (RetriesExceeded): Helm upgrade failed for release <namespace>/remediated: timed out waiting for the condition. If the nodes only need more time, raise spec.timeout of HelmRelease "remediated". Correct the policy. This cluster gets the correction first.',
     events: ['Warning RolloutFailed'],
-    proves: async (w) => {
+    verify: async (w) => {
       const { status } = await w.release();
       expect(dig(status, 'history', 0, 'status')).toBe('deployed');
       expect(dig(status, 'history', 0, 'configDigest')).not.toBe(dig(status, 'lastAttemptedConfigDigest'));
@@ -253,14 +243,16 @@ export const restless = rowsOf({ group }, [
     },
     act: (w) => w.failUpgrade('failed', SCHEMA_ERROR),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
-    condition: { status: 'False', reason: 'ValuesRefused', says: ["additional properties 'policyRef'"] },
+    condition: { status: 'False', reason: 'ValuesRefused' },
+    message:
+      'Chart "strict@1.0.0": its values schema refuses audit.policyRef, so every upgrade of this cluster would fail. It says: at \'/audit\': additional properties \'policyRef\' not allowed. Allow the key in values.schema.json of the chart: see "kubectl audit-policy docs control-planes".',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'fix-forward',
-    given: 'The upgrade fails, and then somebody edits the policy. The edit does not wait.',
+    given: 'The upgrade fails, and then someone edits the policy. The edit does not wait.',
     arrange: failed,
     act: (w) => w.setReference(w.otherPolicy),
     ...UPDATED,

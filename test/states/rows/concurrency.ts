@@ -4,35 +4,37 @@ import type { World } from '../world.ts';
 const group = 'Limited changes';
 const HOLD = { 'auditpolicy.dev/propagation': 'Hold' };
 
-/** Lets another cluster occupy the only place for changes until the row is over. */
-async function takeThePlace(w: World): Promise<World> {
+/** Lets another cluster occupy the only slot for changes until the row is over. */
+async function takeTheSlot(w: World): Promise<World> {
   const other = await w.neighbour('here');
   await other.delivered();
   other.pauseFlux();
   await other.editPolicy();
-  await other.untilWanted();
+  await other.untilDesired();
   return other;
 }
 
 async function queued(w: World): Promise<World> {
   await w.delivered();
-  const other = await takeThePlace(w);
+  const other = await takeTheSlot(w);
   await w.editPolicy();
   await w.until('False', 'ChangeQueued');
   return other;
 }
 
 /** Rows about the limit of clusters that change at the same time. They are played with a limit of one. */
-export const bounded = rowsOf({ group, hasOwnOperator: true }, [
+export const concurrency = rowsOf({ group, hasOwnOperator: true }, [
   {
     id: 'queued',
-    given: 'Somebody edits the policy while `--max-concurrent-changes` clusters are changing.',
+    given: 'Someone edits the policy while `--max-concurrent-changes` clusters are changing.',
     arrange: async (w) => {
       await w.delivered();
-      await takeThePlace(w);
+      await takeTheSlot(w);
     },
     act: (w) => w.editPolicy(),
-    condition: { status: 'False', reason: 'ChangeQueued', says: ['waits for its turn', 'stays deployed'] },
+    condition: { status: 'False', reason: 'ChangeQueued' },
+    message:
+      'ClusterAuditPolicy "queued-policy" (hash <hash>) waits for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, set annotation auditpolicy.dev/change-now: <hash> on its ClusterDeployment. Hash <deployed> stays deployed.',
   },
   {
     id: 'turn-comes',
@@ -42,10 +44,9 @@ export const bounded = rowsOf({ group, hasOwnOperator: true }, [
     ...UPDATED,
   },
   {
-    id: 'place-of-a-failed-one',
-    matrix: ['F19'],
+    id: 'slot-of-a-failed-one',
     given:
-      'Or Flux gives up on one of those clusters. Before the roll deadline, that cluster keeps its place.',
+      'Or Flux gives up on one of those clusters. Before the roll deadline, that cluster keeps its slot.',
     arrange: queued,
     act: async (w) => {
       await w.s.flux.stall(w.namespace, `${w.id}-neighbour`);
@@ -53,8 +54,7 @@ export const bounded = rowsOf({ group, hasOwnOperator: true }, [
     },
   },
   {
-    id: 'place-of-a-failed-one-later',
-    matrix: ['F19'],
+    id: 'slot-of-a-failed-one-later',
     given: 'Then the roll deadline (30 minutes) passes.',
     arrange: async (w) => {
       const slow = await queued(w);
@@ -65,10 +65,9 @@ export const bounded = rowsOf({ group, hasOwnOperator: true }, [
     ...UPDATED,
   },
   {
-    id: 'place-of-a-hung-one',
-    matrix: ['F18'],
+    id: 'slot-of-a-hung-one',
     given:
-      'Or Flux hangs in the upgrade of one of those clusters until the roll deadline has passed. It keeps its place, because its nodes may be changing.',
+      'Or Flux hangs in the upgrade of one of those clusters until the roll deadline has passed. It keeps its slot, because its nodes may be changing.',
     arrange: async (w) => {
       const slow = await queued(w);
       await w.s.flux.begin(w.namespace, slow.name);
@@ -80,49 +79,50 @@ export const bounded = rowsOf({ group, hasOwnOperator: true }, [
     },
   },
   {
-    id: 'place-of-a-suspended-one',
-    matrix: ['F18'],
+    id: 'slot-of-a-suspended-one',
     given:
-      'Or somebody has suspended one of those clusters before Flux began. At the roll deadline, the operator reverts that change.',
+      'Or someone has suspended one of those clusters before Flux began. At the roll deadline, the operator reverts that change.',
     arrange: async (w) => {
       const slow = await queued(w);
       await slow.patchRelease({ spec: { suspend: true } });
     },
     act: (w) => w.later(31),
     ...UPDATED,
-    proves: async (w) => {
+    verify: async (w) => {
       const slow = await w.neighbour('here');
-      expect(await slow.inPlace()).toEqual(slow.firstInPlace);
+      expect(await slow.deployed()).toEqual(slow.firstRevision);
     },
   },
   {
     id: 'not-queued-immediate',
     given:
-      'Somebody edits a policy with annotation `auditpolicy.dev/propagation: Immediate`. The edit does not wait.',
+      'Someone edits a policy with annotation `auditpolicy.dev/propagation: Immediate`. The edit does not wait.',
     arrange: queued,
     act: (w) => w.annotatePolicy({ 'auditpolicy.dev/propagation': 'Immediate' }),
     ...UPDATED,
   },
   {
     id: 'queued-reference',
-    given: 'The cluster names another policy while no place is free.',
+    given: 'The cluster names another policy while no slot is free.',
     arrange: async (w) => {
       await queued(w);
       await w.createOtherPolicy([{ level: 'None', users: [w.id] }, ...w.first]);
     },
     act: (w) => w.setReference(w.otherPolicy),
-    condition: { status: 'False', reason: 'ChangeQueued', says: ['-other'] },
+    condition: { status: 'False', reason: 'ChangeQueued' },
+    message:
+      'ClusterAuditPolicy "queued-reference-other" (hash <hash>) waits for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, set annotation auditpolicy.dev/change-now: <hash> on its ClusterDeployment. Hash <deployed> stays deployed.',
   },
   {
     id: 'queued-first',
-    given: 'A running cluster names its first policy while no place is free.',
+    given: 'A running cluster names its first policy while no slot is free.',
     arrange: async (w) => {
       await w.ready();
-      await takeThePlace(w);
+      await takeTheSlot(w);
     },
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'ChangeQueued' },
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'not-queued-new',
@@ -132,7 +132,7 @@ export const bounded = rowsOf({ group, hasOwnOperator: true }, [
       w.pauseFlux();
       await w.createPolicy(w.first);
       await w.createRelease({ other: 1 });
-      await takeThePlace(w);
+      await takeTheSlot(w);
     },
     act: (w) => w.createDeployment(),
     ...CREATED,
@@ -151,30 +151,34 @@ export const bounded = rowsOf({ group, hasOwnOperator: true }, [
   },
   {
     id: 'queued-cleared',
-    given: 'Somebody clears the reference while no place is free. This changes the control plane, too.',
+    given: 'Someone clears the reference while no slot is free. This changes the control plane, too.',
     arrange: async (w) => {
       await w.delivered();
-      await takeThePlace(w);
+      await takeTheSlot(w);
     },
     act: (w) => w.setReference(null),
-    condition: { status: 'False', reason: 'ChangeQueued', says: ['stays in the values', 'change-now: none'] },
+    condition: { status: 'False', reason: 'ChangeQueued' },
+    message:
+      'HelmRelease "queued-cleared": hash <deployed> stays in the values, although spec.auditPolicy is cleared. The removal of the policy waits for its turn. At most 1 cluster changes at a time (--max-concurrent-changes). To change this cluster now, set annotation auditpolicy.dev/change-now: none on its ClusterDeployment.',
   },
   {
     id: 'queued-changed',
-    given: 'Somebody changes the ConfigMap of a waiting cluster.',
+    given: 'Someone changes the ConfigMap of a waiting cluster.',
     arrange: queued,
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     ...REPAIRED,
   },
   {
     id: 'held',
-    given: 'Somebody edits a policy with annotation `auditpolicy.dev/propagation: Hold`.',
+    given: 'Someone edits a policy with annotation `auditpolicy.dev/propagation: Hold`.',
     arrange: async (w) => {
       await w.delivered();
       await w.annotatePolicy(HOLD);
     },
     act: (w) => w.editPolicy(),
-    condition: { status: 'False', reason: 'ChangeHeld', says: ['propagation is Hold', 'stays deployed'] },
+    condition: { status: 'False', reason: 'ChangeHeld' },
+    message:
+      'ClusterAuditPolicy "held-policy": the edit (hash <hash>) is held back. Annotation auditpolicy.dev/propagation is Hold. Remove it to release the edit. Hash <deployed> stays deployed.',
   },
   {
     id: 'held-unreadable',
@@ -184,11 +188,13 @@ export const bounded = rowsOf({ group, hasOwnOperator: true }, [
       await w.annotatePolicy({ 'auditpolicy.dev/propagation': 'Later' });
     },
     act: (w) => w.editPolicy(),
-    condition: { status: 'False', reason: 'ChangeHeld', says: ['"Later", which counts as Hold'] },
+    condition: { status: 'False', reason: 'ChangeHeld' },
+    message:
+      'ClusterAuditPolicy "held-unreadable-policy": the edit (hash <hash>) is held back. Annotation auditpolicy.dev/propagation is "Later", which counts as Hold. Write Immediate or Hold, or remove it. Hash <deployed> stays deployed.',
   },
   {
     id: 'hold-ends',
-    given: 'Then somebody removes the annotation.',
+    given: 'Then someone removes the annotation.',
     arrange: async (w) => {
       await w.delivered();
       await w.annotatePolicy(HOLD);

@@ -11,7 +11,7 @@ const group = 'Other writers of the values';
 async function reverted(w: World, times: number): Promise<void> {
   for (let turn = 0; turn < times; turn += 1) {
     await w.putValues({});
-    await w.untilWanted();
+    await w.untilDesired();
     await w.idle();
   }
 }
@@ -51,30 +51,32 @@ function applied(w: World, values: object, force = false) {
  * Rows about other writers of the values. The operator does not compete with them for long, and never overwrites their
  * values.
  */
-export const rivals = rowsOf({ group }, [
+export const otherWriters = rowsOf({ group }, [
   {
     id: 'owned-by-another',
-    matrix: ['F17'],
     given: 'Another manager applies `spec.values.audit.policyRef` itself.',
     arrange: async (w) => {
       await w.createPolicy();
       await applied(w, { audit: { policyRef: { name: 'theirs', key: 'k', hash: 'h' } } });
     },
     act: (w) => w.createDeployment(),
-    condition: { status: 'False', reason: 'FieldConflict', says: ['is owned by "kustomize-controller"'] },
+    condition: { status: 'False', reason: 'FieldConflict' },
+    message:
+      'HelmRelease "owned-by-another": spec.values.audit.policyRef is owned by "kustomize-controller". Remove it from its source, such as a manifest in Git.',
     events: ['Warning AuditPolicyConfigMapError'],
   },
   {
     id: 'taken-by-force',
-    matrix: ['F17'],
     given: 'Another manager forces its own reference over ours.',
     arrange: beforeFlux,
     act: (w) => applied(w, { audit: { policyRef: { hash: 'deadbeef' } } }, true),
-    condition: { status: 'False', reason: 'FieldConflict', says: ['is owned by "kustomize-controller"'] },
+    condition: { status: 'False', reason: 'FieldConflict' },
+    message:
+      'HelmRelease "taken-by-force": spec.values.audit.policyRef is owned by "kustomize-controller". Remove it from its source, such as a manifest in Git. ConfigMap "taken-by-force-audit-policy": changed by another writer. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
-    inPlace: 'other',
-    proves: async (w) => expect((await w.inPlace()).hash).toBe('deadbeef'),
+    deployed: 'other',
+    verify: async (w) => expect((await w.deployed()).hash).toBe('deadbeef'),
   },
   {
     id: 'forced-without-key',
@@ -88,15 +90,16 @@ export const rivals = rowsOf({ group }, [
     arrange: (w) => w.ready({ audit: 'off' }),
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease (refused)', 'status'],
-    condition: { status: 'False', reason: 'FieldConflict', says: ['spec.values.audit is owned by "test"'] },
+    condition: { status: 'False', reason: 'FieldConflict' },
+    message:
+      'HelmRelease "audit-scalar": spec.values.audit is owned by "test". Remove it from its source, such as a manifest in Git.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
-    inPlace: 'nothing',
-    proves: async (w) => expect((await w.release()).spec?.values).toEqual({ audit: 'off' }),
+    deployed: 'nothing',
+    verify: async (w) => expect((await w.release()).spec?.values).toEqual({ audit: 'off' }),
   },
   {
     id: 'reverted-once',
-    matrix: ['F16'],
     given:
       'Another writer replaces all of `spec.values` and removes the reference, for the first or second time.',
     arrange: (w) => w.delivered(),
@@ -106,18 +109,15 @@ export const rivals = rowsOf({ group }, [
   },
   {
     id: 'reverted-again',
-    matrix: ['F16'],
     given: 'The same for the third time. The operator stops and names the writer.',
     arrange: (w) => beforeFlux(w, 2),
     act: (w) => w.putValues({ theirs: 1 }),
-    condition: {
-      status: 'False',
-      reason: 'Reverted',
-      says: ['The last known writer of spec.values is "rival"', '3 times'],
-    },
+    condition: { status: 'False', reason: 'Reverted' },
+    message:
+      'HelmRelease "reverted-again": another writer has removed spec.values.audit.policyRef 3 times. Each rewrite rolls the control plane, so the operator no longer restores it. The last known writer of spec.values is "other-writer". Make that writer keep the key. Then change the policy, or remove annotation auditpolicy.dev/reverted from ConfigMap "reverted-again-audit-policy".',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'reverted-applied',
@@ -130,23 +130,21 @@ export const rivals = rowsOf({ group }, [
     },
     act: (w) => w.s.flux.settle(w.namespace, w.name),
     writes: ['patch ConfigMap'],
-    inPlace: 'nothing',
-    proves: async (w) =>
+    deployed: 'nothing',
+    verify: async (w) =>
       expect((await w.configMap())?.metadata.annotations?.['auditpolicy.dev/changes']).toMatch(/^none\//),
   },
   {
     id: 'reverted-fail-over',
     hasOwnOperator: true,
-    matrix: ['F16'],
     given: 'Then another replica takes over. The count survives.',
     arrange: givenUp,
     act: (w) => w.s.restartOperator(),
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'reverted-once-then-fail-over',
     hasOwnOperator: true,
-    matrix: ['F16'],
     given: 'Another replica takes over after the first rewrite. It has one left.',
     arrange: async (w) => {
       await w.delivered();
@@ -157,14 +155,16 @@ export const rivals = rowsOf({ group }, [
       w.pauseFlux();
     },
     act: (w) => w.putValues({ theirs: 1 }),
-    condition: { status: 'False', reason: 'Reverted', says: ['3 times'] },
+    condition: { status: 'False', reason: 'Reverted' },
+    message:
+      'HelmRelease "reverted-once-then-fail-over": another writer has removed spec.values.audit.policyRef 3 times. Each rewrite rolls the control plane, so the operator no longer restores it. The last known writer of spec.values is "other-writer". Make that writer keep the key. Then change the policy, or remove annotation auditpolicy.dev/reverted from ConfigMap "reverted-once-then-fail-over-audit-policy".',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
-    inPlace: 'nothing',
+    deployed: 'nothing',
   },
   {
     id: 'reverted-edited',
-    given: 'The operator has stopped, and then somebody edits the policy. The count begins again.',
+    given: 'The operator has stopped, and then someone edits the policy. The count begins again.',
     arrange: givenUp,
     act: (w) => w.editPolicy(),
     ...UPDATED,
@@ -173,7 +173,7 @@ export const rivals = rowsOf({ group }, [
   {
     id: 'reverted-annotation-removed',
     given:
-      'The operator has stopped, and then somebody removes annotation `auditpolicy.dev/reverted` from the ConfigMap.',
+      'The operator has stopped, and then someone removes annotation `auditpolicy.dev/reverted` from the ConfigMap.',
     arrange: givenUp,
     act: (w) => w.patchConfigMap({ metadata: { annotations: { 'auditpolicy.dev/reverted': null } } }),
     ...CREATED,
@@ -187,12 +187,14 @@ export const rivals = rowsOf({ group }, [
       w.api.mergePatch(
         helmReleases(w.namespace, w.name),
         { spec: { values: { audit: { policyRef: { hash: 'deadbeef' } } } } },
-        { fieldManager: 'rival' },
+        { fieldManager: 'other-writer' },
       ),
-    condition: { status: 'False', reason: 'FieldConflict', says: ['is owned by "rival"'] },
+    condition: { status: 'False', reason: 'FieldConflict' },
+    message:
+      'HelmRelease "other-hash-by-update": spec.values.audit.policyRef is owned by "other-writer". Remove it from its source, such as a manifest in Git. ConfigMap "other-hash-by-update-audit-policy": changed by another writer. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
-    inPlace: 'other',
-    proves: async (w) => expect((await w.inPlace()).hash).toBe('deadbeef'),
+    deployed: 'other',
+    verify: async (w) => expect((await w.deployed()).hash).toBe('deadbeef'),
   },
 ]);

@@ -10,7 +10,7 @@ import { Scenario } from '../support/scenario.ts';
 /** A fleet where KCM, GitOps tools or users with kubectl write the same objects as the operator. */
 let s: Scenario;
 beforeAll(async () => {
-  s = await Scenario.start('rivals');
+  s = await Scenario.start('writers');
   await s.fleet.createPolicy('metadata', METADATA_RULES);
   await s.fleet.createPolicy('request', REQUEST_RULES);
 });

@@ -43,13 +43,13 @@ test('Argo CD restores old values: the operator rewrites them twice at most, eve
     await eventually(() => expect(puts).toBeGreaterThan(0));
     await s.settledWrites(2500);
     expect(puts).toBeLessThanOrEqual(3);
-    // These are the edit and two rewrites. Only successful writes count, because a busy rival can make the API server refuse a write, which
+    // These are the edit and two rewrites. Only successful writes count, because a busy writer can make the API server refuse a write, which
     // the operator then repeats.
     expect((await generation()) - before - puts).toBeLessThanOrEqual(3);
     const said = await s.condition('c');
     expect(['Reverted', 'FieldConflict']).toContain(said?.reason);
     expect(said?.message).toContain('"argocd-controller"');
-    // A node that starts now must find the content that the values name.
+    // A node that starts now must find the revision that the values name.
     await s.waitForContent('c', 'level: Metadata\n');
     await s.restartOperator();
     await s.settledWrites(1000);
