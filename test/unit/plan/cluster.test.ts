@@ -357,7 +357,8 @@ describe('planCluster', () => {
     expect(plan.events.map(({ reason }) => reason)).toEqual(events);
     expect(plan.requeueAfterMs).toBe(requeueAfterMs);
     const found = typeof plan.condition === 'string' ? '' : plan.condition.message;
-    expect(found).toEqual(typeof message === 'string' ? message : expect.stringMatching(message));
+    const isMatch = message instanceof RegExp && message.test(found);
+    expect(isMatch ? message : found).toBe(message);
   });
 
   test('no Event is sent again once the condition is written', () => {
