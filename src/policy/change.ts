@@ -1,4 +1,4 @@
-import type { Path } from './yaml/tree.ts';
+type Path = readonly (string | number)[];
 
 /**
  * One step of a correction. Paths are relative to the policy, such as `['rules', 2, 'verbs', 0]`, and each step sees the result of
@@ -11,8 +11,8 @@ export type Change =
   | { kind: 'insert'; at: Path; value: unknown; comment?: string }
   /** Gives a field another name. */
   | { kind: 'rename'; at: Path; name: string }
-  /** Moves an item of a list, with its comments, before an earlier item. */
-  | { kind: 'move'; at: Path; before: number };
+  /** Moves an item of a list with its comments, so that it gets the index `to`. */
+  | { kind: 'move'; at: Path; to: number };
 
 export function replaceAt(at: Path, ...values: readonly unknown[]): Change {
   return { kind: 'replace', at, values };
@@ -24,7 +24,7 @@ export function insertAt(at: Path, value: unknown, comment?: string): Change {
 
 /** Returns a copy of a policy with the changes. */
 export function withChanges<T extends object>(policy: T, changes: readonly Change[]): T {
-  const changed = structuredClone(policy);
+  const changed = copyOf(policy);
   for (const change of changes) {
     const last = change.at.at(-1) ?? '';
     const owner = change.at
@@ -37,14 +37,18 @@ export function withChanges<T extends object>(policy: T, changes: readonly Chang
 }
 
 function changeList(list: unknown[], index: number, change: Change): void {
-  if (change.kind === 'replace') list.splice(index, 1, ...structuredClone(change.values));
-  if (change.kind === 'insert') list.splice(index, 0, structuredClone(change.value));
-  if (change.kind === 'move') list.splice(change.before, 0, ...list.splice(index, 1));
+  if (change.kind === 'replace') list.splice(index, 1, ...copyOf(change.values));
+  if (change.kind === 'insert') list.splice(index, 0, copyOf(change.value));
+  if (change.kind === 'move') list.splice(change.to, 0, ...list.splice(index, 1));
 }
 
 function changeField(owner: object, key: string | number, change: Change): void {
   if (change.kind === 'rename') Reflect.set(owner, change.name, Reflect.get(owner, key));
   if (change.kind === 'replace' && change.values.length > 0)
-    Reflect.set(owner, key, structuredClone(change.values[0]));
+    Reflect.set(owner, key, copyOf(change.values[0]));
   else Reflect.deleteProperty(owner, key);
+}
+
+function copyOf<T>(value: T): T {
+  return JSON.parse(JSON.stringify(value)) as T;
 }

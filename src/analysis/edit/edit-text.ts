@@ -1,0 +1,239 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isMap, isScalar, isSeq } from 'yaml';
+import { isObject } from '../../api/json.ts';
+import { type Change, insertAt, replaceAt, withChanges } from '../../policy/change.ts';
+import type { PolicyContent } from '../../policy/content.ts';
+import type { Position } from '../../policy/problem.ts';
+import type { Path } from '../../policy/yaml/tree.ts';
+import {
+  type Collection,
+  commentsIn,
+  entriesOf,
+  type Entry,
+  indentAt,
+  isBlock,
+  isCollection,
+  isFirstInLine,
+  lineEnd,
+  linesOf,
+  lineStart,
+  parseAt,
+  type Span,
+} from './layout.ts';
+import { fieldLines, inlineText, itemLines, keyText, type Style } from './write-value.ts';
+
+/** A replacement of a part of a text. */
+export interface Edit extends Span {
+  text: string;
+}
+
+/** The object or list that a change edits. */
+interface Target {
+  text: string;
+  owner: Collection;
+  entries: readonly Entry[];
+  style: Style;
+}
+
+export function edited(text: string, { start, end, text: written }: Edit): string {
+  return text.slice(0, start) + written + text.slice(end);
+}
+
+/** Returns an edit of as few whole lines as possible that turns one text into the other. */
+export function editBetween(before: string, after: string): Edit {
+  const [old = [], now = []] = [before, after].map((text) => text.split(/(?<=\n)/));
+  const shorter = Math.min(old.length, now.length);
+  let first = 0;
+  while (first < shorter && old[first] === now[first]) first++;
+  let same = 0;
+  while (same < shorter - first && old.at(-1 - same) === now.at(-1 - same)) same++;
+  const offset = (line: number): number => old.slice(0, line).join('').length;
+  return {
+    start: offset(first),
+    end: offset(old.length - same),
+    text: now.slice(first, now.length - same).join(''),
+  };
+}
+
+/**
+ * Writes changes into the text of a file that holds a policy.
+ * @returns undefined if the result would not say what the changes say, or would lose a comment
+ */
+export function editText(
+  text: string,
+  { locate, problems }: PolicyContent,
+  changes: readonly Change[],
+): string | undefined {
+  const position = locate?.([], 'value');
+  // Changes know only the last value of a repeated field, and would remove the others.
+  if (position === undefined || problems.some(({ code }) => code === 'DuplicateField')) return undefined;
+  const lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
+  const offset = offsetOf(text, position);
+  let [current, parsed] = [text, parseAt(text, offset)];
+  for (const step of changes.flatMap(singleSteps)) {
+    // Some installers take only the list of rules.
+    const isList = isSeq(parsed?.root);
+    if (parsed === undefined || (isList && (step.at[0] !== 'rules' || step.at.length < 2))) return undefined;
+    const change = isList ? { ...step, at: step.at.slice(1) } : step;
+    const edit = editFor(current, parsed.root, change);
+    if (edit === undefined) return undefined;
+    const expected = withChanges(parsed.value, [change]);
+    current = edited(current, { ...edit, text: edit.text.replaceAll(/\r?\n/g, lineBreak) });
+    parsed = parseAt(current, offset);
+    if (!isDeepStrictEqual(parsed?.value, expected)) return undefined;
+  }
+  return current;
+}
+
+function offsetOf(text: string, { line, column }: Position): number {
+  const lines = text.split('\n', line);
+  const start = Array.from(lines.pop() ?? '').slice(0, column - 1);
+  return [...lines, start.join('')].join('\n').length;
+}
+
+/** Splits the replacement of an item by several into one replacement and insertions. */
+function singleSteps(change: Change): Change[] {
+  const index = change.at.at(-1);
+  if (change.kind !== 'replace' || change.values.length < 2 || typeof index !== 'number') return [change];
+  return change.values.map((value, i) =>
+    i === 0 ? replaceAt(change.at, value) : insertAt(change.at.with(-1, index + i), value),
+  );
+}
+
+function editFor(text: string, root: Collection, change: Change): Edit | undefined {
+  const owner = nodeAt(root, change.at.slice(0, -1));
+  if (!isCollection(owner)) return undefined;
+  const entries = entriesOf(owner);
+  const last = change.at.at(-1) ?? '';
+  const index = isSeq(owner) ? Number(last) : entries.findIndex(({ key }) => String(key) === last);
+  const entry = entries[index];
+  const neighbour = (entry ?? (isSeq(owner) ? entries.at(-1) : undefined))?.value;
+  const quote = isScalar(neighbour) && typeof neighbour.value === 'string' ? quoteAt(text, neighbour) : '';
+  const target = { text, owner, entries, style: { ...styleOf(text, root), quote } };
+  if (change.kind === 'insert') return insertItem(target, index, change.value, change.comment);
+  if (change.kind === 'move') return move(target, index, change.to);
+  if (change.kind === 'rename') {
+    if (entry?.key === undefined) return undefined;
+    const mark = quoteAt(text, entry.key);
+    return { start: entry.start, end: entry.key.range[1], text: `${mark}${change.name}${mark}` };
+  }
+  const [value] = change.values;
+  if (entry === undefined) return value === undefined ? undefined : addField(target, String(last), value);
+  const edit = value === undefined ? remove(target, entry) : replace(target, entry, value);
+  return edit && keepingComments(text, entry, edit);
+}
+
+function nodeAt(root: Collection, path: Path): unknown {
+  return path.length === 0 ? root : root.getIn(path, true);
+}
+
+function quoteAt(text: string, { range }: { range: readonly number[] }): string {
+  return /["']/.exec(text.charAt(range[0] ?? 0))?.[0] ?? '';
+}
+
+function styleOf(text: string, root: Collection): Omit<Style, 'quote'> {
+  const rules = entriesOf(root).find(({ key }) => String(key) === 'rules');
+  const dash = rules && isBlock(rules.value) ? entriesOf(rules.value)[0] : undefined;
+  const width = rules && dash ? indentAt(text, dash.start).length - indentAt(text, rules.start).length : 2;
+  return {
+    isJson: /^[\s[]*\{\s*"/.test(text.slice(root.range[0], root.range[1])),
+    listIndent: ' '.repeat(Math.max(0, width)),
+  };
+}
+
+function replace({ text, owner, style }: Target, entry: Entry, value: unknown): Edit | undefined {
+  const { key, value: old, end } = entry;
+  if (old === null) return undefined;
+  const isInline = !isBlock(owner) || (!isBlock(old) && (isCollection(old) || !isNested(value)));
+  if (isInline && old.range[0] < end) return { start: old.range[0], end, text: inlineText(value, style) };
+  const lines = key ? fieldLines(String(key), value, style) : itemLines(value, style);
+  return { start: entry.start, end, text: lines.join(`\n${indentAt(text, entry.start)}`) };
+}
+
+function isNested(value: unknown): boolean {
+  return isObject(value) || (Array.isArray(value) && value.some(isObject));
+}
+
+function remove({ text, owner, entries }: Target, entry: Entry): Edit | undefined {
+  const index = entries.indexOf(entry);
+  const [previous, next] = [entries[index - 1], entries[index + 1]];
+  if (isBlock(owner) && isFirstInLine(text, entry.start)) {
+    const lines = linesOf(text, entry);
+    // The comments of a rule would seem to describe the next one.
+    if (isSeq(owner) && isMap(entry.value) && commentsIn(text.slice(lines.start, lines.end)).length > 0)
+      return undefined;
+    const end = text.indexOf('\n', entry.end) + 1 || text.length;
+    return { start: lineStart(text, entry.start), end, text: '' };
+  }
+  if (next !== undefined) return { start: entry.start, end: next.start, text: '' };
+  return { start: previous?.end ?? entry.start, end: entry.end, text: isBlock(owner) ? '{}' : '' };
+}
+
+/** Writes the comments that an edit would remove on lines of their own, above it. */
+function keepingComments(text: string, entry: Span, edit: Edit): Edit {
+  const comments = commentsIn(text.slice(edit.start, edit.end));
+  if (comments.length === 0) return edit;
+  const start = lineStart(text, Math.min(edit.start, entry.start));
+  const [indent = ''] = /^[ \t]*/.exec(text.slice(start, entry.start)) ?? [];
+  const above = comments.map((comment) => `${indent}${comment}\n`).join('');
+  return { start, end: edit.end, text: above + text.slice(start, edit.start) + edit.text };
+}
+
+function insertItem(target: Target, index: number, value: unknown, comment = ''): Edit | undefined {
+  const { owner, entries, style } = target;
+  const comments = comment === '' || style.isJson ? [] : comment.split('\n').map((line) => `# ${line}`);
+  if (!isBlock(owner)) return insert(target, index, [inlineText(value, style)]);
+  const isOneLine = isObject(value) && entries.every((one) => isMap(one.value) && !isBlock(one.value));
+  const lines = isOneLine ? [`- ${inlineText(value, style)}`] : itemLines(value, style);
+  return insert(target, index, [...comments, ...lines]);
+}
+
+/** The head of a policy comes first and its rules last, and a new field of a rule comes last. */
+function addField(target: Target, key: string, value: unknown): Edit | undefined {
+  const { owner, entries, style } = target;
+  const indexOf = (name: string) => entries.findIndex((one) => String(one.key) === name);
+  const head = { apiVersion: 0, kind: indexOf('apiVersion') + 1 }[key];
+  const index = head ?? (indexOf('rules') < 0 ? entries.length : indexOf('rules'));
+  const lines = isBlock(owner)
+    ? fieldLines(key, value, style)
+    : [`${keyText(key, style)}: ${inlineText(value, style)}`];
+  return insert(target, index, lines);
+}
+
+/** Inserts the lines of a new entry, so that it gets this index. The comments of other entries stay with them. */
+function insert({ text, owner, entries }: Target, index: number, lines: string[]): Edit | undefined {
+  const next = entries[index];
+  const neighbour = next ?? entries.at(-1);
+  const at = (offset: number, written: string): Edit => ({ start: offset, end: offset, text: written });
+  if (neighbour === undefined) return at(owner.range[0] + 1, lines.join(''));
+  const indent = indentAt(text, neighbour.start);
+  const written = lines.join(`\n${indent}`);
+  const comma = isBlock(owner) ? '' : ',';
+  if (comma !== '' && !isFirstInLine(text, neighbour.start))
+    return next ? at(next.start, `${written}, `) : at(neighbour.end, `, ${written}`);
+  const gap = isSeq(owner) && hasEmptyLines(text, entries) ? '\n\n' : '\n';
+  // The comments above the first field are about the whole object.
+  if (next !== undefined && index === 0 && isMap(owner))
+    return at(next.start, `${written}${comma}\n${indent}`);
+  if (next !== undefined) return at(linesOf(text, next).start, `${indent}${written}${comma}${gap}`);
+  if (comma === '') return at(linesOf(text, neighbour).end, `${gap}${indent}${written}`);
+  const end = Math.min(lineEnd(text, neighbour.end), owner.range[1] - 1);
+  const rest = text.slice(neighbour.end, end).replace(/^\s*,/, '');
+  return { start: neighbour.end, end, text: `,${rest}\n${indent}${written}` };
+}
+
+/** Whether an empty line stands between the first two entries. */
+function hasEmptyLines(text: string, [first, second]: readonly Entry[]): boolean {
+  return first !== undefined && /\n[ \t\r]*\n/.test(text.slice(first.end, second?.start ?? first.end));
+}
+
+/** Changes the order of the items. The commas and empty lines between them stay. */
+function move({ text, owner, entries }: Target, from: number, to: number): Edit | undefined {
+  const spans = entries.map((entry) => (isBlock(owner) ? linesOf(text, entry) : entry));
+  const texts = spans.map(({ start, end }) => text.slice(start, end));
+  texts.splice(to, 0, ...texts.splice(from, 1));
+  const gaps = spans.map(({ end }, i) => text.slice(end, spans[i + 1]?.start ?? end));
+  const [first, last] = [spans[0], spans.at(-1)];
+  const written = texts.map((one, i) => one + (gaps[i] ?? '')).join('');
+  return first && last && { start: first.start, end: last.end, text: written };
+}

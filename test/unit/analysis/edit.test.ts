@@ -1,0 +1,157 @@
+import fc from 'fast-check';
+import { stringify } from 'yaml';
+import { editText } from '../../../src/analysis/edit/edit-text.ts';
+import { checkInput } from '../../../src/cli/input/policies.ts';
+import { type Change, insertAt, replaceAt, withChanges } from '../../../src/policy/change.ts';
+import { NEWEST_TESTED } from '../../../src/policy/kubernetes-version.ts';
+
+const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\n';
+const read = (text: string, name = 'policy.yaml') =>
+  checkInput({ name, text, isNamed: true }, { version: NEWEST_TESTED, isChosen: false })[0]!;
+const edit = (text: string, ...changes: Change[]) => editText(text, read(text), changes);
+const VERBS = ['rules', 0, 'verbs'];
+
+test.each<[string, string, Change, string]>([
+  [
+    'a word in brackets',
+    '  verbs: [get] # why\n',
+    insertAt([...VERBS, 1], 'list'),
+    '  verbs: [get, list] # why\n',
+  ],
+  [
+    'a word in double quotes',
+    '  verbs: ["get"]\n',
+    insertAt([...VERBS, 1], 'list'),
+    '  verbs: ["get", "list"]\n',
+  ],
+  ['a word in single quotes', "  verbs: ['GET']\n", replaceAt([...VERBS, 0], 'get'), "  verbs: ['get']\n"],
+  [
+    'a word on its line',
+    '  verbs:\n  - get # why\n',
+    insertAt([...VERBS, 1], 'list'),
+    '  verbs:\n  - get # why\n  - list\n',
+  ],
+  [
+    'a word in brackets over several lines',
+    '  verbs: [\n    get, # why\n  ]\n',
+    insertAt([...VERBS, 1], 'list'),
+    '  verbs: [\n    get, # why\n    list\n  ]\n',
+  ],
+  [
+    'one word by two',
+    '  verbs: [apply, get]\n',
+    replaceAt([...VERBS, 0], 'create', 'patch'),
+    '  verbs: [create, patch, get]\n',
+  ],
+  ['the last word', '  verbs: [get, GET]\n', replaceAt([...VERBS, 1]), '  verbs: [get]\n'],
+  [
+    'a field with a comment',
+    '  verbs: ["*"] # all\n  users: [a]\n',
+    replaceAt(VERBS),
+    '  # all\n  users: [a]\n',
+  ],
+  [
+    'a name',
+    '  "verb": [get]\n',
+    { kind: 'rename', at: ['rules', 0, 'verb'], name: 'verbs' },
+    '  "verbs": [get]\n',
+  ],
+  ['a new field', '  users: [a] # why\n', replaceAt(VERBS, ['get']), '  users: [a] # why\n  verbs: [get]\n'],
+  [
+    'a word by an entry',
+    '  resources: ["secrets"]\n',
+    replaceAt(['rules', 0, 'resources', 0], { resources: ['secrets'] }),
+    '  resources: [{resources: ["secrets"]}]\n',
+  ],
+])('%s', (_, fields, change, expected) => {
+  const policy = (text: string) => `${HEAD}rules:\n- level: None\n${text}- level: Metadata\n`;
+  expect(edit(policy(fields), change)).toBe(policy(expected));
+});
+
+const TWO = `${HEAD}rules:\n  # Reads.\n  - level: None\n    verbs: [get]\n\n  # The rest.\n  - level: Metadata`;
+
+test('a new rule stands above the comments of the next one, and is spaced like its neighbours', () => {
+  const rule = { level: 'Metadata', resources: [{ group: '', resources: ['secrets'] }] };
+  expect(edit(TWO, insertAt(['rules', 1], rule, 'Secrets.'))).toBe(
+    TWO.replace(
+      '  # The rest.',
+      '  # Secrets.\n  - level: Metadata\n    resources:\n      - group: ""\n        resources: [secrets]\n\n  # The rest.',
+    ),
+  );
+});
+
+test('a rule moves with its comments', () => {
+  expect(edit(TWO, { kind: 'move', at: ['rules', 1], to: 0 })).toBe(
+    `${HEAD}rules:\n  # The rest.\n  - level: Metadata\n\n  # Reads.\n  - level: None\n    verbs: [get]`,
+  );
+});
+
+test('a rule with a comment is not removed, and a text with a repeated field is not edited', () => {
+  expect(edit(TWO, replaceAt(['rules', 0]))).toBeUndefined();
+  expect(edit(`${TWO}\n    level: None\n`, replaceAt(VERBS))).toBeUndefined();
+});
+
+const indented = (text: string, by: string) => text.replaceAll(/^(?=.)/gm, by);
+const WRAPPINGS: Record<string, (policy: object, yaml: string) => string> = {
+  'policy.yaml': (_, yaml) => HEAD + yaml,
+  'windows.yaml': (_, yaml) => (HEAD + yaml).replaceAll('\n', '\r\n'),
+  'policy.json': (policy) =>
+    JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', ...policy }, null, 2),
+  'line.json': (policy) => JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', ...policy }),
+  'object.yaml': (_, yaml) =>
+    `apiVersion: k0rdent.mirantis.com/v1beta1\nkind: ClusterAuditPolicy\nspec:\n  policy:\n${indented(yaml, '    ')}metadata: {name: a}\n`,
+  'config-map.yaml': (_, yaml) =>
+    `apiVersion: v1\nkind: ConfigMap\ndata:\n  a: |\n${indented(HEAD + yaml, '    ')}  b: c\n`,
+  'values.yaml': (_, yaml) => `audit:\n  policy:\n${indented(yaml, '    ')}  enabled: true\n`,
+  'script.sh': (_, yaml) => `#!/bin/sh\ncat <<EOF >policy.yaml\n${HEAD}${yaml}EOF\necho "done: $?"\n`,
+  'tabs.sh': (_, yaml) => `write() {\n\tcat <<-EOF\n${indented(HEAD + yaml, '\t')}\tEOF\n}\n`,
+};
+const POLICY = {
+  rules: [
+    { verbs: ['get', 'list'], level: 'None', users: ['a'] },
+    { level: 'Request', resources: [{ group: 'apps', resources: ['deployments'] }, { resources: ['pods'] }] },
+    { level: 'Metadata' },
+  ],
+};
+const word = fc.constantFrom('b', 'no', 'a b', 'a: b', '#a', "it's", '[a]', '010', 'system:masters', 'ü');
+const change = fc.oneof(
+  fc.tuple(fc.nat(1), word).map(([i, one]) => insertAt(['rules', 0, 'users', i], one)),
+  fc
+    .tuple(fc.nat(3), word)
+    .map(([i, one]) => insertAt(['rules', i], { ...POLICY.rules[1], users: [one] }, 'Why.')),
+  fc.tuple(fc.nat(2), word).map(([i, one]) => replaceAt(['rules', i, 'userGroups'], [one])),
+  fc.tuple(fc.nat(2), fc.nat(2)).map(([i, to]): Change => ({ kind: 'move', at: ['rules', i], to })),
+  fc.constantFrom(
+    replaceAt(VERBS),
+    replaceAt([...VERBS, 0]),
+    replaceAt(['rules', 1, 'resources', 1]),
+    replaceAt(['rules', 1, 'resources'], [{ group: 'batch' }]),
+    replaceAt(['omitStages'], ['RequestReceived']),
+  ),
+);
+
+test('in any wrapping and style, the text says what the change says, and keeps its comments', () => {
+  const style = fc.record({
+    indentSeq: fc.boolean(),
+    collectionStyle: fc.constantFrom('any' as const, 'any' as const, 'flow' as const),
+    defaultStringType: fc.constantFrom('PLAIN' as const, 'QUOTE_DOUBLE' as const, 'QUOTE_SINGLE' as const),
+  });
+  fc.assert(
+    fc.property(fc.constantFrom(...Object.keys(WRAPPINGS)), style, change, (name, options, one) => {
+      const rules = stringify(POLICY.rules, { ...options, defaultKeyType: 'PLAIN' });
+      const isIndented = options.indentSeq || options.collectionStyle === 'flow';
+      const yaml = `rules:\n${indented(rules, isIndented ? '  ' : '')}`.replace(
+        /(?:None|get)["']?,?$/gm,
+        '$& # why',
+      );
+      const text = WRAPPINGS[name]!(POLICY, yaml);
+      const after = editText(text, read(text, name), [one]) ?? '';
+      expect(read(after, name).accepted?.policy).toEqual(withChanges(POLICY, [one]));
+      expect(after.match(/# why/g)).toEqual(text.match(/# why/g));
+      expect(after.replaceAll('\r\n', '').includes('\n')).toBe(
+        name !== 'windows.yaml' && name !== 'line.json',
+      );
+    }),
+    { numRuns: 300 },
+  );
+});
