@@ -1,6 +1,6 @@
 import { element } from './elements.ts';
 import type { Note } from './findings.ts';
-import type { Edit } from './text-edits.ts';
+import type { Edit } from '../analysis/edit/edit-text.ts';
 
 /**
  * The text of the policy. Behind it lies a list with an item for each line, which has its number, colour and advice. An invisible copy

@@ -1,12 +1,13 @@
+import type { Edit } from '../analysis/edit/edit-text.ts';
 import { applySuppressions } from '../analysis/lint/ignore.ts';
 import { byWeight, type Finding, lintPolicy } from '../analysis/lint/lint.ts';
 import { SEVERITIES, type Severity } from '../analysis/lint/rule.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
+import type { PolicyContent } from '../policy/content.ts';
 import { pathText } from '../policy/problem.ts';
 import { html, type Html } from '../report/html.ts';
 import { count, listText } from '../text/format.ts';
-import { type EditorPolicy, readPolicy } from './read-policy.ts';
-import { type Edit, edited, editTo } from './text-edits.ts';
+import { editOf } from './read-policy.ts';
 
 /** The advice of a finding, for the end of its line. */
 export interface Note {
@@ -17,22 +18,16 @@ export interface Note {
 }
 
 const WORDS: Readonly<Record<Severity, string>> = { error: 'error', warning: 'warning', info: 'hint' };
-/** A value as it is written, in quotes or without. */
-const TOKEN = /"[^"\n]*"|'[^'\n]*'|(?:[^\s:,[\]{}"']|:(?=\S))+/y;
-/** The end of advice that names presets and options, which only the command line has. */
-const ABOUT_COMMANDS = /, as the preset \w+ does$|; if [^;]+ use --profile [\w-]+$/;
 /** Each edit is tried, which takes as long as reading the policy. */
 const MAX_EDITS = 20;
 
 /** Returns what lint says of a policy, as a part of the page and as notes beside its lines. */
-export function findingsOf(text: string, content: EditorPolicy): { findings: string; notes: Note[] } {
+export function findingsOf(text: string, content: PolicyContent): { findings: string; notes: Note[] } {
   const { findings, checked } = lintPolicy(content);
-  const left = applySuppressions(text, findings, checked)
-    .findings.sort(byWeight)
-    .map((finding) => ({ ...finding, hint: finding.hint.replace(ABOUT_COMMANDS, '') }));
+  const left = applySuppressions(text, findings, checked).findings.sort(byWeight);
   const notes = left.map((finding, index): Note => {
-    const { severity, hint, position } = finding;
-    const edit = index < MAX_EDITS ? editFor(text, content, finding) : undefined;
+    const { severity, hint, position, fix } = finding;
+    const edit = fix && index < MAX_EDITS ? editOf(text, content, fix.changes) : undefined;
     return { line: position?.line ?? 1, severity, advice: hint, ...(edit && { edit }) };
   });
   const found = SEVERITIES.flatMap((severity) => {
@@ -83,30 +78,4 @@ export function sentence(text: string): string {
 
 function ended(text: string): string {
   return /[.?!]$/.test(text) ? text : `${text}.`;
-}
-
-/** Returns the edit that writes what was meant, if it is known and solves the problem. */
-function editFor(text: string, content: EditorPolicy, { path, position, fix }: Finding): Edit | undefined {
-  const { accepted, problems, isReadOnly } = content;
-  if (isReadOnly) return undefined;
-  if (fix !== undefined && accepted !== undefined) return editTo(text, content, fix.apply(accepted.policy));
-  const problem = problems.find(
-    (one) => one.path === path && one.position === position && one.suggestion !== undefined,
-  );
-  if (problem?.suggestion === undefined || position === undefined) return undefined;
-  const lines = text.split('\n');
-  const before = Array.from(lines[position.line - 1] ?? '').slice(0, position.column - 1);
-  const start = [...lines.slice(0, position.line - 1), before.join('')].join('\n').length;
-  TOKEN.lastIndex = start;
-  const [old] = TOKEN.exec(text) ?? [];
-  if (old === undefined) return undefined;
-  const quote = /^["']/.exec(old)?.[0] ?? (problem.suggestion === '' ? '"' : '');
-  const edit = { start, end: start + old.length, text: `${quote}${problem.suggestion}${quote}` };
-  const isSolved = !readPolicy(edited(text, edit)).problems.some(
-    (one) =>
-      one.code === problem.code &&
-      one.position?.line === position.line &&
-      one.position.column === position.column,
-  );
-  return isSolved ? edit : undefined;
 }

@@ -4,7 +4,7 @@ import { Editor } from './editor.ts';
 import { element } from './elements.ts';
 import secretsMissed from './secrets-missed.yaml';
 import { TaskWorker } from './task-worker.ts';
-import { edited } from './text-edits.ts';
+import { edited } from '../analysis/edit/edit-text.ts';
 import typos from './typos.yaml';
 
 const EXAMPLES: Readonly<Record<string, string>> = {

@@ -1,18 +1,14 @@
+import { type Edit, editBetween, editText } from '../analysis/edit/edit-text.ts';
 import { readObjects } from '../analysis/embedded/objects.ts';
 import { embeddedPolicies, isAuditPolicy } from '../analysis/embedded/policies.ts';
 import { at, stringAt } from '../api/json.ts';
+import type { Change } from '../policy/change.ts';
 import { readPolicyFile, readPolicySpec, ruleLinesOf, type PolicyContent } from '../policy/content.ts';
 import { documentProblem, type Problem } from '../policy/problem.ts';
 import { lastLineOf } from '../report/rule-source.ts';
 
-/** The policy of the editor. */
-export interface EditorPolicy extends PolicyContent {
-  /** A click cannot change it: its lines are not lines of the editor, or it is a list of rules without a head. */
-  isReadOnly?: boolean;
-}
-
 /** Reads the text of the editor: a policy file, the first ClusterAuditPolicy, or the first policy in another object. */
-export function readPolicy(text: string): EditorPolicy {
+export function readPolicy(text: string): PolicyContent {
   if (text.trim() === '')
     return { problems: [isNoPolicy('there is no policy yet', 'paste one, or choose an example')] };
   const objects = readObjects(text);
@@ -30,22 +26,13 @@ export function readPolicy(text: string): EditorPolicy {
   const [embedded, next] = isFile
     ? []
     : objects.flatMap((object) => embeddedPolicies(object, lines)).filter(({ path }) => path !== '');
-  if (embedded !== undefined) {
-    const { content } = embedded;
-    const isReadOnly = !hasLinesOf(lines, content);
-    return { ...firstOf(content, next && (next.content.locate?.([], 'value')?.line ?? 1)), isReadOnly };
-  }
+  if (embedded !== undefined)
+    return firstOf(embedded.content, next && (next.content.locate?.([], 'value')?.line ?? 1));
   const other = objects.length === 1 ? otherKind(objects[0]?.value) : undefined;
   if (other === undefined) return readPolicyFile(text);
   return {
     problems: [isNoPolicy(`this is a ${other}, and no audit policy is in it`, 'paste an audit policy')],
   };
-}
-
-/** Whether the field "rules" stands where the policy says. In a text in quotation marks, all has the place where that begins. */
-function hasLinesOf(lines: readonly string[], { locate }: PolicyContent): boolean {
-  const { line, column } = locate?.(['rules'], 'key') ?? { line: 1, column: 1 };
-  return /^(?:rules|"rules")\s*:/.test((lines[line - 1] ?? '').slice(column - 1));
 }
 
 /** @param nextLine where another policy begins */
@@ -81,4 +68,10 @@ export function linesOfRule(
   const starts = ruleLinesOf(content);
   const first = starts[rule];
   return first === undefined ? undefined : [first, lastLineOf(text.split('\n'), first, starts[rule + 1])];
+}
+
+/** Returns the edit that writes changes into the policy of the editor; undefined if its text does not allow it. */
+export function editOf(text: string, content: PolicyContent, changes: readonly Change[]): Edit | undefined {
+  const after = editText(text, content, changes);
+  return after === undefined ? undefined : editBetween(text, after);
 }

@@ -1,3 +1,6 @@
+import type { Edit } from '../analysis/edit/edit-text.ts';
+import { addTo } from '../analysis/lint/fix.ts';
+import { insertAt } from '../policy/change.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import { html, type Html } from '../report/html.ts';
 import { table } from '../report/parts.ts';
@@ -8,8 +11,7 @@ import { type Suggestion, triedSuggestions } from '../simulate/suggestions.ts';
 import { printableLine } from '../text/escape.ts';
 import { count } from '../text/format.ts';
 import { editButton } from './findings.ts';
-import { readPolicy } from './read-policy.ts';
-import { type Edit, edited, lineEdit, ruleEdit } from './text-edits.ts';
+import { editOf } from './read-policy.ts';
 
 /** A change that makes the log smaller. Without an edit, the user has to write it. */
 interface Row {
@@ -20,13 +22,11 @@ interface Row {
 
 /** Offers to record each request once: many policies record it when it arrives, and again when it is answered. */
 export function onceRow(content: PolicyContent, text: string, saves: string): Row {
-  const rules = content.locate?.(['rules'], 'key');
-  const isNew = content.accepted?.policy.omitStages === undefined;
-  const line = `${' '.repeat((rules?.column ?? 1) - 1)}omitStages: [RequestReceived]`;
+  const changes = addTo(['omitStages'], content.accepted?.policy.omitStages, ['RequestReceived']);
   return {
     drops: 'the second event of each request, by omitStages: [RequestReceived]',
     saves,
-    edit: rules && isNew ? accepted(text, lineEdit(text, [rules.line, rules.line], [line])) : undefined,
+    edit: editOf(text, content, changes),
   };
 }
 
@@ -47,7 +47,7 @@ export function ruleRows(
     return {
       drops: drops + refusedText(suggestion).replace(/^ /, '. '),
       saves,
-      edit: accepted(text, ruleEdit(text, content, [recordedBy, 0], [rule], [why])),
+      edit: editOf(text, content, [insertAt(['rules', recordedBy], rule, why)]),
     };
   });
 }
@@ -64,7 +64,7 @@ export function suggestionList(rows: readonly Row[]): Html {
       ${
         isWritable
           ? html`<button id="add-all">Add all to the policy</button>`
-          : 'This page can write them only into a policy in YAML whose rules have lines of their own.'
+          : 'This page can write them only into a policy whose lines are lines of the text.'
       }
     </p>
     ${table('What to leave out', rows, [
@@ -72,11 +72,4 @@ export function suggestionList(rows: readonly Row[]): Html {
       { title: 'Saves', isNumber: true, cell: ({ saves }) => saves },
       isWritable && { title: 'Policy', isNumber: true, cell: ({ edit }) => edit && editButton(edit, 'Add') },
     ])}`;
-}
-
-/** Leaves out an edit that kube-apiserver would refuse, or that would not change the policy. */
-function accepted(text: string, edit: Edit | undefined): Edit | undefined {
-  if (edit === undefined) return undefined;
-  const after = readPolicy(edited(text, edit));
-  return after.accepted && !after.isReadOnly ? edit : undefined;
 }

@@ -36,3 +36,8 @@ export type Level = (typeof LEVELS)[number];
 /** In upstream's order, which its messages also use. */
 export const STAGES = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic'] as const;
 export type Stage = (typeof STAGES)[number];
+
+/** Returns 0 for None, and 3 for RequestResponse. */
+export function levelRank(level: string): number {
+  return (LEVELS as readonly string[]).indexOf(level);
+}

@@ -1,24 +1,35 @@
-import { ALL_VERBS } from '../../policy/kubernetes-api.ts';
-import { compilePolicy, compileRule, decisionsOf, type RequestAttributes } from '../../policy/evaluate.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { compilePolicy, compileRule, decisionsOf } from '../../policy/evaluate.ts';
+import { knownNames, wholeName } from '../../policy/kubernetes-api.ts';
 import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
-import { NO_USER } from '../request-space/accounts.ts';
 import { WITHOUT_BODIES } from '../recorded-bodies.ts';
 import { type RequestKind, stagesOf } from '../recorded-stages.ts';
 import type { Answer, Bounds } from '../request-space/solver.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
-import { RequestSpace, type Witness } from '../request-space/space.ts';
-import type { LintContext, PolicyFacts, RawFinding } from './rule.ts';
+import { type Reach, RequestSpace, type Witness } from '../request-space/space.ts';
+import { CLUSTER_WIDE, matchable, needsNamespace } from './matchable.ts';
+import type { LintContext, PolicyFacts } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /**
- * Finds a request of the pattern that the rule decides (-1: no rule). Marks the lint rule as undecided if the search takes too
- * long.
+ * Finds a request of the pattern that the rule decides (-1: no rule), and that the API has. Marks the lint rule as undecided if the
+ * search takes too long.
  */
-export function witnessOf(context: LintContext, rule: number, pattern: RequestPattern): Witness | undefined {
-  const witness = context.space.decidedBy(rule, pattern);
-  if (witness !== 'undecided') return witness;
-  context.undecided();
-  return undefined;
+export function witnessOf(
+  context: LintContext,
+  rule: number,
+  pattern: RequestPattern,
+  except: readonly RequestPattern[] = [],
+): Witness | undefined {
+  const isInNamespace = needsNamespace(context.rules[rule]) || needsNamespace(pattern);
+  const witness = context.space.decidedBy(rule, pattern, isInNamespace ? [CLUSTER_WIDE, ...except] : except);
+  if (witness === 'undecided') context.undecided();
+  return typeof witness === 'object' && isServed(witness) ? witness : undefined;
+}
+
+/** The search invents a name if earlier rules take all resources of a group. */
+function isServed({ request }: Witness): boolean {
+  return !request.isResourceRequest || knownNames(request.apiGroup)?.has(wholeName(request)) !== false;
 }
 
 /** Finds a request of the pattern that the rule decides, and whose bodies can be recorded. */
@@ -34,16 +45,30 @@ export function witnessWithBody(
 }
 
 /**
- * Returns whether earlier rules match every request of a rule. Then only that matters, which AP011 says. Rules that share
- * a wrong verb match nothing, so each of them has its own mistake.
+ * Returns whether a rule decides any request. One that only anonymous requests and failed logins reach counts as unreachable, unless
+ * it is meant for them: it has no conditions, is for URLs such as health checks, or repeats a rule for users who are logged in.
  */
-export function isNeverReached({ space, rules }: PolicyFacts, rule: number): boolean {
-  const reach = rule < 0 ? undefined : space.reach(rule);
-  if (reach?.state !== 'unreachable') return false;
-  return reach.coveredBy.some((index) => {
-    const { verbs = [] } = rules[index] ?? {};
-    return verbs.length === 0 || verbs.some((verb) => ALL_VERBS.includes(verb));
-  });
+export function reachOf({ space, rules }: PolicyFacts, index: number): Reach & { hasStrangers?: true } {
+  const reach = space.reach(index);
+  const rule = rules[index];
+  if (reach.state !== 'reachable' || rule === undefined || !hasConditions(rule)) return reach;
+  if ([rule.users, rule.userGroups, rule.nonResourceURLs].some((list) => list?.length)) return reach;
+  const loggedIn = space.reach(index, 'loggedIn');
+  if (loggedIn.state !== 'unreachable') return reach;
+  const conditions = ({ verbs, resources, namespaces }: Partial<PolicyRule> = {}) => [
+    verbs,
+    resources,
+    namespaces,
+  ];
+  const isRepeated = loggedIn.coveredBy.some((by) =>
+    isDeepStrictEqual(conditions(rules[by]), conditions(rule)),
+  );
+  return isRepeated ? reach : { ...loggedIn, hasStrangers: true };
+}
+
+/** Whether a rule may decide requests. */
+export function isReached(facts: PolicyFacts, index: number): boolean {
+  return ['reachable', 'undecided'].includes(reachOf(facts, index).state);
 }
 
 /** The work grows with the square of the number of rules. */
@@ -56,19 +81,16 @@ export function hasTooManyRules(context: LintContext): boolean {
   return true;
 }
 
-/** Returns the places of later rules that would decide about the examples if the rule did not. */
+/** Returns the later rules that would decide about an example if its rule did not. */
 export function laterRulesFor(
   { rules }: LintContext,
-  rule: number,
-  examples: readonly { witness: Witness }[],
+  { rule, request }: Witness,
   isWanted: (level: string) => boolean,
-): RawFinding['at'][] {
-  if (rules.length > MAX_COMPARED) return [];
-  return rules.flatMap((later, index) => {
-    if (index <= rule || !isWanted(later.level)) return [];
-    const matches = compileRule(later);
-    return examples.some(({ witness }) => matches(witness.request)) ? [['rules', index]] : [];
-  });
+): number[] {
+  if (rule < 0 || rules.length > MAX_COMPARED) return [];
+  return rules.flatMap((later, index) =>
+    index > rule && isWanted(later.level) && compileRule(later)(request) ? [index] : [],
+  );
 }
 
 /** Returns the stages that a rule records of a kind of request, without Panic. */
@@ -82,7 +104,7 @@ function recordsNothing(context: PolicyFacts): boolean {
   return context.rules.every(
     (_, index) =>
       recordedStages(context, index, 'plain').length === 0 ||
-      !['reachable', 'undecided'].includes(context.space.reach(index).state),
+      context.space.reach(index).state === 'unreachable',
   );
 }
 
@@ -110,7 +132,7 @@ export function policyFacts(policy: AuditPolicy, bounds?: Bounds): PolicyFacts {
     policy,
     rules: policy.rules ?? [],
     decisions: decisionsOf(policy).byRule,
-    space: new RequestSpace(policy, bounds),
+    space: new RequestSpace(policy, bounds, matchable),
     ask(request) {
       const { rule, level } = decide(request);
       return { request, rule, level };
@@ -119,17 +141,3 @@ export function policyFacts(policy: AuditPolicy, bounds?: Bounds): PolicyFacts {
   };
   return facts;
 }
-
-/** A request with a wrong token. It has no user. */
-export const FAILED_LOGIN: RequestAttributes = {
-  ...NO_USER,
-  verb: 'list',
-  apiGroup: '',
-  apiVersion: 'v1',
-  resource: 'pods',
-  subresource: '',
-  namespace: 'default',
-  name: '',
-  path: '/api/v1/namespaces/default/pods',
-  isResourceRequest: true,
-};

@@ -1,26 +1,77 @@
-import type { AuditPolicy } from '../../policy/types.ts';
+import { type Change, insertAt, replaceAt } from '../../policy/change.ts';
+import type { PolicyRule } from '../../policy/types.ts';
+import type { Path } from '../../policy/yaml/tree.ts';
+import { listText } from '../../text/format.ts';
+import { narrowed } from '../request-space/narrow.ts';
+import type { RequestPattern } from '../request-space/request-condition.ts';
+import { matchable } from './matchable.ts';
 
-/** The correction that a hint describes. Tests apply it, and lint again. */
+/** The correction that a hint describes. */
 export interface Fix {
-  apply: (policy: AuditPolicy) => AuditPolicy;
-  /** The level of the witness afterwards. */
-  level?: string;
+  changes: readonly Change[];
+  /** The author may want something else. The page offers the correction, and `lint --fix` leaves it. */
+  needsDecision?: boolean;
+}
+
+/** Adds values to a list, which may be missing. */
+export function addTo(at: Path, list: readonly unknown[] = [], values: readonly unknown[]): Change[] {
+  if (list.length === 0) return [replaceAt(at, values)];
+  return values.map((value, i) => insertAt([...at, list.length + i], value));
+}
+
+/** Removes items of a list, or the list if nothing is left. */
+export function removeFrom(at: Path, list: readonly unknown[], indices: readonly number[]): Change[] {
+  if (indices.length === list.length) return [replaceAt(at)];
+  return indices.toSorted((a, b) => b - a).map((index) => replaceAt([...at, index]));
 }
 
 /**
- * Replaces a field or an item of a list. Without values it is removed; an item can become several.
- * @param path as in a finding: `['rules', 2]`, `['rules', 2, 'verbs', 0]`
+ * Replaces wrong words of a list, and says so. It never writes a word that the list has already.
+ * @param meant the right words, by the index of the wrong one
  */
-export function replaceAt(path: readonly (string | number)[], ...values: readonly unknown[]): Fix['apply'] {
-  return (policy) => {
-    const changed = structuredClone(policy);
-    const last = path.at(-1) ?? '';
-    const owner = path
-      .slice(0, -1)
-      .reduce<object>((value, key) => Reflect.get(value, key) as object, changed);
-    if (Array.isArray(owner)) owner.splice(Number(last), 1, ...values);
-    else if (values.length > 0) Reflect.set(owner, last, values[0]);
-    else Reflect.deleteProperty(owner, last);
-    return changed;
+export function correctWords(
+  at: Path,
+  list: readonly string[],
+  meant: ReadonlyMap<number, readonly string[]>,
+): { hint: string; changes: Change[] } {
+  const present = new Set(list);
+  const replacements = [...meant].map(([index, words]) => {
+    const missing = [...new Set(words)].filter((word) => !present.has(word));
+    for (const word of missing) present.add(word);
+    return { index, missing };
+  });
+  const added = replacements.flatMap(({ missing }) => missing);
+  const repeated = listText([...new Set([...meant.values()].flat())]);
+  return {
+    hint:
+      added.length > 0
+        ? `write ${added.join(', ')}`
+        : `remove ${meant.size > 1 ? 'them' : 'it'}, because the list has ${repeated} already`,
+    changes: replacements
+      .sort((a, b) => b.index - a.index)
+      .map(({ index, missing }) => replaceAt([...at, index], ...missing)),
   };
+}
+
+/**
+ * Inserts a rule before another one (-1: at the end). The new rule takes only those requests of the pattern that the other one
+ * matches, so later rules keep theirs.
+ */
+export function ruleBefore(
+  rules: readonly PolicyRule[],
+  index: number,
+  { level, omitManagedFields, omitStages, ...pattern }: RequestPattern & PolicyRule,
+  comment?: string,
+): Change[] {
+  const both = narrowed(rules[index] ?? {}, pattern);
+  const possible = both && matchable({ level, ...both });
+  const conditions = possible && narrowed(possible, {});
+  if (conditions === undefined) return [];
+  const rule = {
+    level,
+    ...conditions,
+    ...(omitStages && { omitStages }),
+    ...(omitManagedFields !== undefined && { omitManagedFields }),
+  };
+  return [insertAt(['rules', index < 0 ? rules.length : index], rule, comment)];
 }

@@ -15,8 +15,9 @@ import {
   SEVERITIES,
   type Severity,
 } from './rule.ts';
-import { isNeverReached, policyFacts } from './decisions.ts';
+import { policyFacts } from './decisions.ts';
 import type { Fix } from './fix.ts';
+import { isRelevant, withoutLeaks } from './gate.ts';
 import { LINT_RULES } from './registry.ts';
 
 export interface Finding {
@@ -29,6 +30,8 @@ export interface Finding {
   path: string;
   message: string;
   hint: string;
+  /** Continues the hint with presets and options, which only the command line has. */
+  commandHint?: string;
   /** An example request that proves the finding. */
   witness?: Witness;
   fix?: Fix;
@@ -36,6 +39,10 @@ export interface Finding {
   position?: Position;
   /** Lines where a comment can suppress the finding; none for validation errors. */
   ignoreLines: readonly number[];
+  /** Returns what is left if comments for these lines silence their parts of the finding. */
+  without?: (lines: ReadonlySet<number>) => Finding | undefined;
+  /** The whole finding, if this is what comments have left of it. */
+  restOf?: Finding;
 }
 
 export interface LintResult {
@@ -56,11 +63,16 @@ export interface LintOptions {
   credentials?: readonly GroupResources[];
   /** Limits the work. */
   space?: Bounds;
+  /** Saves the time of trying each correction, for callers that show no hints. */
+  isQuick?: boolean;
 }
 
+/** Nobody follows more hints at once. */
+const MAX_TRIED_FIXES = 20;
+
 /**
- * Lints a policy. An invalid policy gets only the AP00x findings, because the rest of it may be misread. Never
- * throws; the work is limited.
+ * Lints a policy. An invalid policy gets only the AP00x findings, because the rest of it may be misread. An old apiVersion is the
+ * exception: its rules mean the same. Never throws; the work is limited.
  */
 export function lintPolicy(content: PolicyContent, options: LintOptions = {}): LintResult {
   const profiles = new Set<Profile>(options.profiles ?? ['baseline']);
@@ -68,13 +80,20 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
   const undecided = new Set<string>();
   let current = '';
   const context = contextOf(content, profiles, options, () => undecided.add(current));
-  const isRefused = content.problems.some(({ severity }) => severity === 'error');
-  // Only AP011 and the problems of validation matter in a rule that is never reached.
-  const isToSay = (id: string, { at, problem }: RawFinding): boolean => {
-    if (problem !== undefined || id === 'AP006w') return true;
-    return (
-      !isRefused && (id === 'AP011' || at[0] !== 'rules' || !isNeverReached(context, Number(at[1] ?? -1)))
-    );
+  const errors = content.problems.filter(({ severity }) => severity === 'error');
+  const isOld = content.running !== undefined && errors.every(({ code }) => code === 'WrongApiVersion');
+  const isRefused = errors.length > 0 && !isOld;
+  const isToSay = (rule: LintRule, find: RawFinding): boolean =>
+    find.problem !== undefined || rule.id === 'AP006w' || (!isRefused && isRelevant(context, rule, find));
+  let triesLeft = isRefused || options.isQuick === true ? 0 : MAX_TRIED_FIXES;
+  const withAdvice = (rule: LintRule, find: RawFinding): RawFinding => {
+    const changes = find.problem?.changes;
+    const advised = {
+      ...find,
+      hint: find.hint || firstSentence(rule.docs.fix),
+      ...(changes && { fix: { changes } }),
+    };
+    return advised.fix !== undefined && triesLeft-- > 0 ? withoutLeaks(context, advised) : advised;
   };
   // AP053 says more about these names than other rules. Only AP008 says what to do about "*". AP009 and AP010 report
   // capital letters, unless the caller reports the problems of validation itself.
@@ -90,9 +109,9 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     current = rule.id;
     return rule
       .check(context)
-      .filter((find) => isToSay(rule.id, find))
+      .filter((find) => isToSay(rule, find))
       .filter((find) => rule.id === 'AP008' || !isNamed(find))
-      .map((find) => toFinding(rule, find, content));
+      .map((find) => toFinding(rule, withAdvice(rule, find), content));
   });
   return {
     findings: findings.sort(byWeight),
@@ -107,7 +126,7 @@ function contextOf(
   { version: named, credentials = [], space }: LintOptions,
   undecided: () => void,
 ): LintContext {
-  const policy = content.accepted?.policy ?? content.draft ?? {};
+  const policy = content.accepted?.policy ?? content.draft ?? content.running ?? {};
   return {
     ...policyFacts(policy, space),
     problems: content.problems,
@@ -132,35 +151,42 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
     alsoAt = [],
     message,
     hint,
+    commandHint,
     severity = rule.severity,
     witness,
     fix,
+    without,
     problem,
   } = find;
   const { locate } = content;
   const position = problem ? problem.position : locate?.([...at], part);
   const path = problem?.path ?? formatPath('', at);
   const ruleIndex = ruleIndexOf(path);
-  const owner =
-    ruleIndex === undefined
-      ? []
-      : [
-          ['rules', ruleIndex],
-          ['rules', ruleIndex, 'level'],
-        ];
-  const others = [...owner, ...alsoAt].map((place) => locate?.([...place], partOf(place)));
-  const lines = [position, ...others].flatMap((place) => place?.line ?? []);
+  const linesAt = (places: readonly RawFinding['at'][]): number[] =>
+    places
+      .flatMap((place) =>
+        place.length === 2 && place[0] === 'rules' ? [place, [...place, 'level']] : [place],
+      )
+      .flatMap((place) => locate?.([...place], partOf(place))?.line ?? []);
+  const owner = ruleIndex === undefined ? [] : [['rules', ruleIndex]];
+  const lines = [...(position ? [position.line] : []), ...linesAt([...owner, ...alsoAt])];
+  const rest = (marked: ReadonlySet<number>): Finding | undefined => {
+    const left = without?.((index) => linesAt([['rules', index]]).some((line) => marked.has(line)));
+    return left && toFinding(rule, left, content);
+  };
   return {
     id: rule.id,
     severity,
     ...(ruleIndex === undefined ? {} : { ruleIndex }),
     path,
     message,
-    hint: hint === '' ? firstSentence(rule.docs.fix) : hint,
+    hint,
+    ...(commandHint === undefined ? {} : { commandHint }),
     ...(witness === undefined ? {} : { witness: located(witness, lineOf(content, witness.rule)) }),
     ...(fix === undefined ? {} : { fix }),
     ...(position === undefined ? {} : { position }),
     ignoreLines: problem?.severity === 'error' ? [] : [...new Set(lines)],
+    ...(without && { without: rest }),
   };
 }
 

@@ -1,6 +1,6 @@
-import { RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
+import { RESOURCE_VERBS, WRITES } from '../../policy/kubernetes-api.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
-import type { GroupResources } from '../../policy/types.ts';
+import type { AuditPolicy, GroupResources, PolicyRule } from '../../policy/types.ts';
 
 /** Older versions drop `omitManagedFields`. */
 export const MANAGED_FIELDS_SINCE = { major: 1, minor: 23 };
@@ -13,7 +13,7 @@ export const RBAC_OBJECTS: readonly GroupResources[] = [
 ];
 
 /** The verbs whose requests have an object as their body. */
-const WITH_REQUEST_BODY = ['create', 'update', 'patch'];
+export const WITH_REQUEST_BODY = ['create', 'update', 'patch'];
 
 export function recordsBodies(level: string): boolean {
   return level === 'Request' || level === 'RequestResponse';
@@ -67,4 +67,27 @@ export const OPENSHIFT_KINDS: readonly CredentialKind[] = [
 export function credentialsAt(level: string, kind: CredentialKind): RequestPattern | undefined {
   if (level === 'RequestResponse' && kind.response) return requestsFor(kind.resources, RESOURCE_VERBS);
   return recordsBodies(level) && kind.request ? requestsFor(kind.resources, WITH_REQUEST_BODY) : undefined;
+}
+
+/** Components that cannot read secrets or tokens. Nobody can log in as `system:apiserver`: its token exists only in memory. */
+export const POWERLESS: readonly RequestPattern[] = [
+  { users: ['system:apiserver', 'system:kube-proxy', 'system:kube-scheduler'] },
+];
+
+/** Components whose permissions allow no shell, and no change of workloads or RBAC. */
+export const WITHOUT_KUBECTL: readonly RequestPattern[] = [
+  ...POWERLESS,
+  { users: ['system:kube-controller-manager'] },
+  { userGroups: ['system:nodes'] },
+];
+
+/** Returns a rule that records changes of RBAC with their content. */
+export function rbacRule({ omitManagedFields }: AuditPolicy): PolicyRule {
+  const resources = RBAC_OBJECTS.map(({ group = '' }) => ({ group }));
+  return {
+    level: 'Request',
+    verbs: WRITES,
+    resources,
+    ...(omitManagedFields === undefined && { omitManagedFields: true }),
+  };
 }

@@ -16,7 +16,7 @@ const BOUNDS = { maxPerQuestion: 100_000, maxTotal: 300_000 };
  * requests fast; the last warning names the checks that reached it.
  */
 export function lintWarnings(content: PolicyContent, options: LintOptions = {}): string[] {
-  const { findings, undecided } = lintPolicy(content, { space: BOUNDS, ...options });
+  const { findings, undecided } = lintPolicy(content, { space: BOUNDS, isQuick: true, ...options });
   const worst = findings.filter(({ severity }) => severity !== 'info');
   const unsaid = undecided.length > 0 ? [undecidedText(undecided)] : [];
   const room = MAX_WARNINGS - unsaid.length;

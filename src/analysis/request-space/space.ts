@@ -1,11 +1,14 @@
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { withPossibleNames } from '../../policy/names.ts';
-import type { AuditPolicy } from '../../policy/types.ts';
+import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
+import { AUTHENTICATED } from './accounts.ts';
 import { type RequestCondition, conditionOf, decidedBy, type RequestPattern } from './request-condition.ts';
 import { Solver, type Answer, type Bounds } from './solver.ts';
 
 /** No resource has two slashes. */
 const NOTHING: RequestPattern = { resources: [{ resources: ['//'] }] };
+
+const REQUESTERS = { anybody: [], loggedIn: [conditionOf({ userGroups: [AUTHENTICATED] })] };
 
 /** A request and the policy's decision about it. */
 export interface Witness {
@@ -32,23 +35,30 @@ export class RequestSpace {
   readonly #levels: readonly string[];
   readonly #rules: readonly RequestCondition[];
   readonly #solver: Solver;
-  readonly #reach = new Map<number, Reach>();
+  readonly #reach = new Map<string, Reach>();
 
-  constructor({ rules = [] }: AuditPolicy, bounds: Bounds = {}) {
+  /** @param matchable removes the values of a rule that no request has; undefined if nothing is left */
+  constructor(
+    { rules = [] }: AuditPolicy,
+    bounds: Bounds = {},
+    matchable: (rule: PolicyRule) => PolicyRule | undefined = withPossibleNames,
+  ) {
     this.#levels = rules.map(({ level }) => level);
-    this.#rules = rules.map((rule) => conditionOf(withPossibleNames(rule) ?? NOTHING));
+    this.#rules = rules.map((rule) => conditionOf(matchable(rule) ?? NOTHING));
     this.#solver = new Solver({ maxTotal: 5_000_000, ...bounds });
   }
 
   /** Checks whether any request reaches a rule. If not, returns the earlier rules that match them all. */
-  reach(rule: number): Reach {
-    const known = this.#reach.get(rule) ?? this.#search(rule);
-    this.#reach.set(rule, known);
+  reach(rule: number, of: keyof typeof REQUESTERS = 'anybody'): Reach {
+    const key = `${rule} ${of}`;
+    const known = this.#reach.get(key) ?? this.#search(rule, REQUESTERS[of]);
+    this.#reach.set(key, known);
     return known;
   }
 
-  #search(rule: number): Reach {
-    const { own, before } = decidedBy(this.#rules, rule);
+  #search(rule: number, requesters: readonly RequestCondition[]): Reach {
+    const { own: conditions, before } = decidedBy(this.#rules, rule);
+    const own = [...conditions, ...requesters];
     const used = new Set<RequestCondition>();
     const found = this.#solver.findAny(own, before, used);
     if (found !== undefined) return { state: found === 'undecided' ? found : 'reachable' };

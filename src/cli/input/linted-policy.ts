@@ -23,14 +23,30 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
     [...(first?.checked ?? [])].filter((id) => results.every((one) => one.checked.has(id))),
   );
   const suppressed = applySuppressions(policies[0]?.source.text ?? '', all, checked);
-  const left = new Set(suppressed.findings);
+  const left = new Map(suppressed.findings.map((finding) => [finding.restOf ?? finding, finding]));
   const known = new Set(all);
-  const ofComments = suppressed.findings.filter((finding) => !known.has(finding));
+  const ofComments = [...left.keys()].filter((finding) => !known.has(finding));
+  // The result of a patch has the lines of its base, and mostly the same findings.
+  const said = new Set<string>();
+  const isNew = ({ patchedBy }: CheckedPolicy, { id, position, message }: Finding): boolean => {
+    const key = JSON.stringify([id, position, message]);
+    const isRepeated = patchedBy !== undefined && said.has(key);
+    said.add(key);
+    return !isRepeated;
+  };
   return policies.map((policy, index) => {
     const { findings = [], undecided = [] } = results[index] ?? {};
-    const own = [...findings.filter((finding) => left.has(finding)), ...(index === 0 ? ofComments : [])];
+    const own = [
+      ...findings.flatMap((finding) => left.get(finding) ?? []),
+      ...(index === 0 ? ofComments : []),
+    ];
     const mine = new Set(findings);
     const ignored = suppressed.ignored.filter(({ finding }) => mine.has(finding));
-    return { policy, findings: own.sort(byWeight), ignored, undecided };
+    return {
+      policy,
+      findings: own.filter((finding) => isNew(policy, finding)).sort(byWeight),
+      ignored,
+      undecided,
+    };
   });
 }

@@ -1,6 +1,6 @@
-import { mkdir, mkdtemp, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { whyNot } from '../input/files.ts';
+import { accessing, whyNot } from '../input/files.ts';
 import { UsageError } from '../io.ts';
 import { printableLine } from './terminal.ts';
 
@@ -55,6 +55,35 @@ export async function writeWhole(path: string, text: string): Promise<void> {
     if (error instanceof UsageError) throw error;
     throw new UsageError(`${printableLine(path)}: cannot be written: ${whyNot(error)}.`);
   }
+}
+
+/**
+ * Writes a new text into a file that still has the old one. The file stays the same, with its owner, mode and links.
+ * @throws UsageError when it has changed, or cannot be written
+ */
+export function rewrite(path: string, before: string, after: string): Promise<void> {
+  return accessing(path, async () => {
+    if (!(await stat(path)).isFile())
+      throw new UsageError(
+        `${printableLine(path)}: is no regular file. Pass its text on standard input, with -.`,
+      );
+    const file = await open(path, 'r+');
+    try {
+      if (!(await file.readFile()).equals(Buffer.from(before)))
+        throw new UsageError(
+          `${printableLine(path)}: has changed since it was read, and was not corrected. Run the command again.`,
+        );
+      const { bytesWritten } = await file.write(after, 0);
+      if (bytesWritten < Buffer.byteLength(after)) {
+        await file.write(before, 0);
+        await file.truncate(Buffer.byteLength(before));
+        throw new UsageError(`${printableLine(path)}: cannot be written: no space left.`);
+      }
+      await file.truncate(bytesWritten);
+    } finally {
+      await file.close();
+    }
+  });
 }
 
 async function refuseFolder(path: string): Promise<void> {

@@ -7,10 +7,10 @@ import { lintInput } from '../../../src/cli/input/linted-policy.ts';
 import { checkInput } from '../../../src/cli/input/policies.ts';
 import { NEWEST_TESTED } from '../../../src/policy/kubernetes-version.ts';
 
-/** Compares what lint finds in the judged policies with what an expert wants. README.md explains the comments. */
+/** Compares what lint finds in the judged policies with their labels, which are model-labelled. README.md explains the comments. */
 const FOLDER = join(import.meta.dirname, 'judged');
 
-/** A comment of the expert: findings in these lines that match the pattern. */
+/** A label: findings in these lines that match the pattern. */
 interface Judgement {
   kind: string;
   pattern: string;
@@ -75,8 +75,10 @@ function isMet({ pattern, from, to }: Judgement, finding: Finding): boolean {
   return from <= line && line <= to && new RegExp(pattern, 'i').test(textOf(finding));
 }
 
-function textOf({ severity, message, hint, witness }: Finding): string {
-  return [`${severity}: ${message}`, hint, ...(witness ? [describeWitness(witness)] : [])].join('; ');
+function textOf({ severity, message, hint, commandHint = '', witness }: Finding): string {
+  return [`${severity}: ${message}`, hint + commandHint, ...(witness ? [describeWitness(witness)] : [])].join(
+    '; ',
+  );
 }
 
 /** A judgement applies to the item below it: one field, one rule, or the whole file above `apiVersion`. */

@@ -17,7 +17,7 @@ test('no advice names a preset or an option of the command line', () => {
   const advice = [`${HEAD}- level: Metadata\n`, some].flatMap((text) =>
     findingsOf(text, readPolicy(text)).notes.map((note) => note.advice),
   );
-  expect(advice).toContain('drop it in a rule at level None before this one');
-  expect(advice).toContain('record the rest at Metadata');
+  expect(advice).toContain('drop it in rules at level None before this one');
+  expect(advice).toContainEqual(expect.stringMatching(/^record them in rules at the end.*nonResourceURLs$/));
   expect(advice.filter((one) => /preset|--/.test(one))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { findingsOf } from '../../../src/page/findings.ts';
 import { linesOfRule, readPolicy } from '../../../src/page/read-policy.ts';
 import { onceRow } from '../../../src/page/suggestions.ts';
-import { edited } from '../../../src/page/text-edits.ts';
+import { edited } from '../../../src/analysis/edit/edit-text.ts';
 
 const POLICY = `apiVersion: audit.k8s.io/v1
 kind: Policy
@@ -51,10 +51,14 @@ test('the lines of the last rule end before other fields', () => {
 test.each([
   ['a text in quotation marks', `kind: ConfigMap\ndata:\n  policy: ${JSON.stringify(TYPO)}\n`],
   ['a list of quoted texts', `kind: X\nfiles:\n- content: ${JSON.stringify(POLICY)}\n`],
-  ['rules without a head', 'kind: X\ncustom_rules:\n- level: None\n  user: [jane]\n'],
 ])('%s: findings without a click', (_, text) => {
-  expect(notesOf(text)).toContainEqual(expect.objectContaining({ line: text.includes('custom') ? 4 : 3 }));
+  expect(notesOf(text)).toContainEqual(expect.objectContaining({ line: 3 }));
   expect(clicked(text)).toEqual([]);
+});
+
+test('a click corrects rules without a head', () => {
+  const text = 'kind: X\ncustom_rules:\n- level: None\n  user: [jane]\n';
+  expect(clicked(text)).toEqual([text.replace('user', 'users')]);
 });
 
 test('a stage to leave out is offered for a policy in a block, and not for a text in quotation marks', () => {

@@ -169,7 +169,7 @@ describe('a huge policy', () => {
 
 describe('findings of lint', () => {
   const LINT: PolicyFacts = { ...FACTS, lint: { profiles: ['baseline'] } };
-  const UNSEEN = { rules: [{ level: 'Metadata' }, { level: 'Request', verbs: ['edit'] }] };
+  const UNSEEN = { rules: [{ level: 'Metadata' }, { level: 'Request', verbs: ['get'] }] };
   const users = (count: number) => Array.from({ length: count }, (_, i) => `user-${i}`);
 
   test('are warnings, in the words of the lint command', () => {

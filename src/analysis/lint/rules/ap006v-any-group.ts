@@ -1,4 +1,4 @@
-import { fromProblems, isInvalid } from '../from-problems.ts';
+import { fromProblems } from '../from-problems.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
 export const rule: LintRule = {
@@ -19,7 +19,5 @@ export const rule: LintRule = {
 - level: Metadata`,
     version: { major: 1, minor: 35 },
   },
-  check: fromProblems(
-    (problem) => isInvalid(problem, 'group') && problem.message.includes('Invalid value: "*"'),
-  ),
+  check: fromProblems(({ reason }) => reason === 'WildcardGroup'),
 };

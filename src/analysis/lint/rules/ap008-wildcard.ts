@@ -1,3 +1,4 @@
+import { replaceAt } from '../../../policy/change.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
 import { correctAccount } from '../../request-space/accounts.ts';
 import { hasConditions } from '../decisions.ts';
@@ -7,6 +8,7 @@ export const rule: LintRule = {
   id: 'AP008',
   severity: 'error',
   profiles: ALL_PROFILES,
+  explains: 'empty',
   docs: {
     title: 'a wildcard in a field without wildcards',
     why: 'In `verbs`, `users`, `userGroups`, `namespaces` and `resourceNames`, `*` is an ordinary character. No request has a verb or a namespace of that name, so the rule matches nothing.',
@@ -58,14 +60,19 @@ function inNames(rule: PolicyRule, index: number): RawFinding[] {
 
 /** @param isOnlyLimit whether the rule would drop every request without the field */
 function literal(at: RawFinding['at'], value: string, isOnlyLimit = false): RawFinding {
+  const message = `${JSON.stringify(value)} is not a wildcard here, so it matches no request`;
+  if (value !== '*') return { at, message, hint: 'name each value, because this field has no patterns' };
+  if (!isOnlyLimit)
+    return {
+      at,
+      message,
+      hint: 'remove the field to match everything',
+      fix: { changes: [replaceAt(at.slice(0, -1))] },
+    };
   return {
     at,
-    message: `${JSON.stringify(value)} is not a wildcard here, so it matches no request`,
-    hint:
-      value !== '*'
-        ? 'name each value, because this field has no patterns'
-        : isOnlyLimit
-          ? 'remove the rule, because without this field it drops every request'
-          : 'remove the field to match everything',
+    message,
+    hint: 'remove the rule, because without this field it drops every request',
+    fix: { changes: [replaceAt(at.slice(0, 2))], needsDecision: true },
   };
 }

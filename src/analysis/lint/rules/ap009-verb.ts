@@ -1,12 +1,18 @@
+import { replaceAt } from '../../../policy/change.ts';
 import { quote } from '../../../policy/decode/describe.ts';
 import { listText } from '../../../text/format.ts';
-import { verbAdvice, verbsMeant, verbsOf } from '../../../policy/suggest-verbs.ts';
-import { ALL_PROFILES, type LintRule } from '../rule.ts';
+import { isEveryVerb, verbAdvice, verbsMeant, verbsOf } from '../../../policy/suggest-verbs.ts';
+import { RESOURCE_VERBS } from '../../../policy/kubernetes-api.ts';
+import type { PolicyRule } from '../../../policy/types.ts';
+import { hasConditions } from '../decisions.ts';
+import { correctWords } from '../fix.ts';
+import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
 
 export const rule: LintRule = {
   id: 'AP009',
   severity: 'error',
   profiles: ALL_PROFILES,
+  explains: 'empty',
   docs: {
     title: 'a verb that no request has',
     why: 'Requests for resources have the verbs get, list, watch, create, update, patch, delete and deletecollection. Requests for URLs have the HTTP method in lower case. `exec` is a subresource and `edit` is a kubectl command, so a rule with these verbs matches nothing.',
@@ -32,7 +38,27 @@ export const rule: LintRule = {
         at: ['rules', index, 'verbs', verbs.indexOf(some[0] ?? '')],
         alsoAt: some.map((verb) => ['rules', index, 'verbs', verbs.indexOf(verb)]),
         message: `no request that this rule could match has the verb ${listText(some.map(quote), 'or')}`,
-        hint: edit ?? `write ${[...new Set(some.flatMap((verb) => verbsMeant(verb, one)))].join(', ')}`,
+        ...(edit === undefined || some.some(isEveryVerb) ? correction(one, index, some) : { hint: edit }),
       }));
     }),
 };
+
+function correction(
+  one: PolicyRule,
+  index: number,
+  wrong: readonly string[],
+): Pick<RawFinding, 'hint' | 'fix'> {
+  const { verbs = [] } = one;
+  const at = ['rules', index, 'verbs'];
+  const meant = new Map(
+    verbs.flatMap((verb, i) => (wrong.includes(verb) ? [[i, verbsMeant(verb, one)]] : [])),
+  );
+  const all = [...verbs, ...[...meant.values()].flat()];
+  const hasAll = (list: readonly string[]) => RESOURCE_VERBS.every((verb) => list.includes(verb));
+  if (wrong.some(isEveryVerb) || (hasAll(all) && !hasAll(verbs))) {
+    const needsDecision = one.level === 'None' && !hasConditions({ ...one, verbs: [] });
+    return { hint: 'remove the field to match every verb', fix: { changes: [replaceAt(at)], needsDecision } };
+  }
+  const { hint, changes } = correctWords(at, verbs, meant);
+  return { hint, fix: { changes } };
+}

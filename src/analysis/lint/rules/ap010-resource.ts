@@ -1,3 +1,4 @@
+import { type Change, insertAt, replaceAt } from '../../../policy/change.ts';
 import { quote } from '../../../policy/decode/describe.ts';
 import { listText } from '../../../text/format.ts';
 import {
@@ -18,12 +19,15 @@ import {
   type RightResource,
   urlElsewhere,
 } from '../../../policy/suggest-entries.ts';
+import { correctWords, removeFrom } from '../fix.ts';
+import { isResourceOf, WELL_FORMED_RESOURCE } from '../matchable.ts';
 import { ALL_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
 
 export const rule: LintRule = {
   id: 'AP010',
   severity: 'warning',
   profiles: ALL_PROFILES,
+  explains: 'empty',
   docs: {
     title: 'a resource that its group does not have',
     why: 'A policy needs the full plural name of a resource, under its group. `deployments` of the core group, `deploy` and `apps/deployments` match no request, and kube-apiserver does not complain. Custom resources are not checked.',
@@ -46,6 +50,8 @@ export const rule: LintRule = {
 interface Mistake {
   /** The right name and its groups; missing if only `hint` can help. */
   right?: RightResource;
+  /** The author may mean something narrower than the right name. */
+  isGuess?: boolean;
   hint?: string;
   /** The version that removed the resource. */
   removed?: KubernetesVersion;
@@ -67,34 +73,79 @@ function wrongNames({ version }: LintContext, rule: PolicyRule, index: number, e
       some.map(({ written }) => quote(written)),
       'or',
     );
-    const isWhole = some.length === resources.length;
     const placeOf = (name: number) => ['rules', index, 'resources', entry, 'resources', name];
-    const at = placeOf(i);
-    const alsoAt = some.map((one) => placeOf(one.i));
+    const place = { at: placeOf(i), alsoAt: some.map((one) => placeOf(one.i)) };
+    const removal = removalOf(
+      rule,
+      [index, entry],
+      some.map((one) => one.i),
+    );
     if (mistake.removed !== undefined) {
-      // An empty list would match the whole group, and a rule without entries everything.
-      const part = isWhole ? (rule.resources?.length === 1 ? 'the rule' : 'the entry') : 'the name';
       const message = `Kubernetes ${formatVersion(mistake.removed)} removed ${names}, so this matches no request`;
-      return { at, alsoAt, message, hint: `remove ${part}`, severity: 'info' };
+      return { ...place, message, hint: removal.hint, fix: { changes: removal.changes }, severity: 'info' };
     }
     const where = group === '' ? 'the core group' : group === '*' ? 'any group' : `group ${group}`;
+    const message = `${where} has no ${names}, so this matches no request`;
+    if (mistake.hint !== undefined) return { ...place, message, hint: mistake.hint };
     const right = some.flatMap((one) => one.mistake.right ?? []);
-    return {
-      at,
-      alsoAt,
-      message: `${where} has no ${names}, so this matches no request`,
-      hint: mistake.hint ?? hintFor(group, right, isWhole),
-      ...(right.length > 0 && right.every((one) => isListed(rule, one)) ? { severity: 'info' } : {}),
-    };
+    if (right.every((one) => isListed(rule, one))) {
+      const hint = `${removal.hint}, because the rule has the right name already`;
+      return { ...place, message, hint, fix: { changes: removal.changes }, severity: 'info' };
+    }
+    const meant = some.map(({ i, written, mistake }): [number, string[]] => [
+      i,
+      [`${mistake.right?.name ?? ''}${written.endsWith('/*') ? '/*' : ''}`],
+    ]);
+    const { hint, changes } = correction(rule, [index, entry], right[0]?.groups ?? [], new Map(meant));
+    const needsDecision = some.some((one) => one.mistake.isGuess);
+    return { ...place, message, hint, fix: { changes, needsDecision } };
   });
 }
 
-function hintFor(group: string, right: readonly RightResource[], isWhole: boolean): string {
-  const names = [...new Set(right.map(({ name }) => name))];
-  const groups = right[0]?.groups ?? [];
-  if (groups.includes(group)) return `write ${names.join(', ')}`;
-  const entries = groups.map((group) => ({ group, resources: names }));
-  return `write ${entriesText(entries, isWhole)}`;
+/** The index of a rule, and that of an entry of its resources. */
+type EntryPlace = readonly [rule: number, entry: number];
+
+/** An empty list would match the whole group, and a rule without entries everything. */
+function removalOf(
+  { resources: entries = [] }: PolicyRule,
+  [index, entry]: EntryPlace,
+  wrong: readonly number[],
+): { hint: string; changes: Change[] } {
+  const names = entries[entry]?.resources ?? [];
+  const at = ['rules', index, 'resources', entry];
+  if (wrong.length < names.length)
+    return {
+      hint: `remove the ${wrong.length > 1 ? 'names' : 'name'}`,
+      changes: removeFrom([...at, 'resources'], names, wrong),
+    };
+  return entries.length > 1
+    ? { hint: 'remove the entry', changes: [replaceAt(at)] }
+    : { hint: 'remove the rule', changes: [replaceAt(['rules', index])] };
+}
+
+/** @param groups those that have the right names */
+function correction(
+  { resources: entries = [] }: PolicyRule,
+  [index, entry]: EntryPlace,
+  groups: readonly string[],
+  meant: ReadonlyMap<number, string[]>,
+): { hint: string; changes: Change[] } {
+  const { group = '', resources = [], resourceNames } = entries[entry] ?? {};
+  const at = ['rules', index, 'resources', entry];
+  if (groups.includes(group)) return correctWords([...at, 'resources'], resources, meant);
+  const names = [...new Set([...meant.values()].flat())];
+  const right = groups.map((one) => ({
+    group: one,
+    resources: names,
+    ...(resourceNames && { resourceNames }),
+  }));
+  const isWhole = meant.size === resources.length;
+  const isRenamed = names.join() !== resources.join();
+  const own = isWhole
+    ? [replaceAt([...at, 'group'], groups[0]), ...(isRenamed ? [replaceAt([...at, 'resources'], names)] : [])]
+    : removeFrom([...at, 'resources'], resources, [...meant.keys()]);
+  const added = right.slice(isWhole ? 1 : 0).map((one, i) => insertAt(at.with(-1, entry + 1 + i), one));
+  return { hint: `write ${entriesText(right, isWhole)}`, changes: [...own, ...added] };
 }
 
 /** Whether the rule has the right name, too. Then nothing is lost by the wrong one. */
@@ -107,16 +158,12 @@ function isListed({ resources = [] }: PolicyRule, { groups, name }: RightResourc
   );
 }
 
-const WELL_FORMED = /^(?:\*|[^*/.]+)(?:\/(?:\*|[^*/]+))?$/;
-
 function mistakeIn(group: string, written: string, version: KubernetesVersion): Mistake | undefined {
   const names = knownNames(group);
   const name = written.endsWith('/*') ? written.slice(0, -2) : written;
-  if (written === '*' || names?.has(name)) return undefined;
   const removed = removedIn(group, name);
   if (removed !== undefined) return compareVersions(version, removed) < 0 ? undefined : { removed };
-  const isWellFormed = WELL_FORMED.test(written) && written === written.toLowerCase();
-  if (isWellFormed && (written.startsWith('*/') || names === undefined)) return undefined;
+  if (isResourceOf(group, written)) return undefined;
   const right = resourceMeant(name, group);
   if (right !== undefined) return { right };
   if (isUrl(written)) return { hint: urlElsewhere([written]) };
@@ -124,10 +171,10 @@ function mistakeIn(group: string, written: string, version: KubernetesVersion): 
   if (found.isKnown) return wrongSubresource(found);
   const subresource = group === '' ? subresourceMeant(name) : undefined;
   if (subresource !== undefined) return { right: { groups: [group], name: subresource } };
-  if (/^(?:all|any)$/i.test(name)) return { right: { groups: [group], name: '*' } };
-  if (!isWellFormed && names === undefined && WELL_FORMED.test(written))
+  if (/^(?:all|any)$/i.test(name)) return { right: { groups: [group], name: '*' }, isGuess: true };
+  if (names === undefined && WELL_FORMED_RESOURCE.test(written))
     return { hint: 'write the lower-case plural, as kubectl api-resources does' };
-  if (!WELL_FORMED.test(written))
+  if (!WELL_FORMED_RESOURCE.test(written))
     return { hint: 'wildcards are *, */sub and res/*, and a name has at most two parts' };
   const meant = nearest(name, names?.keys() ?? []);
   if (meant !== undefined) return { right: { groups: [group], name: meant } };
@@ -139,7 +186,7 @@ const KUBELET = /^(?:checkpoint|configz|healthz|metrics|pods|spec|stats)$/;
 
 function wrongSubresource({ resource, subresource, group }: NamedResource): Mistake {
   if (resource === 'nodes' && KUBELET.test(subresource))
-    return { right: { groups: [''], name: 'nodes/proxy' } };
+    return { right: { groups: [''], name: 'nodes/proxy' }, isGuess: true };
   const names = [...(knownNames(group)?.keys() ?? [])].filter((name) => name.startsWith(`${resource}/`));
   const meant = nearest(
     subresource,

@@ -1,8 +1,19 @@
-import { hasTooManyRules, witnessOf } from '../decisions.ts';
+import { insertAt } from '../../../policy/change.ts';
+import { listText } from '../../../text/format.ts';
+import { narrowed } from '../../request-space/narrow.ts';
 import type { Witness } from '../../request-space/space.ts';
-import { replaceAt } from '../fix.ts';
-import { type LintContext, type LintRule, type Profile, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
-import { requestsFor } from '../sensitive.ts';
+import { witnessOf } from '../decisions.ts';
+import { addTo } from '../fix.ts';
+import { type Forgotten, forgottenBy, laterExamples } from '../forgotten.ts';
+import { matchable } from '../matchable.ts';
+import {
+  type LintContext,
+  type LintRule,
+  type Profile,
+  type RawFinding,
+  WHOLE_CLUSTER_PROFILES,
+} from '../rule.ts';
+import { requestsFor, WITHOUT_KUBECTL } from '../sensitive.ts';
 
 const STREAMS = ['pods/exec', 'pods/attach', 'pods/portforward'];
 /** CIS 3.2.2 and PCI DSS 10.2.1 name kubectl exec, and an allow-list names it on purpose. */
@@ -30,9 +41,7 @@ export const rule: LintRule = {
   check: (context) => {
     const half = halfOfStreams(context);
     if (half === undefined) return [];
-    const { rule, taken, lost, witness, isOnlyStreams } = half;
-    const { level = 'None', verbs = [] } = context.rules[rule] ?? {};
-    const place = witness.rule >= 0 && witness.rule < rule ? ` before ${context.nameOf(witness.rule)}` : '';
+    const { rule, taken, lost, witness } = half;
     const isRequired = STRICT.some((profile) => context.profiles.has(profile));
     return [
       {
@@ -41,25 +50,44 @@ export const rule: LintRule = {
         severity: isRequired ? 'error' : 'warning',
         message: `this rule records kubectl exec only as ${taken}, but ${lost === 'get' ? 'since Kubernetes 1.31 it is a get' : 'before Kubernetes 1.31 it is a create'}`,
         witness,
-        ...(isOnlyStreams && place === ''
-          ? {
-              hint: `add ${lost} to the verbs`,
-              fix: { apply: replaceAt(['rules', rule, 'verbs'], [...verbs, lost]), level },
-            }
-          : { hint: `record pods/exec, pods/attach and pods/portforward in a rule without verbs${place}` }),
+        ...adviceFor(context, half),
       },
     ];
   },
 };
 
-interface Half {
-  rule: number;
+interface Half extends Forgotten {
   taken: string;
   lost: string;
   /** The streams that the rule is for. */
   streams: readonly string[];
-  isOnlyStreams: boolean;
   witness: Witness;
+}
+
+/** Another verb in a rule that is about more than streams would record more than them, such as every read. */
+function adviceFor(
+  { rules, nameOf }: LintContext,
+  { rule, lost, pattern, witness }: Half,
+): Pick<RawFinding, 'hint' | 'fix'> {
+  const one = rules[rule] ?? { level: 'None' };
+  const { verbs, omitStages } = one;
+  const { resources = [] } = matchable(one) ?? {};
+  const names = resources.flatMap((entry) => (entry.resources?.length ? entry.resources : ['*']));
+  const isOnlyStreams = names.length > 0 && names.every((name) => STREAMS.includes(name));
+  const isDroppedEarlier = witness.rule >= 0 && witness.rule < rule;
+  if (isOnlyStreams && !isDroppedEarlier)
+    return {
+      hint: `add ${lost} to the verbs`,
+      fix: { changes: addTo(['rules', rule, 'verbs'], verbs, [lost]) },
+    };
+  const conditions = narrowed({ ...pattern, verbs: isOnlyStreams ? [lost] : [] }, {});
+  const separate = { level: 'Metadata', ...conditions, ...(omitStages && { omitStages }) };
+  const place = isDroppedEarlier ? nameOf(witness.rule) : 'this one';
+  const streams = (pattern.resources ?? []).flatMap((entry) => entry.resources ?? []);
+  return {
+    hint: `record ${listText(streams)} in a separate rule ${isOnlyStreams ? `for ${lost}` : 'without verbs'}, before ${place}`,
+    fix: { changes: [insertAt(['rules', isDroppedEarlier ? witness.rule : rule], separate)] },
+  };
 }
 
 /**
@@ -67,29 +95,20 @@ interface Half {
  * cluster, only a rule that names streams counts: elsewhere the rule that drops them is the mistake.
  */
 export function halfOfStreams(context: LintContext): Half | undefined {
-  if (hasTooManyRules(context)) return undefined;
   const isAllowList = !WHOLE_CLUSTER_PROFILES.some((profile) => context.profiles.has(profile));
-  const [recording = [], silent = []] = [true, false].map((isRecording) =>
-    [...context.rules.keys(), -1].filter(
-      (index) => ((context.rules[index]?.level ?? 'None') !== 'None') === isRecording,
-    ),
-  );
-  for (const [rule, one] of context.rules.entries()) {
-    const { level, verbs = [], resources = [] } = one;
+  for (const [rule, { level, verbs = [], resources = [] }] of context.rules.entries()) {
     const [taken, lost] = verbs.includes('create') ? ['create', 'get'] : ['get', 'create'];
     if (level === 'None' || !verbs.includes(taken) || verbs.includes(lost)) continue;
-    const names = resources.flatMap((entry) => entry.resources ?? []);
-    const named = STREAMS.filter((stream) => names.includes(stream));
+    const named = STREAMS.filter((stream) => resources.some((entry) => entry.resources?.includes(stream)));
     if (named.length === 0 && !isAllowList) continue;
     const streams = named.length > 0 ? named : STREAMS;
-    if (witnessOf(context, rule, requestsFor([{ resources: streams }], [taken])) === undefined) continue;
-    const pattern = { ...one, ...requestsFor([{ resources: streams }], [lost]) };
-    if (recording.some((index) => witnessOf(context, index, pattern) !== undefined)) continue;
-    const witness = silent
-      .filter((index) => isAllowList || index < 0 || index > rule)
-      .flatMap((index) => witnessOf(context, index, pattern) ?? [])[0];
-    if (witness === undefined) continue;
-    return { rule, taken, lost, streams, isOnlyStreams: named.length === names.length, witness };
+    const all = requestsFor([{ resources: streams }], [taken]);
+    if (witnessOf(context, rule, all, WITHOUT_KUBECTL) === undefined) continue;
+    const own = narrowed({ resources }, all)?.resources ?? [];
+    const forgotten = forgottenBy(context, rule, { resources: own, verbs: [lost] }, WITHOUT_KUBECTL);
+    if (forgotten === undefined || forgotten.examples.some((example) => example.level !== 'None')) continue;
+    const [witness] = isAllowList ? forgotten.examples : laterExamples(forgotten);
+    if (witness !== undefined) return { ...forgotten, taken, lost, streams, witness };
   }
   return undefined;
 }

@@ -1,7 +1,8 @@
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
 import { witnessOf } from '../decisions.ts';
+import { ruleBefore } from '../fix.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
-import { RBAC_OBJECTS, requestsFor } from '../sensitive.ts';
+import { RBAC_OBJECTS, rbacRule, requestsFor, WITHOUT_KUBECTL } from '../sensitive.ts';
 
 /** Requests that can grant rights. A delete grants none. */
 const GRANTS = {
@@ -29,7 +30,7 @@ rules:
   check: (context) => {
     if (context.recordsNothing()) return [];
     return context.rules.flatMap(({ level }, index) => {
-      const witness = level === 'Metadata' ? witnessOf(context, index, GRANTS) : undefined;
+      const witness = level === 'Metadata' ? witnessOf(context, index, GRANTS, WITHOUT_KUBECTL) : undefined;
       if (witness === undefined) return [];
       return [
         {
@@ -38,6 +39,7 @@ rules:
             'changes of RBAC are recorded without their content, so the log does not say what was granted',
           hint: 'record writes of rbac.authorization.k8s.io at Request in a rule before this one',
           witness,
+          fix: { changes: ruleBefore(context.rules, index, rbacRule(context.policy)), needsDecision: true },
         },
       ];
     });

@@ -1,9 +1,11 @@
-import type { PolicyRule } from '../../../policy/types.ts';
+import { replaceAt } from '../../../policy/change.ts';
 import { compareVersions } from '../../../policy/kubernetes-version.ts';
-import { isNeverReached } from '../decisions.ts';
-import { MANAGED_FIELDS_SINCE } from '../sensitive.ts';
+import type { RequestPattern } from '../../request-space/request-condition.ts';
+import { listText } from '../../../text/format.ts';
+import { isReached, witnessWithBody, writesBodies } from '../decisions.ts';
+import { joined } from '../parts.ts';
 import { LEAN_LOG_PROFILES, type LintRule } from '../rule.ts';
-import { recordsBodies } from '../sensitive.ts';
+import { MANAGED_FIELDS_SINCE, recordsBodies, WITH_REQUEST_BODY } from '../sensitive.ts';
 
 export const rule: LintRule = {
   id: 'AP033',
@@ -11,7 +13,7 @@ export const rule: LintRule = {
   profiles: LEAN_LOG_PROFILES,
   docs: {
     title: 'bodies are recorded with their managed fields',
-    why: '`metadata.managedFields` says which client owns which field. Nobody reads it in an audit log, and it can be a third of a body.',
+    why: '`metadata.managedFields` says which client owns which field. Nobody reads it in an audit log, and it can be a third of a body. At level Request, only a create, update or patch has such a body.',
     fix: 'Add `omitManagedFields: true` to the policy.',
     bad: `rules:
 - level: Request
@@ -27,29 +29,41 @@ rules:
     const { policy, rules, version } = context;
     if (policy.omitManagedFields !== undefined || compareVersions(version, MANAGED_FIELDS_SINCE) < 0)
       return [];
-    const recording = [...rules.entries()].filter(
-      ([index, one]) =>
-        recordsBodies(one.level) && one.omitManagedFields === undefined && !isNeverReached(context, index),
+    const recording = [...rules.keys()].filter(
+      (index) =>
+        recordsBodies(rules[index]?.level ?? '') &&
+        rules[index]?.omitManagedFields === undefined &&
+        isReached(context, index),
     );
-    const [index = -1] = recording.find(([, one]) => isOfObjects(one)) ?? [];
-    if (index < 0) return [];
-    return [
-      {
-        at: ['rules', index, 'level'],
-        alsoAt: recording.map(([other]) => ['rules', other]),
+    const parts = recording.flatMap((index) => {
+      const pattern = rules[index]?.level === 'Request' ? WRITES_OF_OBJECTS : OBJECTS;
+      const witness =
+        writesBodies(context, index) && witnessWithBody(context, index, pattern, WITHOUT_MANAGED_FIELDS);
+      return typeof witness === 'object' ? [{ index, rules: [index] }] : [];
+    });
+    return joined(parts, (left) => {
+      const isAll = left.length === parts.length;
+      const places = isAll ? [[]] : left.map(({ index }) => ['rules', index]);
+      return {
+        at: ['rules', left[0].index, 'level'],
+        alsoAt: recording.map((index) => ['rules', index]),
         message: 'bodies are recorded with metadata.managedFields, which only make them larger',
-        hint: 'add omitManagedFields: true to the policy',
-        fix: { apply: (before) => ({ ...before, omitManagedFields: true }) },
-      },
-    ];
+        hint: `add omitManagedFields: true to ${isAll ? 'the policy' : listText(left.map(({ index }) => context.nameOf(index)))}`,
+        fix: { changes: places.map((at) => replaceAt([...at, 'omitManagedFields'], true)) },
+      };
+    });
   },
 };
 
-/** Reviews and most subresources have no managed fields. */
-function isOfObjects({ resources = [], nonResourceURLs = [] }: PolicyRule): boolean {
-  if (resources.length === 0) return nonResourceURLs.length === 0;
-  return resources.some(
-    ({ resources: names = [] }) =>
-      names.length === 0 || names.some((name) => !name.includes('/') && !name.endsWith('reviews')),
-  );
-}
+const OBJECTS: RequestPattern = { hasUser: true, resources: [{ group: '*' }] };
+const WRITES_OF_OBJECTS: RequestPattern = { ...OBJECTS, verbs: WITH_REQUEST_BODY };
+/** Reviews, and subresources whose body is not the object. */
+const WITHOUT_MANAGED_FIELDS: readonly RequestPattern[] = [
+  {
+    resources: [
+      { group: 'authentication.k8s.io' },
+      { group: 'authorization.k8s.io' },
+      { group: '*', resources: ['*/binding', '*/eviction', '*/scale', '*/token'] },
+    ],
+  },
+];

@@ -1,7 +1,7 @@
-import type { PolicyRule } from '../../../policy/types.ts';
+import { replaceAt } from '../../../policy/change.ts';
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
 import { witnessWithBody } from '../decisions.ts';
-import { replaceAt } from '../fix.ts';
+import { ruleBefore } from '../fix.ts';
 import { LEAN_LOG_PROFILES, type LintRule } from '../rule.ts';
 import { READS } from '../../../policy/kubernetes-api.ts';
 import { requestsFor } from '../sensitive.ts';
@@ -35,25 +35,22 @@ export const rule: LintRule = {
       if (one.level !== 'RequestResponse') return [];
       const witness = witnessWithBody(context, index, OBJECTS, [SECRETS]);
       if (typeof witness !== 'object') return [];
-      const hasOnlyReads = one.verbs?.every((verb) => READS.includes(verb)) === true;
+      const at = ['rules', index, 'level'];
+      const verbs = READS.filter((verb) => !one.verbs?.length || one.verbs.includes(verb));
+      const hasOtherBodies = witnessWithBody(context, index, {}, [{ verbs }]) !== undefined;
+      const copy = { level: 'Metadata', verbs, ...(one.omitStages && { omitStages: one.omitStages }) };
       return [
         {
-          at: ['rules', index, 'level'],
+          at,
           message: 'this rule records the responses to reads, which hold whole lists of objects',
-          hint: hasOnlyReads
-            ? 'write level: Metadata'
-            : 'put a copy of this rule before it, with level: Metadata and verbs: [get, list, watch]',
+          hint: hasOtherBodies
+            ? `put a copy of this rule before it, with level: Metadata and verbs: [${verbs.join(', ')}]`
+            : 'write level: Metadata',
           witness,
           fix: {
-            apply: replaceAt(['rules', index], readsAtMetadata(one), ...(hasOnlyReads ? [] : [one])),
-            level: 'Metadata',
+            changes: hasOtherBodies ? ruleBefore(context.rules, index, copy) : [replaceAt(at, 'Metadata')],
           },
         },
       ];
     }),
 };
-
-function readsAtMetadata(rule: PolicyRule): PolicyRule {
-  const verbs = READS.filter((verb) => rule.verbs === undefined || rule.verbs.includes(verb));
-  return { ...rule, level: 'Metadata', verbs };
-}

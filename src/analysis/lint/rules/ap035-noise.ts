@@ -1,7 +1,12 @@
-import type { RequestAttributes } from '../../../policy/evaluate.ts';
+import { insertAt } from '../../../policy/change.ts';
+import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
 import { listText } from '../../../text/format.ts';
-import { AUTHENTICATED, UNAUTHENTICATED } from '../../request-space/accounts.ts';
-import { LEAN_LOG_PROFILES, type LintRule } from '../rule.ts';
+import { health, internalTraffic } from '../../presets/parts.ts';
+import { AUTHENTICATED } from '../../request-space/accounts.ts';
+import type { Witness } from '../../request-space/space.ts';
+import { joined } from '../parts.ts';
+import { LEAN_LOG_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
+import { NO_CREDENTIALS } from '../strangers.ts';
 
 export const rule: LintRule = {
   id: 'AP035',
@@ -37,27 +42,41 @@ export const rule: LintRule = {
     const recorded = NOISE.map(([name, request]) => ({ name, witness: context.ask(request) }))
       .filter(({ witness }) => witness.level !== 'None')
       .sort((a, b) => a.witness.rule - b.witness.rule);
-    const byRule = [...Map.groupBy(recorded, ({ witness }) => witness.rule)];
-    // The finding is at the rule that records most of it.
-    const [most] = byRule.toSorted(([, a], [, b]) => b.length - a.length);
-    const [first] = byRule;
-    if (most === undefined || first === undefined) return [];
-    const [rule, kinds] = most;
-    const others = byRule
-      .filter(([other]) => other !== rule)
-      .map(([other, some]) => `; ${namesOf(some)} by ${context.nameOf(other)}`);
-    const place = first[0] === rule ? 'this one' : context.nameOf(first[0]);
-    return [
-      {
-        at: ['rules', rule],
-        alsoAt: byRule.map(([other]) => ['rules', other]),
-        message: `noise is recorded: ${namesOf(kinds)}${others.join('')}`,
-        hint: `drop it in a rule at level None before ${place}, as the preset baseline does`,
-        ...(kinds[0] && { witness: kinds[0].witness }),
-      },
-    ];
+    return joined(
+      recorded.map((noise) => ({ ...noise, rules: [noise.witness.rule] })),
+      (parts) => findingOf(context, parts),
+    );
   },
 };
+
+interface Noise {
+  name: string;
+  witness: Witness;
+}
+
+/** Returns a finding at the rule that records most of the noise. */
+function findingOf({ nameOf }: LintContext, recorded: readonly [Noise, ...Noise[]]): RawFinding {
+  const first = recorded[0].witness.rule;
+  const byRule = [...Map.groupBy(recorded, ({ witness }) => witness.rule)];
+  const [rule, kinds] = byRule.toSorted(([, a], [, b]) => b.length - a.length)[0] ?? [first, recorded];
+  const others = byRule
+    .filter(([other]) => other !== rule)
+    .map(([other, some]) => `; ${namesOf(some)} by ${nameOf(other)}`);
+  const dropping = [health(), ...internalTraffic()].filter((one) =>
+    recorded.some(({ witness }) => compileRule(one.rule)(witness.request)),
+  );
+  return {
+    at: ['rules', rule],
+    message: `noise is recorded: ${namesOf(kinds)}${others.join('')}`,
+    hint: `drop it in ${dropping.length > 1 ? 'rules' : 'a rule'} at level None before ${first === rule ? 'this one' : nameOf(first)}`,
+    commandHint: ', as the preset baseline does',
+    ...(kinds[0] && { witness: kinds[0].witness }),
+    fix: {
+      changes: dropping.map((one, i) => insertAt(['rules', first + i], one.rule, one.why)),
+      needsDecision: true,
+    },
+  };
+}
 
 function namesOf(kinds: readonly { name: string }[]): string {
   return listText(kinds.map(({ name }) => name));
@@ -66,7 +85,6 @@ function namesOf(kinds: readonly { name: string }[]): string {
 const NODE = { user: 'system:node:node-1', groups: ['system:nodes', AUTHENTICATED] };
 const SCHEDULER = { user: 'system:kube-scheduler', groups: [AUTHENTICATED] };
 const CONTROLLERS = { user: 'system:kube-controller-manager', groups: [AUTHENTICATED] };
-const PROBE = { user: 'system:anonymous', groups: [UNAUTHENTICATED] };
 
 const NOISE: readonly (readonly [name: string, request: RequestAttributes])[] = [
   ['leases', resource(NODE, 'update', 'coordination.k8s.io', 'leases', 'kube-node-lease', 'node-1')],
@@ -104,5 +122,5 @@ function resource(
 }
 
 function url(path: string): RequestAttributes {
-  return { ...resource(PROBE, 'get', '', '', '', ''), path, isResourceRequest: false };
+  return { ...resource(NO_CREDENTIALS, 'get', '', '', '', ''), path, isResourceRequest: false };
 }

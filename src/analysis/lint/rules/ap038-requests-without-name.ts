@@ -1,11 +1,15 @@
+import { insertAt, replaceAt } from '../../../policy/change.ts';
+import { READS } from '../../../policy/kubernetes-api.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
-import { replaceAt } from '../fix.ts';
+import { type Fix, removeFrom } from '../fix.ts';
+import { NAMELESS_VERBS } from '../matchable.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
 export const rule: LintRule = {
   id: 'AP038',
   severity: 'warning',
   profiles: ALL_PROFILES,
+  explains: 'empty',
   docs: {
     title: 'resourceNames with verbs whose requests have no name',
     why: 'A create has its name only in the body, and deletecollection has none, so a rule with resourceNames never matches them. A list or watch has a name only if the client selects `metadata.name`, as kubelets do.',
@@ -27,8 +31,11 @@ export const rule: LintRule = {
   check: ({ rules }) =>
     rules.flatMap((one, index) => {
       const { level, verbs = [], resources = [] } = one;
+      // A copy for reads, as AP034 advises it, is meant to match no more than its original.
+      const isCopy =
+        verbs.every((verb) => READS.includes(verb)) && rules[index + 1]?.level === 'RequestResponse';
       const nameless = verbs.filter(
-        (verb) => NEVER.includes(verb) || (RARELY.includes(verb) && level !== 'None'),
+        (verb) => NAMELESS_VERBS.includes(verb) || (RARELY.includes(verb) && level !== 'None' && !isCopy),
       );
       if (nameless.length === 0) return [];
       return resources.flatMap(({ resources: names = [], resourceNames = [] }, entry) => {
@@ -39,35 +46,72 @@ export const rule: LintRule = {
             at: ['rules', index, 'resources', entry, 'resourceNames'],
             part: 'key' as const,
             message: `because of resourceNames, ${nameless.map((verb) => `${verb} ${matchesText(verb)}`).join(', ')}`,
-            hint:
-              level === 'None'
-                ? 'remove these verbs'
-                : 'write a separate rule without resourceNames for these verbs',
-            fix: { apply: replaceAt(['rules', index], ...split(one, nameless)) },
+            ...adviceFor(one, index, entry, nameless),
           },
         ];
       });
     }),
 };
 
-const NEVER = ['create', 'deletecollection'];
 const RARELY = ['list', 'watch'];
 
 function matchesText(verb: string): string {
-  return NEVER.includes(verb) ? 'never matches' : 'matches only with a field selector for metadata.name';
+  return NAMELESS_VERBS.includes(verb)
+    ? 'never matches'
+    : 'matches only with a field selector for metadata.name';
 }
 
-/** Returns a rule for verbs without names, and one for the others. A rule that drops must not drop more than before. */
-function split(
-  { resources = [], verbs = [], ...rule }: PolicyRule,
+/** A rule that drops must not drop more than before. One that records gets all objects, which its author may not want. */
+function adviceFor(
+  rule: PolicyRule,
+  index: number,
+  entry: number,
   nameless: readonly string[],
-): PolicyRule[] {
-  const collections = resources
-    .filter(({ resourceNames = [] }) => rule.level !== 'None' || resourceNames.length === 0)
-    .map(({ group = '', resources: names = [] }) => ({ group, resources: names }));
-  const parts = [
-    { ...rule, verbs: [...nameless], resources: collections },
-    { ...rule, verbs: verbs.filter((verb) => !nameless.includes(verb)), resources },
-  ];
-  return parts.filter((part) => part.verbs.length > 0 && part.resources.length > 0);
+): { hint: string; fix: Fix } {
+  const { level, verbs = [], resources: entries = [] } = rule;
+  const { resourceNames, ...collection } = entries[entry] ?? {};
+  const at = ['rules', index, 'resources', entry];
+  const left = verbs.filter((verb) => !nameless.includes(verb));
+  const isNone = level === 'None';
+  if (left.length === 0 && isNone) {
+    const changes = [replaceAt(entries.length > 1 ? at : ['rules', index])];
+    return {
+      hint: `remove the ${entries.length > 1 ? 'entry' : 'rule'}`,
+      fix: { changes, needsDecision: true },
+    };
+  }
+  if (left.length === 0)
+    return {
+      hint: 'remove resourceNames',
+      fix: { changes: [replaceAt([...at, 'resourceNames'])], needsDecision: true },
+    };
+  const indices = verbs.flatMap((verb, i) => (nameless.includes(verb) ? [i] : []));
+  // The other entries keep all verbs.
+  const split =
+    entries.length > 1
+      ? [
+          replaceAt(at),
+          insertAt(['rules', index + 1], {
+            ...rule,
+            verbs: left,
+            resources: [{ ...collection, resourceNames }],
+          }),
+        ]
+      : removeFrom(['rules', index, 'verbs'], verbs, indices);
+  if (isNone) {
+    const hint =
+      entries.length > 1 ? 'move this entry into a separate rule without these verbs' : 'remove these verbs';
+    return {
+      hint,
+      fix: {
+        changes: split,
+        needsDecision: collection.resources?.some((name) => /[/*]/.test(name)) === true,
+      },
+    };
+  }
+  const separate = insertAt(['rules', index + 1], { ...rule, verbs: nameless, resources: [collection] });
+  return {
+    hint: 'write a separate rule without resourceNames for these verbs',
+    fix: { changes: [...split, separate], needsDecision: true },
+  };
 }

@@ -1,10 +1,10 @@
 import { KNOWN_RESOURCES, type KnownResource, wholeName } from '../../../policy/kubernetes-api.ts';
-import type { Witness } from '../../request-space/space.ts';
-import type { PolicyRule } from '../../../policy/types.ts';
+import type { GroupResources } from '../../../policy/types.ts';
 import { listText } from '../../../text/format.ts';
-import { hasTooManyRules, witnessOf } from '../decisions.ts';
-import { type LintContext, type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
-import { recordsBodies, requestsFor } from '../sensitive.ts';
+import { addTo } from '../fix.ts';
+import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
+import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
+import { recordsBodies } from '../sensitive.ts';
 
 /** Subresources through which people change the object. Controllers write its status all day long, so that may be recorded less. */
 const CHANGING = KNOWN_RESOURCES.filter(({ subresource }) =>
@@ -29,56 +29,44 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: (context) => {
-    if (hasTooManyRules(context)) return [];
-    const named = new Set(context.rules.flatMap(namesIn));
-    const left = CHANGING.filter(({ group, resource, subresource }) =>
-      [`${resource}/${subresource}`, `${resource}/*`, `*/${subresource}`].every(
-        (name) => !named.has(`${group}/${name}`),
+    const entries = context.rules.flatMap(({ resources = [] }) => resources);
+    const left = CHANGING.filter((known) =>
+      [wholeName(known), `${known.resource}/*`, `*/${known.subresource}`].every(
+        (name) => !entries.some((entry) => isIn(entry, known, name)),
       ),
     );
-    return context.rules.flatMap((one, index) => {
-      const own = new Set(namesIn(one));
-      const forgotten = left.flatMap((known) => {
-        const witness = own.has(`${known.group}/${known.resource}`) && lessRecorded(context, one, known);
-        return witness ? [{ name: wholeName(known), witness }] : [];
-      });
-      const [first] = forgotten;
-      if (first === undefined) return [];
-      const names = listText(forgotten.map(({ name }) => name));
+    return context.rules.flatMap(({ level, verbs = [], resources = [] }, index) => {
+      const changing = ['update', 'patch'].filter((verb) => verbs.length === 0 || verbs.includes(verb));
+      const added = resources.map((entry) => ({
+        ...entry,
+        resources: left.filter((known) => isIn(entry, known, known.resource)).map(wholeName),
+      }));
+      const missing = added.filter((entry) => entry.resources.length > 0);
+      if (!recordsBodies(level) || changing.length === 0 || missing.length === 0) return [];
+      const forgotten = forgottenBy(context, index, { resources: missing, verbs: changing });
+      // AP050 finds lost events.
+      const witness = forgotten && laterExamples(forgotten).find((example) => example.level === 'Metadata');
+      if (forgotten === undefined || witness === undefined) return [];
+      const name = listText([...new Set(missing.flatMap((entry) => entry.resources))]);
+      const changes = added.flatMap((entry, i) =>
+        entry.resources.length === 0
+          ? []
+          : addTo(['rules', index, 'resources', i, 'resources'], resources[i]?.resources, entry.resources),
+      );
       return [
         {
           at: ['rules', index],
-          alsoAt: (one.resources ?? []).flatMap(({ resources = [] }, entry) =>
-            resources.map((_, i) => ['rules', index, 'resources', entry, 'resources', i]),
+          alsoAt: resources.flatMap(({ resources: names = [] }, entry) =>
+            names.map((_, i) => ['rules', index, 'resources', entry, 'resources', i]),
           ),
-          message: `changes through ${names} are recorded without a body, by ${context.nameOf(first.witness.rule)}`,
-          hint: `add ${names} to this rule`,
-          witness: first.witness,
+          message: `changes through ${name} are recorded without a body, by ${context.nameOf(witness.rule)}`,
+          ...extended(context, forgotten, witness, { name, hint: `add ${name} to this rule`, changes }),
         },
       ];
     });
   },
 };
 
-/** Returns `group/resource` for each name in the rule. */
-function namesIn({ resources = [] }: PolicyRule): string[] {
-  return resources.flatMap(({ group = '', resources: names = [] }) =>
-    names.map((name) => `${group}/${name}`),
-  );
-}
-
-/** Finds a request on the subresource whose body is lost in comparison with the rule. AP050 finds lost events. */
-function lessRecorded(
-  context: LintContext,
-  { level, verbs = [] }: PolicyRule,
-  known: KnownResource,
-): Witness | undefined {
-  const asked = known.verbs.filter((verb) => verb !== 'get' && (verbs.length === 0 || verbs.includes(verb)));
-  if (!recordsBodies(level) || asked.length === 0) return undefined;
-  const pattern = requestsFor([{ group: known.group, resources: [wholeName(known)] }], asked);
-  for (const [index, other] of context.rules.entries()) {
-    const witness = other.level === 'Metadata' ? witnessOf(context, index, pattern) : undefined;
-    if (witness !== undefined) return witness;
-  }
-  return undefined;
+function isIn({ group = '', resources = [] }: GroupResources, known: KnownResource, name: string): boolean {
+  return group === known.group && resources.includes(name);
 }

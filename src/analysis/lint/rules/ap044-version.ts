@@ -1,6 +1,6 @@
+import { replaceAt } from '../../../policy/change.ts';
 import { compareVersions, formatVersion } from '../../../policy/kubernetes-version.ts';
 import { MANAGED_FIELDS_SINCE } from '../sensitive.ts';
-import { replaceAt } from '../fix.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
 export const rule: LintRule = {
@@ -25,7 +25,7 @@ rules:
       part: 'key' as const,
       message: `Kubernetes ${formatVersion(version)} does not know omitManagedFields, and ignores it`,
       hint: 'remove the field, or accept managed fields in the bodies',
-      fix: { apply: replaceAt(at) },
+      fix: { changes: [replaceAt(at)], needsDecision: true },
     });
     return [
       ...(policy.omitManagedFields === undefined ? [] : [find(['omitManagedFields'])]),

@@ -1,8 +1,11 @@
 import type { PolicyRule } from '../../../policy/types.ts';
-import { hasTooManyRules, witnessOf } from '../decisions.ts';
-import { replaceAt } from '../fix.ts';
+import { addTo } from '../fix.ts';
+import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
-import { recordsBodies } from '../sensitive.ts';
+import { CREDENTIAL_KINDS, recordsBodies } from '../sensitive.ts';
+
+/** A later rule that keeps their bodies out of the log is right. */
+const CREDENTIALS = CREDENTIAL_KINDS.map(({ resources }) => ({ resources: [...resources] }));
 
 export const rule: LintRule = {
   id: 'AP051',
@@ -23,31 +26,29 @@ export const rule: LintRule = {
   resources: [{group: apps}]
 - level: Metadata`,
   },
-  check: (context) => {
-    if (hasTooManyRules(context)) return [];
-    return context.rules.flatMap((one, index) => {
-      const { verbs = [], nonResourceURLs = [] } = one;
-      if (one.level === 'None' || nonResourceURLs.length > 0) return [];
+  check: (context) =>
+    context.rules.flatMap((one, index) => {
+      const { verbs = [] } = one;
       if (!verbs.includes('update') || verbs.includes('patch') || isForApprovals(one)) return [];
-      const later = [...context.rules.keys()].slice(index + 1);
-      const lesser = [...later, -1].filter((other) => isLess(context.rules[other], one));
-      if (context.space.reach(index).state !== 'reachable') return [];
-      const [witness] = lesser.flatMap(
-        (other) => witnessOf(context, other, { ...one, hasUser: true, verbs: ['patch'] }) ?? [],
+      const forgotten = forgottenBy(
+        context,
+        index,
+        { verbs: ['patch'] },
+        recordsBodies(one.level) ? CREDENTIALS : [],
       );
-      if (witness === undefined) return [];
+      const witness = forgotten && laterExamples(forgotten).find(({ level }) => isLess(level, one.level));
+      if (forgotten === undefined || witness === undefined) return [];
+      const at = ['rules', index, 'verbs'];
+      const advice = { name: 'patch', hint: 'add patch to the verbs', changes: addTo(at, verbs, ['patch']) };
       return [
         {
-          at: ['rules', index, 'verbs'],
+          at,
           part: 'key' as const,
           message: 'kubectl apply and edit send patch, which this rule does not match',
-          hint: 'add patch to the verbs',
-          witness,
-          fix: { apply: replaceAt(['rules', index, 'verbs'], [...verbs, 'patch']), level: one.level },
+          ...extended(context, forgotten, witness, advice),
         },
       ];
-    });
-  },
+    }),
 };
 
 /** Whether the rule is only for `kubectl certificate approve`, which sends an update. */
@@ -56,8 +57,7 @@ function isForApprovals({ resources = [] }: PolicyRule): boolean {
   return names.length > 0 && names.every((name) => name.endsWith('/approval'));
 }
 
-/** Returns whether a rule records no event, or no body where the other one does. */
-function isLess(one: PolicyRule | undefined, other: PolicyRule): boolean {
-  const level = one?.level ?? 'None';
-  return level === 'None' || (recordsBodies(other.level) && !recordsBodies(level));
+/** Whether a level records no event, or no body where the other one does. */
+function isLess(level: string, other: string): boolean {
+  return level === 'None' || (recordsBodies(other) && !recordsBodies(level));
 }

@@ -1,8 +1,10 @@
 import { hasVerb } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
-import { hasTooManyRules, witnessOf } from '../decisions.ts';
-import { replaceAt } from '../fix.ts';
+import { addTo } from '../fix.ts';
+import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
+
+const VERB = 'deletecollection';
 
 export const rule: LintRule = {
   id: 'AP055',
@@ -23,38 +25,25 @@ export const rule: LintRule = {
   resources: [{resources: [pods]}]
 - level: None`,
   },
-  check: (context) => {
-    if (hasTooManyRules(context)) return [];
-    return context.rules.flatMap((one, index) => {
-      const { verbs = [], resources = [], nonResourceURLs = [] } = one;
-      if (one.level === 'None' || nonResourceURLs.length > 0) return [];
-      if (!verbs.includes('delete') || verbs.includes('deletecollection')) return [];
+  check: (context) =>
+    context.rules.flatMap(({ verbs = [], resources = [] }, index) => {
+      if (!verbs.includes('delete') || verbs.includes(VERB)) return [];
       const collections = resources.flatMap(collectionsIn);
       if (resources.length > 0 && collections.length === 0) return [];
-      if (context.space.reach(index).state !== 'reachable') return [];
-      const pattern = { ...one, resources: collections, hasUser: true, verbs: ['deletecollection'] };
-      const silent = [...context.rules.keys(), -1].filter(
-        (other) => (other < 0 || other > index) && (context.rules[other]?.level ?? 'None') === 'None',
-      );
-      const witness = silent
-        .flatMap((other) => witnessOf(context, other, pattern) ?? [])
-        .find(({ request }) => request.subresource === '' && hasVerb(request));
-      if (witness === undefined) return [];
+      const forgotten = forgottenBy(context, index, { resources: collections, verbs: [VERB] });
+      const witness = forgotten && laterExamples(forgotten).find(({ level }) => level === 'None');
+      if (forgotten === undefined || witness?.request.subresource !== '') return [];
+      const at = ['rules', index, 'verbs'];
+      const advice = { name: VERB, hint: `add ${VERB} to the verbs`, changes: addTo(at, verbs, [VERB]) };
       return [
         {
-          at: ['rules', index, 'verbs'],
+          at,
           part: 'key' as const,
-          message: `a request that deletes all ${witness.request.resource} at once has the verb deletecollection, which no rule records`,
-          hint: 'add deletecollection to the verbs',
-          witness,
-          fix: {
-            apply: replaceAt(['rules', index, 'verbs'], [...verbs, 'deletecollection']),
-            level: one.level,
-          },
+          message: `a request that deletes all ${witness.request.resource} at once has the verb ${VERB}, which no rule records`,
+          ...extended(context, forgotten, witness, advice),
         },
       ];
-    });
-  },
+    }),
 };
 
 /** Returns the part of an entry whose objects can be deleted together. Such a request names no object. */
@@ -63,7 +52,7 @@ function collectionsIn({ group = '', resources = [], resourceNames = [] }: Group
   const names = resources
     .map((name) => name.replace(/\/\*$/, ''))
     .filter((resource) => {
-      const target = { apiGroup: group, resource, subresource: '', verb: 'deletecollection' };
+      const target = { apiGroup: group, resource, subresource: '', verb: VERB };
       return !resource.includes('/') && hasVerb({ ...target, isResourceRequest: true });
     });
   return names.length === 0 || resourceNames.length > 0 ? [] : [{ group, resources: names }];

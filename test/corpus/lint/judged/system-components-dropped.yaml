@@ -9,7 +9,7 @@ rules:
   - level: None
     userGroups: ['system:serviceaccounts:kube-system']
   # want: system:node\b(?!s)
-  # may: (exec|rbac|role|right|permission)
+  # may: secrets
   - level: None
     users: [system:apiserver, system:kube-scheduler, system:kube-controller-manager, system:node]
   # want: (?=.*\bexec\b)(?=.*(rbac|role|right|permission))

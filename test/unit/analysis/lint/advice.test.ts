@@ -1,61 +1,31 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { lintPolicy, type Finding, type LintOptions } from '../../../../src/analysis/lint/lint.ts';
+import fc from 'fast-check';
+import type { Finding } from '../../../../src/analysis/lint/lint.ts';
 import { LINT_RULES } from '../../../../src/analysis/lint/registry.ts';
-import { type LintRule, type Profile, SEVERITIES } from '../../../../src/analysis/lint/rule.ts';
-import { checkInput } from '../../../../src/cli/input/policies.ts';
-import { readPolicyFile, readPolicySpec } from '../../../../src/policy/content.ts';
+import { type LintRule, SEVERITIES } from '../../../../src/analysis/lint/rule.ts';
+import { readPolicyFile } from '../../../../src/policy/content.ts';
 import { evaluate } from '../../../../src/policy/evaluate.ts';
-import { NEWEST_TESTED } from '../../../../src/policy/kubernetes-version.ts';
-import type { AuditPolicy } from '../../../../src/policy/types.ts';
-import { corpus } from '../../../corpus/lint/golden.ts';
-import { exampleFile, exampleProfile } from './example.ts';
+import { faultsOfAdvice, generatedSample, writtenSamples } from '../../../support/advice.ts';
+import { exampleFile } from './example.ts';
 import { lintText } from './lint-text.ts';
 
-/**
- * Policies of the corpus to which the test applies advice, because advice must never make a policy worse. Hints with a `fix`
- * are applied. For the other hints, `docs.good` is what the author would write.
- */
-const JUDGED = join(import.meta.dirname, '../../../corpus/lint/judged');
+/** Advice must never make a policy worse. `test:long -- --only advice` tries every profile, and many more generated policies. */
+const samples = writtenSamples();
 
-interface Sample {
-  name: string;
-  policy: AuditPolicy;
-  options: LintOptions;
-}
+test.each(samples.map((sample) => [sample.name, sample] as const))('all advice for %s works', (_, sample) => {
+  expect(faultsOfAdvice(sample).faults).toEqual([]);
+});
 
-const samples = [
-  ...LINT_RULES.flatMap((rule) => {
-    const { version } = rule.docs;
-    const options = { profiles: [exampleProfile(rule)], ...(version && { version }) };
-    return sampleOf(rule.id, exampleFile(rule.docs.bad), options);
-  }),
-  ...[...corpus(), ...readdirSync(JUDGED).map((name) => join(JUDGED, name))].flatMap((file) => {
-    const text = readFileSync(file, 'utf8');
-    const [, profile = 'baseline'] = /^# profile: (\S+)$/m.exec(text) ?? [];
-    return sampleOf(basename(file), text, { profiles: [profile as Profile] });
-  }),
-];
-
-test('every fix removes its finding, and adds none that is as severe', () => {
-  const fixed = samples.flatMap(({ name, policy, options }) => {
-    const before = lint(policy, options);
-    return before.flatMap((finding) => {
-      if (finding.fix === undefined) return [];
-      const after = finding.fix.apply(policy);
-      const level = finding.witness && evaluate(after, finding.witness.request).level;
-      const promised = finding.witness && finding.fix.level;
-      return [
-        {
-          finding: `${name}: ${finding.id} ${finding.path}`,
-          left: worse(before, lint(after, options), finding),
-          ...(level === promised ? {} : { level, promised }),
-        },
-      ];
-    });
-  });
-  expect(fixed.length).toBeGreaterThan(10);
-  expect(fixed.filter(({ left, ...rest }) => left.length > 0 || 'promised' in rest)).toEqual([]);
+test('all advice for generated policies works', () => {
+  let followed = 0;
+  fc.assert(
+    fc.property(generatedSample, (sample) => {
+      const result = faultsOfAdvice(sample);
+      followed += result.followed;
+      expect(result.faults).toEqual([]);
+    }),
+    { numRuns: 30 },
+  );
+  expect(followed).toBeGreaterThan(30);
 });
 
 describe('the good example of a rule is better than the bad one', () => {
@@ -95,16 +65,4 @@ function worse(before: readonly Finding[], after: readonly Finding[], fixed: Fin
   const added = after.filter((one) => isAsSevere(one) && count(after, one) > count(before, one));
   const isLeft = count(after, fixed) >= count(before, fixed);
   return [...new Set([...(isLeft ? [fixed.id] : []), ...added.map(({ id }) => id)])];
-}
-
-function lint(policy: AuditPolicy, options: LintOptions): readonly Finding[] {
-  return lintPolicy(readPolicySpec({ policy }), options).findings;
-}
-
-/** Returns no sample for a refused policy, since there is nothing to apply a fix to. */
-function sampleOf(name: string, text: string, options: LintOptions): Sample[] {
-  const input = { name, text, isNamed: true };
-  return checkInput(input, { version: NEWEST_TESTED, isChosen: false }).flatMap(({ accepted }) =>
-    accepted ? [{ name, policy: accepted.policy, options }] : [],
-  );
 }

@@ -306,7 +306,31 @@ test.each<Case>([
     ],
     [],
   ],
-  ['AP009', 'a rule that is never reached', [REST, { ...REST, verbs: ['POST'] }], []],
+  ['AP009', 'a rule that is never reached', [REST, { ...REST, verbs: ['get', 'POST'] }], []],
+  ['AP011', 'a rule that matches nothing anyway', [REST, { ...REST, verbs: ['POST'] }], []],
+  ['AP033', 'reads and deletions at Request', [{ level: 'Request', verbs: ['get', 'list', 'delete'] }], []],
+  [
+    'AP034',
+    'a rule that matches nothing',
+    [{ level: 'RequestResponse', resources: [{ resources: ['deployments'] }] }],
+    [],
+  ],
+  ['AP050', 'the API server itself', [{ level: 'None', users: ['system:apiserver'] }, REST], []],
+  [
+    'AP011',
+    'a rule that only strangers reach',
+    [{ ...REST, userGroups: ['system:authenticated'] }, { level: 'None', namespaces: ['a'] }, REST],
+    ['rules[0]'],
+  ],
+  [
+    'AP011',
+    'a rule for failed reads',
+    [
+      { level: 'None', userGroups: ['system:authenticated'], verbs: ['get'] },
+      { ...REST, verbs: ['get'] },
+    ],
+    [],
+  ],
   [
     'AP032',
     'the first rule that is reached',
@@ -446,6 +470,15 @@ test.each<Advice>([
     ],
   ],
   [
+    { users: ['backup', 'my-operator'], userGroups: ['system:serviceaccounts'] },
+    [
+      [
+        'the user of a ServiceAccount has its full name, so this rule matches no request',
+        'write system:serviceaccount:NAMESPACE:backup, system:serviceaccount:NAMESPACE:my-operator',
+      ],
+    ],
+  ],
+  [
     { users: ['system:anonymous'], userGroups: ['system:authenticated'] },
     [['none of the users is in one of the groups, so this rule matches no request', 'leave userGroups out']],
   ],
@@ -506,7 +539,7 @@ test('AP008 does not advise to drop everything', () => {
   const hints = (rule: object) => found('AP008', { rules: [rule, REST] }).map(({ hint }) => hint);
   const everything = 'remove the field to match everything';
   expect(hints({ level: 'None', users: ['*'], verbs: ['get'] })).toEqual([everything]);
-  expect(hints({ level: 'Request', users: ['*'] })).toEqual([everything]);
+  expect(hints({ level: 'Metadata', users: ['*'] })).toEqual([everything]);
   expect(hints({ level: 'None', users: ['*'] })).toEqual([
     'remove the rule, because without this field it drops every request',
   ]);
@@ -547,6 +580,7 @@ test.each<[group: string, resources: string[], hints: string[]]>([
       'write {group: networking.k8s.io, resources: [ingresses]} as a separate entry',
     ],
   ],
+  ['', ['pods', 'pod'], ['remove the name, because the rule has the right name already']],
   ['policy', ['podsecuritypolicies'], ['remove the rule']],
   ['policy', ['podsecuritypolicies', 'poddisruptionbudgets'], ['remove the name']],
   ['cert-manager.io', ['Certificate'], ['write the lower-case plural, as kubectl api-resources does']],
@@ -576,11 +610,11 @@ test.each<[verbs: string[], resource: string, hints: string[]]>([
     'pods',
     ['write a separate rule with verbs: [create, get] and resources: [{resources: [pods/exec]}]'],
   ],
-  [
-    ['constructor'],
-    'pods',
-    ['the verbs are get, list, watch, create, update, patch, delete, deletecollection'],
-  ],
+  [['constructor'], 'pods', ['write the verb that "kubectl audit-policy explain" shows for your command']],
+  [['get', 'constructor'], 'pods', ['remove it, which changes nothing']],
+  [['create', 'POST'], 'pods', ['remove it, because the list has create already']],
+  [['read', 'write'], 'pods', ['remove the field to match every verb']],
+  [['delte'], 'pods', ['write delete']],
 ])('AP009 about %j of %s: the hint says what to write', (verbs, resource, hints) => {
   const findings = found('AP009', {
     rules: [{ level: 'None', verbs, resources: [{ resources: [resource] }] }],
@@ -589,13 +623,13 @@ test.each<[verbs: string[], resource: string, hints: string[]]>([
 });
 
 describe('AP011', () => {
-  const one = (i: number) => ({ level: 'Metadata', verbs: [`v${i}`] });
+  const one = (i: number) => ({ level: 'Metadata', namespaces: [`n${i}`] });
 
   test('names the earlier rules that match all requests, ten at most', () => {
     const messageBehind = (count: number) => {
       const rules = Array.from({ length: count }, (_, i) => one(i));
-      const verbs = rules.flatMap((rule) => rule.verbs);
-      return found('AP011', { rules: [...rules, { level: 'None', verbs }, REST] })[0];
+      const namespaces = rules.flatMap((rule) => rule.namespaces);
+      return found('AP011', { rules: [...rules, { level: 'None', namespaces }, REST] })[0];
     };
     expect(messageBehind(3)).toMatchObject({
       path: 'rules[3]',
@@ -617,14 +651,14 @@ describe('AP011', () => {
         path: 'rules[1]',
         severity: 'warning',
         message: 'rule 3 and rule 4 never match, because this rule already matches every request',
-        hint: 'move this rule to the end, but first record secrets and tokens at Metadata in a rule before rule 3',
+        hint: 'move this rule to the end, but first record tokens under review at Metadata, or their content is written to the log',
       },
     ]);
   });
 
   test('is an error if the policy records nothing', () => {
     expect(found('AP011', { rules: [{ level: 'None' }, REST] })).toMatchObject([
-      { path: 'rules[0]', severity: 'error', hint: 'remove this rule' },
+      { path: 'rules[0]', severity: 'error', hint: 'remove this rule, because rule 2 is for the rest' },
     ]);
   });
 

@@ -1,12 +1,11 @@
 import { parse } from 'yaml';
 import { lintPolicy } from '../../../../src/analysis/lint/lint.ts';
-import { replaceAt } from '../../../../src/analysis/lint/fix.ts';
+import { replaceAt, withChanges } from '../../../../src/policy/change.ts';
 import { readPolicyFile, readPolicySpec } from '../../../../src/policy/content.ts';
 import { compileRule } from '../../../../src/policy/evaluate.ts';
 import { groupsWith, KNOWN_RESOURCES, wholeName } from '../../../../src/policy/kubernetes-api.ts';
 import type { Problem } from '../../../../src/policy/problem.ts';
 import { pathOf, targetOf } from '../../../../src/policy/request-path.ts';
-import type { PolicyRule } from '../../../../src/policy/types.ts';
 
 /**
  * A rule as a user writes it, perhaps with mistakes. The tests follow the hints of validate and lint until neither reports a
@@ -70,8 +69,7 @@ function apply(rule: Rule, { code, path, suggestion, text }: Told): Rule {
   }
   const value = suggestion ?? (parse(written || 'null') as unknown);
   if (value === null) throw new Error(`nothing to follow: ${code} ${text}`);
-  return (replaceAt(['rules', 0, ...steps], value)({ rules: [rule as object as PolicyRule] }).rules?.[0] ??
-    {}) as object as Rule;
+  return withChanges(rule, [replaceAt(steps, value)]);
 }
 
 describe.each(KNOWN_RESOURCES.filter(({ subresource }) => ['', 'status', 'exec'].includes(subresource)))(

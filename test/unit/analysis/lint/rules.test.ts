@@ -58,10 +58,10 @@ describe('the registry', () => {
     expect(LINT_RULES.filter(({ profiles }) => profiles.length === 0)).toEqual([]);
   });
 
-  const problem = (code: ProblemCode, path: string, message = ''): Problem => ({
+  const problem = (code: ProblemCode, path: string): Problem => ({
     code,
     path,
-    message,
+    message: '',
     severity: 'error',
   });
   const cases: [string, Problem][] = [
@@ -78,7 +78,7 @@ describe('the registry', () => {
     [
       'any group',
       {
-        ...problem('InvalidValue', 'rules[0].resources[0].group', 'x: Invalid value: "*": y'),
+        ...problem('InvalidValue', 'rules[0].resources[0].group'),
         reason: 'WildcardGroup',
       },
     ],

@@ -1,0 +1,48 @@
+import { withChanges } from '../../policy/change.ts';
+import { listText } from '../../text/format.ts';
+import { policyFacts, reachOf, writesBodies } from './decisions.ts';
+import type { LintContext, LintRule, RawFinding } from './rule.ts';
+import { credentialsFinding, leaksOf } from './rules/ap021-credentials.ts';
+import { recordsBodies } from './sensitive.ts';
+
+/**
+ * Whether a finding is worth saying. A policy rule that decides no request gets the finding that says why, and none about what it
+ * would do.
+ */
+export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFinding): boolean {
+  const [field, index] = at;
+  if (field !== 'rules' || typeof index !== 'number' || rule.explains === 'any') return true;
+  const { state } = reachOf(context, index);
+  if (state === 'empty') return rule.explains === 'empty';
+  return state !== 'unreachable';
+}
+
+/** Trying a correction costs about as much as linting the policy again. */
+const MAX_TRIED_RULES = 100;
+
+/** Extends a correction that would write credentials into the log, for example because a misspelt `secret` begins to match. */
+export function withoutLeaks(context: LintContext, finding: RawFinding): RawFinding {
+  const { fix, hint } = finding;
+  const { policy, rules, profiles } = context;
+  if (fix === undefined || profiles.has('stig') || rules.length > MAX_TRIED_RULES) return finding;
+  const corrected = withChanges(policy, fix.changes);
+  if (!corrected.rules?.some(({ level }) => recordsBodies(level))) return finding;
+  const after = { ...context, ...policyFacts(corrected), undecided: () => undefined };
+  const added = [...after.rules.keys()].flatMap((index) => {
+    const [first, ...others] = leaksOf(after, index).filter(({ witness }) => {
+      const before = context.ask(witness.request);
+      return before.level !== witness.level || !writesBodies(context, before.rule);
+    });
+    return first === undefined ? [] : [{ index, leaks: [first, ...others] as const }];
+  });
+  if (added.length === 0) return finding;
+  const names = listText([...new Set(added.flatMap(({ leaks }) => leaks.map(({ kind }) => kind.name)))]);
+  const guards = added
+    .toReversed()
+    .flatMap(({ index, leaks }) => credentialsFinding(after, index, leaks).fix?.changes ?? []);
+  return {
+    ...finding,
+    hint: `${hint}, but first record ${names} at Metadata, or their content is written to the log`,
+    fix: { ...fix, changes: [...fix.changes, ...guards] },
+  };
+}

@@ -1,0 +1,29 @@
+import type { RawFinding } from './rule.ts';
+
+/** One thing that a finding says. */
+export interface Part {
+  /** The policy rules at which a `lint-ignore` comment silences it. */
+  rules: readonly number[];
+}
+
+/** Builds one finding of several parts. A comment at a rule silences only the parts that name this rule. */
+export function joined<T extends Part>(
+  parts: readonly T[],
+  build: (parts: readonly [T, ...T[]]) => RawFinding,
+): RawFinding[] {
+  const [first, ...others] = parts;
+  if (first === undefined) return [];
+  const finding = build([first, ...others]);
+  const rules = new Set(parts.flatMap((part) => part.rules));
+  return [
+    {
+      ...finding,
+      alsoAt: [...(finding.alsoAt ?? []), ...[...rules].map((rule) => ['rules', rule])],
+      without(isMarked) {
+        const left = parts.filter((part) => !part.rules.some(isMarked));
+        // A comment elsewhere, such as above `rules`, is about the whole finding.
+        return left.length === parts.length ? undefined : joined(left, build)[0];
+      },
+    },
+  ];
+}

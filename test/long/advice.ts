@@ -1,0 +1,32 @@
+import { parseArgs } from 'node:util';
+import fc from 'fast-check';
+import { type Profile, PROFILES } from '../../src/analysis/lint/rule.ts';
+import { faultsOfAdvice, generatedSample, writtenSamples } from '../support/advice.ts';
+
+/**
+ * Follows all advice of lint: for the rule examples and the corpus under every profile, and for generated policies.
+ * `node test/long/advice.ts [--seed N] [--count N]`
+ */
+const { values } = parseArgs({
+  options: { seed: { type: 'string', default: '1' }, count: { type: 'string', default: '1000' } },
+});
+const samples = [
+  ...writtenSamples().flatMap((sample) =>
+    (Object.keys(PROFILES) as Profile[]).map((profile) => ({
+      ...sample,
+      options: { ...sample.options, profiles: [profile] },
+    })),
+  ),
+  ...fc.sample(generatedSample, { seed: Number(values.seed), numRuns: Number(values.count) }),
+];
+let [followed, failed] = [0, 0];
+for (const sample of samples) {
+  const result = faultsOfAdvice(sample);
+  followed += result.followed;
+  if (result.faults.length === 0) continue;
+  failed++;
+  console.log(`${sample.name}, ${JSON.stringify(sample.options)}: ${JSON.stringify(sample.policy)}`);
+  for (const fault of result.faults) console.log(`  ${fault}`);
+}
+console.log(`${samples.length} policies, ${followed} corrections, ${failed} policies with a fault`);
+process.exitCode = failed > 0 ? 1 : 0;

@@ -1,0 +1,270 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import fc from 'fast-check';
+import { requestChanges } from '../../src/analysis/diff/changes.ts';
+import { editText } from '../../src/analysis/edit/edit-text.ts';
+import { type Finding, lintPolicy, type LintOptions } from '../../src/analysis/lint/lint.ts';
+import { LOSSES } from '../../src/analysis/lint/losses.ts';
+import { LINT_RULES } from '../../src/analysis/lint/registry.ts';
+import type { Profile } from '../../src/analysis/lint/rule.ts';
+import { describeRequest } from '../../src/analysis/request-space/describe.ts';
+import type { RequestPattern } from '../../src/analysis/request-space/request-condition.ts';
+import { checkInput } from '../../src/cli/input/policies.ts';
+import { withChanges } from '../../src/policy/change.ts';
+import { readPolicyFile, readPolicySpec } from '../../src/policy/content.ts';
+import { compileRule, evaluate } from '../../src/policy/evaluate.ts';
+import { READS, WRITES } from '../../src/policy/kubernetes-api.ts';
+import { NEWEST_TESTED } from '../../src/policy/kubernetes-version.ts';
+import { type AuditPolicy, LEVELS, type PolicyRule } from '../../src/policy/types.ts';
+import { corpus } from '../corpus/lint/golden.ts';
+import { exampleFile, exampleProfile } from '../unit/analysis/lint/example.ts';
+
+/** Follows each correction of lint, and compares the policies before and after it. */
+export interface Sample {
+  name: string;
+  policy: AuditPolicy;
+  options: LintOptions;
+}
+
+const JUDGED = join(import.meta.dirname, '../corpus/lint/judged');
+
+/** Paths of the policies of the whole corpus. */
+export function corpusFiles(): string[] {
+  return [...corpus(), ...readdirSync(JUDGED).map((name) => join(JUDGED, name))];
+}
+
+/** The bad examples of the lint rules and the valid policies of the corpus, each under its own profile. */
+export function writtenSamples(): Sample[] {
+  const samplesOf = (name: string, text: string, options: LintOptions): Sample[] =>
+    checkInput({ name, text, isNamed: true }, { version: NEWEST_TESTED, isChosen: false }).flatMap(
+      ({ accepted }) => (accepted ? [{ name, policy: accepted.policy, options }] : []),
+    );
+  return [
+    // The example of AP042 is two hundred copies of one rule.
+    ...LINT_RULES.filter(({ id }) => id !== 'AP042').flatMap((rule) => {
+      const { version, bad } = rule.docs;
+      return samplesOf(rule.id, exampleFile(bad), {
+        profiles: [exampleProfile(rule)],
+        ...(version && { version }),
+      });
+    }),
+    ...corpusFiles().flatMap((file) => {
+      const text = readFileSync(file, 'utf8');
+      const [, profile = 'baseline'] = /^# profile: (\S+)$/m.exec(text) ?? [];
+      return samplesOf(basename(file), text, { profiles: [profile as Profile] });
+    }),
+  ];
+}
+
+const some = (...lists: string[][]) => fc.constantFrom(undefined, undefined, ...lists);
+const ENTRIES = [
+  { resources: ['secrets'] },
+  { resources: ['secrets', 'configmaps'] },
+  { resources: ['pods'] },
+  { resources: ['pods', 'nodes'] },
+  { resources: ['pods/exec', 'pods/attach'] },
+  { resources: ['secret', 'deployments'] },
+  { resources: ['configmaps'], resourceNames: ['app'] },
+  { group: '' },
+  { group: 'apps', resources: ['deployments'] },
+  { group: 'rbac.authorization.k8s.io' },
+];
+const rule = fc
+  .record({
+    level: fc.constantFrom('None', ...LEVELS),
+    who: fc.constantFrom<Partial<PolicyRule>>(
+      ...Array<object>(6).fill({}),
+      { users: ['jane'] },
+      { users: ['system:nodes'] },
+      { users: ['system:anonymous'] },
+      { userGroups: ['system:authenticated'] },
+      { userGroups: ['system:serviceaccounts', 'system:unauthenticated'] },
+    ),
+    verbs: some(READS, WRITES, ['create'], ['create', 'update', 'delete'], ['get', 'POST'], ['*']),
+    namespaces: fc.constantFrom(undefined, undefined, undefined, ['shop']),
+    resources: fc.option(fc.subarray(ENTRIES, { minLength: 1, maxLength: 2 }), { nil: undefined, freq: 2 }),
+  })
+  .map(({ who, ...fields }) => JSON.parse(JSON.stringify({ ...fields, ...who })) as PolicyRule);
+
+/** Policies of the rules that people write, with their usual mistakes. */
+export const generatedSample: fc.Arbitrary<Sample> = fc
+  .record({
+    omitStages: some(['RequestReceived'], ['RequestReceived'], ['ResponseStarted']),
+    rules: fc.array(rule, { minLength: 1, maxLength: 4 }),
+    last: fc.constantFrom([], [{ level: 'None' }], [{ level: 'Metadata' }], [{ level: 'Metadata' }]),
+    profile: fc.constantFrom<Profile>('baseline', 'baseline', 'cis', 'allow-list'),
+  })
+  .map(({ omitStages, rules, last, profile }) => ({
+    name: 'a generated policy',
+    policy: { ...(omitStages && { omitStages }), rules: [...rules, ...last] },
+    options: { profiles: [profile] },
+  }));
+
+const STREAMS = { resources: [{ resources: ['pods/exec', 'pods/attach', 'pods/portforward'] }] };
+const RBAC = { resources: [{ group: 'rbac.authorization.k8s.io' }] };
+const CREDENTIALS = {
+  resources: [
+    { resources: ['secrets', 'configmaps', 'serviceaccounts/token'] },
+    { group: 'authentication.k8s.io' },
+    { group: 'oauth.openshift.io' },
+  ],
+};
+
+/**
+ * The requests that the findings of a lint rule are about, given their policy rule. They are written here again, and not taken from
+ * the correction. Findings of other lint rules are about the rules that their correction rewrites.
+ */
+const ABOUT: Record<string, (own: RequestPattern) => RequestPattern[]> = {
+  AP021: (own) => [{ ...own, ...CREDENTIALS }],
+  AP025: (own) => [{ ...own, ...STREAMS, verbs: [] }],
+  AP027: (own) => [{ ...own, verbs: WRITES, ...RBAC }],
+  AP034: (own) => [{ ...own, verbs: READS }],
+  AP039: (own) => [
+    { ...own, resources: [{ group: '*', resources: ['*/scale', '*/resize', '*/ephemeralcontainers'] }] },
+  ],
+  AP046: () => [],
+  AP047: (own) => [own],
+  AP050: (own) =>
+    [RBAC, ...LOSSES.flatMap(({ parts }) => Object.values(parts))].map(({ resources = [] }) => ({
+      ...own,
+      verbs: [],
+      resources,
+    })),
+  AP051: (own) => [{ ...own, verbs: ['patch'] }],
+  AP055: (own) => [{ ...own, verbs: ['deletecollection'] }],
+};
+/** These findings are about stages or fields of all events. Their corrections change no level. */
+const OF_EVERY_EVENT = ['AP014', 'AP031', 'AP032', 'AP033', 'AP044'];
+/** These findings say that something is not recorded. Their corrections must lose nothing. */
+const OF_GAPS = ['AP025', 'AP027', 'AP039', 'AP046', 'AP050', 'AP051', 'AP055'];
+/** These corrections make a rule or a policy work. Lint says nothing about what a rule does until it does anything. */
+const REVIVING = /^AP(?:00\d|01[0145]|03[178]|05[23])$/;
+
+/** Returns what is wrong with the advice for a policy, and how many corrections were followed. */
+export function faultsOfAdvice({ policy, options }: Sample): { followed: number; faults: string[] } {
+  const findings = lint(policy, options);
+  const faults = findings.flatMap((finding) =>
+    faultsOf(finding, policy, findings, options).map(
+      (fault) => `${finding.id} ${finding.path} (${finding.hint}): ${fault}`,
+    ),
+  );
+  return {
+    followed: findings.filter(({ fix }) => fix).length,
+    faults: [...faults, ...circleOf(policy, options)],
+  };
+}
+
+function faultsOf(
+  finding: Finding,
+  policy: AuditPolicy,
+  findings: Finding[],
+  options: LintOptions,
+): string[] {
+  const { id, fix, witness, ruleIndex } = finding;
+  const isOwn = witness === undefined || witness.rule === (ruleIndex ?? witness.rule);
+  if (fix === undefined) return isOwn ? [] : ['its rule does not decide the example'];
+  const after = withChanges(policy, fix.changes);
+  // The only rule of a policy may match nothing, and `--fix` keeps it.
+  if (after.rules?.length === 0) return [];
+  const now = lint(after, { ...options, isQuick: true });
+  // A finding about all events needs events, which a gap may have prevented.
+  const isNew = (one: Finding) =>
+    !findings.some((old) => old.id === one.id) && !(OF_GAPS.includes(id) && OF_EVERY_EVENT.includes(one.id));
+  const added = now.filter(
+    (one) => isNew(one) && (!REVIVING.test(id) || one.id === 'AP021' || one.id < 'AP008'),
+  );
+  const recordOf = (one: AuditPolicy) => {
+    const { level, omitStages } = evaluate(one, witness!.request);
+    return JSON.stringify([level, omitStages]);
+  };
+  return [
+    ...added.map((one) => `leads to ${one.id}: ${one.message}`),
+    ...(witness && recordOf(policy) === recordOf(after) ? ['its example is recorded as before'] : []),
+    ...strayChanges(finding, policy, after),
+    ...textFaults(policy, finding, after),
+  ];
+}
+
+function strayChanges(
+  { id, ruleIndex, message, hint }: Finding,
+  before: AuditPolicy,
+  after: AuditPolicy,
+): string[] {
+  const rewritten = (from: AuditPolicy, to: AuditPolicy) =>
+    (from.rules ?? []).filter(
+      (one) => !to.rules?.some((other) => JSON.stringify(other) === JSON.stringify(one)),
+    );
+  const edited = [...rewritten(before, after), ...rewritten(after, before)];
+  const own = before.rules?.[ruleIndex ?? -1] ?? {};
+  // The dead rules of AP011 and the cause of "everybody" are named in the message.
+  const named = [...message.matchAll(/rule (\d+)/g)].flatMap(([, n]) => before.rules?.[Number(n) - 1] ?? []);
+  const isWholeRule = id === 'AP011' || (id === 'AP050' && message.startsWith('everybody'));
+  const subjects = isWholeRule
+    ? [own, ...named, ...edited]
+    : (ABOUT[id]?.(own) ?? [
+        ...edited,
+        ...(ruleIndex === undefined ? [] : (after.rules?.slice(ruleIndex, ruleIndex + 1) ?? [])),
+      ]);
+  const about = [...subjects, ...(hint.includes('but first') ? [CREDENTIALS] : [])];
+  const without = (policy: AuditPolicy, patterns: RequestPattern[]): AuditPolicy => ({
+    ...policy,
+    rules: [...patterns.map((pattern) => ({ ...pattern, level: 'None' })), ...(policy.rules ?? [])],
+  });
+  const isOfStrangers = /failed logins|anonymous/.test(message);
+  const stray = changesOf(without(before, about), without(after, about)).filter(
+    ({ request, before: old, after: now }) =>
+      !(isOfStrangers && [null, 'system:anonymous'].includes(request.user)) &&
+      !(OF_EVERY_EVENT.includes(id) && old.ruleLevel === now.ruleLevel),
+  );
+  const isCredential = compileRule({ level: '', ...CREDENTIALS });
+  const lost = OF_GAPS.includes(id) && !isWholeRule ? changesOf(before, after) : [];
+  return [
+    ...stray.map(({ request }) => `also changes ${describeRequest(request)}`),
+    ...lost
+      .filter(
+        ({ kind, request }) =>
+          kind === 'lost' || (['less', 'mixed'].includes(kind) && !isCredential(request)),
+      )
+      .map(({ request }) => `records less of ${describeRequest(request)}`),
+  ];
+}
+
+/** The response to a failed login is always the same, so its body is no loss. */
+function changesOf(before: AuditPolicy, after: AuditPolicy) {
+  return requestChanges(before, after).changes.filter(
+    ({ request, before: old, after: now }) =>
+      request.user !== null || old.level !== 'RequestResponse' || now.level !== 'Metadata',
+  );
+}
+
+/** The correction must also be possible in a text. */
+function textFaults(before: AuditPolicy, { fix }: Finding, after: AuditPolicy): string[] {
+  const text = JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', ...before }, null, 2);
+  const written = editText(text, readPolicyFile(text), fix?.changes ?? []);
+  const expected = readPolicySpec({ policy: after }).accepted?.hash;
+  return written !== undefined && readPolicyFile(written).accepted?.hash === expected
+    ? []
+    : ['cannot be written'];
+}
+
+const MAX_STEPS = 60;
+
+/** Whoever follows the first advice again and again must come to an end. */
+function circleOf(start: AuditPolicy, options: LintOptions): string[] {
+  const steps: string[] = [];
+  for (let policy = start; steps.length < MAX_STEPS;) {
+    const finding = lint(policy, { ...options, isQuick: true }).find(({ fix }) => fix);
+    if (finding?.fix === undefined) return [];
+    steps.push(finding.id);
+    policy = withChanges(policy, finding.fix.changes);
+  }
+  return [`the advice goes in circles: ${steps.slice(-6).join(', ')}`];
+}
+
+function lint(policy: AuditPolicy, options: LintOptions): Finding[] {
+  // Problems get their corrections only if they have a position.
+  return lintPolicy(
+    readPolicySpec({ policy }, () => ({ line: 1, column: 1 })),
+    options,
+  ).findings;
+}

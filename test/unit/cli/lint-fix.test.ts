@@ -1,0 +1,138 @@
+import { chmodSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { commentsIn } from '../../../src/analysis/edit/layout.ts';
+import { rewrite } from '../../../src/cli/output/files.ts';
+import { corpusFiles } from '../../support/advice.ts';
+import { run, TestFolder } from './run.ts';
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\n';
+const ALLOW_LIST = ['--profile', 'allow-list'];
+const WRONG = `${HEAD}rules:
+  # Who changes workloads.
+  - level: metadata
+    verbs: ["create", "update"] # no reads
+    resources:
+      - group: apps
+`;
+const RIGHT = WRONG.replace('metadata', 'Metadata').replace('"update"', '"update", "patch"');
+const read = (path: string) => readFileSync(path, 'utf8');
+
+test('--fix corrects the file, says what it did, and ends with 0 if nothing remains', async () => {
+  const file = folder.write('fixed.yaml', WRONG);
+  const { code, out } = await run(['lint', '--fix', ...ALLOW_LIST, file]);
+  expect(read(file)).toBe(RIGHT);
+  expect(code).toBe(0);
+  expect(out).toMatch(
+    /^\S+fixed\.yaml: 2 corrections\n {2}line 5: .*\[AP003\]\n {3}done: write Metadata\n {2}line 6: /,
+  );
+  expect(out).toContain('no findings');
+});
+
+test('it says which requests are recorded differently', async () => {
+  const file = folder.write('effect.yaml', WRONG.replace('metadata', 'Metadata'));
+  const { out } = await run(['lint', '--fix', ...ALLOW_LIST, file]);
+  expect(out).toMatch(/gained[^]*verb=patch \w+\.apps/);
+});
+
+test('--dry-run shows the changed lines and writes nothing', async () => {
+  const file = folder.write('dry.yaml', WRONG);
+  const { code, out } = await run(['lint', '--fix', '--dry-run', ...ALLOW_LIST, file]);
+  expect({ code, text: read(file) }).toEqual({ code: 0, text: WRONG });
+  expect(out).toContain(
+    '@@ -5,2 +5,2 @@\n-  - level: metadata\n-    verbs: ["create", "update"] # no reads\n+  - level: Metadata\n',
+  );
+  expect((await run(['lint', '--dry-run', file])).code).toBe(2);
+});
+
+test('- prints the corrected bytes, and the report goes to standard error', async () => {
+  const windows = (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`;
+  const chunks: Uint8Array[] = [];
+  const { out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], {
+    stdin: windows(WRONG),
+    onData: (data) => chunks.push(data),
+  });
+  expect({ out, text: Buffer.concat(chunks).toString() }).toEqual({ out: '', text: windows(RIGHT) });
+  expect(err).toContain('standard input: 2 corrections');
+  expect((await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: RIGHT })).out).toBe(RIGHT);
+});
+
+test('a finding that needs a decision stays, and so does one that a comment suppresses', async () => {
+  const text = `${HEAD}rules:\n- level: Request # lint-ignore: AP021 wanted\n  users: ["team-*", jane]\n`;
+  const { code, out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
+  expect({ code, out }).toEqual({ code: 1, out: text });
+});
+
+test('a rule that begins to match does not write secrets into the log', async () => {
+  const text = `${HEAD}rules:\n- level: Request\n  resources: [{resources: [secret, services]}]\n`;
+  const { code, out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
+  expect(code).toBe(0);
+  expect(out).toMatch(/- level: Metadata\n[^]*\[secrets\]\n- level: Request\n.*\[secrets, services\]/);
+  expect(err).not.toContain('leak');
+});
+
+test('a correction that would add an error is left', async () => {
+  const text = `${HEAD}rules:\n- level: Metadata\n  resources: [{group: policy, resources: [podsecuritypolicies]}]\n`;
+  expect((await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text })).out).toBe(text);
+});
+
+test('each policy of a file is corrected, and the mode and links of the file stay', async () => {
+  const script = (policy: string) => `#!/bin/sh\ncat >a <<EOF\n${policy}EOF\ncat >b <<'EOF'\n${policy}EOF\n`;
+  const file = folder.write('install.sh', script(WRONG));
+  chmodSync(file, 0o750);
+  symlinkSync(file, join(folder.path, 'link.sh'));
+  const { out } = await run(['lint', '--fix', '-o', 'json', ...ALLOW_LIST, join(folder.path, 'link.sh')]);
+  expect({ text: read(file), mode: statSync(file).mode & 0o777 }).toEqual({
+    text: script(RIGHT),
+    mode: 0o750,
+  });
+  expect(JSON.parse(out)).toMatchObject({
+    fixed: [
+      { corrections: [{ id: 'AP003', line: 7 }, { id: 'AP051' }] },
+      { corrections: [{ line: 17 }, {}] },
+    ],
+  });
+});
+
+test('rules keep their numbers if a patch of kustomize counts them', async () => {
+  const base = `apiVersion: k0rdent.mirantis.com/v1beta1\nkind: ClusterAuditPolicy\nmetadata: {name: a}\nspec:\n  policy:\n    rules:\n    - level: Request\n`;
+  const file = folder.write('overlay/policy.yaml', base);
+  const patch = '[{op: replace, path: /spec/policy/rules/0/level, value: Metadata}]';
+  folder.write(
+    'overlay/kustomization.yaml',
+    `resources: [policy.yaml]\npatches:\n- target: {name: a}\n  patch: '${patch}'\n`,
+  );
+  await run(['lint', '--fix', ...ALLOW_LIST, join(folder.path, 'overlay')]);
+  expect(read(file)).toBe(base);
+});
+
+test('a file that has changed since it was read is not written', async () => {
+  const file = folder.write('changed.yaml', WRONG);
+  writeFileSync(file, `${WRONG}# newer\n`);
+  await expect(rewrite(file, WRONG, RIGHT)).rejects.toThrow('has changed since it was read');
+  expect(read(file)).toBe(`${WRONG}# newer\n`);
+});
+
+/** Policies of the corpus that stay invalid: they are no YAML, or only their authors know what they meant. */
+const STAY_INVALID = [
+  'blank-of-a-web-page.yaml',
+  'bullets-of-a-word-processor.yaml',
+  'code-block-of-a-wiki.yaml',
+  'no-rules.yaml',
+  'spaces-after-colons.yaml',
+  'verbs-inside-resources.yaml',
+  'wishes.yaml',
+];
+
+test.each(corpusFiles().map((file) => [basename(file), file]))(
+  '%s: all comments stay, and the file validates unless an error needs a decision',
+  async (name, original) => {
+    const before = read(original);
+    const file = folder.write(`corpus/${name}`, before);
+    await run(['lint', '--fix', file]);
+    expect(commentsIn(read(file))).toEqual(expect.arrayContaining(commentsIn(before)));
+    expect((await run(['validate', file])).code).toBe(STAY_INVALID.includes(name) ? 1 : 0);
+  },
+);
