@@ -13,7 +13,7 @@ import { checkInput } from '../../src/cli/input/policies.ts';
 import { withChanges } from '../../src/policy/change.ts';
 import { readPolicyFile, readPolicySpec } from '../../src/policy/content.ts';
 import { compileRule, evaluate } from '../../src/policy/evaluate.ts';
-import { READS, WRITES } from '../../src/policy/kubernetes-api.ts';
+import { READS, RESOURCE_VERBS, WRITES } from '../../src/policy/kubernetes-api.ts';
 import { NEWEST_TESTED } from '../../src/policy/kubernetes-version.ts';
 import { type AuditPolicy, LEVELS, type PolicyRule } from '../../src/policy/types.ts';
 import { corpus } from '../corpus/lint/golden.ts';
@@ -154,7 +154,8 @@ export function faultsOfAdvice({ policy, options }: Sample): { followed: number;
   };
 }
 
-function faultsOf(
+/** @param findings all of the policy */
+export function faultsOf(
   finding: Finding,
   policy: AuditPolicy,
   findings: Finding[],
@@ -180,9 +181,26 @@ function faultsOf(
   return [
     ...added.map((one) => `leads to ${one.id}: ${one.message}`),
     ...(witness && recordOf(policy) === recordOf(after) ? ['its example is recorded as before'] : []),
+    ...(wordiness(after) > wordiness(policy) && REVIVING.test(id)
+      ? ['repeats a word, or lists all verbs']
+      : []),
     ...strayChanges(finding, policy, after),
     ...textFaults(policy, finding, after),
   ];
+}
+
+/** Counts the lists that have a word twice, or all verbs. */
+function wordiness({ rules = [] }: AuditPolicy): number {
+  return rules
+    .flatMap(({ users, userGroups, verbs, resources = [] }) => [
+      users,
+      userGroups,
+      verbs,
+      ...resources.map((entry) => entry.resources),
+    ])
+    .filter(
+      (list = []) => new Set(list).size < list.length || RESOURCE_VERBS.every((verb) => list.includes(verb)),
+    ).length;
 }
 
 function strayChanges(
@@ -199,12 +217,15 @@ function strayChanges(
   // The dead rules of AP011 and the cause of "everybody" are named in the message.
   const named = [...message.matchAll(/rule (\d+)/g)].flatMap(([, n]) => before.rules?.[Number(n) - 1] ?? []);
   const isWholeRule = id === 'AP011' || (id === 'AP050' && message.startsWith('everybody'));
-  const subjects = isWholeRule
-    ? [own, ...named, ...edited]
-    : (ABOUT[id]?.(own) ?? [
-        ...edited,
-        ...(ruleIndex === undefined ? [] : (after.rules?.slice(ruleIndex, ruleIndex + 1) ?? [])),
-      ]);
+  const isOfAccounts = id === 'AP015' && message.startsWith('the user of a ServiceAccount');
+  const subjects = isOfAccounts
+    ? [{ ...own, users: [] }]
+    : isWholeRule
+      ? [own, ...named, ...edited]
+      : (ABOUT[id]?.(own) ?? [
+          ...edited,
+          ...(ruleIndex === undefined ? [] : (after.rules?.slice(ruleIndex, ruleIndex + 1) ?? [])),
+        ]);
   const about = [...subjects, ...(hint.includes('but first') ? [CREDENTIALS] : [])];
   const without = (policy: AuditPolicy, patterns: RequestPattern[]): AuditPolicy => ({
     ...policy,

@@ -1,10 +1,13 @@
 import fc from 'fast-check';
-import type { Finding } from '../../../../src/analysis/lint/lint.ts';
+import { type Finding, lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { LINT_RULES } from '../../../../src/analysis/lint/registry.ts';
 import { type LintRule, SEVERITIES } from '../../../../src/analysis/lint/rule.ts';
-import { readPolicyFile } from '../../../../src/policy/content.ts';
+import { type Change, insertAt, replaceAt } from '../../../../src/policy/change.ts';
+import { readPolicyFile, readPolicySpec } from '../../../../src/policy/content.ts';
 import { evaluate } from '../../../../src/policy/evaluate.ts';
-import { faultsOfAdvice, generatedSample, writtenSamples } from '../../../support/advice.ts';
+import { RESOURCE_VERBS } from '../../../../src/policy/kubernetes-api.ts';
+import type { PolicyRule } from '../../../../src/policy/types.ts';
+import { faultsOf, faultsOfAdvice, generatedSample, writtenSamples } from '../../../support/advice.ts';
 import { exampleFile } from './example.ts';
 import { lintText } from './lint-text.ts';
 
@@ -26,6 +29,52 @@ test('all advice for generated policies works', () => {
     { numRuns: 30 },
   );
   expect(followed).toBeGreaterThan(30);
+});
+
+const REST = { level: 'Metadata' };
+const VERBS = ['rules', 0, 'verbs'];
+
+test.each<[advice: string, id: string, rules: PolicyRule[], change: Change, fault: RegExp]>([
+  [
+    'add get to the verbs',
+    'AP025',
+    [{ ...REST, verbs: ['create'] }],
+    insertAt([...VERBS, 1], 'get'),
+    /also changes .*verb=get/,
+  ],
+  [
+    'record failed logins in a rule before this one',
+    'AP050',
+    [{ level: 'None', verbs: ['list'] }, REST],
+    insertAt(['rules', 0], { ...REST, verbs: ['list'] }),
+    /also changes user=jane/,
+  ],
+  [
+    'write create',
+    'AP009',
+    [{ ...REST, verbs: ['create', 'POST'] }],
+    replaceAt([...VERBS, 1], 'create'),
+    /repeats a word/,
+  ],
+  [
+    'write all verbs',
+    'AP009',
+    [{ ...REST, verbs: ['all'] }],
+    replaceAt(VERBS, RESOURCE_VERBS),
+    /lists all verbs/,
+  ],
+  [
+    'leave userGroups out',
+    'AP015',
+    [{ ...REST, users: ['backup'], userGroups: ['system:serviceaccounts'] }],
+    replaceAt(['rules', 0, 'userGroups']),
+    /also changes user=backup/,
+  ],
+])('the test finds the fault of the advice "%s"', (_, id, rules, change, fault) => {
+  const options = { profiles: [id === 'AP050' ? ('baseline' as const) : ('allow-list' as const)] };
+  const { findings } = lintPolicy(readPolicySpec({ policy: { rules } }), options);
+  const finding = { ...findings.find((one) => one.id === id)!, fix: { changes: [change] } };
+  expect(faultsOf(finding, { rules }, findings, options).join('\n')).toMatch(fault);
 });
 
 describe('the good example of a rule is better than the bad one', () => {
