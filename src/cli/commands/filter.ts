@@ -4,6 +4,7 @@ import type { Decoded } from '../../audit-log/json-text.ts';
 import { COLLECTORS, collectorText, type Collector } from '../../collectors/collector-text.ts';
 import { compilePolicy } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
+import { SeenEvents } from '../../simulate/duplicates.ts';
 import { outcomeOf } from '../../simulate/outcome.ts';
 import { recordedEventOf } from '../../simulate/read-event.ts';
 import { textOf, writtenLine } from '../../simulate/written-event.ts';
@@ -30,7 +31,7 @@ Examples:
   $ ${name} filter -f policy.yaml --for otel
 
 Reads the same logs as simulate, or standard input. Events that need no change
-keep their bytes.
+keep their bytes. An event that is among the last two million is not repeated.
 A filter only removes: events that the API server did not record are missing,
 and the full log stays on the node's disk.
 Events that are cut off pass unchanged, whatever the policy says. jq stops
@@ -85,6 +86,8 @@ async function filterLogs(
   io: Io,
 ): Promise<ExitCode> {
   const decide = compilePolicy(policy);
+  const seen = new SeenEvents();
+  let repeated = 0;
   let output: Buffer[] = [];
   let [damaged, first, lacking] = [0, '', ''];
   const print = (text: string, encoding?: BufferEncoding): void => {
@@ -98,6 +101,10 @@ async function filterLogs(
           textOf(line),
           'utf8',
         ]);
+        return;
+      }
+      if (event.identity && !seen.add(event.identity)) {
+        repeated++;
         return;
       }
       const decision = decide(event.request);
@@ -124,6 +131,7 @@ async function filterLogs(
   try {
     const others = await readEvents(await findLogs(paths), reader, io).finally(reader.afterLines);
     if (others > 0) io.err(`${count(others, 'line')} without an audit event skipped.\n`);
+    if (repeated > 0) io.err(`${count(repeated, 'repeated event')} skipped.\n`);
   } catch (error) {
     // The reader has seen enough.
     if (io.outputEnded?.aborted === true) return EXIT.ok;

@@ -46,6 +46,18 @@ describe('input', () => {
     expect(await filter(['-'], { stdin: PLAIN.trimEnd() })).toEqual(expected);
   });
 
+  test('may overlap: each event is printed once', async () => {
+    const files = [LINES.slice(0, 3), LINES.slice(1)].map((lines, i) =>
+      folder.write(`overlap/${i}.log`, joinLines(lines)),
+    );
+    expect(await filter(files)).toEqual({
+      code: 0,
+      err: '2 repeated events skipped.\n',
+      out: '',
+      data: Buffer.from(PLAIN),
+    });
+  });
+
   test('can be spelled otherwise: a line that is an event keeps its bytes, and large numbers', async () => {
     const text = textOf([event({ level: 'Request', requestObject: { a: 0 }, userAgent: 'a & b' })])
       .replace('"a":0', '"a": 9007199254740993')
@@ -104,7 +116,7 @@ describe('lines', () => {
     ['in a record', Buffer.from(JSON.stringify({ log: `${LINE.slice(0, 300)}\n`, stream: 'stdout' }))],
   ])('with an event that is cut off %s pass unchanged, whatever the policy', async (_, cut) => {
     const none = folder.write('none.yaml', `${HEAD}rules: [{level: None}]\n`);
-    const stdin = Buffer.concat([Buffer.from(`${LINE}\n`), cut, Buffer.from(`\n${LINE}\n`)]);
+    const stdin = Buffer.concat([Buffer.from(`${LINE}\n`), cut, Buffer.from(`\n${LINES[1]!}\n`)]);
     const { code, data, err } = await filter(['-f', none], { stdin });
     expect({ code, data }).toEqual({ code: 1, data: Buffer.concat([cut, Buffer.from('\n')]) });
     expect(err).toBe(
@@ -115,8 +127,8 @@ describe('lines', () => {
   test('with whole and cut-off events give each once', async () => {
     const list = `{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[${LINE},`;
     const cut = LINES[1]!.slice(0, 400);
-    const { data } = await filter([], { stdin: `${list}${cut}\n${cut}${LINE}\n` });
-    expect(data.toString().split('\n').sort()).toEqual(['', LINE, LINE, cut, cut].sort());
+    const { data } = await filter([], { stdin: `${list}${cut}\n${cut}${LINES[2]!}\n` });
+    expect(data.toString().split('\n').sort()).toEqual(['', LINE, LINES[2], cut, cut].sort());
   });
 });
 
@@ -220,9 +232,10 @@ describe('in a pipe', () => {
   });
 
   test('a reader that has seen enough ends it without a word, though the log goes on', () => {
+    const endless = String.raw`yes "$LINE" | awk 'NR > 1 { sub(/"auditID":"/, "&" NR) } 1'`;
     const { stdout, stderr } = spawnSync(
       'bash',
-      ['-c', 'yes "$LINE" | "$@" | head -n 1; echo "${PIPESTATUS[1]}"', '-', process.execPath, ...PROGRAM],
+      ['-c', `${endless} | "$@" | head -n 1; echo "\${PIPESTATUS[2]}"`, '-', process.execPath, ...PROGRAM],
       { encoding: 'utf8', env: { ...process.env, LINE } },
     );
     expect({ stdout, stderr }).toEqual({ stdout: `${LINE}\n0\n`, stderr: '' });
