@@ -6,16 +6,19 @@ import {
   internalTraffic,
   permissionChanges,
   remoteAccess,
+  secretAccess,
+  workloads,
 } from '../analysis/presets/parts.ts';
 import { resourceText } from '../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../policy/evaluate.ts';
 import type { GroupResources } from '../policy/types.ts';
+import { isBuiltInController } from './controllers.ts';
 import type { RecordedEvent } from './recorded-event.ts';
 import type { Requester } from './result.ts';
 
 type Matcher = ReturnType<typeof compileRule>;
 
-export const matcherFor = (resources: GroupResources[], verbs: string[] = []): Matcher =>
+const matcherFor = (resources: GroupResources[], verbs: string[] = []): Matcher =>
   compileRule({ level: '', resources, verbs });
 
 export function isOneOf(matchers: readonly Matcher[], request: RequestAttributes): boolean {
@@ -32,19 +35,25 @@ const SENSITIVE = [credentials(), remoteAccess(), permissionChanges(), extension
   .map((resources) => matcherFor(resources));
 /** Custom resources that hold or fetch credentials. */
 const SENSITIVE_NAME = /secret|token|credential|password|vault/i;
-/** Objects that disappear all the time. */
-export const SHORT_LIVED: GroupResources[] = [
+
+const EVENTS: GroupResources[] = [
   { resources: ['events'] },
   { group: 'events.k8s.io', resources: ['events'] },
-  { group: 'coordination.k8s.io', resources: ['leases'] },
 ];
-const isShortLived = matcherFor(SHORT_LIVED);
+const LEASES: GroupResources[] = [{ group: 'coordination.k8s.io', resources: ['leases'] }];
+const [isAboutEvents, isAboutLeases] = [matcherFor(EVENTS), matcherFor(LEASES)];
+/** Writes that every operator repeats all day. */
+const REPEATED_WRITES = [
+  matcherFor([...EVENTS, ...LEASES], ['create', 'update', 'patch']),
+  matcherFor([{ group: '*', resources: ['*/status'] }], ['update', 'patch']),
+];
+/** Questions about permissions. Their verb is `create`, but nothing is stored. */
+const isReview = matcherFor([{ group: 'authorization.k8s.io' }]);
+const isAboutCredentials = compileRule(secretAccess().rule);
+const CHANGES_OF_PERMISSIONS = [permissionChanges(), extensions()].map(({ rule }) => compileRule(rule));
+const changesWorkload = compileRule(workloads().rule);
 
-export function isKnownNoise(request: RequestAttributes): boolean {
-  return isOneOf(KNOWN_NOISE, request);
-}
-
-/** Whether a request is about secrets, tokens, rights, the API itself, or access to containers. */
+/** Whether a request is about secrets, tokens, permissions, the API itself, or access to containers. */
 export function isSensitive(request: RequestAttributes): boolean {
   return isOneOf(SENSITIVE, request) || SENSITIVE_NAME.test(resourceText(request));
 }
@@ -58,14 +67,60 @@ export function isSuspicious({ status, impersonatedUser }: RecordedEvent): boole
   return status === 401 || status === 403 || impersonatedUser !== undefined;
 }
 
-/** Whether an investigation asks for a kind of request, whoever sends it. See `isSuspicious` for single events. */
-export function isEvidence(request: RequestAttributes, requester: Requester): boolean {
-  if (!request.isResourceRequest) return false;
-  if (requester === 'person') return true;
-  if (isKnownNoise(request)) return false;
-  return (
-    requester === 'unauthenticated' || isSensitive(request) || (isDeletion(request) && !isShortLived(request))
-  );
+/**
+ * The value of a request to an investigation.
+ * - `evidence`: a policy that drops it has a loss.
+ * - `noise`: machines repeat it all day, and `--suggest` offers a rule against it.
+ * - `routine`: neither. To drop it is no loss, but too risky to suggest.
+ */
+export type Significance = 'evidence' | 'routine' | 'noise';
+
+/** Classifies a kind of request. See `isSuspicious` for single events. */
+export function significanceOf(
+  request: RequestAttributes,
+  requester: Requester,
+  isDryRun = false,
+): Significance {
+  if (request.isResourceRequest && requester === 'person') return 'evidence';
+  if (isOneOf(KNOWN_NOISE, request)) return 'noise';
+  if (!request.isResourceRequest) return isScrape(request, requester) ? 'noise' : 'routine';
+  if (requester === 'unauthenticated' || isSensitive(request)) return 'evidence';
+  if (isRead(request) || isOneOf(REPEATED_WRITES, request)) return 'noise';
+  return !isDryRun && isChange(request) && isChangeOfInterest(request, requester) ? 'evidence' : 'routine';
+}
+
+export function isEvidence(request: RequestAttributes, requester: Requester, isDryRun = false): boolean {
+  return significanceOf(request, requester, isDryRun) === 'evidence';
+}
+
+/** Whether an investigation asks for the bodies of a request, too. A log should hold no credentials. */
+export function isBodyEvidence(request: RequestAttributes, requester: Requester, isDryRun = false): boolean {
+  if (isDryRun || !request.isResourceRequest || isAboutCredentials(request)) return false;
+  if (requester === 'person' || isOneOf(CHANGES_OF_PERMISSIONS, request)) return true;
+  // Only the body has the image and the privileges of a workload.
+  return changesWorkload(request) && !isDeletion(request) && !isPartOfKubernetes(request, requester);
+}
+
+function isChangeOfInterest(request: RequestAttributes, requester: Requester): boolean {
+  if (isAboutLeases(request)) return false;
+  // Events expire automatically. Only the deletion of a namespace removes them earlier, or somebody who covers tracks.
+  if (isDeletion(request) && !isAboutEvents(request)) return true;
+  // The controllers of Kubernetes carry out what another request has asked for.
+  return !isPartOfKubernetes(request, requester);
+}
+
+function isPartOfKubernetes({ user }: RequestAttributes, requester: Requester): boolean {
+  if (user === null || user.startsWith('system:bootstrap:')) return false;
+  return requester === 'control-plane' || isBuiltInController(user);
+}
+
+function isScrape({ verb, path }: RequestAttributes, requester: Requester): boolean {
+  return verb === 'get' && path === '/metrics' && requester !== 'unauthenticated';
+}
+
+/** Whether a request changes objects, unless it is a dry run. */
+export function isChange(request: RequestAttributes): boolean {
+  return request.isResourceRequest && !isRead(request) && !isReview(request);
 }
 
 /** Whether a request can change nothing. */

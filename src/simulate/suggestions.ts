@@ -6,7 +6,7 @@ import type { KubernetesVersion } from '../policy/kubernetes-version.ts';
 import type { AuditPolicy, PolicyRule } from '../policy/types.ts';
 import { count } from '../text/format.ts';
 import { nameOf, OTHER, requestOf, sumOf } from './activities.ts';
-import { isEvidence, isKnownNoise, isOneOf, isRead, matcherFor, SHORT_LIVED } from './evidence.ts';
+import { isChange, isSensitive, significanceOf } from './evidence.ts';
 import { type Group, groupOf } from './groups.ts';
 import type { Activity, PolicyResult, RuleResult } from './result.ts';
 
@@ -18,12 +18,13 @@ export interface Suggestion {
   recordedBy: number;
 }
 
-const REPEATED_WRITES = [
-  matcherFor(SHORT_LIVED, ['create', 'update', 'patch']),
-  matcherFor([{ group: '*', resources: ['*/status'] }], ['update', 'patch']),
-];
 /** A rule cannot tell refused requests from others. A robot that is refused more often is of interest. */
 const MAX_REFUSED_SHARE = 0.05;
+
+const CHANGES = {
+  evidence: 'it changes objects, so an investigation asks for it',
+  routine: 'it is routine, but it changes objects',
+};
 
 /** Returns a function that says why an activity is kept; undefined if machines repeat it and no investigation asks for it. */
 function reasonsIn(activities: readonly Activity[]): (activity: Activity) => string | undefined {
@@ -44,12 +45,12 @@ function reasonsIn(activities: readonly Activity[]): (activity: Activity) => str
     if (request.user === null) return 'these are failed logins';
     if (evidence > seen.events * MAX_REFUSED_SHARE)
       return `${count(evidence, 'request was', 'requests were')} refused`;
-    if (isKnownNoise(request)) return undefined;
-    if (requester === 'unauthenticated' || isEvidence(request, requester))
+    const significance = significanceOf(request, requester);
+    if (significance === 'noise') return undefined;
+    if (significance === 'evidence' && (!isChange(request) || isSensitive(request)))
       return 'an investigation asks for it';
-    if (!request.isResourceRequest)
-      return resource === '/metrics' && request.verb === 'get' ? undefined : 'it shows who explores the API';
-    return isRead(request) || isOneOf(REPEATED_WRITES, request) ? undefined : 'it changes objects';
+    if (!isChange(request)) return 'it shows who explores the API';
+    return significance === 'evidence' ? CHANGES.evidence : CHANGES.routine;
   };
   return reasonOf;
 }
@@ -200,6 +201,12 @@ export function trialPolicy(policy: AuditPolicy, suggestions: readonly Suggestio
   );
 }
 
+export interface TriedSuggestion {
+  suggestion: Suggestion;
+  /** The output of its rule in `trialPolicy`. */
+  saved: RuleResult;
+}
+
 /**
  * Keeps the suggestions that take only their own activities, each with the rule that tells what it saves.
  * @param suggestions in the order of the rules that they relieve
@@ -207,7 +214,7 @@ export function trialPolicy(policy: AuditPolicy, suggestions: readonly Suggestio
 export function triedSuggestions(
   suggestions: readonly Suggestion[],
   { rules, activities }: PolicyResult,
-): { suggestion: Suggestion; saved: RuleResult }[] {
+): TriedSuggestion[] {
   return suggestions.flatMap((suggestion, index) => {
     const place = suggestion.recordedBy + index;
     const saved = rules.find(({ rule }) => rule === place);

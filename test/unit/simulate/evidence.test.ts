@@ -7,6 +7,8 @@ const machine = (name: string) => ({
 });
 const node = { username: 'system:node:a', groups: ['system:nodes', 'system:authenticated'] };
 const scheduler = { username: 'system:kube-scheduler', groups: ['system:authenticated'] };
+const inKubeSystem = (name: string) => ({ username: `system:serviceaccount:kube-system:${name}` });
+const DAEMON_SETS = '/apis/apps/v1/namespaces/kube-system/daemonsets';
 const DROP_ALL = policyOf({ level: 'None' });
 const api = (path: string) => `/api/v1/namespaces/a/${path}`;
 const refused = { responseStatus: { metadata: {}, code: 403 } };
@@ -37,6 +39,14 @@ test.each<[string, Json]>([
     'a proxy acts for a person',
     { user: machine('proxy'), requestURI: api('pods'), impersonatedUser: { username: 'jane' } },
   ],
+  ['a robot creates a DaemonSet', { user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS }],
+  ['a robot changes a service', { user: machine('bot'), verb: 'patch', requestURI: api('services/b') }],
+  ['a robot deletes an event', { user: machine('bot'), verb: 'delete', requestURI: api('events/b') }],
+  ['a node creates a pod', { user: node, verb: 'create', requestURI: api('pods') }],
+  [
+    'an add-on in kube-system creates a pod',
+    { user: inKubeSystem('ebs-csi-controller'), verb: 'create', requestURI: api('pods') },
+  ],
   ['a person lists pods', { requestURI: api('pods') }],
   ['a URL is refused', { requestURI: '/metrics', ...refused }],
 ])('evidence: %s', (_, fields) => {
@@ -46,7 +56,23 @@ test.each<[string, Json]>([
 
 test.each<[string, Json]>([
   ['a robot reads pods', { user: machine('bot'), requestURI: api('pods') }],
-  ['a robot deletes an event', { user: machine('bot'), verb: 'delete', requestURI: api('events/b') }],
+  [
+    'a controller of Kubernetes creates a pod',
+    { user: inKubeSystem('replicaset-controller'), verb: 'create', requestURI: api('pods') },
+  ],
+  [
+    'the namespace controller deletes events',
+    { user: inKubeSystem('namespace-controller'), verb: 'deletecollection', requestURI: api('events') },
+  ],
+  ['a robot reports a status', { user: machine('bot'), verb: 'patch', requestURI: api('pods/b/status') }],
+  [
+    'a robot checks the permissions of its caller',
+    {
+      user: machine('bot'),
+      verb: 'create',
+      requestURI: '/apis/authorization.k8s.io/v1/subjectaccessreviews',
+    },
+  ],
   [
     'a robot deletes a lease',
     {

@@ -1,0 +1,28 @@
+/**
+ * The ServiceAccounts of kube-controller-manager, as of Kubernetes 1.36 (`bootstrappolicy/controller_policy.go`). They are
+ * listed because add-ons in kube-system have such names, too.
+ */
+const CONTROLLERS = `
+  attachdetach-controller certificate-controller clusterrole-aggregation-controller cronjob-controller
+  daemon-set-controller deployment-controller device-taint-eviction-controller disruption-controller endpoint-controller
+  endpointslice-controller endpointslicemirroring-controller ephemeral-volume-controller expand-controller
+  generic-garbage-collector horizontal-pod-autoscaler job-controller kube-apiserver-serving-clustertrustbundle-publisher
+  legacy-service-account-token-cleaner namespace-controller node-controller persistent-volume-binder
+  pod-garbage-collector podcertificaterequestcleaner podgroup-protection-controller pv-protection-controller
+  pvc-protection-controller replicaset-controller replication-controller resource-claim-controller
+  resourcepoolstatusrequest-controller resourcequota-controller root-ca-cert-publisher route-controller
+  selinux-warning-controller service-account-controller service-cidrs-controller service-controller
+  statefulset-controller storage-version-garbage-collector storage-version-migrator-controller
+  ttl-after-finished-controller ttl-controller validatingadmissionpolicy-status-controller
+  volumeattributesclass-protection-controller`;
+
+const ACCOUNTS = new Set(
+  CONTROLLERS.trim()
+    .split(/\s+/)
+    .map((name) => `system:serviceaccount:kube-system:${name}`),
+);
+
+/** Whether a user is the ServiceAccount of a controller that is part of Kubernetes. */
+export function isBuiltInController(user: string): boolean {
+  return ACCOUNTS.has(user);
+}
