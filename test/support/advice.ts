@@ -5,10 +5,12 @@ import { requestChanges } from '../../src/analysis/diff/changes.ts';
 import { editText } from '../../src/analysis/edit/edit-text.ts';
 import { type Finding, lintPolicy, type LintOptions } from '../../src/analysis/lint/lint.ts';
 import { LOSSES } from '../../src/analysis/lint/losses.ts';
+import { matchable } from '../../src/analysis/lint/matchable.ts';
 import { LINT_RULES } from '../../src/analysis/lint/registry.ts';
 import type { Profile } from '../../src/analysis/lint/rule.ts';
 import { describeRequest } from '../../src/analysis/request-space/describe.ts';
 import type { RequestPattern } from '../../src/analysis/request-space/request-condition.ts';
+import type { Witness } from '../../src/analysis/request-space/space.ts';
 import { checkInput } from '../../src/cli/input/policies.ts';
 import { withChanges } from '../../src/policy/change.ts';
 import { readPolicyFile, readPolicySpec } from '../../src/policy/content.ts';
@@ -101,6 +103,7 @@ export const generatedSample: fc.Arbitrary<Sample> = fc
   }));
 
 const STREAMS = { resources: [{ resources: ['pods/exec', 'pods/attach', 'pods/portforward'] }] };
+const STRANGERS = [null, 'system:anonymous'];
 const RBAC = { resources: [{ group: 'rbac.authorization.k8s.io' }] };
 const CREDENTIALS = {
   resources: [
@@ -118,7 +121,10 @@ const ABOUT: Record<string, (own: RequestPattern) => RequestPattern[]> = {
   AP021: (own) => [{ ...own, ...CREDENTIALS }],
   AP025: (own) => [{ ...own, ...STREAMS, verbs: [] }],
   AP027: (own) => [{ ...own, verbs: WRITES, ...RBAC }],
-  AP034: (own) => [{ ...own, verbs: READS }],
+  AP034: (own) => [
+    { ...own, verbs: READS },
+    { ...own, nonResourceURLs: ['*'] },
+  ],
   AP039: (own) => [
     { ...own, resources: [{ group: '*', resources: ['*/scale', '*/resize', '*/ephemeralcontainers'] }] },
   ],
@@ -168,19 +174,30 @@ export function faultsOf(
   // The only rule of a policy may match nothing, and `--fix` keeps it.
   if (after.rules?.length === 0) return [];
   const now = lint(after, { ...options, isQuick: true });
-  // A finding about all events needs events, which a gap may have prevented.
-  const isNew = (one: Finding) =>
-    !findings.some((old) => old.id === one.id) && !(OF_GAPS.includes(id) && OF_EVERY_EVENT.includes(one.id));
-  const added = now.filter(
-    (one) => isNew(one) && (!REVIVING.test(id) || one.id === 'AP021' || one.id < 'AP008'),
-  );
-  const recordOf = (one: AuditPolicy) => {
-    const { level, omitStages } = evaluate(one, witness!.request);
+  const recordOf = (one: AuditPolicy, { request }: Witness) => {
+    const { level, omitStages } = evaluate(one, request);
     return JSON.stringify([level, omitStages]);
   };
+  const isUnchanged = (example: Witness) => recordOf(policy, example) === recordOf(after, example);
+  const isRevealed = (one: Finding): boolean => {
+    // A finding about all events needs events, which a gap may have prevented.
+    if (OF_EVERY_EVENT.includes(one.id)) return OF_GAPS.includes(id);
+    if (one.witness && OF_GAPS.includes(one.id))
+      return isUnchanged(one.witness) || evaluate(policy, one.witness.request).level === 'None';
+    // The mistakes of a rule that nothing reached before.
+    const own = JSON.stringify(after.rules?.[one.ruleIndex ?? -1]);
+    return (
+      REVIVING.test(one.id) && one.id !== 'AP011' && policy.rules!.some((old) => JSON.stringify(old) === own)
+    );
+  };
+  const added = now
+    .filter((one) => !findings.some((old) => old.id === one.id))
+    .filter((one) => (REVIVING.test(id) ? one.id === 'AP021' || one.id < 'AP008' : !isRevealed(one)));
+  // Two rules may drop the same request, and each has its finding.
+  const isLeft = witness && isUnchanged(witness) && !findings.some((one) => one.id === id && one !== finding);
   return [
     ...added.map((one) => `leads to ${one.id}: ${one.message}`),
-    ...(witness && recordOf(policy) === recordOf(after) ? ['its example is recorded as before'] : []),
+    ...(isLeft ? ['its example is recorded as before'] : []),
     ...(wordiness(after) > wordiness(policy) && REVIVING.test(id)
       ? ['repeats a word, or lists all verbs']
       : []),
@@ -234,7 +251,7 @@ function strayChanges(
   const isOfStrangers = /failed logins|anonymous/.test(message);
   const stray = changesOf(without(before, about), without(after, about)).filter(
     ({ request, before: old, after: now }) =>
-      !(isOfStrangers && [null, 'system:anonymous'].includes(request.user)) &&
+      !(isOfStrangers && STRANGERS.includes(request.user)) &&
       !(OF_EVERY_EVENT.includes(id) && old.ruleLevel === now.ruleLevel),
   );
   const isCredential = compileRule({ level: '', ...CREDENTIALS });
@@ -250,11 +267,16 @@ function strayChanges(
   ];
 }
 
-/** The response to a failed login is always the same, so its body is no loss. */
+/** Leaves out requests that the API does not have. Those without a login are refused, so their bodies are no loss. */
 function changesOf(before: AuditPolicy, after: AuditPolicy) {
-  return requestChanges(before, after).changes.filter(
-    ({ request, before: old, after: now }) =>
-      request.user !== null || old.level !== 'RequestResponse' || now.level !== 'Metadata',
+  const possible = (policy: AuditPolicy) => ({
+    ...policy,
+    rules: (policy.rules ?? []).flatMap((one) => matchable(one) ?? []),
+  });
+  return requestChanges(possible(before), possible(after)).changes.filter(
+    ({ request, kind }) =>
+      (kind !== 'less' || !STRANGERS.includes(request.user)) &&
+      !(request.verb === 'deletecollection' && request.name !== ''),
   );
 }
 

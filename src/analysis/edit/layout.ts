@@ -114,7 +114,10 @@ export function isFirstInLine(text: string, offset: number): boolean {
 export function linesOf(text: string, { start, end }: Span): Span {
   const { length: column } = indentAt(text, start);
   const lines = { start: lineStart(text, start), end: lineEnd(text, end) };
-  const commentColumn = (from: number): number => text.slice(from, lineEnd(text, from)).search(/(?<=^\s*)#/);
+  const commentColumn = (from: number): number => {
+    const line = text.slice(from, lineEnd(text, from));
+    return line.trimStart().startsWith('#') ? line.indexOf('#') : -1;
+  };
   while (lines.start > 0) {
     const above = lineStart(text, lines.start - 1);
     if (commentColumn(above) < 0 || commentColumn(above) > column) break;

@@ -7,7 +7,7 @@ import { type RequestKind, stagesOf } from '../recorded-stages.ts';
 import type { Answer, Bounds } from '../request-space/solver.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import { type Reach, RequestSpace, type Witness } from '../request-space/space.ts';
-import { CLUSTER_WIDE, matchable, needsNamespace } from './matchable.ts';
+import { CLUSTER_WIDE, matchable, NAMELESS_VERBS, needsNamespace } from './matchable.ts';
 import type { LintContext, PolicyFacts } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
@@ -27,9 +27,12 @@ export function witnessOf(
   return typeof witness === 'object' && isServed(witness) ? witness : undefined;
 }
 
-/** The search invents a name if earlier rules take all resources of a group. */
+/** The search invents a resource if earlier rules take all of a group, and gives a name to a request that has none. */
 function isServed({ request }: Witness): boolean {
-  return !request.isResourceRequest || knownNames(request.apiGroup)?.has(wholeName(request)) !== false;
+  const { isResourceRequest, apiGroup, verb, subresource, name } = request;
+  if (!isResourceRequest) return true;
+  if (NAMELESS_VERBS.includes(verb) && subresource === '' && name !== '') return false;
+  return knownNames(apiGroup)?.has(wholeName(request)) !== false;
 }
 
 /** Finds a request of the pattern that the rule decides, and whose bodies can be recorded. */
@@ -56,7 +59,7 @@ export function reachOf({ space, rules }: PolicyFacts, index: number): Reach & {
   const loggedIn = space.reach(index, 'loggedIn');
   if (loggedIn.state !== 'unreachable') return reach;
   const conditions = ({ verbs, resources, namespaces }: Partial<PolicyRule> = {}) => [
-    verbs,
+    verbs === undefined,
     resources,
     namespaces,
   ];

@@ -1,14 +1,20 @@
 import type { Change } from '../../policy/change.ts';
-import { levelRank } from '../../policy/types.ts';
+import { levelRank, type PolicyRule } from '../../policy/types.ts';
+import { internalTraffic } from '../presets/parts.ts';
 import { ANONYMOUS } from '../request-space/accounts.ts';
 import { narrowed } from '../request-space/narrow.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { Witness } from '../request-space/space.ts';
-import { hasTooManyRules, reachOf, witnessOf } from './decisions.ts';
+import { hasTooManyRules, reachOf, witnessOf, witnessWithBody } from './decisions.ts';
 import { ruleBefore } from './fix.ts';
 import type { LintContext, RawFinding } from './rule.ts';
+import { recordsBodies } from './sensitive.ts';
 
-const OF_ANONYMOUS: RequestPattern = { users: [ANONYMOUS] };
+/** Policies drop these on purpose, whatever their other rules name. */
+const NOISE: readonly RequestPattern[] = [
+  { users: [ANONYMOUS] },
+  ...internalTraffic().map(({ rule }) => rule),
+];
 
 /** Requests that a rule would match, but for a verb or a subresource that it lacks. */
 export interface Forgotten {
@@ -34,7 +40,7 @@ export function forgottenBy(
   if (hasTooManyRules(context) || reachOf(context, rule).state !== 'reachable') return undefined;
   const pattern = narrowed({ ...one, ...instead }, {});
   if (pattern === undefined) return undefined;
-  const [wanted, ignored] = [{ ...pattern, hasUser: true }, [OF_ANONYMOUS, ...except]];
+  const [wanted, ignored] = [{ ...pattern, hasUser: true }, [...NOISE, ...except]];
   const examples = [...context.rules.keys(), -1].flatMap(
     (other) => witnessOf(context, other, wanted, ignored) ?? [],
   );
@@ -66,4 +72,23 @@ export function extended(
     hint: `record ${name} at ${level} in a rule ${witness.rule < 0 ? 'at the end' : `before ${nameOf(witness.rule)}`}`,
     fix: { changes: ruleBefore(rules, witness.rule, rule) },
   };
+}
+
+/**
+ * Inserts a rule before another one. It does not inherit the verbs of that one, since half of the verbs is the next mistake, unless a
+ * later rule names some of these requests or records their bodies.
+ */
+export function recordBefore(context: LintContext, index: number, wanted: PolicyRule): Change[] {
+  const { rules } = context;
+  const one = rules[index];
+  if (one === undefined) return ruleBefore(rules, index, wanted);
+  const pattern = narrowed({ ...one, verbs: [] }, wanted) ?? {};
+  const isOverruled = rules.some(
+    ({ level, resources }, later) =>
+      later > index &&
+      (resources?.length
+        ? witnessOf(context, later, pattern)
+        : recordsBodies(level) && witnessWithBody(context, later, pattern)),
+  );
+  return ruleBefore(isOverruled ? rules : rules.with(index, { ...one, verbs: [] }), index, wanted);
 }

@@ -26,19 +26,24 @@ export function recordFailedLogins(
   own: number,
 ): { hint: string; changes: Change[] } {
   const matching = [...rules.entries()].filter(([, rule]) => compileRule(rule)(FAILED_LOGIN));
-  const recording = matching.findIndex(([, { level }]) => level !== 'None');
+  const hasUsers = (index: number) => space.decidedBy(index, { userGroups: [AUTHENTICATED] }) !== undefined;
+  // A rule that only requests without a login reach can record them itself.
+  const recording = matching.findIndex(([index, { level }]) => level !== 'None' || !hasUsers(index));
+  const raised = matching.flatMap(([index, { level }], i) =>
+    i === recording && level === 'None' ? [index] : [],
+  );
   const dropping = recording < 0 ? matching : matching.slice(0, recording);
   const rest = [
-    ...(space.decidedBy(-1, { userGroups: [AUTHENTICATED] }) === undefined
-      ? []
-      : [{ level: 'None', userGroups: [AUTHENTICATED] }]),
+    ...(hasUsers(-1) ? [{ level: 'None', userGroups: [AUTHENTICATED] }] : []),
     { level: 'Metadata' },
   ];
   const added = recording < 0 ? rest : [];
+  const named = (index: number) => (index === own ? 'this rule' : nameOf(index));
   const probe = ask(PROBE);
-  const losesProbes = probe.rule < 0 || dropping.some(([index]) => index === probe.rule);
+  const losesProbes = probe.rule < 0 || [...dropping.map(([index]) => index), ...raised].includes(probe.rule);
   const steps = [
-    ...dropping.map(([index]) => `add ${LIMIT} to ${index === own ? 'this rule' : nameOf(index)}`),
+    ...dropping.map(([index]) => `add ${LIMIT} to ${named(index)}`),
+    ...raised.map((index) => `write level: Metadata in ${named(index)}`),
     ...(added.length === 2 ? [`end with a rule at level None for ${LIMIT}, and "- level: Metadata"`] : []),
     ...(added.length === 1 ? ['end with "- level: Metadata"'] : []),
   ];
@@ -46,6 +51,7 @@ export function recordFailedLogins(
     hint: `${steps.join(', and ')}${losesProbes ? '. Keep dropping health checks by their nonResourceURLs' : ''}`,
     changes: [
       ...dropping.map(([index]) => replaceAt(['rules', index, 'userGroups'], [AUTHENTICATED])),
+      ...raised.map((index) => replaceAt(['rules', index, 'level'], 'Metadata')),
       ...added.map((rule, i) => insertAt(['rules', rules.length + i], rule)),
       ...(losesProbes ? ruleBefore(rules, probe.rule, health().rule) : []),
     ],
@@ -72,10 +78,10 @@ export function recordAnonymous({ rules }: LintContext, index: number): { hint: 
     };
   }
   return {
-    hint: `drop only their health checks: add nonResourceURLs: [${nonResourceURLs.join(', ')}]${one.verbs?.length ? ' instead of verbs' : ''}`,
+    hint: `drop only their health checks: add nonResourceURLs: [${nonResourceURLs.join(', ')}]${one.verbs?.length ? ', and keep only the verb get' : ''}`,
     changes: [
       replaceAt(['rules', index, 'nonResourceURLs'], nonResourceURLs),
-      ...(one.verbs?.length ? [replaceAt(['rules', index, 'verbs'])] : []),
+      ...(one.verbs?.length ? [replaceAt(['rules', index, 'verbs'], ['get'])] : []),
     ],
   };
 }

@@ -107,7 +107,11 @@ export function halfOfStreams(context: LintContext): Half | undefined {
     const own = narrowed({ resources }, all)?.resources ?? [];
     const forgotten = forgottenBy(context, rule, { resources: own, verbs: [lost] }, WITHOUT_KUBECTL);
     if (forgotten === undefined || forgotten.examples.some((example) => example.level !== 'None')) continue;
-    const [witness] = isAllowList ? forgotten.examples : laterExamples(forgotten);
+    // An earlier rule that names resources drops them on purpose.
+    const isByAccident = (example: Witness) => isAllowList && !context.rules[example.rule]?.resources?.length;
+    const witness = forgotten.examples.find(
+      (one) => isByAccident(one) || laterExamples(forgotten).includes(one),
+    );
     if (witness !== undefined) return { ...forgotten, taken, lost, streams, witness };
   }
   return undefined;

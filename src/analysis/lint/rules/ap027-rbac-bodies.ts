@@ -1,6 +1,7 @@
+import { replaceAt } from '../../../policy/change.ts';
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
 import { witnessOf } from '../decisions.ts';
-import { ruleBefore } from '../fix.ts';
+import { recordBefore } from '../forgotten.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { RBAC_OBJECTS, rbacRule, requestsFor, WITHOUT_KUBECTL } from '../sensitive.ts';
 
@@ -32,14 +33,23 @@ rules:
     return context.rules.flatMap(({ level }, index) => {
       const witness = level === 'Metadata' ? witnessOf(context, index, GRANTS, WITHOUT_KUBECTL) : undefined;
       if (witness === undefined) return [];
+      const wanted = rbacRule(context.policy);
+      const isWhole = context.space.decidedBy(index, {}, [wanted]) === undefined;
       return [
         {
           at: ['rules', index, 'level'],
           message:
             'changes of RBAC are recorded without their content, so the log does not say what was granted',
-          hint: 'record writes of rbac.authorization.k8s.io at Request in a rule before this one',
+          hint: isWhole
+            ? 'write level: Request'
+            : 'record writes of rbac.authorization.k8s.io at Request in a rule before this one',
           witness,
-          fix: { changes: ruleBefore(context.rules, index, rbacRule(context.policy)), needsDecision: true },
+          fix: {
+            changes: isWhole
+              ? [replaceAt(['rules', index, 'level'], 'Request')]
+              : recordBefore(context, index, wanted),
+            needsDecision: true,
+          },
         },
       ];
     });

@@ -70,7 +70,7 @@ function findingOf({ nameOf }: LintContext, recorded: readonly [Noise, ...Noise[
     message: `noise is recorded: ${namesOf(kinds)}${others.join('')}`,
     hint: `drop it in ${dropping.length > 1 ? 'rules' : 'a rule'} at level None before ${first === rule ? 'this one' : nameOf(first)}`,
     commandHint: ', as the preset baseline does',
-    ...(kinds[0] && { witness: kinds[0].witness }),
+    witness: (recorded.find(({ witness }) => witness.rule === rule) ?? recorded[0]).witness,
     fix: {
       changes: dropping.map((one, i) => insertAt(['rules', first + i], one.rule, one.why)),
       needsDecision: true,

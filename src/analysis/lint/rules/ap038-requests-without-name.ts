@@ -33,7 +33,13 @@ export const rule: LintRule = {
       const { level, verbs = [], resources = [] } = one;
       // A copy for reads, as AP034 advises it, is meant to match no more than its original.
       const isCopy =
-        verbs.every((verb) => READS.includes(verb)) && rules[index + 1]?.level === 'RequestResponse';
+        verbs.every((verb) => READS.includes(verb)) &&
+        rules.some(
+          (later, i) =>
+            i > index &&
+            later.level === 'RequestResponse' &&
+            later.resources?.some((entry) => entry.resourceNames?.length),
+        );
       const nameless = verbs.filter(
         (verb) => NAMELESS_VERBS.includes(verb) || (RARELY.includes(verb) && level !== 'None' && !isCopy),
       );

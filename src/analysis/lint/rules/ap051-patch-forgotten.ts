@@ -2,10 +2,8 @@ import type { PolicyRule } from '../../../policy/types.ts';
 import { addTo } from '../fix.ts';
 import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
-import { CREDENTIAL_KINDS, recordsBodies } from '../sensitive.ts';
-
-/** A later rule that keeps their bodies out of the log is right. */
-const CREDENTIALS = CREDENTIAL_KINDS.map(({ resources }) => ({ resources: [...resources] }));
+import { recordsBodies } from '../sensitive.ts';
+import { kindsOf } from './ap021-credentials.ts';
 
 export const rule: LintRule = {
   id: 'AP051',
@@ -30,11 +28,13 @@ export const rule: LintRule = {
     context.rules.flatMap((one, index) => {
       const { verbs = [] } = one;
       if (!verbs.includes('update') || verbs.includes('patch') || isForApprovals(one)) return [];
+      // A later rule that keeps their bodies out of the log is right.
+      const credentials = kindsOf(context).map(({ resources }) => ({ resources: [...resources] }));
       const forgotten = forgottenBy(
         context,
         index,
         { verbs: ['patch'] },
-        recordsBodies(one.level) ? CREDENTIALS : [],
+        recordsBodies(one.level) ? credentials : [],
       );
       const witness = forgotten && laterExamples(forgotten).find(({ level }) => isLess(level, one.level));
       if (forgotten === undefined || witness === undefined) return [];
