@@ -1,4 +1,4 @@
-# Optional: only the operator and the garbage collector may write ConfigMaps with audit policies. Tenants with rights on ConfigMaps cannot
+# Optional: only the operator and the garbage collector may write ConfigMaps with audit policies. Tenants with permissions on ConfigMaps cannot
 # change them, but cluster administrators (system:masters) can. Adapt the operator's namespace and ServiceAccount. Where KCM 1.10 or newer
 # writes these ConfigMaps, add its account.
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,4 +1,4 @@
-# Rights that `kubectl audit-policy verify --child-kubeconfig` needs in the cluster itself. Bind both roles to the account of that kubeconfig.
+# Permissions that `kubectl audit-policy verify --child-kubeconfig` needs in the cluster itself. Bind both roles to the account of that kubeconfig.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-# Rights that `kubectl audit-policy verify` needs in the management cluster. Put in your namespace and clusters, and bind the Role to a person.
+# Permissions that `kubectl audit-policy verify` needs in the management cluster. Put in your namespace and clusters, and bind the Role to a person.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,7 +1,7 @@
 /** Characters that chats, web pages and word processors put in the place of others, and how to write them. */
 const COPIED: readonly (readonly [name: string, pattern: RegExp, written: string])[] = [
   ['the typographic quote', /[[\p{Quotation_Mark}´′″]--["']]/v, '"'],
-  ['the blank', /[[\p{White_Space}\u2800\u3164]--[\t\n\r ]]/v, ' '],
+  ['the space', /[[\p{White_Space}\u2800\u3164]--[\t\n\r ]]/v, ' '],
   ['the invisible character', /[[\p{Cc}\p{Cf}]--[\t\n\r\u{e0000}-\u{e007f}]]/v, ''],
   ['the dash', /[\p{Dash}--\-]/v, '-'],
   ['the bullet', /[•‣◦●▪]/, '-'],
@@ -20,8 +20,8 @@ export function codeOf(character: string): string {
 
 /** Returns `the typographic quote “ (U+201C)`. Blanks and invisible characters have only their code. */
 export function characterText(character: string): string {
-  if (character === ' ') return 'the blank';
-  if (/\s/.test(character)) return `the blank ${codeOf(character)}`;
+  if (character === ' ') return 'the space';
+  if (/\s/.test(character)) return `the space ${codeOf(character)}`;
   if (/[A-Z]/.test(character)) return `the capital letter ${character}`;
   const [name = 'the character'] = COPIED.find(([, pattern]) => pattern.test(character)) ?? [];
   if (name.endsWith('invisible character')) return `${name} ${codeOf(character)}`;
@@ -48,7 +48,7 @@ export function copiedAdvice(text: string): string | undefined {
   const written = ordinary(character);
   const what = characterText(character);
   if (written === '') return `remove ${what}`;
-  return `write ${written === ' ' ? 'an ordinary blank' : written} instead of ${what}`;
+  return `write ${written === ' ' ? 'an ordinary space' : written} instead of ${what}`;
 }
 
 /** Replaces such characters, and removes typographic quotes. */

@@ -44,7 +44,7 @@ export class Stage {
     }
   }
 
-  /** Installs the CRDs of a fleet without KCM, the operator's rights and the fleet's namespace. Returns the names of the CRDs. */
+  /** Installs the CRDs of a fleet without KCM, the operator's permissions and the fleet's namespace. Returns the names of the CRDs. */
   async install(log: (line: string) => void): Promise<string[]> {
     const names = await installCrdFiles(this.api, await crdFiles(log));
     await installRbac(this.api);
@@ -65,7 +65,7 @@ export class Stage {
     });
   }
 
-  /** Starts the program with the rights of config/rbac. It ends with this process. */
+  /** Starts the program with the permissions of config/rbac. It ends with this process. */
   async startOperator(): Promise<void> {
     const { dir } = this.controlPlane;
     const kubeconfig = await operatorKubeconfig(this.api, join(dir, 'operator.kubeconfig'));

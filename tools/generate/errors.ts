@@ -30,7 +30,7 @@ export function errorsPage(): string {
         [
           code('Forbidden'),
           '403',
-          'The reason is `Forbidden`, with the message of the API server about a right, a quota, or a namespace that is being deleted. The operator tries again every 5 minutes.',
+          'The reason is `Forbidden`, with the message of the API server about a permission, a quota, or a namespace that is being deleted. The operator tries again every 5 minutes.',
         ],
         [
           code('Invalid') + ', ' + code('BadRequest') + ', ' + code('TooLarge'),

@@ -44,7 +44,7 @@ rules:
   - apiGroups: [helm.toolkit.fluxcd.io]
     resources: [helmreleases]
     verbs: [list]
-  # To check the rights of the operator's ServiceAccount.
+  # To check the permissions of the operator's ServiceAccount.
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]

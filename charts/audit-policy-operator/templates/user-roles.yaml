@@ -1,5 +1,5 @@
 {{- if .Values.rbac.create }}
-# Rights of people. Aggregation adds them to the roles that people have already: those of k0rdent, and view, edit and admin of Kubernetes.
+# Permissions of people. Aggregation adds them to the roles that people have already: those of k0rdent, and view, edit and admin of Kubernetes.
 # The author of a policy decides what clusters record, so only administrators of a namespace may write one.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -114,7 +114,9 @@ export function compareDetections(
 ): CoverageChange[] {
   const words = wordsOf([before, after]);
   const pair = new PolicyPair(before, after);
-  const [judgedBefore, judgedAfter] = [before, after].map((policy) => detectionCoverage(policy, detections));
+  const [coveredBefore, coveredAfter] = [before, after].map((policy) =>
+    detectionCoverage(policy, detections),
+  );
   const [decideBefore, decideAfter] = [compilePolicy(before), compilePolicy(after)];
   return detections.map((detection, i) => {
     const [isSeenBefore, isSeenAfter] = [coveringRules(before, detection), coveringRules(after, detection)];
@@ -133,8 +135,8 @@ export function compareDetections(
     };
     return {
       detection,
-      before: judgedBefore?.[i]?.coverage ?? 'undecided',
-      after: judgedAfter?.[i]?.coverage ?? 'undecided',
+      before: coveredBefore?.[i]?.coverage ?? 'undecided',
+      after: coveredAfter?.[i]?.coverage ?? 'undecided',
       lost: readable(
         find(
           (one, other, isUnauthenticated) =>

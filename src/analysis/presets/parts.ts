@@ -178,7 +178,7 @@ export function permissionChanges(level: 'Request' | 'RequestResponse' = 'Reques
   };
 }
 
-/** Changes of the objects that rights are given to, or in. */
+/** Changes of the objects that permissions are given to, or in. */
 export function identityChanges(): CommentedRule {
   return {
     why: 'Changes of namespaces and service accounts, with their content.',

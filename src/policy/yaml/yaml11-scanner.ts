@@ -148,7 +148,7 @@ export class Scanner {
 
   #comment(): void {
     if (this.#text[this.#at] !== '#') return;
-    if (!this.#isWhite(-1)) this.#findings.warn('write a blank before the #', this.#at);
+    if (!this.#isWhite(-1)) this.#findings.warn('write a space before the #', this.#at);
     this.#match(LINE);
   }
 
@@ -318,7 +318,7 @@ export class Scanner {
     const text = this.#match(pattern);
     if (text === '') throw this.#error(`a text that begins with ${this.#text.charAt(start)} needs quotes`);
     if (type === 'tag' && this.#isFlow && /^!(?!<).*[,[\]]/.test(text))
-      this.#findings.warn('write a blank after the tag', start);
+      this.#findings.warn('write a space after the tag', start);
     this.#queue.push({ type, start, text });
   }
 

@@ -181,7 +181,7 @@ function mistakeIn(group: string, written: string, version: KubernetesVersion): 
   return { hint: 'kubectl api-resources lists the names and their groups' };
 }
 
-/** Rights to ask a kubelet. With kube-apiserver between, such a request is for `nodes/proxy`. */
+/** Permissions to ask a kubelet. With kube-apiserver between, such a request is for `nodes/proxy`. */
 const KUBELET = /^(?:checkpoint|configz|healthz|metrics|pods|spec|stats)$/;
 
 function wrongSubresource({ resource, subresource, group }: NamedResource): Mistake {

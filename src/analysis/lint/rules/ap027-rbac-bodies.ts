@@ -5,7 +5,7 @@ import { recordBefore } from '../forgotten.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { RBAC_OBJECTS, rbacRule, requestsFor, WITHOUT_KUBECTL } from '../sensitive.ts';
 
-/** Requests that can grant rights. A delete grants none. */
+/** Requests that can grant permissions. A delete grants none. */
 const GRANTS = {
   userGroups: [AUTHENTICATED],
   ...requestsFor(RBAC_OBJECTS, ['create', 'update', 'patch']),

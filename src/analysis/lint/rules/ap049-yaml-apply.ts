@@ -9,7 +9,7 @@ const FIXED_IN = { major: 1, minor: 37 };
 /** A server-side apply is a patch, even if it creates the object. */
 const CHANGES = requestsFor(RBAC_OBJECTS, ['patch']);
 const MESSAGE =
-  'up to Kubernetes 1.36 a server-side apply in YAML can grant rights and leave no line in the log';
+  'up to Kubernetes 1.36 a server-side apply in YAML can grant permissions and leave no line in the log';
 const HINTS = {
   policy: `omit ${STAGE} in each rule instead, except in one for writes of rbac.authorization.k8s.io`,
   rule: `remove ${STAGE} here, or put a rule that keeps it before this one, for writes of rbac.authorization.k8s.io`,
@@ -20,7 +20,7 @@ export const rule: LintRule = {
   severity: 'warning',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a server-side apply in YAML that grants rights unseen',
+    title: 'a server-side apply in YAML that grants permissions unseen',
     why: 'Up to Kubernetes 1.36 the API server cannot write the final event of a server-side apply whose body is YAML, at the levels Request and RequestResponse. Without the stage RequestReceived such a request can bind `cluster-admin` and leave no line. kubectl sends JSON, so its changes are recorded. This rule needs `--kubernetes-version`, because newer clusters are not affected.',
     fix: 'Keep RequestReceived in a rule of its own for writes of `rbac.authorization.k8s.io`. If the policy omits the stage, omit it in the other rules instead: a rule cannot bring it back. `kubectl audit-policy docs operations` has an alert that covers all other kinds, too.',
     bad: `omitStages: [RequestReceived]

@@ -10,7 +10,7 @@ import type { Input } from '../../input/files.ts';
 /** A test, and the policy's decision about each of its requests. */
 export interface RanTest {
   test: PolicyTestCase;
-  judgements: readonly ExpectationResult[];
+  results: readonly ExpectationResult[];
   /** The reasons why it fails; empty when it passes. */
   failures: readonly string[];
 }
@@ -45,10 +45,10 @@ function testText(file: RanFile, ran: RanTest): string {
 }
 
 /** Returns the request, the expectation, the decision, and the place of the test. */
-function failureLines({ source, policy }: RanFile, { test, judgements, failures }: RanTest): string[] {
+function failureLines({ source, policy }: RanFile, { test, results, failures }: RanTest): string[] {
   const place = `${source.name}:${test.line}`;
-  if (judgements.length === 0) return failures.map((failure) => `${place}: ${failure}`);
-  return judgements
+  if (results.length === 0) return failures.map((failure) => `${place}: ${failure}`);
+  return results
     .filter((one) => one.failures.length > 0)
     .flatMap((one) => [
       `${place}: ${printableLine(describeRequest(one.request))}`,
@@ -69,13 +69,13 @@ export function testsJson(files: readonly RanFile[]): object {
       name,
       policy: policy.source.name,
       problems: policy.problems,
-      tests: ran.map(({ test, judgements, failures }) => ({
+      tests: ran.map(({ test, results, failures }) => ({
         name: test.name,
         line: test.line,
         ok: failures.length === 0,
         failures,
         expected: test.expect,
-        found: judgements.map(({ request, explanation: { decision, stages } }) => ({
+        found: results.map(({ request, explanation: { decision, stages } }) => ({
           request,
           level: decision.level,
           rule: decision.rule < 0 ? null : decision.rule + 1,

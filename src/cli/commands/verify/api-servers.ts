@@ -5,7 +5,7 @@ import { isKubeError, KubeError } from '../../../kube/errors.ts';
 import { collectionPath } from '../../../kube/resources.ts';
 import type { KubeRequest, KubeResponse } from '../../../kube/transport.ts';
 import { systemClock } from '../../../runtime/clock.ts';
-import type { ApiServer } from './judge.ts';
+import type { ApiServer } from './verdict.ts';
 
 export interface Inspection {
   /** The source of the flags: `/flagz` of each API server, or its pod. */

@@ -13,7 +13,7 @@ import type { Fleet } from '../../fleet/read-fleet.ts';
 import { addressOf } from '../../fleet/session.ts';
 import { VERSION } from '../../io.ts';
 import { inspectApiServers, type Inspection } from './api-servers.ts';
-import { judgeApiServer, judgeCluster, type ApiServer, type Verdict } from './judge.ts';
+import { apiServerVerdict, clusterVerdict, type ApiServer, type Verdict } from './verdict.ts';
 
 /** The record of one check; the shape of `-o json`. Fields that are not known are null. */
 export interface Proof extends Verdict {
@@ -82,11 +82,11 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
       () => clock.now(),
       AbortSignal.timeout(TIMEOUT_SECONDS * 1000),
     );
-    const judged = apiServers.map(({ startedMs, ...server }) => ({
+    const evaluated = apiServers.map(({ startedMs, ...server }) => ({
       ...server,
-      ...judgeApiServer({ ...server, startedMs }, { hash: accepted.hash, writtenMs }),
+      ...apiServerVerdict({ ...server, startedMs }, { hash: accepted.hash, writtenMs }),
     }));
-    return { ...proof, method, live, apiServers: judged, ...judgeCluster(judged, live) };
+    return { ...proof, method, live, apiServers: evaluated, ...clusterVerdict(evaluated, live) };
   } catch (error) {
     return { ...proof, result: 'unknown', reason: reasonOf(error) };
   }

@@ -17,7 +17,7 @@ import {
 import { elsewhere, missingNames, orDash, Printer, selectClusters, type View } from '../../fleet/show.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';
-import type { Result } from './judge.ts';
+import type { Result } from './verdict.ts';
 import { prove, type Access, type Proof } from './prove.ts';
 
 interface Options extends ScopeOptions {
@@ -35,7 +35,7 @@ Examples:
 Asks every API server of a cluster which audit policy it runs. A policy is
 enforced when all of them name the file policy-<hash>.yaml, have a log path or a
 webhook, and have started after the hash was written. The kubeconfig of a
-cluster is read from Secret <cluster>-kubeconfig, with your rights.
+cluster is read from Secret <cluster>-kubeconfig, with your permissions.
 config/verify in the repository has the roles that you need.
 Exit code: 0 all are enforced, 1 one is not, or is unknown, a name was not
 found, or there is no cluster with a policy, 2 wrong usage, or the management

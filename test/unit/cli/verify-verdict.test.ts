@@ -1,9 +1,9 @@
 import {
-  judgeApiServer,
-  judgeCluster,
+  apiServerVerdict,
+  clusterVerdict,
   type ApiServer,
   type Verdict,
-} from '../../../src/cli/commands/verify/judge.ts';
+} from '../../../src/cli/commands/verify/verdict.ts';
 
 const DESIRED = { hash: 'da099788', writtenMs: 1000 };
 const RIGHT: ApiServer = {
@@ -43,13 +43,13 @@ test.each<[string, Partial<ApiServer>, Verdict['result'], string]>([
     'it started before the hash was written',
   ],
 ])('%s', (_, difference, result, reason) => {
-  const verdict = judgeApiServer({ ...RIGHT, ...difference }, DESIRED);
+  const verdict = apiServerVerdict({ ...RIGHT, ...difference }, DESIRED);
   expect(verdict.result).toBe(result);
   expect(verdict.reason.startsWith(reason)).toBe(true);
 });
 
 test('a hash that was never written gives the verdict unknown', () =>
-  expect(judgeApiServer(RIGHT, { ...DESIRED, writtenMs: Infinity }).result).toBe('unknown'));
+  expect(apiServerVerdict(RIGHT, { ...DESIRED, writtenMs: Infinity }).result).toBe('unknown'));
 
 const GOOD: Verdict = { result: 'enforced', reason: '' };
 const BAD: Verdict = { result: 'not enforced', reason: 'bad.' };
@@ -87,5 +87,5 @@ test.each<[string, Verdict[], number, Verdict]>([
     },
   ],
 ])('a cluster: %s', (_, apiServers, live, expected) =>
-  expect(judgeCluster(apiServers, live)).toEqual(expected),
+  expect(clusterVerdict(apiServers, live)).toEqual(expected),
 );

@@ -27,10 +27,10 @@ export interface Desired {
 }
 
 /**
- * Judges a cluster by its API servers; the worst one decides. Pure.
+ * Evaluates a cluster by its API servers; the worst one decides. Pure.
  * @param live the number of API servers that run
  */
-export function judgeCluster(apiServers: readonly Verdict[], live: number): Verdict {
+export function clusterVerdict(apiServers: readonly Verdict[], live: number): Verdict {
   const all = Math.max(live, apiServers.length);
   const worst = (result: Result): Verdict | undefined => {
     const found = apiServers.filter((each) => each.result === result);
@@ -49,10 +49,10 @@ export function judgeCluster(apiServers: readonly Verdict[], live: number): Verd
 }
 
 /**
- * Judges one API server. A policy file is read at the start only, so the name of the file and the time of the start identify its content.
+ * Evaluates one API server. A policy file is read at the start only, so the name of the file and the time of the start identify its content.
  * Pure.
  */
-export function judgeApiServer(server: ApiServer, { hash, writtenMs }: Desired): Verdict {
+export function apiServerVerdict(server: ApiServer, { hash, writtenMs }: Desired): Verdict {
   const { auditLogPath, auditPolicyFile, auditWebhookConfigFile, startedMs } = server;
   const not = (reason: string): Verdict => ({ result: 'not enforced', reason });
   const unknown = (reason: string): Verdict => ({ result: 'unknown', reason });
