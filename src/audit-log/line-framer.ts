@@ -1,5 +1,3 @@
-import { type Decoded, decodeText } from './json-text.ts';
-
 /** No API server writes longer events: etcd accepts objects of 1.5 MiB, and a list has a few thousand of them at most. */
 export const MAX_VALUE_BYTES = 128 * 1024 * 1024;
 
@@ -13,8 +11,7 @@ export interface LineSink {
   skippedLine(message: string): void;
 }
 
-/** Large enough to make the cost of passing a block to a thread irrelevant. */
-const BLOCK_BYTES = 2 * 1024 * 1024;
+const BLOCK_BYTES = 512 * 1024;
 
 /** Splits a stream into blocks of complete lines. Holds at most one block and one line in memory. */
 export class LineFramer {
@@ -81,27 +78,9 @@ export class LineFramer {
   #flush(): void {
     const bytes = Buffer.concat(this.#parts);
     const whole = this.#whole;
-    // The receiver may transfer the block's memory to another thread, so copy the rest.
-    this.#parts = [Buffer.from(bytes.subarray(whole))];
+    this.#parts = [bytes.subarray(whole)];
     this.#size -= whole;
     this.#whole = 0;
     if (whole > 0) this.#sink.lines(bytes.subarray(0, whole));
   }
-}
-
-const CARRIAGE_RETURN = 0x0d;
-
-/**
- * Decodes the lines of a block, one after the other; see `decodeText`.
- * @returns their number
- */
-export function eachLine(block: Buffer, onLine: (line: Decoded, index: number) => void): number {
-  let index = 0;
-  for (let start = 0; start < block.length; index++) {
-    const newline = block.indexOf(NEWLINE, start);
-    const end = newline < 0 ? block.length : newline;
-    onLine(decodeText(block, start, block[end - 1] === CARRIAGE_RETURN ? end - 1 : end), index);
-    start = end + 1;
-  }
-  return index;
 }

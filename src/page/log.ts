@@ -5,7 +5,7 @@ import type { Simulation } from '../simulate/result.ts';
 import { savedAgainst } from '../simulate/suggestion-text.ts';
 import { suggestRules, trialPolicy, withoutReceived } from '../simulate/suggestions.ts';
 import type { Versions } from './edits.ts';
-import { simulateFiles, UselessLog, type Writer } from './read-log.ts';
+import { LoadedLog, UselessLog, type Writer } from './read-log.ts';
 import { readPolicy } from './read-policy.ts';
 import { onceRow, ruleRows, suggestionList } from './suggestions.ts';
 
@@ -35,13 +35,14 @@ const OPTIONS = [
   [' (--api-servers)', ''],
 ] as const;
 
-/** Reads a log with the policy of the editor, and once more with the rules that it suggests. */
+/** Reads a log, and tells what the policy of the editor writes of it, and which rules would save. */
 export async function judgeLog(
   { files, before, after }: LogQuestion,
   tell: (answer: LogAnswer) => void,
 ): Promise<void> {
   const progress = (task: string) => (part: number) =>
     tell({ status: html`${task}: ${Math.floor(part * 100)} %`.toString() });
+  const log = new LoadedLog(files);
   try {
     const content = readPolicy(after);
     const mine = writerOf(YOURS, content);
@@ -51,7 +52,7 @@ export async function judgeLog(
       const policy = withoutReceived(writer.policy);
       return policy === undefined ? [] : [{ ...writer, policy }];
     });
-    const all = await simulateFiles(files, [...shown, ...(once ? [once] : [])], progress('Reading the log'));
+    const all = await log.simulate([...shown, ...(once ? [once] : [])], progress('Reading the log'));
     const simulation: Simulation = {
       log: all.log,
       policies: all.policies.slice(0, shown.length),
@@ -71,7 +72,7 @@ export async function judgeLog(
     const rows = saved === undefined ? [] : [onceRow(content, after, saved)];
     if (suggestions.length > 0) {
       const tried = { ...writer, policy: trialPolicy(policy, suggestions) };
-      const trial = await simulateFiles(files, [tried], progress('Trying rules that save'));
+      const trial = await log.simulate([tried], progress('Trying rules that save'));
       rows.push(...ruleRows(suggestions, trial, content, after));
     }
     tell({ status: '', suggestions: suggestionList(rows).toString() });

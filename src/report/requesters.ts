@@ -1,5 +1,6 @@
 import { actorOf, OTHER, sumOf } from '../simulate/activities.ts';
 import { type Group, groupOf } from '../simulate/groups.ts';
+import { limitActivities } from '../simulate/limits.ts';
 import type { Activity, PolicyResult, Requester, Simulation, Volume } from '../simulate/result.ts';
 import { bytesText, countText, numberText, shareText } from '../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
@@ -19,8 +20,9 @@ export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
  * that the search does not find looks like an alibi.
  */
 export function requesterList({ log, policies }: Simulation): Html {
-  const groups = Map.groupBy(log.activities, ({ requester }) => requester);
-  const named = log.activities.filter(({ who }) => who !== OTHER);
+  const { activities, otherActivities: rest } = limitActivities(log.activities);
+  const groups = Map.groupBy(activities, ({ requester }) => requester);
+  const named = activities.filter(({ who }) => who !== OTHER);
   const missing = log.recorded.events - sumOf(named.map(({ seen }) => seen)).events;
   const omits = omissionsOf(policies);
   return html`${Object.entries(REQUESTER_TITLES).map(([requester, title]) => {
@@ -34,6 +36,7 @@ export function requesterList({ log, policies }: Simulation): Html {
         ${accounts.map((one) => details(one, log.recorded, isOpen, omits))}`
     );
   })}
+  ${rest && html`<p class="note">and ${countText(rest.rows, 'more row')}, ${countText(rest.seen.events, 'event')}</p>`}
   ${missing > 0 && html`<p><b>The list is not complete:</b> it has no names for ${countText(missing, 'event')}. A name that is missing here proves nothing.</p>`}`;
 }
 
@@ -84,11 +87,7 @@ function omissionsOf(policies: readonly PolicyResult[]): (activity: Activity) =>
     .slice(0, MAX_POLICIES)
     .map(({ activities }) => new Map(activities.map((one) => [keyOf(one), one.written.events])));
   return (activity) => {
-    // A long list lacks the smallest activities.
-    const omitting = written.flatMap((events, index) => {
-      const count = events.get(keyOf(activity));
-      return count === undefined ? [`${names[index] ?? ''} (?)`] : count === 0 ? [names[index] ?? ''] : [];
-    });
+    const omitting = names.filter((_, index) => written[index]?.get(keyOf(activity)) === 0);
     return omitting.length > 0 ? `not recorded by ${omitting.join(', ')}` : '';
   };
 }

@@ -1,9 +1,9 @@
 import { copyString } from '../text/escape.ts';
+import { REQUEST, REQUEST_RESPONSE } from './outcome.ts';
+import type { Sums } from './recorded-event.ts';
+import type { Row } from './row.ts';
 
-/**
- * Sizes of bodies by kind of request. They are the basis for estimating bodies that were not recorded. Plain data, so
- * that threads can send it.
- */
+/** Sizes of bodies of one kind of request. They are the basis for estimating bodies that were not recorded. */
 export interface Moments {
   count: number;
   sum: number;
@@ -46,6 +46,17 @@ export function sampleOf(samples: Samples, kind: string): BodySample | undefined
     samples.set(copyString(kind), sample);
   }
   return sample;
+}
+
+/** Adds the bodies of one event of a row. */
+export function addBodies(samples: Samples, { kind, isEnd, level, isTruncated }: Row, sizes: Sums): void {
+  const sample = isEnd && level >= REQUEST && !isTruncated ? sampleOf(samples, kind) : undefined;
+  if (sample === undefined) return;
+  addMoment(sample.request, sizes.requestBody);
+  addMoment(sample.requestWithoutManagedFields, sizes.requestBody - sizes.managedInRequest);
+  if (level < REQUEST_RESPONSE) return;
+  addMoment(sample.response, sizes.responseBody);
+  addMoment(sample.responseWithoutManagedFields, sizes.responseBody - sizes.managedInResponse);
 }
 
 export function mergeSamples(into: Samples, from: Samples): void {

@@ -3,8 +3,8 @@ import { resourceText } from '../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../policy/evaluate.ts';
 import type { AuditPolicy, PolicyRule } from '../policy/types.ts';
 import { listText, ruleText } from '../text/format.ts';
-import { ANY_NODE, nameOf, OTHER, requestOf, type Activities } from './activities.ts';
-import type { RuleResult } from './result.ts';
+import { ANY_NODE, nameOf, OTHER, requestOf } from './activities.ts';
+import type { Activity, RuleResult } from './result.ts';
 
 const isNode = (user: string): boolean => user.startsWith('system:node:');
 
@@ -23,22 +23,21 @@ const MAX_NAMES = 3;
 export function explainDead(
   rules: readonly RuleResult[],
   policy: AuditPolicy,
-  index: number,
-  { byKey }: Activities,
+  activities: readonly Activity[],
 ): RuleResult[] {
   const dead = rules
     .filter(({ isDead, unknown }) => isDead && !unknown.some(({ reason }) => reason === 'unreachable'))
     .slice(0, MAX_EXPLAINED);
-  const entries = dead.length === 0 ? [] : [...byKey.values()];
+  const entries = dead.length === 0 ? [] : [...activities];
   // A merged name can be one that a rule asks for.
-  if (entries.length === 0 || entries.some(({ who, resource }) => [who, resource].includes(OTHER)))
+  if (entries.length === 0 || entries.some(({ who, resource }) => who === OTHER || resource.includes(OTHER)))
     return [...rules];
   const sent = entries
     .sort((a, b) => b.seen.bytes - a.seen.bytes)
     .map((entry) => ({
       what: nameOf(entry),
       request: requestOf(entry),
-      taker: Math.min(...[...(entry.policies[index]?.keys() ?? [])].filter((rule) => rule >= 0)),
+      taker: Math.min(...entry.rules.map(({ rule }) => rule).filter((rule) => rule >= 0)),
     }));
   return rules.map((rule) => {
     const conditions = policy.rules?.[rule.rule];

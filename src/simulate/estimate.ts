@@ -1,8 +1,10 @@
-import { sumOf } from './activities.ts';
-import type { Estimate } from './result.ts';
+import type { Evaluator } from '../policy/evaluate.ts';
+import { LEVELS } from '../policy/types.ts';
+import { type Judged, sumOf } from './outcome.ts';
+import type { Estimate, Volume } from './result.ts';
 import { margin, meanOf, project, type Moments, type Samples } from './body-samples.ts';
 import { compareText } from './strings.ts';
-import type { BodiesTally, LogTally, MissingBodies, RuleTally } from './tally.ts';
+import type { Row } from './row.ts';
 import { usualSizeOf } from './usual-sizes.ts';
 
 /** The estimated size of bodies. */
@@ -26,32 +28,70 @@ export interface RuleEstimate extends Pick<BodiesEstimate, 'usual' | 'cut' | 'us
   estimate: Estimate;
 }
 
-/**
- * Stages that are completely missing in the log. If the recording policy is known, missing stages were counted one by
- * one, so both are true.
- */
-export interface MissingStages {
-  received: boolean;
-  started: boolean;
-}
+/** Returns whether the log lacks the event of a request at an earlier stage. */
+export type LacksStage = (row: Row, stage: 'RequestReceived' | 'ResponseStarted') => boolean;
 
-export function missingStages(
-  { stages, longRunning, recorded }: LogTally,
-  isRecordingPolicyKnown: boolean,
-): MissingStages {
-  if (isRecordingPolicyKnown) return { received: true, started: true };
-  return {
-    received: recorded.events > 0 && !stages.has('RequestReceived'),
-    started: longRunning.ended > 0 && longRunning.started === 0,
+/** Without the recording policy, only a stage that the log lacks completely counts as omitted. */
+export function missingStages(rows: readonly Row[], recorder: Evaluator | undefined): LacksStage {
+  if (recorder !== undefined) return ({ request }, stage) => recorder(request).omitStages.includes(stage);
+  const isMissing = {
+    RequestReceived: !rows.some(({ stage }) => stage === 'RequestReceived'),
+    ResponseStarted: !rows.some((row) => row.isLongRunning && !row.isEnd && row.stage === 'ResponseStarted'),
   };
+  return (_, stage) => isMissing[stage];
 }
 
-export function estimateRule(rule: RuleTally, samples: Samples, missing: MissingStages): RuleEstimate {
-  const stages = sumOf([
-    ...(missing.received ? [rule.received] : []),
-    ...(missing.started ? [rule.started] : []),
-  ]);
-  const { bytes: bodies, usualBytes, variance, ...unknown } = estimateBodies(rule, samples);
+/** Returns the earlier events of requests that a policy writes and the log lacks. The final events tell their size. */
+function earlierEvents({ row, decision: { level, omitStages } }: Judged, lacks: LacksStage): Volume[] {
+  // A failed login has no other event.
+  if (!row.isEnd || level === 'None' || row.stage === 'ResponseStarted') return [];
+  const { events, bytes, requestBody, responseBody } = row.sums;
+  const renamed = events * (level.length - (LEVELS[row.level] ?? '').length);
+  const isWanted: LacksStage = (_, stage) => !omitStages.includes(stage) && lacks(row, stage);
+  const hasStart = row.isLongRunning && row.stage === 'ResponseComplete' && isWanted(row, 'ResponseStarted');
+  return [
+    ...(isWanted(row, 'RequestReceived') ? [{ events, bytes: row.receivedBytes + renamed }] : []),
+    // The name of that stage is one letter shorter.
+    ...(hasStart ? [{ events, bytes: bytes - requestBody - responseBody + renamed - events }] : []),
+  ];
+}
+
+/** The bodies of one kind of request that a policy writes and the log lacks. */
+interface MissingBodies {
+  requests: number;
+  responses: number;
+  /** Bodies that were cut out because of their size. Those that are left do not tell how large they are. */
+  cut: number;
+  /** The policy omits managed fields. */
+  withoutManagedFields: boolean;
+}
+
+/** @param others the same rows under another policy: the bodies that it lacks as well are not counted */
+function missingBodies(judged: readonly Judged[], others: readonly Judged[]): Map<string, MissingBodies> {
+  const bodies = new Map<string, MissingBodies>();
+  for (const [index, { row, decision, outcome }] of judged.entries()) {
+    const withoutManagedFields = decision.omitManagedFields;
+    const other = others[index];
+    const shared = other?.decision.omitManagedFields === withoutManagedFields ? other.outcome : undefined;
+    const lacking = (body: 'lacksRequestBody' | 'lacksResponseBody'): number =>
+      outcome?.[body] === true && shared?.[body] !== true ? row.sums.events : 0;
+    const [requests, responses] = [lacking('lacksRequestBody'), lacking('lacksResponseBody')];
+    if (requests + responses === 0) continue;
+    const missing = bodies.get(row.kind) ?? { requests: 0, responses: 0, cut: 0, withoutManagedFields };
+    bodies.set(row.kind, missing);
+    if (row.isTruncated) missing.cut += requests + responses;
+    else {
+      missing.requests += requests;
+      missing.responses += responses;
+    }
+  }
+  return bodies;
+}
+
+/** Estimates what a rule writes of its rows besides the part that the log has. */
+export function estimateRule(judged: readonly Judged[], samples: Samples, lacks: LacksStage): RuleEstimate {
+  const stages = sumOf(judged.flatMap((one) => earlierEvents(one, lacks)));
+  const { bytes: bodies, usualBytes, variance, ...unknown } = estimateBodies(judged, samples);
   const bytes = stages.bytes + bodies;
   const half = margin(variance);
   return {
@@ -65,10 +105,15 @@ export function estimateRule(rule: RuleTally, samples: Samples, missing: Missing
   };
 }
 
-export function estimateBodies({ bodies }: BodiesTally, samples: Samples): BodiesEstimate {
+/** @param others see `missingBodies` */
+export function estimateBodies(
+  judged: readonly Judged[],
+  samples: Samples,
+  others: readonly Judged[] = [],
+): BodiesEstimate {
   let [bytes, usualBytes, variance, usual, cut] = [0, 0, 0, 0, 0];
   const [usualKinds, cutKinds]: [string[], string[]] = [[], []];
-  for (const [kind, missing] of mostFrequentFirst(bodies)) {
+  for (const [kind, missing] of mostFrequentFirst(missingBodies(judged, others))) {
     const sample = samples.get(kind);
     const usualSize = usualSizeOf(kind);
     const ofRequests = missing.withoutManagedFields ? sample?.requestWithoutManagedFields : sample?.request;
@@ -93,7 +138,7 @@ export function estimateBodies({ bodies }: BodiesTally, samples: Samples): Bodie
 }
 
 /** A fixed order makes floating-point sums reproducible. */
-function mostFrequentFirst(bodies: RuleTally['bodies']): [string, MissingBodies][] {
+function mostFrequentFirst(bodies: ReadonlyMap<string, MissingBodies>): [string, MissingBodies][] {
   const missing = ({ requests, responses, cut }: MissingBodies): number => requests + responses + cut;
   return [...bodies].sort(([kindA, a], [kindB, b]) => missing(b) - missing(a) || compareText(kindA, kindB));
 }

@@ -13,7 +13,7 @@ import { resourceText } from '../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../policy/evaluate.ts';
 import type { GroupResources } from '../policy/types.ts';
 import { isBuiltInController } from './controllers.ts';
-import type { RecordedEvent } from './recorded-event.ts';
+import type { EventKind } from './recorded-event.ts';
 import type { Requester } from './result.ts';
 
 type Matcher = ReturnType<typeof compileRule>;
@@ -63,7 +63,7 @@ export function isDeletion({ verb }: Pick<RequestAttributes, 'verb'>): boolean {
 }
 
 /** Whether an investigation asks for an event, whatever was requested: it was refused, or sent for somebody else. */
-export function isSuspicious({ status, impersonatedUser }: RecordedEvent): boolean {
+export function isSuspicious({ status, impersonatedUser }: EventKind): boolean {
   return status === 401 || status === 403 || impersonatedUser !== undefined;
 }
 

@@ -62,9 +62,10 @@ export function namesIn({ activities }: Pick<LogSummary, 'activities'>): Names {
     activities.map(({ resource }) => resource),
     (name) => (name.startsWith('/') ? name : name.replace(/\.[^/]*/, '')),
   );
-  const actor = ({ who, impersonatedUser }: Activity): string =>
+  const actor = ({ who, impersonatedUser, person }: Activity): string =>
     actorOf({
       who: user(who),
+      person,
       ...(impersonatedUser !== undefined && { impersonatedUser: user(impersonatedUser) }),
     });
   return {

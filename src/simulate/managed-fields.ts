@@ -2,7 +2,8 @@ import { endOfObject, endOfString } from '../audit-log/json-text.ts';
 
 /** Returns the bytes that `omitManagedFields` removes from a body. */
 export function managedFieldsIn(body = ''): number {
-  return Buffer.byteLength(body) - Buffer.byteLength(withoutManagedFields(body));
+  const bare = withoutManagedFields(body);
+  return bare.length === body.length ? 0 : Buffer.byteLength(body) - Buffer.byteLength(bare);
 }
 
 /** Keys and lists around managed fields: those of the object, of list items, and of objects in the rows of a Table. */

@@ -1,12 +1,14 @@
-import type { Decision } from '../policy/evaluate.ts';
-import { LEVELS, type Level } from '../policy/types.ts';
-import type { RecordedEvent } from './recorded-event.ts';
+import { compilePolicy, type Decision } from '../policy/evaluate.ts';
+import { LEVELS, type AuditPolicy, type Level } from '../policy/types.ts';
+import type { EventKind, RecordedEvent, Sums } from './recorded-event.ts';
+import type { Volume } from './result.ts';
+import type { Row } from './row.ts';
 
 export const METADATA = LEVELS.indexOf('Metadata');
 export const REQUEST = LEVELS.indexOf('Request');
 export const REQUEST_RESPONSE = LEVELS.indexOf('RequestResponse');
 
-/** The event that a policy would write. */
+/** The event that a policy would write. For a row, the sizes are those of all its events. */
 export interface Outcome {
   level: Level;
   /** Index in LEVELS. */
@@ -21,48 +23,79 @@ export interface Outcome {
   lacksResponseBody: boolean;
 }
 
-/** The decision of a policy about an event, and its result. */
-export interface PolicyOutcome {
+/** A row of the log, and what a policy does with it. */
+export interface Judged {
+  row: Row;
   decision: Decision;
   outcome: Outcome | undefined;
+}
+
+export function judge(rows: readonly Row[], policy: AuditPolicy): Judged[] {
+  const decide = compilePolicy(policy);
+  return rows.map((row) => {
+    const decision = decide(row.request);
+    return { row, decision, outcome: outcomeOf(row, decision) };
+  });
+}
+
+/** Adds up the events of rows as the log has them. */
+export function seenOf(some: readonly { row: Row }[]): Volume {
+  return sumOf(some.map(({ row }) => row.sums));
+}
+
+/** Adds up what a policy writes of rows. */
+export function writtenOf(some: readonly Judged[]): Volume {
+  return sumOf(
+    some.flatMap(({ row, outcome }) => (outcome ? [{ events: row.sums.events, bytes: outcome.bytes }] : [])),
+  );
+}
+
+export function sumOf(volumes: readonly Volume[]): Volume {
+  const sum = { events: 0, bytes: 0 };
+  for (const { events, bytes } of volumes) {
+    sum.events += events;
+    sum.bytes += bytes;
+  }
+  return sum;
 }
 
 /**
  * Returns the event that a decision writes; undefined if it writes none. The size is exact if the level is not higher
  * than the recorded one. At a higher level, bodies can be missing.
  */
-export function outcomeOf(event: RecordedEvent, decision: Decision): Outcome | undefined {
+export function outcomeOf(event: RecordedEvent | Row, decision: Decision): Outcome | undefined {
   const depth = LEVELS.indexOf(decision.level as Level);
   if (depth < METADATA || decision.omitStages.includes(event.stage)) return undefined;
-  const level = LEVELS[depth] ?? 'Metadata';
-  const isWithRequest = depth >= REQUEST;
-  const isWithResponse = depth >= REQUEST_RESPONSE;
-  const bodies =
-    decision.omitManagedFields && isWithRequest
-      ? bodiesWithoutManagedFields(event)
-      : { request: event.requestBody, response: event.responseBody };
-  const requestBody = isWithRequest ? bodies.request : 0;
-  const responseBody = isWithResponse ? bodies.response : 0;
-  const rest =
-    event.bytes - event.requestBody - event.responseBody - (isWithRequest ? 0 : event.patchAnnotations);
+  const lacks = (needed: number, hasBody: boolean): boolean =>
+    depth >= needed && (event.level < needed || (event.isTruncated && !hasBody));
   return {
-    level,
+    level: LEVELS[depth] ?? 'Metadata',
     depth,
-    bytes: rest + requestBody + responseBody + level.length - (LEVELS[event.level] ?? '').length,
-    requestBody,
-    responseBody,
-    lacksRequestBody: isWithRequest && isMissing(event, 'requestBody', REQUEST) && mayHaveRequestBody(event),
-    lacksResponseBody:
-      isWithResponse && isMissing(event, 'responseBody', REQUEST_RESPONSE) && mayHaveResponseBody(event),
+    ...sizesAt('sums' in event ? event.sums : sumsOf(event), event.level, depth, decision.omitManagedFields),
+    lacksRequestBody: lacks(REQUEST, event.hasRequestBody) && mayHaveRequestBody(event),
+    lacksResponseBody: lacks(REQUEST_RESPONSE, event.hasResponseBody) && mayHaveResponseBody(event),
   };
 }
 
-function isMissing(event: RecordedEvent, body: 'requestBody' | 'responseBody', needed: number): boolean {
-  return event.level < needed || (event.isTruncated && event[body] === 0);
+/** Returns the sizes of events at another level. Both levels are indices in LEVELS. */
+export function sizesAt(
+  sums: Sums,
+  recorded: number,
+  depth: number,
+  omitsManagedFields: boolean,
+): Pick<Outcome, 'bytes' | 'requestBody' | 'responseBody'> {
+  const requestBody =
+    depth < REQUEST ? 0 : sums.requestBody - (omitsManagedFields ? sums.managedInRequest : 0);
+  const responseBody =
+    depth < REQUEST_RESPONSE ? 0 : sums.responseBody - (omitsManagedFields ? sums.managedInResponse : 0);
+  const rest =
+    sums.bytes - sums.requestBody - sums.responseBody - (depth < REQUEST ? sums.patchAnnotations : 0);
+  const renamed = sums.events * ((LEVELS[depth] ?? '').length - (LEVELS[recorded] ?? '').length);
+  return { bytes: rest + requestBody + responseBody + renamed, requestBody, responseBody };
 }
 
 /** Returns whether an event has more bodies at one of two levels than at the other. */
-export function differInBodies(event: RecordedEvent, a: Outcome, b: Outcome): boolean {
+export function differInBodies(event: EventKind, a: Outcome, b: Outcome): boolean {
   const low = Math.min(a.depth, b.depth);
   const high = Math.max(a.depth, b.depth);
   return (
@@ -71,14 +104,18 @@ export function differInBodies(event: RecordedEvent, a: Outcome, b: Outcome): bo
   );
 }
 
-/** Returns the sizes of the bodies without managed fields. A patch keeps them, because it is recorded as sent. */
-export function bodiesWithoutManagedFields(event: RecordedEvent): { request: number; response: number } {
-  const { requestBody, responseBody, request } = event;
-  if (requestBody === 0 && responseBody === 0) return { request: 0, response: 0 };
+/** Measures one event. A patch keeps its managed fields, because it is recorded as sent. */
+export function sumsOf(event: RecordedEvent): Sums {
+  const { bytes, requestBody, responseBody, patchAnnotations, request } = event;
   const managed = event.managedFields();
   return {
-    request: requestBody - (request.verb === 'patch' ? 0 : managed.request),
-    response: responseBody - managed.response,
+    events: 1,
+    bytes,
+    requestBody,
+    responseBody,
+    patchAnnotations,
+    managedInRequest: request.verb === 'patch' ? 0 : managed.request,
+    managedInResponse: managed.response,
   };
 }
 
@@ -88,7 +125,7 @@ const WITH_RESPONSE_BODY: readonly string[] = ['get', 'list', ...WITH_REQUEST_BO
 const STREAMS: readonly string[] = ['exec', 'attach', 'portforward', 'proxy', 'log'];
 
 /** Bodies are recorded after the response, and only for resource requests. */
-function mayHaveRequestBody({ request, stage }: RecordedEvent): boolean {
+function mayHaveRequestBody({ request, stage }: EventKind): boolean {
   return (
     stage !== 'RequestReceived' &&
     request.isResourceRequest &&
@@ -101,7 +138,7 @@ function mayHaveRequestBody({ request, stage }: RecordedEvent): boolean {
 const REFUSALS: readonly number[] = [401, 403, 405];
 
 /** An error response has a body, even for a streaming request. It is recorded when the stream would have started. */
-function mayHaveResponseBody({ request, stage, status }: RecordedEvent): boolean {
+function mayHaveResponseBody({ request, stage, status }: EventKind): boolean {
   if (stage === 'RequestReceived' || stage === 'Panic') return false;
   if (!request.isResourceRequest) return REFUSALS.includes(status);
   if (status >= 400) return true;

@@ -3,7 +3,7 @@ import type { RequestAttributes } from '../policy/evaluate.ts';
 
 /**
  * The output of one or more policies for a recorded log. Plain data; `--output json` is the same, except that rules
- * count from 1.
+ * count from 1, and that long lists are cut (see `limits.ts`).
  *
  * Names of users, resources and paths come from clients. Bodies of requests and responses are never included. Sizes
  * are those of a log file: one event per line as JSON, with the line feed.
@@ -70,7 +70,9 @@ export interface LogSummary extends DailyOutput {
   bodiesFrom: readonly string[];
   /** The number of API servers that wrote the log. */
   apiServers: number;
-  /** The largest come first. Their number is limited. */
+  /** The time of each, if the names of the files tell several apart. */
+  serverSpans?: readonly ServerSpan[];
+  /** The largest come first. */
   activities: readonly Activity[];
   /** Recorded bytes over time. */
   timeline: Timeline;
@@ -84,6 +86,13 @@ export interface LogSummary extends DailyOutput {
     disagreeing: number;
     example?: Place;
   };
+}
+
+export interface ServerSpan {
+  /** The common beginning of the names of its files. */
+  name: string;
+  fromMs: number;
+  toMs: number;
 }
 
 export interface Place {
@@ -107,6 +116,8 @@ export interface Activity {
   who: string;
   /** The user that `who` acts for. A proxy logs in as one account, and acts for people. */
   impersonatedUser?: string;
+  /** The person behind a shared account: the session of an IAM role on EKS, or who logs in to OpenShift. */
+  person?: string;
   /** The kind of the account, or `person` if it acts for one. */
   requester: Requester;
   verb: string;
@@ -123,6 +134,19 @@ export interface Activity {
   evidence: number;
   /** Recorded events by deciding rule. Empty for the log itself. */
   rules: readonly { rule: number; events: number }[];
+  /** `written` at the rate of each API server, without estimates. */
+  perDay?: Volume;
+  /** Recorded events of requests that changed nothing (`dryRun=All`); missing if there are none. */
+  dryRuns?: number;
+  /** The object (`namespace/name`) and the node that have more than half of the recorded events, if there are 20. */
+  topObject?: Share;
+  topNode?: Share;
+}
+
+export interface Share {
+  name: string;
+  /** In a large cluster, a lower bound. */
+  events: number;
 }
 
 /** An unreadable part of a log. The message does not quote it. */
@@ -134,7 +158,7 @@ export interface LogProblem extends Place {
 export interface DailyOutput {
   /** With estimates. */
   perDay?: Volume;
-  /** How long the log files of an API server reach back, if their limits are given. */
+  /** How long the log files of the busiest API server reach back, if their limits are given. */
   retentionDays?: number;
   /** The limit that removes the oldest file first. */
   retentionLimit?: 'size' | 'age';
@@ -156,15 +180,15 @@ export interface PolicyResult extends DailyOutput {
   usualBodies: number;
   /** In the order of the policy. The last entry, with `rule` -1, is for requests that match no rule. */
   rules: readonly RuleResult[];
-  /** By verb and resource, the most bytes first. The number of cells is limited. */
+  /** By verb and resource, the most bytes first. */
   cells: readonly Cell[];
-  /** The largest come first. Their number is limited. */
+  /** The largest come first. */
   activities: readonly Activity[];
   /** Output over time. All series of a simulation have the same buckets. */
   timeline: Timeline;
 }
 
-/** Flags of kube-apiserver that keep the log of so many days, and the disk space that one API server needs for it. */
+/** Flags of kube-apiserver that keep the log of so many days, and the disk space that the busiest API server needs for it. */
 export interface Keep {
   days: number;
   /** `--audit-log-maxsize`, in megabytes. */
@@ -269,7 +293,7 @@ export interface Comparison {
   lessBody: number;
   moreBody: number;
   saving: Saving;
-  /** Losses to an investigation come first. The number of changes is limited. */
+  /** Losses to an investigation come first. */
   changes: readonly Change[];
   /** Falco detections that see other requests than before. */
   detections: readonly DetectionChange[];

@@ -1,5 +1,4 @@
 import type { Keep, PolicyResult } from './result.ts';
-import type { LogTally } from './tally.ts';
 
 /** kube-apiserver's `--audit-log-maxsize` counts 1024 × 1024 bytes (lumberjack, which rotates the log). */
 const MEGABYTE = 1024 * 1024;
@@ -40,17 +39,4 @@ export function keepFor(days: number, bytesPerDay: number, maxSize?: number): Ke
   const size = maxSize ?? 100 * Math.max(1, Math.ceil(megabytes / 50 / 100));
   const maxBackup = Math.max(1, Math.ceil(megabytes / size));
   return { days, maxSize: size, maxBackup, maxAge: days, diskBytes: (maxBackup + 1) * size * MEGABYTE };
-}
-
-const DATE = /[-.]?\d{4}-?\d\d-?\d\d(?:T[\d.-]*\d)?/g;
-
-/**
- * Returns the number of API servers that wrote these files; those without audit events do not count. `cp-0-audit.log` and
- * `cp-1-audit.log` have two of them, as have the folders `cp-0` and `cp-1`; `audit-2026-11-24T10-00-00.000.log.gz` is an
- * older part of `audit.log`.
- */
-export function countApiServers(files: readonly string[], log: Pick<LogTally, 'files'>): number {
-  const own = files.filter((_, index) => log.files.get(index)?.hasEvent === true);
-  const servers = own.flatMap((file) => /^((?:.*\/)?[^/]*?)audit[^/]*$/i.exec(file)?.[1] ?? []);
-  return Math.max(1, new Set(servers.map((server) => server.replace(DATE, ''))).size);
 }

@@ -4,7 +4,7 @@ import { copyString } from '../text/escape.ts';
 /** Longer names are cut, because only people read them. */
 const MAX_NAME = 200;
 /** Longer parts of an example are cut. */
-const MAX_PART = 500;
+export const MAX_PART = 500;
 const MAX_GROUPS = 20;
 
 export function clip(text: string, max = MAX_NAME): string {
@@ -21,11 +21,16 @@ export function shortNames(titles: readonly string[]): string[] {
 
 /** Copies a request that will be kept, and cuts long parts. */
 export function copyRequest(request: RequestAttributes): RequestAttributes {
-  const own = (text: string): string => copyString(clip(text, MAX_PART));
+  const groups = request.groups.slice(0, MAX_GROUPS);
+  return mapRequest({ ...request, groups }, (text) => copyString(clip(text, MAX_PART)));
+}
+
+/** Changes every text of a request. */
+export function mapRequest(request: RequestAttributes, own: (text: string) => string): RequestAttributes {
   return {
     ...request,
     user: request.user === null ? null : own(request.user),
-    groups: request.groups.slice(0, MAX_GROUPS).map(own),
+    groups: request.groups.map(own),
     verb: own(request.verb),
     namespace: own(request.namespace),
     apiGroup: own(request.apiGroup),

@@ -25,7 +25,7 @@ test('the program runs without Node.js, as a plugin of kubectl', async () => {
   expect(stderr).toBe('');
 });
 
-test('a large log is read by its threads', async () => {
+test('a large log is read, and --threads is still accepted', async () => {
   const event = {
     kind: 'Event',
     apiVersion: 'audit.k8s.io/v1',

@@ -2,7 +2,8 @@ import { readPolicyFile } from '../../src/policy/content.ts';
 import { lintPolicy } from '../../src/analysis/lint/lint.ts';
 import { LEVELS, type Level } from '../../src/policy/types.ts';
 import type { PolicyText } from '../../src/report/report.ts';
-import { sumOf, whoIs } from '../../src/simulate/activities.ts';
+import { whoIs } from '../../src/simulate/actors.ts';
+import { sumOf } from '../../src/simulate/outcome.ts';
 import type {
   Activity,
   Cell,

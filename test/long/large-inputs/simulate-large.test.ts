@@ -142,20 +142,19 @@ test('eighty events with names of 1 MiB: output and memory stay bounded', async 
   const lines = Array.from({ length: 80 }, (_, i) =>
     Buffer.from(textOf([urlEvent(`/${i}${long}`, { verb: i % 2 ? 'get' : `${i}${long}` })])),
   );
-  const { code, out, rssMib } = await simulate(['-', '--threads', '1'], lines);
+  const { code, out, rssMib } = await simulate(['-'], lines);
   expect(code).toBe(0);
   expect((JSON.parse(out) as Simulation).log.recorded.events).toBe(80);
   expect(out.length).toBeLessThan(2 * MIB);
   expect(rssMib).toBeLessThan(MAX_RSS_MIB);
 }, 120_000);
 
-test('two threads print the same result as one thread, to the byte', async () => {
+test('a log of 130 MiB: every event counts, and damaged lines have their numbers', async () => {
   const verbs = ['get', 'create', 'list', 'watch', 'update'];
   const body = { data: 'x'.repeat(6000) };
   let size = 0;
   const lines: string[] = [];
   const cut = JSON.stringify(event()).slice(0, 200);
-  // The program starts threads for logs of at least 128 MiB.
   for (let i = 0; size < 130 * MIB; i++) {
     const verb = verbs[i % verbs.length] ?? 'get';
     const hasBody = i % 3 === 0;
@@ -177,9 +176,8 @@ test('two threads print the same result as one thread, to the byte', async () =>
     lines.push(line);
   }
   const log = folder.write('audit.log', `${lines.join('\n')}\n`);
-  const [one, two] = [await simulate([log, '--threads', '1']), await simulate([log, '--threads', '2'])];
-  expect(one).toMatchObject({ code: 1, err: two.err });
-  expect(two.out).toBe(one.out);
+  const one = await simulate([log]);
+  expect(one.code).toBe(1);
   const { problems, recorded } = (JSON.parse(one.out) as Simulation).log;
   const broken = lines.flatMap((line, index) => (line === cut ? [index + 1] : []));
   expect(problems.first.map(({ line }) => line)).toEqual(broken);

@@ -1,5 +1,6 @@
 import { serialize } from 'node:v8';
 import type { PolicyRule } from '../../../src/policy/types.ts';
+import { limited } from '../../../src/simulate/limits.ts';
 import {
   CATCH_ALL,
   event,
@@ -32,20 +33,19 @@ function hostile(index: number): Json {
 }
 
 test('a log with 100,000 users: the result stays bounded, and the totals are exact', () => {
-  const { tally } = simulated(
+  const log = simulated(
     Array.from({ length: DISTINCT }, (_, index) => hostile(index)),
     PLAN,
   );
-  expect(tally.log.recorded.events).toBe(DISTINCT);
-  expect(serialize(tally).length).toBeLessThan(20 * MB);
-  const result = resultFor({ tally }, PLAN);
-  expect(JSON.stringify(result).length).toBeLessThan(3 * MB);
+  expect(log.table.rows.length).toBeLessThanOrEqual(40_000);
+  const result = resultFor(log, PLAN);
+  expect(JSON.stringify(limited(result)).length).toBeLessThan(3 * MB);
   expect(result.policies[0]?.rules[0]?.written.events).toBe(DISTINCT);
-  expect([...tally.activities.byKey.values()].reduce((sum, { seen }) => sum + seen.events, 0)).toBe(DISTINCT);
+  expect(result.log.activities.reduce((sum, { seen }) => sum + seen.events, 0)).toBe(DISTINCT);
   expect(result.policies[0]?.timeline.bytes.length).toBeLessThanOrEqual(240);
 }, 60_000);
 
-test('names of 300 KB are cut in the tally and in the result', () => {
+test('names of 300 KB are cut in the table and in the result', () => {
   const lines = Array.from({ length: 6 }, (_, index) => {
     const name = `${index}${LONG}`;
     const user = { username: name, groups: [name, ...Array.from({ length: 30 }, () => 'group')] };
@@ -60,25 +60,26 @@ test('names of 300 KB are cut in the tally and in the result', () => {
       event({ user, stage: name, requestReceivedTimestamp: name }),
     ];
   }).flat();
-  const { tally } = simulated(lines, PLAN);
-  expect(tally.log).toMatchObject({ recorded: { events: 24 }, problems: { count: 0 } });
-  expect(tally.comparisons[0]?.changes.size).toBeGreaterThan(6);
-  expect(serialize(tally).length).toBeLessThan(2 * MB);
-  expect(JSON.stringify(resultFor({ tally }, PLAN)).length).toBeLessThan(2 * MB);
+  const log = simulated(lines, PLAN);
+  const result = resultFor(log, PLAN);
+  expect(result.log).toMatchObject({ recorded: { events: 24 }, problems: { count: 0 } });
+  expect(result.comparisons[0]?.changes.length).toBeGreaterThan(6);
+  expect(serialize(log.table.rows).length).toBeLessThan(2 * MB);
+  expect(JSON.stringify(limited(result)).length).toBeLessThan(2 * MB);
 });
 
-test('a policy of ten thousand rules: tally and result stay bounded', () => {
+test('a policy of ten thousand rules: table and result stay bounded', () => {
   const rules = Array.from(
     { length: 10_000 },
     (_, index) => ({ level: 'Request' as const, users: [`user-${index}`] }) satisfies PolicyRule,
   );
   const plan = { policies: [policyOf(...rules)] };
-  const { tally } = simulated(
+  const log = simulated(
     Array.from({ length: 3000 }, (_, index) => hostile(index)),
     plan,
   );
-  expect(serialize(tally).length).toBeLessThan(20 * MB);
-  const result = resultFor({ tally }, plan);
-  expect(JSON.stringify(result).length).toBeLessThan(10 * MB);
+  expect(serialize(log.table.rows).length).toBeLessThan(20 * MB);
+  const result = resultFor(log, plan);
+  expect(JSON.stringify(limited(result)).length).toBeLessThan(10 * MB);
   expect(result.policies[0]?.rules.filter(({ isDead }) => !isDead)).toHaveLength(3000);
 }, 60_000);

@@ -1,6 +1,5 @@
-import { EventFinder } from '../../../src/audit-log/find-events.ts';
+import { FileReader } from '../../../src/audit-log/file-reader.ts';
 import type { EventLine } from '../../../src/audit-log/event-line.ts';
-import { eachLine } from '../../../src/audit-log/line-framer.ts';
 
 /** The events and problems that `EventFinder` finds in a log. Lines are counted from 1. */
 export interface Found {
@@ -16,7 +15,7 @@ export interface Found {
 
 export function find(log: string | Buffer): Found {
   const found: Found = { events: [], texts: [], lines: [], wrappers: [], damaged: [], others: 0, hints: [] };
-  const finder = new EventFinder<number>({
+  const reader = new FileReader({
     event({ text, ...event }, line, wrapper) {
       found.events.push(event);
       found.texts.push(text);
@@ -29,7 +28,7 @@ export function find(log: string | Buffer): Found {
       if (hint !== undefined) found.hints.push(hint);
     },
   });
-  eachLine(Buffer.from(log), (text, index) => finder.read(text, index + 1));
-  finder.end();
+  reader.lines(Buffer.from(log));
+  reader.end();
   return found;
 }

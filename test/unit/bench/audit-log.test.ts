@@ -32,7 +32,7 @@ test.each([
     foreign: 0,
     problems: { count: 0 },
     ambiguous: 0,
-    disagreeing: 0,
+    recordedWith: { disagreeing: 0 },
   });
 });
 

@@ -1,4 +1,4 @@
-import { CATCH_ALL, event, read, simulated, urlEvent, without, type Json } from './events.ts';
+import { CATCH_ALL, event, read, simulate, urlEvent, without, type Json } from './events.ts';
 
 test.each<[string, Json]>([
   ['no verb', { verb: undefined }],
@@ -25,9 +25,9 @@ test('a status code that a log store has changed to text is read', () => {
 
 test('events in records with different names are all counted, and only some of the names are kept', () => {
   const records = Array.from({ length: 100 }, (_, i) => ({ [`record-${i}`]: event() }));
-  const { log } = simulated(records).finish();
+  const { log } = simulate(records);
   expect(log.recorded.events).toBe(100);
-  expect(log.wrappers.size).toBe(20);
+  expect(Object.keys(log.wrappers)).toHaveLength(20);
 });
 
 test('the time of v1beta1 and v1alpha1 events is read, and so is the mark of a truncated event', () => {
@@ -76,10 +76,10 @@ test('names such as __proto__ and constructor are ordinary names', () => {
     urlEvent(`/${name}`, { verb: name }),
     event({ verb: name, requestURI: `/apis/${name}/v1/${name}/${name}/${name}` }),
   ]);
-  const { tally } = simulated(events, { policies: [CATCH_ALL, { ...CATCH_ALL, rules: [] }] });
-  expect(tally.log.recorded.events).toBe(events.length);
-  expect([...tally.activities.byKey.values()].map(({ who }) => who)).toEqual(expect.arrayContaining(names));
-  expect([...tally.log.stages.keys()]).toEqual(expect.arrayContaining(names));
+  const { log } = simulate(events, { policies: [CATCH_ALL, { ...CATCH_ALL, rules: [] }] });
+  expect(log.recorded.events).toBe(events.length);
+  expect(log.activities.map(({ who }) => who)).toEqual(expect.arrayContaining(names));
+  expect(Object.keys(log.stages)).toEqual(expect.arrayContaining(names));
   expect({}).not.toHaveProperty('polluted');
 });
 
@@ -91,7 +91,7 @@ test('lists on a line: their events are read, and other items are counted as for
     '{"items":[]}',
     '[]',
   ];
-  expect(simulated(lines).tally.log).toMatchObject({
+  expect(simulate(lines).log).toMatchObject({
     recorded: { events: 3 },
     foreign: 3,
     problems: { count: 0 },

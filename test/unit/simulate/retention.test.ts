@@ -1,5 +1,6 @@
 import { coveredShare } from '../../../src/simulate/reliability.ts';
-import { countApiServers, keepFor, retentionOf } from '../../../src/simulate/retention.ts';
+import { keepFor, retentionOf } from '../../../src/simulate/retention.ts';
+import { event, simulate } from './events.ts';
 
 const MB = 1024 * 1024;
 
@@ -29,11 +30,6 @@ test('flags can use a given size', () => {
   expect(keepFor(10, 100 * MB, 500)).toMatchObject({ maxSize: 500, maxBackup: 3 });
 });
 
-/** Says that these files have events, and others have none. */
-const eventsIn = (files: readonly string[]) => ({
-  files: new Map(files.map((_, file) => [file, { hasEvent: true, foreign: 0, hint: undefined }])),
-});
-
 test.each([
   [1, ['audit.log', 'audit-2026-11-24T10-00-00.000.log.gz', 'audit.log.1', 'audit.log-20261123']],
   [2, ['cp-0-audit.log', 'cp-0-audit-2026-11-24T10-00-00.000.log', 'cp-1-audit.log']],
@@ -43,7 +39,8 @@ test.each([
   [1, ['2026-11-23-audit.log', '2026-11-24-audit.log']],
   [1, ['before.log', 'after.log', 'standard input']],
 ])('%d API servers wrote %j', (servers, files) => {
-  expect(countApiServers([...files, 'linux/audit.log'], eventsIn(files))).toBe(servers);
+  const logs = Object.fromEntries(files.map((file) => [file, [event()]]));
+  expect(simulate({ ...logs, 'linux/audit.log': ['no event'] }).log.apiServers).toBe(servers);
 });
 
 const times = (number: number, events: number): number[] => Array.from({ length: number }, () => events);

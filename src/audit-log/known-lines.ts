@@ -1,0 +1,188 @@
+import { eventJson, type EventLine } from './event-line.ts';
+import { goJson } from './json-text.ts';
+
+/** A line that repeats a known one, and the fields in which it differs. */
+export interface Repetition<Meaning> {
+  meaning: Meaning;
+  auditID: string;
+  requestReceivedTimestamp: string;
+  stageTimestamp: string;
+}
+
+interface KnownLine<Meaning> {
+  bytes: DataView;
+  /** For each byte: 0 if a repetition must have the same, or the class of bytes that it can have instead. */
+  freedom: Uint8Array;
+  /** Positions of the audit ID, and of the first of the two times. */
+  idAt: number;
+  timesAt: number;
+  meaning: Meaning;
+}
+
+const DIGIT = 1;
+const HEX = 2;
+/** The classes of each byte. */
+const CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
+  const unit = String.fromCharCode(byte);
+  return (/\d/.test(unit) ? DIGIT : 0) | (/[\da-f]/.test(unit) ? HEX : 0);
+});
+
+const HEAD =
+  /^\{"kind":"Event","apiVersion":"audit\.k8s\.io\/v1","level":"\w+","auditID":"([\da-f-]{36})","stage":"\w+","requestURI":"[^"?]*([^"]*)","verb"/d;
+const TIMES = /,"requestReceivedTimestamp":"[\d:.TZ-]{27}","stageTimestamp":"[\d:.TZ-]{27}"$/;
+const ID_LENGTH = 36;
+const TIME_LENGTH = 27;
+const BEFORE_TIMES = ',"requestReceivedTimestamp":"'.length;
+const TIMES_LENGTH = 2 * TIME_LENGTH + '","stageTimestamp":"'.length;
+const PARAMETERS = /(?<=(?:\?|\\u0026)(?:resourceVersion|timeout|timeoutSeconds)=)[\dms]{1,18}/g;
+const VERSIONS = /(?<="resourceVersion":")\d+(?=")/g;
+const UIDS = /(?<="uid":")[\da-f-]{36}(?=")/g;
+
+/** The audit ID has ended here, whatever the level. */
+const AFTER_ID = 121;
+/** So many bytes after the URI hold the verb and the name of the user. */
+const USER_BYTES = 96;
+const MIN_LINE_BYTES = 300;
+const MAX_LINE_BYTES = 256 * 1024;
+const MAX_KEPT_BYTES = 16 * 1024 * 1024;
+const MAX_LINES_OF_HASH = 16;
+const SLOTS = 1 << 16;
+
+/**
+ * Recognises lines of kube-apiserver that differ from an earlier line only in IDs, times and versions, and in digits of
+ * bodies. Most lines do, and need not be parsed. All other bytes are compared, so a client cannot pass off one request
+ * as another, and every part of the event has the same size.
+ */
+export class KnownLines<Meaning> {
+  readonly #byHash = new Map<number, KnownLine<Meaning>[]>();
+  #keptBytes = 0;
+  /** By slot: the hash of the last unknown line, and how often it came. */
+  readonly #missed = new Int32Array(SLOTS);
+  readonly #misses = new Int32Array(SLOTS);
+  #block: Buffer | undefined;
+  #view: DataView = new DataView(new ArrayBuffer(0));
+
+  find(block: Buffer, start: number, end: number): Repetition<Meaning> | undefined {
+    if (this.#byHash.size === 0 || !hasUsualLength(end - start)) return undefined;
+    const view = this.#viewOf(block);
+    for (const known of this.#byHash.get(hashOf(view, start, end)) ?? []) {
+      if (known.freedom.length !== end - start || !isRepeated(known, view, start)) continue;
+      const [idAt, timesAt] = [start + known.idAt, start + known.timesAt];
+      const times = block.toString('latin1', timesAt, timesAt + TIMES_LENGTH);
+      return {
+        meaning: known.meaning,
+        auditID: block.toString('latin1', idAt, idAt + ID_LENGTH),
+        requestReceivedTimestamp: times.slice(0, TIME_LENGTH),
+        stageTimestamp: times.slice(-TIME_LENGTH),
+      };
+    }
+    return undefined;
+  }
+
+  /** Offers a line that `find` did not know, and that `readEventLine` has read. */
+  learn(block: Buffer, start: number, end: number, event: EventLine, meaning: Meaning): void {
+    if (!hasUsualLength(end - start)) return;
+    const hash = hashOf(this.#viewOf(block), start, end);
+    if (!this.#isWorthLearning(hash)) return;
+    const layout = layoutOf(block.toString('latin1', start, end), event);
+    if (layout === undefined) return;
+    if (this.#keptBytes > MAX_KEPT_BYTES) {
+      this.#byHash.clear();
+      this.#misses.fill(0);
+      this.#keptBytes = 0;
+    }
+    this.#keptBytes += end - start;
+    const bytes = new DataView(new Uint8Array(block.subarray(start, end)).buffer);
+    const others = this.#byHash.get(hash)?.slice(0, MAX_LINES_OF_HASH - 1) ?? [];
+    this.#byHash.set(hash, [{ ...layout, bytes, meaning }, ...others]);
+  }
+
+  /** Learning costs more than parsing, and some lines never repeat. So only the 2nd, 4th, 8th, … miss is learnt. */
+  #isWorthLearning(hash: number): boolean {
+    const slot = hash & (SLOTS - 1);
+    const misses = this.#missed[slot] === hash ? (this.#misses[slot] ?? 0) + 1 : 1;
+    this.#missed[slot] = hash;
+    this.#misses[slot] = misses;
+    return misses > 1 && (misses & (misses - 1)) === 0;
+  }
+
+  #viewOf(block: Buffer): DataView {
+    if (block !== this.#block) this.#view = new DataView(block.buffer, block.byteOffset, block.length);
+    this.#block = block;
+    return this.#view;
+  }
+}
+
+function hasUsualLength(bytes: number): boolean {
+  return bytes >= MIN_LINE_BYTES && bytes <= MAX_LINE_BYTES;
+}
+
+/** Hashes length, path, verb and user, which a repetition has in common with its line. It only finds candidates. */
+function hashOf(view: DataView, start: number, end: number): number {
+  const last = Math.min(end, start + 1000) - USER_BYTES;
+  let hash = end - start;
+  let at = start + AFTER_ID;
+  // Up to the query, or to the `v` of `,"verb"`.
+  for (; at < last && view.getUint8(at) !== 0x3f && view.getInt32(at) !== 0x222c2276; at++)
+    hash = Math.imul(hash ^ view.getUint8(at), 0x01000193);
+  while (at < last && view.getUint8(at) !== 0x22) at++;
+  for (const stop = at + USER_BYTES; at < stop; at += 4)
+    hash = Math.imul(hash ^ view.getInt32(at, true), 0x5bd1e995) ^ (hash >>> 15);
+  // A map finds small integers fastest.
+  return hash >> 2;
+}
+
+function isRepeated({ bytes, freedom }: KnownLine<unknown>, view: DataView, start: number): boolean {
+  const { length } = freedom;
+  for (let at = 0; at < length;) {
+    while (at + 4 <= length && bytes.getInt32(at, true) === view.getInt32(start + at, true)) at += 4;
+    for (const stop = Math.min(length, at + 4); at < stop; at++) {
+      const byte = view.getUint8(start + at);
+      if (byte !== bytes.getUint8(at) && ((freedom[at] ?? 0) & (CLASSES[byte] ?? 0)) === 0) return false;
+    }
+  }
+  return true;
+}
+
+/**
+ * Finds the bytes that can differ. Returns undefined unless the line is exactly as kube-apiserver writes its event: only
+ * then are the positions of its fields certain.
+ * @param text one character for each byte
+ */
+function layoutOf(text: string, line: EventLine): Omit<KnownLine<never>, 'bytes' | 'meaning'> | undefined {
+  const { event, requestObject, responseObject } = line;
+  const [, id, query] = HEAD.exec(text)?.indices ?? [];
+  if (id === undefined || query === undefined || !isCanonical(line, text.length)) return undefined;
+  const bytesOf = (field: string, json?: string): number =>
+    json === undefined ? 0 : Buffer.byteLength(`,"${field}":${json}`);
+  const annotations = event.annotations === undefined ? undefined : goJson(event.annotations);
+  const timesEnd = text.length - '}'.length - bytesOf('annotations', annotations);
+  const bodiesEnd = timesEnd - '"'.length - TIMES_LENGTH - BEFORE_TIMES;
+  if (!TIMES.test(text.slice(bodiesEnd, timesEnd))) return undefined;
+  const bodies = bytesOf('requestObject', requestObject) + bytesOf('responseObject', responseObject);
+
+  const freedom = new Uint8Array(text.length);
+  const free = (byteClass: number, from: number, to: number): void => {
+    for (let at = from; at < to; at++)
+      if (((CLASSES[text.charCodeAt(at)] ?? 0) & byteClass) !== 0) freedom[at] = byteClass;
+  };
+  const freeMatches = (byteClass: number, pattern: RegExp, from: number, to: number): void => {
+    for (const { index, 0: found } of text.slice(from, to).matchAll(pattern))
+      free(byteClass, from + index, from + index + found.length);
+  };
+  free(HEX, ...id);
+  freeMatches(DIGIT, PARAMETERS, ...query);
+  freeMatches(DIGIT, VERSIONS, query[1], bodiesEnd - bodies);
+  free(DIGIT, bodiesEnd - bodies, timesEnd);
+  freeMatches(HEX, UIDS, query[1], bodiesEnd);
+  return { freedom, idAt: id[0], timesAt: bodiesEnd + BEFORE_TIMES };
+}
+
+function isCanonical(line: EventLine, bytes: number): boolean {
+  try {
+    return line.bytes === bytes + 1 && eventJson(line.event, line) === line.text;
+  } catch {
+    // A client has nested a value too deeply for JSON.stringify.
+    return false;
+  }
+}
