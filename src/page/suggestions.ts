@@ -1,6 +1,6 @@
 import type { Edit } from '../analysis/edit/edit-text.ts';
 import { addTo } from '../analysis/lint/fix.ts';
-import { insertAt } from '../policy/change.ts';
+import { type Change, insertAt } from '../policy/change.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import { html, type Html } from '../report/html.ts';
 import { table } from '../report/parts.ts';
@@ -26,7 +26,7 @@ export function onceRow(content: PolicyContent, text: string, saves: string): Ro
   return {
     drops: 'the second event of each request, by omitStages: [RequestReceived]',
     saves,
-    edit: editOf(text, content, changes),
+    edit: newLines(text, content, changes),
   };
 }
 
@@ -47,7 +47,7 @@ export function ruleRows(
     return {
       drops: drops + refusedText(suggestion).replace(/^ /, '. '),
       saves,
-      edit: editOf(text, content, [insertAt(['rules', recordedBy], rule, why)]),
+      edit: newLines(text, content, [insertAt(['rules', recordedBy], rule, why)]),
     };
   });
 }
@@ -64,7 +64,7 @@ export function suggestionList(rows: readonly Row[]): Html {
       ${
         isWritable
           ? html`<button id="add-all">Add all to the policy</button>`
-          : 'This page can write them only into a policy whose lines are lines of the text.'
+          : 'This page can write them only into a policy in YAML whose rules have lines of their own.'
       }
     </p>
     ${table('What to leave out', rows, [
@@ -72,4 +72,10 @@ export function suggestionList(rows: readonly Row[]): Html {
       { title: 'Saves', isNumber: true, cell: ({ saves }) => saves },
       isWritable && { title: 'Policy', isNumber: true, cell: ({ edit }) => edit && editButton(edit, 'Add') },
     ])}`;
+}
+
+/** "Add all" writes the edits one after the other, so none may replace a line. */
+function newLines(text: string, content: PolicyContent, changes: readonly Change[]): Edit | undefined {
+  const edit = editOf(text, content, changes);
+  return edit?.start === edit?.end ? edit : undefined;
 }
