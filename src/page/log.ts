@@ -33,6 +33,7 @@ const OPTIONS = [
   ],
   [' (--recorded-with)', ''],
   [' (--api-servers)', ''],
+  [', or compare them (--compare-with)', ''],
 ] as const;
 
 /** Reads a log, and tells what the policy of the editor writes of it, and which rules would save. */

@@ -1,6 +1,7 @@
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import {
   hasCompletedRequests,
+  isAsRecorded,
   lossesOf,
   precisionOf,
   writesMissingRequests,
@@ -44,7 +45,9 @@ function seesLess({ requestsBefore, requestsAfter }: DetectionChange): boolean {
 /** Says in one sentence what an investigation would miss. */
 export function lossText(writers: readonly Writer[], comparison: Comparison): string {
   const before = writers[comparison.from]?.result;
-  if (before && !hasCompletedRequests(before))
+  // The log itself has no rules that count requests.
+  const after = writers[comparison.to]?.result;
+  if (after && !hasCompletedRequests(after))
     return 'The log does not say how requests ended, so it cannot show what is lost.';
   const { detections, changes: lost } = lossesOf(comparison);
   // A request that is missing in the log cannot be counted as lost.
@@ -77,12 +80,12 @@ interface Row {
   requests: string;
 }
 
-function changeRow({ verb, resource, requests, before, after, example }: Change): Row {
+function changeRow({ verb, resource, requests, before, after, example, isDryRun }: Change): Row {
   const side = ({ rule, level }: Change['before']): Html =>
     html`${level === 'None' ? 'not recorded' : level}
-      <span class="note">${rule < 0 ? 'no rule' : `rule ${rule + 1}`}</span>`;
+    ${!isAsRecorded({ rule, level }) && html`<span class="note">${rule < 0 ? 'no rule' : `rule ${rule + 1}`}</span>`}`;
   return {
-    name: [clip(verb, 24), ' ', nameText(resource)],
+    name: [clip(verb, 24), ' ', nameText(resource), isDryRun === true && ' (dry run)'],
     example: describeRequest(example),
     before: side(before),
     after: side(after),

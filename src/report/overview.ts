@@ -1,6 +1,6 @@
 import { isPolicyLowerBound, policyPrecision, precisionOf, totalBytes } from '../simulate/reliability.ts';
 import type { Comparison, PolicyResult } from '../simulate/result.ts';
-import { bodiesText, isOpen, savingText } from '../simulate/saving-text.ts';
+import { bodiesText, isOpen, logSavingText, savingText } from '../simulate/saving-text.ts';
 import { bytesText, daysText } from '../text/format.ts';
 import { html, type Html } from './html.ts';
 import { lossText } from './losses.ts';
@@ -10,13 +10,17 @@ import { moreText, table, type Writer } from './parts.ts';
  * Answers the main question first: what is saved or, without a comparison, what is written. The sentence also says what is
  * unknown about the answer.
  */
-export function headline(writers: readonly Writer[], comparisons: readonly Comparison[]): Html {
+export function headline(
+  writers: readonly Writer[],
+  comparisons: readonly Comparison[],
+  isOfLog: boolean,
+): Html {
   const isSilent = ({ to }: Comparison): boolean => !writers[to] || totalBytes(writers[to].result) === 0;
   // A saving that is certain comes before a larger one that may be none, and a policy that writes nothing is no saving.
   const [best] = comparisons.toSorted(
     (a, b) => Number(isSilent(a)) - Number(isSilent(b)) || b.saving.lowBytes - a.saving.lowBytes,
   );
-  if (best !== undefined) return savingHeadline(best, writers);
+  if (best !== undefined) return savingHeadline(best, writers, isOfLog);
   const last = writers.at(-1);
   const amount = html`<strong>${last && amountText(last.result)}</strong>`;
   return writers.length > 1
@@ -27,11 +31,14 @@ export function headline(writers: readonly Writer[], comparisons: readonly Compa
     : html`<h1>The log ${last?.result.perDay ? 'grows by' : 'has'} ${amount}</h1>`;
 }
 
-function savingHeadline(best: Comparison, writers: readonly Writer[]): Html {
+function savingHeadline(best: Comparison, writers: readonly Writer[], isOfLog: boolean): Html {
   const [results, names] = [writers.map(({ result }) => result), writers.map(({ name }) => name)];
-  const { before, amount, after } = savingText(best, results, names);
   const [from, to] = [results[best.from], results[best.to]];
-  const price = (to?.costPerDay ?? NaN) - (from?.costPerDay ?? NaN);
+  const { before, amount, after } =
+    isOfLog && to ? logSavingText(best, to, names[best.to] ?? '') : savingText(best, results, names);
+  const price = isOfLog
+    ? -(best.saving.costPerDay ?? NaN)
+    : (to?.costPerDay ?? NaN) - (from?.costPerDay ?? NaN);
   return html`<h1>${before}<strong>${amount}</strong>${after}</h1>
     ${
       Number.isFinite(price) &&

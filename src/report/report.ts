@@ -46,7 +46,9 @@ export function reportParts(
   simulation: Simulation,
   texts: readonly PolicyText[],
 ): { header: Html; sections: Html } {
-  const { log, policies, comparisons } = simulation;
+  const { log, policies, logComparison } = simulation;
+  // A single policy is the second writer, after the log.
+  const comparisons = logComparison ? [{ ...logComparison, from: 0, to: 1 }] : simulation.comparisons;
   if (texts.length !== policies.length)
     throw new RangeError(`${policies.length} policies were simulated, but there are ${texts.length} texts`);
   const writers = writersOf(simulation);
@@ -61,7 +63,8 @@ export function reportParts(
   const shown = sections.filter((section) => section !== false);
   const hasDayFigures = [log.keep, log.costPerDay, log.retentionDays].some((one) => one !== undefined);
   const header = html`<p class="note">Audit log: ${logText(log)}</p>
-    ${headline(writers, comparisons)} ${dayNotes(log).map((text) => html`<p class="note">${text}</p>`)}
+    ${headline(writers, comparisons, logComparison !== undefined)}
+    ${dayNotes(log).map((text) => html`<p class="note">${text}</p>`)}
     <nav>${shown.map(([id, title]) => html`<a href="#${id}">${title}</a> `)}</nav>`;
   const overview = html`<section>
     ${(writers.length > 1 || hasDayFigures) && bars(writers)}

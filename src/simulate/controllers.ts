@@ -16,13 +16,6 @@ const CONTROLLERS = `
   ttl-after-finished-controller ttl-controller validatingadmissionpolicy-status-controller
   volumeattributesclass-protection-controller`;
 
-const ACCOUNTS = new Set(
-  CONTROLLERS.trim()
-    .split(/\s+/)
-    .map((name) => `system:serviceaccount:kube-system:${name}`),
-);
-
-/** Whether a user is the ServiceAccount of a controller that is part of Kubernetes. */
-export function isBuiltInController(user: string): boolean {
-  return ACCOUNTS.has(user);
-}
+export const BUILT_IN_CONTROLLERS: readonly string[] = CONTROLLERS.trim()
+  .split(/\s+/)
+  .map((name) => `system:serviceaccount:kube-system:${name}`);

@@ -12,7 +12,7 @@ import {
 import { resourceText } from '../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../policy/evaluate.ts';
 import type { GroupResources } from '../policy/types.ts';
-import { isBuiltInController } from './controllers.ts';
+import { BUILT_IN_CONTROLLERS } from './controllers.ts';
 import type { EventKind } from './recorded-event.ts';
 import type { Requester } from './result.ts';
 
@@ -21,7 +21,7 @@ type Matcher = ReturnType<typeof compileRule>;
 const matcherFor = (resources: GroupResources[], verbs: string[] = []): Matcher =>
   compileRule({ level: '', resources, verbs });
 
-export function isOneOf(matchers: readonly Matcher[], request: RequestAttributes): boolean {
+function isOneOf(matchers: readonly Matcher[], request: RequestAttributes): boolean {
   return matchers.some((matches) => matches(request));
 }
 
@@ -111,7 +111,7 @@ function isChangeOfInterest(request: RequestAttributes, requester: Requester): b
 
 function isPartOfKubernetes({ user }: RequestAttributes, requester: Requester): boolean {
   if (user === null || user.startsWith('system:bootstrap:')) return false;
-  return requester === 'control-plane' || isBuiltInController(user);
+  return requester === 'control-plane' || BUILT_IN_CONTROLLERS.includes(user);
 }
 
 function isScrape({ verb, path }: RequestAttributes, requester: Requester): boolean {

@@ -5,6 +5,7 @@ import { READS } from '../policy/kubernetes-api.ts';
 import { findResource } from '../policy/resource-name.ts';
 import { STAGES, type AuditPolicy, type PolicyRule } from '../policy/types.ts';
 import { NODE_PREFIX, OTHER } from './actors.ts';
+import { BUILT_IN_CONTROLLERS } from './controllers.ts';
 import type { RowKey } from './row.ts';
 import { clip, mapRequest, MAX_PART } from './strings.ts';
 
@@ -57,7 +58,11 @@ function builtInRules(): PolicyRule[] {
     };
   });
   const verbs = [...READS, 'create', 'update', 'patch', 'delete', 'deletecollection'];
-  return [...[...presets, ...internalTraffic()].map(({ rule }) => rule), ...detections, { level: '', verbs }];
+  return [
+    ...[...presets, ...internalTraffic()].map(({ rule }) => rule),
+    ...detections,
+    { level: '', verbs, users: [...BUILT_IN_CONTROLLERS] },
+  ];
 }
 
 /** Replaces the names in a key by `OTHER`, except those that rules ask for. These rules then decide as before. */

@@ -1,6 +1,6 @@
 import { listText, numberText } from '../text/format.ts';
 import { actorOf, sumOf } from './activities.ts';
-import type { Activity, LogSummary, Volume } from './result.ts';
+import type { Activity, Volume } from './result.ts';
 
 /** Machines that do the same. Each person and the nodes have groups of their own, and so has a machine that makes most of it. */
 export interface Group {
@@ -44,16 +44,18 @@ export function mainGroup(groups: readonly Group[], rule: number): readonly Acti
   return groups.find(({ activities }) => rulesOf(activities).includes(rule))?.activities ?? [];
 }
 
+type Named = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'verb' | 'resource'>;
+
 /** Names a part of activities. */
 export interface Names {
   /** `ci:deployer and 2 more` */
-  who: (activities: readonly Activity[]) => string;
+  who: (activities: readonly Named[]) => string;
   /** `get deployments` */
-  what: (activities: readonly Activity[]) => string;
+  what: (activities: readonly Named[]) => string;
 }
 
 /** Shortens names if they then still mean only one user or resource of the log. */
-export function namesIn({ activities }: Pick<LogSummary, 'activities'>): Names {
+export function namesIn({ activities }: { activities: readonly Named[] }): Names {
   const user = shortener(
     activities.flatMap(({ who, impersonatedUser = who }) => [who, impersonatedUser]),
     (name) => name.replace(/^system:serviceaccount:/, ''),
@@ -62,7 +64,7 @@ export function namesIn({ activities }: Pick<LogSummary, 'activities'>): Names {
     activities.map(({ resource }) => resource),
     (name) => (name.startsWith('/') ? name : name.replace(/\.[^/]*/, '')),
   );
-  const actor = ({ who, impersonatedUser, person }: Activity): string =>
+  const actor = ({ who, impersonatedUser, person }: Named): string =>
     actorOf({
       who: user(who),
       person,

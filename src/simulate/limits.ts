@@ -62,7 +62,7 @@ export function limitActivities(all: readonly Activity[]): {
 
 /** Cuts the lists of a result for `--output json`. `otherActivities`, `otherCells` and `otherChanges` sum up the rest. */
 export function limited(simulation: Simulation): Simulation {
-  const { log, policies, comparisons } = simulation;
+  const { log, policies, comparisons, logComparison } = simulation;
   return {
     ...simulation,
     log: { ...log, ...limitActivities(log.activities) },
@@ -78,6 +78,7 @@ export function limited(simulation: Simulation): Simulation {
       };
     }),
     comparisons: comparisons.map(limitChanges),
+    ...(logComparison && { logComparison: limitChanges(logComparison) }),
   };
 }
 

@@ -1,10 +1,12 @@
-import { countText, durationText, listText, numberText, shareText } from '../text/format.ts';
+import { countText, durationText, listText, numberText, shareText, summarize } from '../text/format.ts';
+import type { Gap } from './gaps.ts';
 import { MIN_COVERED_SHARE, type LogProblem, type LogSummary } from './result.ts';
 
 const DAY_MS = 86_400_000;
 
 /** Returns the reasons why figures a day can be wrong. */
-export function dayNotes({ fromMs = NaN, toMs = NaN, covered }: LogSummary): string[] {
+export function dayNotes(log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | 'gaps'>): string[] {
+  const { fromMs = NaN, toMs = NaN, covered, gaps = [] } = log;
   const spanMs = toMs - fromMs;
   return [
     spanMs === 0 && 'All events have the same time, so there are no figures a day.',
@@ -14,7 +16,13 @@ export function dayNotes({ fromMs = NaN, toMs = NaN, covered }: LogSummary): str
     spanMs >= 0 &&
       covered < MIN_COVERED_SHARE &&
       `The log has gaps: no event in ${shareText(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, figures a day are too low.`,
+    gaps.length > 0 &&
+      `${summarize(gaps.map(gapText))} These are separate times: simulate each alone, or compare them (--compare-with).`,
   ].filter((text) => text !== false);
+}
+
+function gapText({ after, before, fromMs, toMs }: Gap): string {
+  return `${after} ends ${durationText(toMs - fromMs)} before ${before} begins`;
 }
 
 /** Returns what was left out of a log, converted or assumed. */

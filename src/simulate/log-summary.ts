@@ -1,6 +1,7 @@
 import type { Evaluator } from '../policy/evaluate.ts';
 import { LEVELS } from '../policy/types.ts';
 import { activitiesOf, scaled } from './activities.ts';
+import { gapsBetween } from './gaps.ts';
 import type { RecordedFile, RecordedLog } from './log-reader.ts';
 import { seenOf, sumOf } from './outcome.ts';
 import { coveredShare } from './reliability.ts';
@@ -46,6 +47,7 @@ export function summaryOf(
     [...Map.groupBy(all, ({ row }) => keyOf(row))].map(([key, some]) => [key, seenOf(some).events]);
   const stages = eventsBy(({ stage }) => stage).slice(0, MAX_STAGES);
   const levels = eventsBy(({ level }) => level).sort(([a], [b]) => a - b);
+  const gaps = gapsBetween(log.files);
   return {
     files: log.files.map(({ name }) => name),
     bytes: log.bytes,
@@ -57,6 +59,7 @@ export function summaryOf(
     problems: log.problems,
     ...(toMs >= fromMs && { fromMs, toMs }),
     covered: coveredOf(all, servers, axis),
+    ...(gaps.length > 0 && { gaps }),
     stages: Object.fromEntries(stages.sort(([a], [b]) => compareText(a, b))),
     levels: Object.fromEntries(levels.map(([level, events]) => [LEVELS[level] ?? '', events])),
     ambiguous: log.ambiguous,

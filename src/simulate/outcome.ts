@@ -30,10 +30,13 @@ export interface Judged {
   outcome: Outcome | undefined;
 }
 
-export function judge(rows: readonly Row[], policy: AuditPolicy): Judged[] {
+/** @param isCollector the policy filters the log, so it cannot raise the level of an event */
+export function judge(rows: readonly Row[], policy: AuditPolicy, isCollector = false): Judged[] {
   const decide = compilePolicy(policy);
   return rows.map((row) => {
-    const decision = decide(row.request);
+    const wanted = decide(row.request);
+    const isRaised = isCollector && LEVELS.indexOf(wanted.level as Level) > row.level;
+    const decision = isRaised ? { ...wanted, level: LEVELS[row.level] ?? 'None' } : wanted;
     return { row, decision, outcome: outcomeOf(row, decision) };
   });
 }

@@ -1,4 +1,4 @@
-import type { Comparison, PolicyResult, RuleResult } from './result.ts';
+import type { Change, Comparison, PolicyResult, RuleResult } from './result.ts';
 
 /** The sign before an estimate or a lower bound, in the terminal and in the HTML report. */
 export type Precision = '' | '≈ ' | '≥ ';
@@ -27,6 +27,11 @@ export function lossesOf({ changes, detections }: Comparison): Pick<Comparison, 
     changes: changes.filter(({ kind, isRoutine }) => !isRoutine && (kind === 'lost' || kind === 'less-body')),
     detections: detections.filter(({ witness, isUndecided }) => witness !== undefined || isUndecided),
   };
+}
+
+/** Whether a side of a change is the log itself. A policy records nothing without a rule. */
+export function isAsRecorded({ rule, level }: Change['before']): boolean {
+  return rule < 0 && level !== 'None';
 }
 
 /** A rule with level None writes nothing, so its number is always exact. */

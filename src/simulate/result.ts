@@ -1,5 +1,6 @@
 import type { Level } from '../policy/types.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
+import type { Gap } from './gaps.ts';
 
 /**
  * The output of one or more policies for a recorded log. Plain data; `--output json` is the same, except that rules
@@ -14,6 +15,8 @@ export interface Simulation {
   policies: readonly PolicyResult[];
   /** Each policy except the first, compared with the first. */
   comparisons: readonly Comparison[];
+  /** A single policy, compared with the log as it is. `from` is -1, and so is the rule of each `before`. */
+  logComparison?: Comparison;
 }
 
 /** Below this value of `covered`, the log is reported as incomplete. */
@@ -59,6 +62,8 @@ export interface LogSummary extends DailyOutput {
    * 1, daily numbers are too low.
    */
   covered: number;
+  /** Gaps between files that are longer than these files. Missing if there are none. */
+  gaps?: readonly Gap[];
   /** Number of events by stage, and by recorded level. */
   stages: Readonly<Record<string, number>>;
   levels: Readonly<Record<string, number>>;
@@ -306,6 +311,8 @@ export interface Saving {
   /** The share of what `from` writes, 0 to 1; negative if `to` writes more. */
   share: number;
   perDayBytes?: number;
+  /** The price of `perDayBytes`. Only in `logComparison`, if the price of 1 GB is given. */
+  costPerDay?: number;
   /** The range of `bytes`: estimated bodies can be half or twice as large. */
   lowBytes: number;
   highBytes: number;
@@ -325,6 +332,8 @@ export interface Change {
   requester: Requester;
   /** An investigation would not miss it: machines do this all day, or the log should not have it. */
   isRoutine: boolean;
+  /** These requests had `?dryRun`, so they changed nothing. */
+  isDryRun?: true;
   verb: string;
   resource: string;
   requests: number;

@@ -1,6 +1,6 @@
-import { bytesText, count, shareText } from '../text/format.ts';
+import { bytesText, count, listText, shareText } from '../text/format.ts';
 import { isPolicyLowerBound, precisionOf, totalBytes } from './reliability.ts';
-import type { Comparison, PolicyResult, Saving } from './result.ts';
+import type { Change, Comparison, PolicyResult, Saving } from './result.ts';
 
 /** A sentence, for the terminal and the HTML report. `amount` is its most important part. */
 export interface SavingText {
@@ -77,4 +77,41 @@ export function isOpen({ lowBytes, highBytes }: Saving): boolean {
 export function bodiesText(usual: number, cut: number): string {
   const assumed = `, if ${count(usual, 'body', 'bodies')} of unknown size ${usual === 1 ? 'is' : 'are'} as large as usual`;
   return `${usual > 0 ? assumed : ''}${cut > 0 ? `, without ${count(cut, 'body', 'bodies')} that the log lacks` : ''}`;
+}
+
+/**
+ * Returns what a policy saves of the log as it is. That is exact for a log collector. An API server can also write what the
+ * log lacks, and then the sentence says so.
+ */
+export function logSavingText({ saving }: Comparison, policy: PolicyResult, name: string): SavingText {
+  const { bytes, perDayBytes, share } = saving;
+  const added = addedText(policy);
+  const limit = added === undefined ? '' : ` in a collector; an API server would also write ${added}`;
+  // "Saves 100 %" would praise a policy that switches auditing off.
+  if (policy.written.events === 0)
+    return { before: `${name} keeps `, amount: 'nothing', after: ` of this log${limit}` };
+  if (bytes <= 0) return { before: `${name} saves `, amount: 'nothing', after: ` of this log${limit}` };
+  return {
+    before: `${name} saves `,
+    amount: perDayBytes === undefined ? bytesText(bytes) : `${bytesText(perDayBytes)} a day`,
+    after: ` of this log, ${shareText(share, 1)}${added === undefined ? '' : ','}${limit}`,
+  };
+}
+
+/** Describes the output of a policy that is not in the log; undefined if none is known. */
+function addedText(policy: PolicyResult): string | undefined {
+  const { estimated, perDay, unknownBodies } = policy;
+  const share = estimated.bytes / totalBytes(policy);
+  const size = perDay ? `${bytesText(perDay.bytes * share)} a day` : bytesText(estimated.bytes);
+  const parts = [
+    estimated.bytes > 0 && `≈ ${size} of bodies or stages`,
+    unknownBodies > 0 && count(unknownBodies, 'large body', 'large bodies'),
+    isKnownToAddRequests(policy) && 'requests',
+  ].filter((part) => part !== false);
+  return parts.length === 0 ? undefined : `${listText(parts)} that the log lacks`;
+}
+
+/** Returns `patch deployments.apps`, or `patch deployments.apps (dry run)`. */
+export function changeText({ verb, resource, isDryRun }: Change): string {
+  return `${verb} ${resource}${isDryRun ? ' (dry run)' : ''}`;
 }

@@ -4,7 +4,7 @@ import { readPolicySpec } from '../policy/content.ts';
 import { decisionsOf } from '../policy/evaluate.ts';
 import type { KubernetesVersion } from '../policy/kubernetes-version.ts';
 import type { AuditPolicy, PolicyRule } from '../policy/types.ts';
-import { count } from '../text/format.ts';
+import { count, numberText } from '../text/format.ts';
 import { nameOf, OTHER, requestOf, sumOf } from './activities.ts';
 import { isChange, isSensitive, significanceOf } from './evidence.ts';
 import { type Group, groupOf } from './groups.ts';
@@ -35,7 +35,8 @@ function reasonsIn(activities: readonly Activity[]): (activity: Activity) => str
   const reasonOf = (activity: Activity): string | undefined => {
     const { who, requester, resource, evidence, seen } = activity;
     const request = requestOf(activity);
-    if ([who, resource].includes(OTHER)) return 'there are too many names to tell them apart';
+    if ([who, resource].some((name) => name.includes(OTHER)))
+      return 'there are too many names to tell them apart';
     if (forOthers.has(nameOf(activity))) return 'the account acts for others';
     if (requester === 'person')
       return (
@@ -246,11 +247,22 @@ export function keptActivities(
         : 'a rule would be refused, or drop more');
   const alike = Map.groupBy(kept, (one) => JSON.stringify([reasonOf(one), one.verb, one.resource]));
   return [...alike.values()]
-    .map((some) => ({ group: groupOf(some), reason: some[0] ? reasonOf(some[0]) : '' }))
+    .map((some) => ({ group: groupOf(some), reason: withDryRuns(some, some[0] ? reasonOf(some[0]) : '') }))
     .filter(
       ({ group }) =>
         group.written.events >= MIN_RULE_EVENTS && group.written.bytes >= written.bytes * MIN_RULE_SHARE,
     )
     .sort((a, b) => b.group.written.bytes - a.group.written.bytes)
     .slice(0, MAX_KEPT);
+}
+
+/** Corrects the reason to keep activities that have dry runs. A rule does not see the query of a request. */
+function withDryRuns(activities: readonly Activity[], reason: string): string {
+  const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
+  if (dryRuns === 0) return reason;
+  const { events } = groupOf(activities).seen;
+  const part = `${numberText(dryRuns)} of ${count(events, 'event')} ${dryRuns === 1 ? 'is a dry run' : 'are dry runs'}`;
+  return Object.values(CHANGES).includes(reason)
+    ? `${part}. Dry runs change nothing, but a rule would also drop real changes`
+    : `${reason} (${part})`;
 }

@@ -48,7 +48,7 @@ test('the commands print what the page shows', () => {
     mode: 0o755,
   });
   const shown = commandsIn(PAGE);
-  expect(shown).toHaveLength(10);
+  expect(shown).toHaveLength(11);
   for (const { command, output } of shown) {
     const printed = runLine(command);
     expect(printed).toMatch(outputPattern(output));

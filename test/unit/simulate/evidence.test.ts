@@ -95,6 +95,13 @@ test('one refused request among many similar requests is listed separately', () 
   expect(missed(log)).toMatchObject([{ requests: 1 }]);
 });
 
+test('a pod of an ordinary account is not hidden among those of a controller', () => {
+  const log = [inKubeSystem('replicaset-controller'), machine('bot')].map((user) =>
+    event({ user, verb: 'create', requestURI: api('pods') }),
+  );
+  expect(missed(log)).toMatchObject([{ requests: 1, example: { user: machine('bot').username } }]);
+});
+
 test('each account that deleted something is named', () => {
   const log = ['a', 'b'].map((name) =>
     event({ user: machine(name), verb: 'delete', requestURI: '/api/v1/namespaces/a' }),

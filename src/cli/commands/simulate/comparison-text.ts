@@ -1,7 +1,7 @@
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
-import { hasCompletedRequests, lossesOf } from '../../../simulate/reliability.ts';
+import { hasCompletedRequests, isAsRecorded, lossesOf } from '../../../simulate/reliability.ts';
 import type { Change, Comparison, DetectionChange, PolicyResult } from '../../../simulate/result.ts';
-import { savingText } from '../../../simulate/saving-text.ts';
+import { changeText, logSavingText, savingText } from '../../../simulate/saving-text.ts';
 import { shortNames } from '../../../simulate/strings.ts';
 import { count, listText, numberText } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
@@ -15,8 +15,25 @@ export function comparisonText(
 ): string {
   const before = policies[comparison.from];
   if (before === undefined) return '';
+  const saving = savingText(comparison, policies, namesOf(policies));
+  return `${[saving.before + saving.amount + saving.after, ...lossLines(comparison, before, mostRows)].join('\n')}\n`;
+}
+
+/** Describes what a policy saves of the log as it is, and what it loses. */
+export function logComparisonText(comparison: Comparison, policy: PolicyResult, mostRows: number): string {
+  const { before, amount, after } = logSavingText(comparison, policy, namesOf([policy]).join());
+  const { costPerDay = 0 } = comparison.saving;
+  const price = costPerDay > 0 ? [`  ${costPerDay.toFixed(2)} a day less at the given price`] : [];
+  return `${[before + amount + after, ...price, ...lossLines(comparison, policy, mostRows)].join('\n')}\n`;
+}
+
+function namesOf(policies: readonly PolicyResult[]): string[] {
+  return shortNames(policies.map(({ title }) => printableLine(title)));
+}
+
+function lossLines(comparison: Comparison, policy: PolicyResult, mostRows: number): string[] {
   const { changes: missed, detections } = lossesOf(comparison);
-  const lines = hasCompletedRequests(before)
+  return hasCompletedRequests(policy)
     ? [
         missed.length > 0
           ? `  an investigation would miss:\n${missedTable(missed, mostRows)}`
@@ -25,19 +42,16 @@ export function comparisonText(
         ...detectionLines(detections),
       ]
     : ['  the log does not say how requests ended (ResponseComplete), so it cannot show what is lost'];
-  const names = shortNames(policies.map(({ title }) => printableLine(title)));
-  const saving = savingText(comparison, policies, names);
-  return `${[saving.before + saving.amount + saving.after, ...lines].join('\n')}\n`;
 }
 
 function missedTable(missed: readonly Change[], mostRows: number): string {
   const rows = missed
     .slice(0, mostRows)
-    .map(({ requests, verb, resource, before, after, example }) => [
-      numberText(requests),
-      `${verb} ${resource}`,
-      `${sideText(before)} → ${sideText(after)}`,
-      describeRequest({ ...example, groups: [] }),
+    .map((change) => [
+      numberText(change.requests),
+      changeText(change),
+      `${sideText(change.before)} → ${sideText(change.after)}`,
+      describeRequest({ ...change.example, groups: [] }),
     ]);
   const table = new Table(['REQUESTS', 'OF', 'FROM → TO', 'SUCH AS']).indented(rows);
   return table + moreText(missed.length, mostRows);
@@ -48,7 +62,8 @@ export function moreText(rows: number, shown: number): string {
   return rows > shown ? `\n  and ${numberText(rows - shown)} more (--top ${rows} shows them)` : '';
 }
 
-function sideText({ rule, level }: { rule: number; level: string }): string {
+function sideText({ rule, level }: Change['before']): string {
+  if (isAsRecorded({ rule, level })) return level;
   return rule < 0 ? `${level} (no rule)` : `${level} (rule ${rule + 1})`;
 }
 
@@ -65,7 +80,7 @@ function restLines(comparison: Comparison, missed: readonly Change[]): string[] 
     const told = missed.filter((change) => change.kind === kind);
     const requests = comparison[total] - told.reduce((sum, one) => sum + one.requests, 0);
     const example = comparison.changes.find((change) => change.kind === kind && !told.includes(change));
-    const suchAs = example === undefined ? '' : `, such as ${example.verb} ${example.resource}`;
+    const suchAs = example === undefined ? '' : `, such as ${changeText(example)}`;
     return requests === 0 ? [] : [`  ${words}: ${count(requests, 'request')}${printableLine(suchAs)}`];
   });
 }

@@ -2,6 +2,7 @@ import { ruleLinesOf, type AcceptedPolicy } from '../../../policy/content.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { renderReport } from '../../../report/report.ts';
 import { limited } from '../../../simulate/limits.ts';
+import type { Growth } from '../../../simulate/growth.ts';
 import { policyPrecision, totalBytes } from '../../../simulate/reliability.ts';
 import { MIN_COVERED_SHARE, type PolicyResult, type Simulation } from '../../../simulate/result.ts';
 import { bytesText } from '../../../text/format.ts';
@@ -52,7 +53,7 @@ function bar(bytes: number, total: number): string {
 }
 
 /** Rules count from 1; `rule` is null when none matches. */
-export function simulationJson(simulation: Simulation): string {
+export function simulationJson(simulation: Simulation & { growth?: Growth }): string {
   const text = JSON.stringify(
     limited(simulation),
     (key, value: unknown) =>

@@ -1,20 +1,27 @@
 import { lintPolicy } from '../../../analysis/lint/lint.ts';
 import { everythingElse } from '../../../analysis/presets/parts.ts';
-import { policyOf, type CommentedRule } from '../../../analysis/presets/preset.ts';
+import type { CommentedRule } from '../../../analysis/presets/preset.ts';
 import { readPolicySpec } from '../../../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../../../policy/decode/policy.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
+import { policyAgainstNoise, type Simulate } from '../../../simulate/against-log.ts';
 import { activityText, type Names, namesIn } from '../../../simulate/groups.ts';
 import { totalBytes } from '../../../simulate/reliability.ts';
-import type { PolicyResult, Simulation } from '../../../simulate/result.ts';
-import { LOSS, refusedText, savedAgainst, savedText } from '../../../simulate/suggestion-text.ts';
+import type { LogSummary, PolicyResult, Simulation } from '../../../simulate/result.ts';
+import {
+  alsoDroppedText,
+  LOSS,
+  refusedText,
+  savedAgainst,
+  savedText,
+} from '../../../simulate/suggestion-text.ts';
 import {
   keptActivities,
   suggestRules,
   trialPolicy,
   triedSuggestions,
-  type Suggestion,
+  type TriedSuggestion,
   withoutReceived,
 } from '../../../simulate/suggestions.ts';
 import { ruleText, shareText } from '../../../text/format.ts';
@@ -22,55 +29,46 @@ import { commentedYaml, writtenOut } from '../../output/policy-yaml.ts';
 import { printableLine } from '../../output/terminal.ts';
 import type { Simulated } from './output.ts';
 
-const REST = everythingElse();
-/** The policy that suggestions are for if the user names none. */
-export const CATCH_ALL: Simulated = {
-  title: 'a policy that records everything',
-  accepted: { policy: policyOf({ rules: [REST] }) },
-};
+const NOTHING_LARGE = 'no harmless activity makes 1 % of the output';
 
-type SimulateAgain = (policy: AuditPolicy) => Promise<Simulation>;
+/** Returns a whole policy against the noise of a log, as YAML. */
+export function suggestedPolicy(log: LogSummary, simulate: Simulate, version?: KubernetesVersion): string {
+  const found = policyAgainstNoise(simulate, version);
+  const { atFirst, withoutBodies } = found.left;
+  const names = namesIn(log);
+  const kept = keptText(atFirst, found.rules, names);
+  const saved = savedAgainst(atFirst, withoutBodies);
+  if (saved === undefined) return `# No suggestion: ${NOTHING_LARGE}.\n${kept}`;
+  const heading = [
+    'Records every request, except the noise of this log.',
+    `This policy saves ${saved}${atFirst.perDay ? ' of this log' : ''}.`,
+    ...alsoDroppedText(found).map(printableLine),
+    found.rules.length > 0 ? togetherText(found.rules, atFirst) : `It drops no request: ${NOTHING_LARGE}.`,
+  ].join('\n');
+  const comments = [...commentsOf(found.rules, atFirst, names), everythingElse()];
+  const policy = { apiVersion: POLICY_API_VERSION, kind: POLICY_KIND, ...writtenOut(found.policy) };
+  return commentedYaml(policy, ['rules'], { heading, comments }) + kept;
+}
 
-/**
- * Returns rules that drop noise, as YAML. For the policy of the user, they are to be pasted, so that the file keeps its
- * comments. Without one, they are part of a whole policy.
- * @param simulateAgain reads the log once more
- */
-export async function suggestionText(
+/** Returns rules that drop noise, as YAML. They are to be pasted, so that the user's file keeps its comments. */
+export function suggestedRules(
   { log, policies: [given] }: Simulation,
-  present: Simulated | undefined,
-  simulateAgain: SimulateAgain,
+  present: Simulated,
+  simulate: Simulate,
   version?: KubernetesVersion,
-): Promise<string> {
+): string {
   if (given === undefined) return '';
-  const asked = present ?? CATCH_ALL;
-  const lean = await withoutCopies(asked, given, simulateAgain);
-  const { policy, result, advice } = lean ?? { policy: asked.accepted.policy, result: given, advice: '' };
+  const lean = withoutCopies(present, given, simulate);
+  const { policy, result, advice } = lean ?? { policy: present.accepted.policy, result: given, advice: '' };
   const suggestions = suggestRules(policy, result, version);
-  const [trial] =
-    suggestions.length === 0 ? [] : (await simulateAgain(trialPolicy(policy, suggestions))).policies;
+  const [trial] = simulate({ policies: [trialPolicy(policy, suggestions)] }).policies;
   const tried = trial === undefined ? [] : triedSuggestions(suggestions, trial);
   const names = namesIn(log);
-  const kept = keptText(
-    result,
-    tried.map(({ suggestion }) => suggestion),
-    names,
-  );
+  const kept = keptText(result, tried, names);
   if (trial === undefined || tried.length === 0)
-    return `${advice}# No ${lean ? 'other ' : ''}suggestion: no harmless activity makes 1 % of the output.\n${kept}`;
-  const comments = tried.map(({ suggestion, saved }) => {
-    const { rule, activities, recordedBy } = suggestion;
-    const why = printableLine(
-      `${activityText(names, activities)}: saves ${savedText([saved], trial)}.${refusedText(suggestion)}`,
-    );
-    return { why, rule, recordedBy };
-  });
-  const hasRefused = tried.some(({ suggestion }) => refusedText(suggestion) !== '');
-  const all = `Together, these rules save ${savedText(
-    tried.map(({ saved }) => saved),
-    trial,
-  )}.\n${LOSS}${hasRefused ? '' : '\nThis log has no refused ones among them.'}`;
-  if (present === undefined) return wholePolicy(all, comments) + kept;
+    return `${advice}# No ${lean ? 'other ' : ''}suggestion: ${NOTHING_LARGE}.\n${kept}`;
+  const comments = commentsOf(tried, trial, names);
+  const all = togetherText(tried, trial);
   // From the end of the file, so that its line numbers stay right while the user pastes.
   const order = lean
     ? '# Paste these rules before you do that, so that their line numbers stay right.\n'
@@ -85,14 +83,30 @@ export async function suggestionText(
     .join('\n');
 }
 
+function commentsOf(tried: readonly TriedSuggestion[], whole: PolicyResult, names: Names) {
+  return tried.map(({ suggestion, saved }) => {
+    const { rule, activities, recordedBy } = suggestion;
+    const why = printableLine(
+      `${activityText(names, activities)}: saves ${savedText([saved], whole)}.${refusedText(suggestion)}`,
+    );
+    return { why, rule, recordedBy };
+  });
+}
+
+function togetherText(tried: readonly TriedSuggestion[], whole: PolicyResult): string {
+  const saved = tried.map((one) => one.saved);
+  const hasRefused = tried.some(({ suggestion }) => refusedText(suggestion) !== '');
+  return `Together, these rules save ${savedText(saved, whole)}.\n${LOSS}${hasRefused ? '' : '\nThis log has no refused ones among them.'}`;
+}
+
 /** Checks what it saves to record each request once. */
-async function withoutCopies(
+function withoutCopies(
   { accepted, title, locate }: Simulated,
   before: PolicyResult,
-  simulateAgain: SimulateAgain,
-): Promise<{ policy: AuditPolicy; result: PolicyResult; advice: string } | undefined> {
+  simulate: Simulate,
+): { policy: AuditPolicy; result: PolicyResult; advice: string } | undefined {
   const policy = withoutReceived(accepted.policy);
-  const [result] = policy === undefined ? [] : (await simulateAgain(policy)).policies;
+  const [result] = policy === undefined ? [] : simulate({ policies: [policy] }).policies;
   const saved = result && savedAgainst(before, result);
   if (policy === undefined || result === undefined || saved === undefined) return undefined;
   const line = locate?.([policy.omitStages?.length === 1 ? 'rules' : 'omitStages'], 'key')?.line;
@@ -114,21 +128,13 @@ function lostGrants(policy: AuditPolicy): string[] {
 }
 
 /** Lists what looks like noise and is not dropped. */
-function keptText(result: PolicyResult, dropped: readonly Suggestion[], names: Names): string {
+function keptText(result: PolicyResult, tried: readonly TriedSuggestion[], names: Names): string {
+  const dropped = tried.map(({ suggestion }) => suggestion);
   const lines = keptActivities(result, dropped).map(({ group: { activities, written }, reason }) => {
     const share = shareText(written.bytes, totalBytes(result));
     return `#   ${printableLine(`${activityText(names, activities)}, ${share}: ${reason}.`)}\n`;
   });
   return lines.length === 0 ? '' : `\n# No rule drops these:\n${lines.join('')}`;
-}
-
-function wholePolicy(heading: string, comments: readonly CommentedRule[]): string {
-  const rules = [...comments, REST];
-  const policy = writtenOut(policyOf({ rules }));
-  return commentedYaml({ apiVersion: POLICY_API_VERSION, kind: POLICY_KIND, ...policy }, ['rules'], {
-    heading: `Records every request, except the noise of this log.\n${heading}`,
-    comments: rules,
-  });
 }
 
 /** Indents a text like the rules of the file, so that all of it can be pasted. */

@@ -26,19 +26,23 @@ import {
 } from '../../../simulate/reliability.ts';
 import { bodiesText } from '../../../simulate/saving-text.ts';
 import { printableLine } from '../../output/terminal.ts';
-import { comparisonText } from './comparison-text.ts';
+import { comparisonText, logComparisonText } from './comparison-text.ts';
 import { volumeText } from './noise.ts';
 
 /**
  * Returns the figures for people. Those that are not exact have a sign before them, see `Precision`.
  * @param mostRows of each table
  */
-export function simulationText({ log, policies, comparisons }: Simulation, mostRows: number): string {
+export function simulationText(
+  { log, policies, comparisons, logComparison }: Simulation,
+  mostRows: number,
+): string {
   return [
     logText(log, policies.length > 0),
     ...(policies.length === 0 ? [volumeText(log, mostRows)] : []),
     ...policies.map((policy) => `${headLines(policy).join('\n')}\n${volumeText(log, mostRows, policy)}`),
     ...comparisons.map((comparison) => comparisonText(comparison, policies, mostRows)),
+    ...(logComparison ? policies.map((policy) => logComparisonText(logComparison, policy, mostRows)) : []),
     ...(log.bodiesFrom.length === 0 && policies.some(({ usualBodies }) => usualBodies > 0)
       ? [BODIES_ADVICE]
       : []),

@@ -1,0 +1,37 @@
+/** The time of a file, from its first to its last event. */
+interface TimedFile {
+  name: string;
+  fromMs: number;
+  toMs: number;
+}
+
+/** A time between two files for which there is no file. */
+export interface Gap {
+  /** The file that ends before the gap, and the one that begins after it. */
+  after: string;
+  before: string;
+  fromMs: number;
+  toMs: number;
+}
+
+/** Files of a few events are shorter than any pause. */
+const MIN_GAP_MS = 10 * 60_000;
+
+/** Returns the gaps that are longer than the files on both sides. Files that overlap count as one. */
+export function gapsBetween(files: readonly TimedFile[]): Gap[] {
+  const runs: { first: TimedFile; last: TimedFile }[] = [];
+  const timed = files.filter(({ fromMs, toMs }) => toMs >= fromMs);
+  for (const period of timed.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const run = runs.at(-1);
+    if (run === undefined || period.fromMs - run.last.toMs >= MIN_GAP_MS)
+      runs.push({ first: period, last: period });
+    else if (period.toMs > run.last.toMs) run.last = period;
+  }
+  return runs.flatMap(({ first, last }, index) => {
+    const next = runs[index + 1];
+    if (next === undefined) return [];
+    const longestMs = Math.max(last.toMs - first.fromMs, next.last.toMs - next.first.fromMs);
+    const gap = { after: last.name, before: next.first.name, fromMs: last.toMs, toMs: next.first.fromMs };
+    return gap.toMs - gap.fromMs > longestMs ? [gap] : [];
+  });
+}

@@ -1,0 +1,167 @@
+import { readFileSync } from 'node:fs';
+import type { Growth } from '../../../src/simulate/growth.ts';
+import type { Simulation } from '../../../src/simulate/result.ts';
+import { event, textOf, type Json } from '../simulate/events.ts';
+import { run, TestFolder } from './run.ts';
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const machine = (name: string) => ({
+  username: `system:serviceaccount:ci:${name}`,
+  groups: ['system:serviceaccounts', 'system:serviceaccounts:ci', 'system:authenticated'],
+});
+const times = (number: number, fields: Json) => Array.from({ length: number }, () => fields);
+
+/** Writes a log whose events are spread evenly over so many hours. */
+function writeLog(name: string, events: readonly Json[], { start = '2026-11-01', hours = 1 } = {}): string {
+  const stepMs = (hours * 3_600_000) / (events.length - 1);
+  const lines = events.map((fields, at) =>
+    event({
+      objectRef: undefined,
+      requestReceivedTimestamp: new Date(Date.parse(start) + Math.round(at * stepMs)).toISOString(),
+      ...fields,
+    }),
+  );
+  return folder.write(name, textOf(lines));
+}
+
+const writePolicy = (name: string, ...rules: Json[]) =>
+  folder.write(
+    name,
+    JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', omitStages: ['RequestReceived'], rules }),
+  );
+const simulate = (...args: string[]) => run(['simulate', ...args]);
+const jsonOf = async (...args: string[]) =>
+  JSON.parse((await simulate('-o', 'json', ...args)).out) as Simulation & { growth?: Growth };
+/** Returns the size of what `filter` keeps of a log. */
+const filteredBytes = async (policy: string, log: string) =>
+  Buffer.byteLength((await run(['filter', '-f', policy, log])).out);
+
+const DEPLOYMENT = '/apis/apps/v1/namespaces/shop/deployments/web';
+const withBody = { level: 'Request', requestObject: { spec: 'x'.repeat(2000) } };
+const RENEWAL = {
+  user: machine('operator'),
+  verb: 'update',
+  requestURI: '/apis/coordination.k8s.io/v1/namespaces/ci/leases/a',
+};
+const PATCH = { user: machine('deployer'), verb: 'patch', requestURI: DEPLOYMENT };
+const DRY_RUN = { ...PATCH, requestURI: `${DEPLOYMENT}?dryRun=All` };
+const METADATA = writePolicy('metadata.yaml', { level: 'Metadata' });
+const NO_LEASES = writePolicy('no-leases.yaml', { level: 'None', verbs: ['update'] }, { level: 'Metadata' });
+const NO_PATCHES = writePolicy('no-patches.yaml', { level: 'None', verbs: ['patch'] }, { level: 'Metadata' });
+/** As a provider records it: some requests have bodies. */
+const PROVIDED = writeLog('provided.log', [
+  ...times(30, { ...RENEWAL, ...withBody }),
+  ...times(3, { ...PATCH, ...withBody }),
+  ...times(5, {}),
+]);
+
+describe('one policy is compared with the log', () => {
+  test.each([
+    ['lower', NO_LEASES],
+    ['higher', writePolicy('all.yaml', { level: 'None', verbs: ['patch'] }, { level: 'RequestResponse' })],
+  ])('a policy of %s level saves exactly what filter removes', async (_, policy) => {
+    const { log, comparisons, logComparison } = await jsonOf('-f', policy, PROVIDED);
+    expect(logComparison?.saving.bytes).toBe(log.recorded.bytes - (await filteredBytes(policy, PROVIDED)));
+    expect(logComparison).toMatchObject({ gained: 0, moreBody: 0, saving: { isExact: true } });
+    expect(comparisons).toEqual([]);
+  });
+
+  test('the text and the report have the share, the price and the losses', async () => {
+    const report = `${folder.path}/report.html`;
+    const { out } = await simulate('-f', NO_LEASES, '--price-per-gb', '1000', '--report', report, PROVIDED);
+    expect(out).toMatch(/no-leases\.yaml saves 1\.\d+ MB a day of this log, 9\d %\n {2}1\.\d\d a day less/);
+    expect(out).toMatch(/would miss:\n.*\n +3 +patch deployments\.apps +Request → Metadata \(rule 2\)/);
+    const page = readFileSync(report, 'utf8').replace(/<[^>]*>/g, '');
+    expect(page).toMatch(/no-leases\.yaml saves 1\.\d+ MB a day of this log, 9\d %\s+1\.\d\d a day\s+less/);
+    expect(page).toContain('An investigation would miss 3 requests');
+  });
+
+  test('a policy that adds bodies does not only save', async () => {
+    const policy = writePolicy(
+      'bodies.yaml',
+      { level: 'None', verbs: ['update'] },
+      { level: 'RequestResponse' },
+    );
+    expect((await simulate('-f', policy, PROVIDED)).out).toMatch(
+      /of this log, \d+ %, in a collector; an API server would also write ≈ .* that the log lacks/,
+    );
+  });
+});
+
+describe('--suggest without a policy', () => {
+  test('counts the bodies of the log, and says which ones go', async () => {
+    const { out } = await simulate('--suggest', PROVIDED);
+    const whole = readFileSync(PROVIDED).length;
+    const share = 1 - (await filteredBytes(folder.write('suggested.yaml', out), PROVIDED)) / whole;
+    expect(out).toMatch(new RegExp(`This policy saves .* a day, ${(share * 100).toFixed(0)} % of this log`));
+    expect(out).toMatch(/ci:operator update leases: saves .* a day, 8\d %/);
+    expect(out).toMatch(/records no bodies.*\n# +patch deployments\.apps, 3 requests: an investigation/);
+  });
+
+  test('reads standard input', async () => {
+    const piped = await run(['simulate', '--suggest', '-'], { stdin: readFileSync(PROVIDED, 'utf8') });
+    expect(piped).toEqual(await simulate('--suggest', PROVIDED));
+  });
+});
+
+describe('dry runs', () => {
+  const log = writeLog('dry.log', [...times(30, DRY_RUN), ...times(2, PATCH)]);
+
+  test('are no loss, but the changes among them are', async () => {
+    const { out } = await simulate('-f', METADATA, '-f', NO_PATCHES, log);
+    expect(out).toMatch(/would miss:\n.*\n +2 +patch deployments/);
+    expect(out).toContain('left out as routine: 30 requests, such as patch deployments.apps (dry run)');
+  });
+
+  test('--suggest counts them, and says why no rule drops them', async () => {
+    expect((await simulate('--suggest', log)).out).toContain(
+      '30 of 32 events are dry runs. Dry runs change nothing, but a rule would also drop real changes.',
+    );
+  });
+});
+
+describe('logs of different times', () => {
+  const poll = { user: machine('bot'), requestURI: DEPLOYMENT };
+  const october = writeLog('october.log', [...times(40, RENEWAL), ...times(4, PATCH), ...times(2, poll)], {
+    start: '2026-10-01',
+    hours: 2,
+  });
+  const november = writeLog('november.log', [...times(20, RENEWAL), ...times(70, PATCH)]);
+
+  test('--compare-with compares rates, whatever the length of the logs', async () => {
+    const { code, out } = await simulate('--compare-with', october, november);
+    expect(code).toBe(0);
+    expect(out).toMatch(/WHAT\n +\+.* × 35 +48 → 1,680 +ci:deployer patch deployments\n +-.* gone +24 → 0 /);
+    expect(out).toMatch(/480 → 480 +ci:operator update leases/);
+  });
+
+  test('many accounts that are too small to be listed add up to what has grown', async () => {
+    const tenants = Array.from({ length: 700 }, (_, at) => ({ ...poll, user: machine(`tenant-${at}`) }));
+    const grown = writeLog('tenants.log', [...times(70, PATCH), ...tenants]);
+    const { log, growth } = await jsonOf('--compare-with', november, grown);
+    expect(growth?.rows[0]).toMatchObject({ accounts: 700, verb: 'get', after: { events: 700 * 24 } });
+    expect(growth?.after.bytes).toBeCloseTo(log.perDay?.bytes ?? NaN);
+  });
+
+  test('--compare-with refuses a log without a duration', async () => {
+    const { code, err } = await simulate(
+      '--compare-with',
+      folder.write('one.log', textOf([event()])),
+      november,
+    );
+    expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('one.log') as string });
+  });
+
+  test('a gap that is longer than the files is named', async () => {
+    expect((await simulate(november, october)).out).toMatch(
+      /october\.log ends 30 days 22 h before \S*november\.log begins.*--compare-with/s,
+    );
+  });
+
+  test('a shorter gap is not', async () => {
+    const next = writeLog('next.log', times(9, RENEWAL), { start: '2026-11-01T01:30Z' });
+    expect((await jsonOf(november, next)).log.gaps).toBeUndefined();
+  });
+});
