@@ -1,4 +1,4 @@
-import { activityText, groupsOf, type Names } from '../simulate/groups.ts';
+import { activityText, groupsOf, mostlyText, type Names } from '../simulate/groups.ts';
 import type { Requester, Timeline } from '../simulate/result.ts';
 import { bytesText, durationText, shareText, shortTimeText } from '../text/format.ts';
 import { html, type Html } from './html.ts';
@@ -31,10 +31,10 @@ function largest({ result }: Writer, names: Names): Html {
   const groups = groupsOf(result.activities).filter(({ written }) => written.bytes > 0);
   return html`<ol class="largest">
     ${groups.slice(0, MAX_LARGEST).map(
-      ({ activities, written }) =>
+      (group) =>
         html`<li>
-          <span class="num">${shareText(written.bytes, result.written.bytes)}</span>
-          <span>${nameText(activityText(names, activities))}</span>
+          <span class="num">${shareText(group.written.bytes, result.written.bytes)}</span>
+          <span>${nameText(activityText(names, group.activities) + mostlyText(group))}</span>
         </li>`,
     )}
   </ol>`;

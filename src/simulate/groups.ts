@@ -1,5 +1,5 @@
 import { listText, numberText } from '../text/format.ts';
-import { actorOf, sumOf } from './activities.ts';
+import { actorOf, majorityOf, sumOf } from './activities.ts';
 import type { Activity, Volume } from './result.ts';
 
 /** Machines that do the same. Each person and the nodes have groups of their own, and so has a machine that makes most of it. */
@@ -85,6 +85,17 @@ export function namesIn({ activities }: { activities: readonly Named[] }): Names
 /** Returns `ci:deployer and 2 more get deployments`; an empty text for nothing. */
 export function activityText({ who, what }: Names, activities: readonly Activity[]): string {
   return activities.length === 0 ? '' : `${who(activities)} ${what(activities)}`;
+}
+
+/** Returns `, mostly gitops/checkout` if one object or node has most events of a group; otherwise an empty text. */
+export function mostlyText({ activities, seen }: Group): string {
+  const topOf = (part: 'topObject' | 'topNode') =>
+    majorityOf(
+      activities.flatMap((one) => one[part] ?? []),
+      seen.events,
+    );
+  const [object, node] = [topOf('topObject'), topOf('topNode')];
+  return (object ? `, mostly ${object.name}` : '') + (node ? `, mostly by ${node.name}` : '');
 }
 
 function shortener(names: readonly string[], shorten: (name: string) => string): (name: string) => string {

@@ -1,12 +1,16 @@
 import { countText, durationText, listText, numberText, shareText, summarize } from '../text/format.ts';
 import type { Gap } from './gaps.ts';
 import { MIN_COVERED_SHARE, type LogProblem, type LogSummary } from './result.ts';
+import { overlap } from './servers.ts';
 
 const DAY_MS = 86_400_000;
 
 /** Returns the reasons why figures a day can be wrong. */
-export function dayNotes(log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | 'gaps'>): string[] {
-  const { fromMs = NaN, toMs = NaN, covered, gaps = [] } = log;
+export function dayNotes(
+  log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | 'gaps' | 'serverSpans'> & { apiServers?: number },
+): string[] {
+  const { fromMs = NaN, toMs = NaN, covered, gaps = [], serverSpans: spans = [], apiServers = 1 } = log;
+  const isStaggered = spans.some((a) => spans.some((b) => !overlap(a, b)));
   const spanMs = toMs - fromMs;
   return [
     spanMs === 0 && 'All events have the same time, so there are no figures a day.',
@@ -18,6 +22,10 @@ export function dayNotes(log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | '
       `The log has gaps: no event in ${shareText(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, figures a day are too low.`,
     gaps.length > 0 &&
       `${summarize(gaps.map(gapText))} These are separate times: simulate each alone, or compare them (--compare-with).`,
+    isStaggered &&
+      (apiServers > 1
+        ? 'The files of the API servers cover different times. If one server replaced another, figures a day are too high.'
+        : 'The files cover different times, so they count as one API server. If several ran at once, figures a day are too low (--api-servers).'),
   ].filter((text) => text !== false);
 }
 

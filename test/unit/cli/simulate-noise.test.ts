@@ -57,14 +57,15 @@ const lines = (text: string) => text.split('\n').map((line) => line.trim().repla
 test('without a policy: lists activities, with alike machines grouped and people by name', async () => {
   const { code, out, err } = await simulate('--top', '2', LOG);
   expect({ code, err }).toEqual({ code: 0, err: '' });
-  expect(lines(out).slice(-8, -1)).toEqual([
+  expect(lines(out).slice(-7, -1)).toEqual([
     'EVENTS | BYTES | SHARE | RATE | WHO DOES WHAT',
     expect.stringMatching(/^120 \| .* kB \| 7\d % \| 0\.732\/s \| ops:operator-0 and 9 more update leases$/),
-    expect.stringMatching(/^40 \| .* kB \| 2\d % \| 0\.244\/s \| ci:deployer get deployments$/),
+    expect.stringMatching(
+      /^40 \| .* kB \| 2\d % \| 0\.244\/s \| ci:deployer get deployments, mostly shop\/web$/,
+    ),
     'and people:',
     expect.stringMatching(/^4 \| .* \| carol get pods\/exec, 1 more$/),
     expect.stringMatching(/^1 \| .* \| dave get secrets$/),
-    'and 3 more (--top 5 shows them)',
   ]);
   expect(out).not.toContain('--recorded-with');
 });
@@ -76,7 +77,9 @@ test('with a policy: lists activities with their rule, and explains a rule witho
   expect(all).toContainEqual(
     expect.stringMatching(/^2 \(line 9\) \| Metadata \| .* \| ops:operator-0 and 9 more update leases$/),
   );
-  expect(all).toContainEqual(expect.stringMatching(/^40 \| .* \| 2 \| ci:deployer get deployments$/));
+  expect(all).toContainEqual(
+    expect.stringMatching(/^40 \| .* \| 2 \| ci:deployer get deployments, mostly shop\/web$/),
+  );
   expect(all).toContain(
     'rule 1 (line 5): no event from system:serviceaccount:ci:deployer about leases.coordination.k8s.io; the log has system:serviceaccount:ci:deployer get deployments.apps.',
   );

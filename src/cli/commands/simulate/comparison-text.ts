@@ -58,7 +58,7 @@ function missedTable(missed: readonly Change[], mostRows: number): string {
 }
 
 /** Says how to see the rest of a table. */
-export function moreText(rows: number, shown: number): string {
+function moreText(rows: number, shown: number): string {
   return rows > shown ? `\n  and ${numberText(rows - shown)} more (--top ${rows} shows them)` : '';
 }
 

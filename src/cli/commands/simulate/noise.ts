@@ -5,16 +5,17 @@ import {
   groupOf,
   groupsOf,
   mainGroup,
+  mostlyText,
   type Names,
   namesIn,
   rulesOf,
 } from '../../../simulate/groups.ts';
+import { mostTellingFirst, rankOf, ROUTINE } from '../../../simulate/limits.ts';
 import { eventsPrecision, rulePrecision, totalBytes, totalEvents } from '../../../simulate/reliability.ts';
 import type { Activity, LogSummary, PolicyResult, RuleResult, Volume } from '../../../simulate/result.ts';
-import { bytesText, numberText, rateText, ruleText, shareText } from '../../../text/format.ts';
+import { bytesText, countText, numberText, rateText, ruleText, shareText } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
-import { moreText } from './comparison-text.ts';
 
 /** Narrow, so that long names fit on a terminal. */
 const GAP = 2;
@@ -27,7 +28,7 @@ export function volumeText(log: LogSummary, top: number, policy?: PolicyResult):
   const names = namesIn(log);
   const groups = groupsOf((policy ?? log).activities);
   const whole = policy?.written ?? log.recorded;
-  const noise = noiseTable(groups, { log, whole, top, names, hasRules: policy !== undefined });
+  const noise = noiseTable(groups, { whole, top, names, hasRules: policy !== undefined });
   if (policy === undefined) return `${noise}\n`;
   const explained = notes(policy.rules);
   return [
@@ -40,44 +41,58 @@ export function volumeText(log: LogSummary, top: number, policy?: PolicyResult):
 }
 
 interface NoiseOptions {
-  log: LogSummary;
   whole: Volume;
   top: number;
   names: Names;
   hasRules: boolean;
 }
 
-/** The largest groups, and what people did besides: it is never much, and an operator looks for it. */
-function noiseTable(
-  groups: readonly Group[],
-  { log: { fromMs = 0, toMs = 0 }, whole, top, names, hasRules }: NoiseOptions,
-): string {
-  const row = ({ events, bytes }: Volume, rules: string, name: string): string[] => [
-    numberText(events),
-    bytesText(bytes),
-    shareText(bytes, whole.bytes),
-    toMs > fromMs ? rateText((events * 1000) / (toMs - fromMs)).replace(' events', '') : '',
-    ...(hasRules ? [rules] : []),
-    name,
-  ];
+/** The largest groups, then what an investigation asks for of the others, then the sum of the rest. It adds up to the whole. */
+function noiseTable(groups: readonly Group[], { whole, top, names, hasRules }: NoiseOptions): string {
+  const row = ({ activities, written }: Group, name: string, hasRule = true): string[] => {
+    const perDay = activities.reduce((sum, one) => sum + (one.perDay?.events ?? 0), 0);
+    const rules = hasRule ? rulesOf(activities).map((rule) => (rule < 0 ? '-' : rule + 1)) : [];
+    return [
+      numberText(written.events),
+      bytesText(written.bytes),
+      shareText(written.bytes, whole.bytes),
+      perDay > 0 ? rateText(perDay / 86_400).replace(' events', '') : '',
+      ...(hasRules ? [rules.join(', ')] : []),
+      name,
+    ];
+  };
+  const groupRow = (group: Group) => row(group, activityText(names, group.activities) + mostlyText(group));
   const written = groups.filter((one) => one.written.events > 0);
-  const rest = written.slice(top).flatMap(({ activities }) => activities);
-  const people = Map.groupBy(
-    rest.filter(({ requester }) => requester === 'person'),
-    actorOf,
+  const others = written.slice(top);
+  const telling = mostTellingFirst(others.flatMap(({ activities }) => activities));
+  const people = [
+    ...Map.groupBy(
+      telling.filter(({ requester }) => requester === 'person'),
+      actorOf,
+    ).values(),
+  ].slice(0, top);
+  const groupBy = new Map(others.flatMap((group) => group.activities.map((one) => [one, group] as const)));
+  const askedFor = telling.filter((one) => one.requester !== 'person' && rankOf(one) < ROUTINE);
+  const machines = [...new Set(askedFor.flatMap((one) => groupBy.get(one) ?? []))].slice(
+    0,
+    Math.ceil(top / 2),
   );
+  const shown = new Set([...machines, ...people.flat().map((one) => groupBy.get(one))]);
   const header = ['EVENTS', 'BYTES', 'SHARE', 'RATE', ...(hasRules ? ['RULE'] : []), 'WHO DOES WHAT'];
+  const section = (title: string, rows: string[][]): string[][] =>
+    rows.length === 0 ? [] : [[...header.slice(1).map(() => ''), title], ...rows];
   const table = new Table(header, GAP).indented([
-    ...written.slice(0, top).map(({ activities, written: volume }) => {
-      const rules = rulesOf(activities).map((rule) => (rule < 0 ? '-' : rule + 1));
-      return row(volume, rules.join(', '), activityText(names, activities));
-    }),
-    ...(people.size > 0 ? [[...header.slice(1).map(() => ''), 'and people:']] : []),
-    ...[...people.values()]
-      .slice(0, top)
-      .map((some) => row(groupOf(some).written, '', `${names.who(some)} ${deedsText(some, top, names)}`)),
+    ...written.slice(0, top).map(groupRow),
+    ...section(
+      'and people:',
+      people.map((some) => row(groupOf(some), `${names.who(some)} ${deedsText(some, top, names)}`, false)),
+    ),
+    ...section('and of interest to an investigation:', machines.map(groupRow)),
   ]);
-  return table + moreText(written.length, top);
+  const rest = others.filter((group) => !shown.has(group));
+  if (rest.length === 0) return table;
+  const events = rest.reduce((sum, group) => sum + group.written.events, 0);
+  return `${table}\n  and ${countText(rest.length, 'more row')}, ${countText(events, 'event')} (--top ${written.length} shows them)`;
 }
 
 /** Begins with what a person did most seldom: a secret that was read once, before pods that were listed all day. */
