@@ -24,9 +24,10 @@ export interface OverlapQuery {
   within?: (a: number, b: number) => Limits | undefined;
 }
 
-/** Requests that match at least one pattern of `any`, and none of `none`. */
+/** Requests that match at least one pattern of `any`, each of `all`, and none of `none`. */
 export interface Limits {
   any: readonly RequestPattern[];
+  all?: readonly RequestPattern[];
   none?: readonly RequestPattern[];
 }
 
@@ -99,10 +100,10 @@ export class PolicyPair {
     return one && other && this.#overlapOf(one, other, within);
   }
 
-  #overlapOf(a: Decider, b: Decider, { any, none = [] }: Limits = { any: [{}] }): Answer<Overlap> {
+  #overlapOf(a: Decider, b: Decider, { any, all = [], none = [] }: Limits = { any: [{}] }): Answer<Overlap> {
     const unwanted = [...a.before, ...b.before, ...none.map((one) => this.#solver.conditionOf(one))];
     return firstFound(any, (pattern) => {
-      const wanted = [...a.own, ...b.own, this.#solver.conditionOf(pattern)];
+      const wanted = [...a.own, ...b.own, ...[...all, pattern].map((one) => this.#solver.conditionOf(one))];
       const request = this.#solver.find(wanted, unwanted);
       return typeof request === 'object' ? { a: a.rule, b: b.rule, request } : request;
     });

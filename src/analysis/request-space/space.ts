@@ -5,8 +5,8 @@ import { AUTHENTICATED } from './accounts.ts';
 import { type RequestCondition, conditionOf, decidedBy, type RequestPattern } from './request-condition.ts';
 import { Solver, type Answer, type Bounds } from './solver.ts';
 
-/** No resource has two slashes. */
-const NOTHING: RequestPattern = { resources: [{ resources: ['//'] }] };
+/** Matches no request: no resource has two slashes. */
+export const NOTHING: RequestPattern = { resources: [{ resources: ['//'] }] };
 
 const REQUESTERS = { anybody: [], loggedIn: [conditionOf({ userGroups: [AUTHENTICATED] })] };
 

@@ -1,0 +1,40 @@
+import { type PolicyContent, readPolicyFile, ruleLinesOf } from '../../policy/content.ts';
+import type { Problem } from '../../policy/problem.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
+import { cutText, printableLine } from '../../text/escape.ts';
+
+/**
+ * What every policy must record at least. It is a policy itself: the first rule that matches a request says how much. A rule at
+ * level None exempts its requests, and so does the end of the rules.
+ */
+export interface Minimum {
+  policy: AuditPolicy;
+  /** For each rule, the comment above it. */
+  reasons: readonly string[];
+  /** Whether it is the key `warn` of the ConfigMap. */
+  isWarning?: boolean;
+}
+
+const MAX_REASON_LENGTH = 200;
+
+/** Reads a policy file as a minimum. */
+export function readMinimum(text: string): { minimum?: Minimum; problems: readonly Problem[] } {
+  const content = readPolicyFile(text);
+  const minimum = minimumOf(content, text);
+  return { ...(minimum && { minimum }), problems: content.problems };
+}
+
+/** @param text in which `content` has its lines */
+export function minimumOf(content: PolicyContent, text: string): Minimum | undefined {
+  if (content.accepted === undefined) return undefined;
+  const lines = text.split(/\r\n|\r|\n/).map((line) => line.trim());
+  const reasons = ruleLinesOf(content).map((line = 1, index) => {
+    const first = lines.slice(0, line - 1).findLastIndex((above) => !above.startsWith('#')) + 1;
+    const comment = lines.slice(first, line - 1).map((above) => above.replace(/^#+/, '').trim());
+    const reason = comment.join(' ').trim().replace(/\.$/, '');
+    return reason === ''
+      ? `rule ${index + 1} of the minimum`
+      : printableLine(cutText(reason, MAX_REASON_LENGTH));
+  });
+  return { policy: content.accepted.policy, reasons };
+}
