@@ -6,6 +6,7 @@ import {
   ANNOTATION_CAPI_PAUSED,
   ANNOTATION_CHANGES,
   ANNOTATION_CHANGE_NOW,
+  ANNOTATION_DEFAULT,
   ANNOTATION_DEPLOYMENT_UID,
   ANNOTATION_DONE,
   ANNOTATION_KUBERNETES_VERSION,
@@ -73,6 +74,12 @@ const FOR_USERS: readonly Row[] = [
     'ClusterDeployment',
     '`v1.34`',
     'The oldest kube-apiserver version that may read the policy. Set it before an upgrade of the cluster, and remove it afterwards. If `status.k8sVersion` is lower, that counts.',
+  ],
+  [
+    ANNOTATION_DEFAULT,
+    'ClusterDeployment',
+    '`"false"`',
+    'Opts out of the chart values `defaultPolicy` and `requirePolicy`, so the cluster may have no policy. Set it before you clear `spec.auditPolicy`, or in the same edit.',
   ],
   [
     ANNOTATION_REQUESTED_AT,

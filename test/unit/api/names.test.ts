@@ -18,6 +18,7 @@ test('names that other programs and later versions rely on stay the same', () =>
     LABEL_KCM_MANAGED: 'k0rdent.mirantis.com/managed',
     ANNOTATION_PAUSED: 'auditpolicy.dev/paused',
     ANNOTATION_KUBERNETES_VERSION: 'auditpolicy.dev/kubernetes-version',
+    ANNOTATION_DEFAULT: 'auditpolicy.dev/default',
     ANNOTATION_DEPLOYMENT_UID: 'auditpolicy.dev/cluster-deployment-uid',
     ANNOTATION_BEFORE: 'auditpolicy.dev/helmrelease-before',
     ANNOTATION_POLICY: 'auditpolicy.dev/policy',
