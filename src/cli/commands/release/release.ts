@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
-import { configMapName } from '../../../api/names.ts';
+import { ANNOTATION_DEFAULT, configMapName } from '../../../api/names.ts';
 import type { Observed } from '../../../plan/types.ts';
 import { count } from '../../../text/format.ts';
 import { addOperatorOptions, type OperatorOptions } from '../../fleet/operator.ts';
@@ -48,6 +48,9 @@ auditing. Stop the operator first, because it would restore the policies. The
 command refuses to begin while one runs, unless the clusters are paused or name
 no policy. After a failed rollout it begins no other cluster. You can stop the
 command and run it again.
+With the chart value defaultPolicy or requirePolicy, a cluster must opt out
+before you can clear its spec.auditPolicy. Annotate it with
+${ANNOTATION_DEFAULT}=false.
 Exit code: 0 all clusters are released, 1 some are not, 2 wrong usage, refused,
 or the management cluster is not readable.`;
 
