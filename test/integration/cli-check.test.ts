@@ -235,7 +235,7 @@ describe('permissions', () => {
     expect(lines(ended, 'has all')).toEqual([expect.stringMatching(all)]);
     expect(lines(ended, '► webhook: not checked, because you have no permission')).toHaveLength(1);
     expect(ended.out).toMatch(
-      /\nNo check has failed\. Not checked, because you have no permission: webhook, operator\.\n$/,
+      /\nNo check has failed\. Not checked, because you have no permission: webhook, default-policy, operator\.\n$/,
     );
   });
 
@@ -314,7 +314,7 @@ describe('permissions', () => {
     expect(ended.code).toBe(1);
     expect(ended.out).not.toContain('✗');
     expect(ended.out).toMatch(
-      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, rbac, modes, operator\. Run this as a user who has it\.\n$/,
+      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, rbac, modes, default-policy, operator\. Run this as a user who has it\.\n$/,
     );
     expect(
       lines(

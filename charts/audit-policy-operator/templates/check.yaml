@@ -44,6 +44,17 @@ rules:
   - apiGroups: [helm.toolkit.fluxcd.io]
     resources: [helmreleases]
     verbs: [list]
+  # To name the namespaces that lack the default policy.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingadmissionpolicybindings]
+    resourceNames: [{{ $fullname }}-default]
+    verbs: [get]
+  {{- with .Values.defaultPolicy }}
+  - apiGroups: [k0rdent.mirantis.com]
+    resources: [clusterauditpolicies]
+    resourceNames: [{{ quote . }}]
+    verbs: [get]
+  {{- end }}
   # To check the permissions of the operator's ServiceAccount.
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]

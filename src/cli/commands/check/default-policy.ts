@@ -1,0 +1,53 @@
+import { stringAt } from '../../../api/json.ts';
+import { CLUSTER_AUDIT_POLICIES, MUTATING_ADMISSION_POLICY_BINDINGS } from '../../../api/kinds.ts';
+import type { KubeClient } from '../../../kube/client.ts';
+import { isKubeError } from '../../../kube/errors.ts';
+import { count } from '../../../text/format.ts';
+import { forEachLimit } from '../../fleet/read-fleet.ts';
+import { info, ok, unseen, type Finding } from './finding.ts';
+import type { Modes } from './operator.ts';
+
+const CHECK = 'default-policy';
+const MAX_PARALLEL_READS = 10;
+
+/**
+ * Names the namespaces that lack the policy of the chart value `defaultPolicy`. Reports nothing if that value is not set.
+ * A missing policy is only a warning: Helm runs this check when it has just installed the CRD, so no policy can exist yet.
+ * @param namespaces to check; if empty, those that have clusters
+ */
+export async function checkDefaultPolicy(
+  client: KubeClient,
+  operatorName: string,
+  namespaces: readonly string[],
+  modes: Modes,
+): Promise<Finding[]> {
+  try {
+    const binding = await client.find(MUTATING_ADMISSION_POLICY_BINDINGS, {
+      name: `${operatorName}-default`,
+    });
+    const name = stringAt(binding, 'spec', 'paramRef', 'name');
+    if (name === undefined) return [];
+    const withClusters = Object.values(modes).flatMap((keys) => keys.map((key) => key.replace(/\/.*/, '')));
+    const checked = [...new Set(namespaces.length > 0 ? namespaces : withClusters)];
+    const missing: string[] = [];
+    await forEachLimit(checked, MAX_PARALLEL_READS, async (namespace) => {
+      if ((await client.find(CLUSTER_AUDIT_POLICIES, { namespace, name })) === undefined)
+        missing.push(namespace);
+    });
+    return [evaluate(name, checked.length, missing.sort())];
+  } catch (error) {
+    if (!isKubeError(error, 'Forbidden')) throw error;
+    const message = `default policy: not checked, because you have no permission. ${error.message}`;
+    return [unseen(CHECK, message, 'aside')];
+  }
+}
+
+function evaluate(name: string, total: number, missing: readonly string[]): Finding {
+  const subject = `default policy "${name}"`;
+  if (total === 0) return info(CHECK, `${subject}: create it in each namespace before the first cluster`);
+  if (missing.length === 0) return ok(CHECK, `${subject}: exists in ${count(total, 'namespace')}`);
+  return info(
+    CHECK,
+    `warning: ${subject} is missing in ${count(missing.length, 'namespace')}: ${missing.join(', ')}. Create it there, or new clusters get no default`,
+  );
+}

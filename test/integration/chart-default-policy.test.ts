@@ -1,0 +1,195 @@
+import { ANNOTATION_DEFAULT, K0RDENT_API_VERSION } from '../../src/api/names.ts';
+import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
+import { type Api, apiFromKubeconfig, type KubeObject } from '../support/api.ts';
+import { idOf, set, template } from '../support/chart.ts';
+import { runOn } from '../support/cli.ts';
+import { eventually } from '../support/eventually.ts';
+import { METADATA_RULES, policyManifest } from '../support/fleet.ts';
+import { helmRelease, type HelmRelease } from '../support/helm-release.ts';
+import { installCrds } from '../support/install-crds.ts';
+import { asRecord, dig } from '../support/json.ts';
+import { auditPolicies, clusterDeployments, namespaces } from '../support/kinds.ts';
+
+const REFUSAL = 'spec.auditPolicy: every cluster needs an audit policy';
+const OPT_OUT = { annotations: { [ANNOTATION_DEFAULT]: 'false' } };
+const FINALIZER = { finalizers: ['example.com/cleanup'] };
+const OWN = { auditPolicy: 'own' };
+/** The operator watches `fleet`, which has the default policy, and `bare`, which lacks it. No Pod answers webhooks here. */
+const VALUES = {
+  watchNamespaces: '{fleet,bare}',
+  'webhook.enabled': false,
+  'crds.own': false,
+  'crds.k0rdent': 'never',
+};
+
+function cluster(name: string, spec: object = {}, metadata: object = {}) {
+  return {
+    apiVersion: K0RDENT_API_VERSION,
+    kind: 'ClusterDeployment',
+    metadata: { name, ...metadata },
+    spec: { template: 'k0s', ...spec },
+  };
+}
+
+async function policyOf(written: Promise<KubeObject>): Promise<unknown> {
+  return dig(await written, 'spec', 'auditPolicy');
+}
+
+test('before Kubernetes 1.36 the chart refuses defaultPolicy, and takes requirePolicy', async () => {
+  const old = ['--kube-version', 'v1.35.4-eks-1'];
+  await expect(template([...old, ...set({ defaultPolicy: 'baseline' })])).rejects.toThrow(
+    'defaultPolicy: needs Kubernetes 1.36 or newer, so on v1.35.4 set requirePolicy=true instead',
+  );
+  expect((await template([...old, ...set({ requirePolicy: true })])).map(idOf)).toContain(
+    'ValidatingAdmissionPolicy audit-policy-operator-required',
+  );
+});
+
+// The tests of each set of CRDs run in this order on one server.
+describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
+  let controlPlane: ControlPlane;
+  let api: Api;
+  let release: HelmRelease;
+
+  const create = (body: object, namespace = 'fleet') => api.create(clusterDeployments(namespace), body);
+  const probe = (namespace: string) =>
+    api.create(clusterDeployments(namespace), cluster('probe'), { dryRun: true });
+  const patch = (name: string, body: object) => api.mergePatch(clusterDeployments('fleet', name), body);
+  const clear = (name: string, metadata = {}) => patch(name, { metadata, spec: { auditPolicy: null } });
+  const apply = (name: string, spec = {}) =>
+    api.apply(clusterDeployments('fleet', name), cluster(name, spec), {
+      fieldManager: 'kustomize-controller',
+    });
+  const check = async (...flags: string[]) => (await runOn(controlPlane.kubeconfig, ['check', ...flags])).out;
+
+  beforeAll(async () => {
+    controlPlane = await startControlPlane();
+    api = await apiFromKubeconfig(controlPlane.kubeconfig);
+    release = helmRelease(controlPlane.kubeconfig);
+    await installCrds(api, crds);
+    for (const name of ['fleet', 'bare', 'unwatched'])
+      await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+    for (const namespace of ['fleet', 'unwatched'])
+      await api.create(auditPolicies(namespace), policyManifest('baseline', METADATA_RULES));
+    await create(cluster('old', {}, FINALIZER));
+  });
+
+  afterAll(async () => {
+    api.close();
+    await controlPlane.stop();
+  });
+
+  /** Declares the tests that must pass with either value. */
+  function testExemptions(prefix: string): void {
+    test('an own choice wins', async () => {
+      expect(await policyOf(create(cluster(`${prefix}-own`, OWN)))).toBe('own');
+    });
+
+    test('an existing cluster without a policy can be edited, and gets none', async () => {
+      expect(await policyOf(patch('old', { spec: { template: prefix } }))).toBeUndefined();
+      expect(await policyOf(patch('old', { metadata: { finalizers: null } }))).toBeUndefined();
+      await patch('old', { metadata: FINALIZER });
+    });
+
+    test('a cluster that opts out can be created without a policy, or clear it', async () => {
+      expect(await policyOf(create(cluster(`${prefix}-out`, {}, OPT_OUT)))).toBeUndefined();
+      await create(cluster(`${prefix}-leaves`, OWN));
+      expect(await policyOf(clear(`${prefix}-leaves`, OPT_OUT))).toBeUndefined();
+    });
+
+    test('a deleted cluster can lose its reference and its finalizer', async () => {
+      const name = `${prefix}-deleted`;
+      await create(cluster(name, OWN, FINALIZER));
+      await api.delete(clusterDeployments('fleet', name));
+      expect(await policyOf(clear(name))).toBeUndefined();
+      await patch(name, { metadata: { finalizers: null } });
+      expect(await api.find(clusterDeployments('fleet', name))).toBeUndefined();
+    });
+
+    test('a namespace that the operator does not watch is left alone', async () => {
+      expect(await policyOf(probe('unwatched'))).toBeUndefined();
+    });
+  }
+
+  describe('requirePolicy', () => {
+    beforeAll(async () => {
+      await release.install({ ...VALUES, requirePolicy: true });
+      await eventually(() => expect(probe('fleet')).rejects.toThrow(REFUSAL));
+    });
+
+    test('refuses a cluster that names no policy, or loses its reference', async () => {
+      await expect(create(cluster('empty', { auditPolicy: '' }))).rejects.toThrow(REFUSAL);
+      await create(cluster('keeps', OWN));
+      await expect(clear('keeps')).rejects.toThrow(REFUSAL);
+    });
+
+    testExemptions('required');
+
+    test('check does not mention a default policy', async () => {
+      expect(await check()).not.toContain('default policy');
+    });
+  });
+
+  describe('defaultPolicy', () => {
+    beforeAll(async () => {
+      await release.upgrade({ ...VALUES, defaultPolicy: 'baseline' });
+      await eventually(
+        async () => {
+          expect(await policyOf(probe('fleet'))).toBe('baseline');
+          await probe('bare');
+        },
+        { timeoutMs: 60_000 },
+      );
+    });
+
+    test('fills in the policy of a new cluster; nobody owns the field, and applying again changes nothing', async () => {
+      const first = await apply('new');
+      expect(dig(first, 'spec', 'auditPolicy')).toBe('baseline');
+      expect(JSON.stringify(dig(first, 'metadata', 'managedFields'))).not.toContain('auditPolicy');
+      expect((await apply('new')).metadata.generation).toBe(first.metadata.generation);
+      expect(await policyOf(create(cluster('empty', { auditPolicy: '' })))).toBe('baseline');
+    });
+
+    test('leaves the rest of the spec as it is', async () => {
+      const config = { workers: [{ name: 'a' }, { name: 'a' }], unset: null, empty: {} };
+      expect(dig(await create(cluster('configured', { config })), 'spec')).toEqual({
+        ...asRecord(dig(await create(cluster('configured', { config }), 'unwatched'), 'spec'), 'spec'),
+        auditPolicy: 'baseline',
+      });
+    });
+
+    test('a reference that is lost by a patch, a replace or a server-side apply becomes the default', async () => {
+      await apply('loses', OWN);
+      expect(await policyOf(apply('loses'))).toBe('baseline');
+      const { resourceVersion } = (await clear('loses')).metadata;
+      const replaced = api.replace(
+        clusterDeployments('fleet', 'loses'),
+        cluster('loses', {}, { resourceVersion }),
+      );
+      expect(await policyOf(replaced)).toBe('baseline');
+    });
+
+    testExemptions('default');
+
+    test('fills in no policy that is missing, and check names the namespace', async () => {
+      expect(await policyOf(create(cluster('early'), 'bare'))).toBeUndefined();
+      const warning = '► warning: default policy "baseline" is missing in 1 namespace: bare. ';
+      expect(await check()).toContain(warning);
+      expect(await check('-A')).toContain(warning);
+    });
+
+    test('with requirePolicy, too, refuses a cluster only where the default is missing', async () => {
+      await release.upgrade({ ...VALUES, defaultPolicy: 'baseline', requirePolicy: true });
+      await eventually(() => expect(probe('bare')).rejects.toThrow(REFUSAL));
+      expect(await policyOf(probe('fleet'))).toBe('baseline');
+    });
+
+    test('a policy that comes after its cluster is not filled in', async () => {
+      await api.create(auditPolicies('bare'), policyManifest('baseline', METADATA_RULES));
+      await eventually(async () => expect(await policyOf(probe('bare'))).toBe('baseline'));
+      const edited = api.mergePatch(clusterDeployments('bare', 'early'), { spec: { template: 'newer' } });
+      expect(await policyOf(edited)).toBeUndefined();
+      expect(await check()).toContain('✔ default policy "baseline": exists in 2 namespaces\n');
+    });
+  });
+});
