@@ -19,7 +19,7 @@ import { READS, RESOURCE_VERBS, WRITES } from '../../src/policy/kubernetes-api.t
 import { NEWEST_TESTED } from '../../src/policy/kubernetes-version.ts';
 import { type AuditPolicy, LEVELS, type PolicyRule } from '../../src/policy/types.ts';
 import { corpus } from '../corpus/lint/golden.ts';
-import { exampleFile, exampleProfile } from '../unit/analysis/lint/example.ts';
+import { exampleFile, exampleOptions } from '../unit/analysis/lint/example.ts';
 
 /** Follows each correction of lint, and compares the policies before and after it. */
 export interface Sample {
@@ -43,13 +43,9 @@ export function writtenSamples(): Sample[] {
     );
   return [
     // The example of AP042 is two hundred copies of one rule.
-    ...LINT_RULES.filter(({ id }) => id !== 'AP042').flatMap((rule) => {
-      const { version, bad } = rule.docs;
-      return samplesOf(rule.id, exampleFile(bad), {
-        profiles: [exampleProfile(rule)],
-        ...(version && { version }),
-      });
-    }),
+    ...LINT_RULES.filter(({ id }) => id !== 'AP042').flatMap((rule) =>
+      samplesOf(rule.id, exampleFile(rule.docs.bad), exampleOptions(rule)),
+    ),
     ...corpusFiles().flatMap((file) => {
       const text = readFileSync(file, 'utf8');
       const [, profile = 'baseline'] = /^# profile: (\S+)$/m.exec(text) ?? [];
@@ -142,7 +138,7 @@ const ABOUT: Record<string, (own: RequestPattern) => RequestPattern[]> = {
 /** These findings are about stages or fields of all events. Their corrections change no level. */
 const OF_EVERY_EVENT = ['AP014', 'AP031', 'AP032', 'AP033', 'AP044'];
 /** These findings say that something is not recorded. Their corrections must lose nothing. */
-const OF_GAPS = ['AP025', 'AP027', 'AP039', 'AP046', 'AP050', 'AP051', 'AP055'];
+const OF_GAPS = ['AP025', 'AP027', 'AP039', 'AP046', 'AP050', 'AP051', 'AP055', 'AP056'];
 /** These corrections make a rule or a policy work. Lint says nothing about what a rule does until it does anything. */
 const REVIVING = /^AP(?:00\d|01[0145]|03[178]|05[23])$/;
 

@@ -2,7 +2,7 @@ import type { Change } from '../../policy/change.ts';
 import type { PolicyContent } from '../../policy/content.ts';
 import { editBetween, editText } from '../edit/edit-text.ts';
 import { applySuppressions } from './ignore.ts';
-import { type Finding, lintPolicy, type LintOptions } from './lint.ts';
+import { type Finding, isCorrected, lintPolicy, type LintOptions } from './lint.ts';
 
 /** A finding whose hint was followed. */
 export interface Correction {
@@ -56,13 +56,20 @@ export function correctText(
   const next = (from: State): State | undefined => {
     for (const finding of from.findings) {
       const { fix } = finding;
-      if (fix === undefined || fix.needsDecision || (keepsIndices && fix.changes.some(shiftsItems))) continue;
+      if (
+        fix === undefined ||
+        !isCorrected(finding, options) ||
+        (keepsIndices && fix.changes.some(shiftsItems))
+      )
+        continue;
       const after = editText(from.text, from.content, fix.changes);
       const corrected = after === undefined || seen.has(after) ? undefined : read(after);
       if (after === undefined || corrected === undefined) continue;
       const findings = findingsOf(after, corrected, options);
       // The correction of an invalid policy can reveal an error, which the next one may correct.
       if (from.content.accepted && addsErrors(from.findings, findings)) continue;
+      // A minimum may demand the bodies of secrets, which a correction keeps out of the log.
+      if (findings.some((other) => isSame(finding, other))) continue;
       seen.add(after);
       const line = from.origins[(finding.position?.line ?? 1) - 1] ?? 1;
       const corrections = [...from.corrections, { finding, line }];
@@ -85,6 +92,15 @@ function shiftsItems(change: Change): boolean {
 
 function findingsOf(text: string, content: PolicyContent, options: LintOptions): Finding[] {
   return applySuppressions(text, lintPolicy(content, options).findings, new Set()).findings;
+}
+
+function isSame({ id, message, witness }: Finding, other: Finding): boolean {
+  return (
+    witness !== undefined &&
+    id === other.id &&
+    message === other.message &&
+    JSON.stringify(witness.request) === JSON.stringify(other.witness?.request)
+  );
 }
 
 function addsErrors(before: readonly Finding[], after: readonly Finding[]): boolean {

@@ -3,6 +3,7 @@ import { ruleText } from '../../text/format.ts';
 import { formatPath } from '../../policy/decode/path.ts';
 import { OLDEST_TESTED, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Position } from '../../policy/problem.ts';
+import type { Minimum } from '../minimum/minimum.ts';
 import type { Bounds } from '../request-space/solver.ts';
 import type { Witness } from '../request-space/space.ts';
 import type { GroupResources } from '../../policy/types.ts';
@@ -61,6 +62,10 @@ export interface LintOptions {
   version?: KubernetesVersion;
   /** More resources that hold credentials, for AP021. */
   credentials?: readonly GroupResources[];
+  /** What the platform demands of every policy, for AP056. */
+  minimums?: readonly Minimum[];
+  /** Reports only the problems of validation: a minimum is a policy that no cluster runs. */
+  isOnlyValidated?: boolean;
   /** Limits the work. */
   space?: Bounds;
   /** Saves the time of trying each correction, for callers that show no hints. */
@@ -82,7 +87,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
   const context = contextOf(content, profiles, options, () => undecided.add(current));
   const errors = content.problems.filter(({ severity }) => severity === 'error');
   const isOld = content.running !== undefined && errors.every(({ code }) => code === 'WrongApiVersion');
-  const isRefused = errors.length > 0 && !isOld;
+  const isRefused = (errors.length > 0 && !isOld) || options.isOnlyValidated === true;
   const isToSay = (rule: LintRule, find: RawFinding): boolean =>
     find.problem !== undefined || rule.id === 'AP006w' || (!isRefused && isRelevant(context, rule, find));
   let triesLeft = isRefused || options.isQuick === true ? 0 : MAX_TRIED_FIXES;
@@ -123,7 +128,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
 function contextOf(
   content: PolicyContent,
   profiles: ReadonlySet<Profile>,
-  { version: named, credentials = [], space }: LintOptions,
+  { version: named, credentials = [], minimums = [], space }: LintOptions,
   undecided: () => void,
 ): LintContext {
   const policy = content.accepted?.policy ?? content.draft ?? content.running ?? {};
@@ -134,6 +139,7 @@ function contextOf(
     version: named ?? OLDEST_TESTED,
     isVersionNamed: named !== undefined,
     credentials,
+    minimums,
     renderedBytes: Buffer.byteLength(content.accepted?.yaml ?? ''),
     nameOf: (rule) => ruleText(rule, lineOf(content, rule)),
     undecided,
@@ -185,7 +191,7 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
     ...(witness === undefined ? {} : { witness: located(witness, lineOf(content, witness.rule)) }),
     ...(fix === undefined ? {} : { fix }),
     ...(position === undefined ? {} : { position }),
-    ignoreLines: problem?.severity === 'error' ? [] : [...new Set(lines)],
+    ignoreLines: problem?.severity === 'error' || rule.isMandatory ? [] : [...new Set(lines)],
     ...(without && { without: rest }),
   };
 }
@@ -218,4 +224,9 @@ export function byWeight(a: Finding, b: Finding): number {
   const [one, other] = [a.position ?? NOWHERE, b.position ?? NOWHERE];
   const place = one.line - other.line || one.column - other.column;
   return place || (a.ruleIndex ?? -1) - (b.ruleIndex ?? -1) || (a.id < b.id ? -1 : Number(a.id > b.id));
+}
+
+/** Whether `--fix` follows the hint. With a minimum it inserts only what that demands, so that a team's policy loses nothing. */
+export function isCorrected({ id, fix }: Finding, { minimums = [] }: LintOptions): boolean {
+  return fix !== undefined && !fix.needsDecision && (minimums.length === 0 || id === 'AP056');
 }

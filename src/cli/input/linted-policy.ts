@@ -15,7 +15,9 @@ export interface LintedPolicy {
 
 /** Lints the policies of one input. Its comments apply to all of them; the first policy gets the findings about comments. */
 export function lintInput(policies: readonly CheckedPolicy[], options: LintOptions): LintedPolicy[] {
-  const results = policies.map((policy) => lintPolicy(policy, options));
+  const results = policies.map((policy) =>
+    lintPolicy(policy, { ...options, isOnlyValidated: policy.isMinimum === true }),
+  );
   const all = results.flatMap(({ findings }) => findings);
   // A comment may apply to any of the policies.
   const [first] = results;

@@ -1,15 +1,19 @@
+import { realpath } from 'node:fs/promises';
 import { type Minimum, minimumOf, readMinimum } from '../../analysis/minimum/minimum.ts';
 import { refusalText } from '../../policy/problem.ts';
 import { type Io, UsageError } from '../io.ts';
 import { printableLine } from '../output/terminal.ts';
-import { readPolicies } from './policies.ts';
+import { type CheckedPolicy, readPolicies } from './policies.ts';
 
 /**
  * Reads a policy file as a minimum, or each key of the ConfigMap `audit-policy-minimum`.
  * @throws UsageError if one is invalid
  */
 export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
-  const policies = await readPolicies([path], undefined, io);
+  const found = await readPolicies([path], undefined, io);
+  const policies = found.some(({ isMinimum }) => isMinimum)
+    ? found.filter(({ isMinimum }) => isMinimum)
+    : found;
   return policies.map((policy) => {
     const { text, source, title, problems } = policy;
     const minimum = text === undefined ? minimumOf(policy, source.text) : readMinimum(text).minimum;
@@ -17,4 +21,19 @@ export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
       throw new UsageError(`--minimum ${title}: ${printableLine(refusalText(problems))}`);
     return { ...minimum, isWarning: policy.isMinimum === true && policy.path === 'data.warn' };
   });
+}
+
+/** Marks the policies of the minimum's own file, which may lie among the others. */
+export async function markMinimum(
+  policies: readonly CheckedPolicy[],
+  path: string | undefined,
+): Promise<readonly CheckedPolicy[]> {
+  if (path === undefined) return policies;
+  const real = async (file = '') => realpath(file).catch(() => file);
+  const own = await real(path);
+  return Promise.all(
+    policies.map(async (policy) =>
+      (await real(policy.source.file)) === own ? { ...policy, isMinimum: true } : policy,
+    ),
+  );
 }

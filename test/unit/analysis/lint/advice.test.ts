@@ -8,7 +8,7 @@ import { evaluate } from '../../../../src/policy/evaluate.ts';
 import { RESOURCE_VERBS } from '../../../../src/policy/kubernetes-api.ts';
 import type { PolicyRule } from '../../../../src/policy/types.ts';
 import { faultsOf, faultsOfAdvice, generatedSample, writtenSamples } from '../../../support/advice.ts';
-import { exampleFile } from './example.ts';
+import { exampleFile, exampleOptions } from './example.ts';
 import { lintText } from './lint-text.ts';
 
 /** Advice must never make a policy worse. `test:long -- --only advice` tries every profile, and many more generated policies. */
@@ -82,8 +82,12 @@ describe('the good example of a rule is better than the bad one', () => {
   test.each(named)('%s', (_, rule) => expectBetter(rule));
 });
 
-function expectBetter({ id, profiles, docs: { bad, good, version } }: LintRule): void {
-  const options = { profiles: profiles.slice(0, 1), ...(version && { version }) };
+function expectBetter(rule: LintRule): void {
+  const {
+    id,
+    docs: { bad, good },
+  } = rule;
+  const options = exampleOptions(rule);
   const before = lintText(exampleFile(bad), options).findings;
   const after = lintText(exampleFile(good), options).findings;
   const own = before.filter((finding) => finding.id === id);

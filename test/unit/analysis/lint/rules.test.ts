@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { exampleFile, exampleProfile } from './example.ts';
+import { exampleFile, exampleOptions } from './example.ts';
 import { type LintRule, type Profile, PROFILES } from '../../../../src/analysis/lint/rule.ts';
 import { LINT_RULES } from '../../../../src/analysis/lint/registry.ts';
 import { PROBLEMS, type Problem, type ProblemCode } from '../../../../src/policy/problem.ts';
@@ -8,11 +8,7 @@ import { lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { lintText } from './lint-text.ts';
 
 const found = (text: string, rule: LintRule): string[] => {
-  const { version } = rule.docs;
-  const { findings } = lintText(exampleFile(text), {
-    profiles: [exampleProfile(rule)],
-    ...(version && { version }),
-  });
+  const { findings } = lintText(exampleFile(text), exampleOptions(rule));
   return findings.filter(({ id }) => id === rule.id).map(({ severity }) => severity);
 };
 const named = LINT_RULES.map((rule) => [rule.id, rule] as const);
@@ -29,10 +25,7 @@ describe('the examples of a rule', () => {
   });
 
   test.each(named)('%s: both have a place, and the finding says what to do', (_, rule) => {
-    const { findings } = lintText(exampleFile(rule.docs.bad), {
-      profiles: [exampleProfile(rule)],
-      ...(rule.docs.version && { version: rule.docs.version }),
-    });
+    const { findings } = lintText(exampleFile(rule.docs.bad), exampleOptions(rule));
     for (const { position, message, hint } of findings) {
       expect(position).toBeDefined();
       expect(message).not.toMatch(/[.\n]$/);

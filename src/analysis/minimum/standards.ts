@@ -1,0 +1,85 @@
+const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:';
+const AID = '# An aid, not the opinion of an assessor. Read it, and adapt it to your platform.';
+const WRITES = '[create, update, patch, delete, deletecollection]';
+
+/** Ready minimums, by the name that `generate` takes. The comment above each demand begins with the number of its control. */
+export const STANDARD_MINIMUMS: ReadonlyMap<string, string> = new Map([
+  [
+    'minimum-cis',
+    `# A minimum after section 3.2 of the CIS Kubernetes Benchmark.
+${AID}
+#
+# It cannot prove:
+# - that a cluster has a policy (3.2.1), which status --minimum shows
+# - that secrets, ConfigMaps and token reviews have no bodies in the log (3.2.2), which lint --profile cis checks
+# - the flags of kube-apiserver for the path, age, number and size of log files
+${HEAD}
+  # CIS 3.2.2: access to secrets.
+  - level: Metadata
+    resources: [{ group: "", resources: [secrets] }]
+  # CIS 3.2.2: changes of pods and deployments.
+  - level: Metadata
+    verbs: ${WRITES}
+    resources:
+      - { group: "", resources: [pods] }
+      - { group: apps, resources: [deployments] }
+  # CIS 3.2.2: shells, forwarded ports and proxies.
+  - level: Metadata
+    resources: [{ group: "", resources: [pods/exec, pods/portforward, pods/proxy, services/proxy] }]
+`,
+  ],
+  [
+    'minimum-pci',
+    `# A minimum after requirement 10.2.1 of PCI DSS 4.
+${AID}
+#
+# A log of the API server cannot prove:
+# - access to cardholder data in applications and databases (10.2.1.1)
+# - what somebody types in a shell, or does on a node (10.2.1.2)
+# - access to log files, and their start and stop (10.2.1.3, 10.2.1.6)
+# - that logs are protected, reviewed and kept for a year (10.3 to 10.5)
+# No rule can select failed logins (10.2.1.4), so no minimum can demand them. lint reports a policy that drops them.
+${HEAD}
+  # PCI DSS 10.2.1.1: access to secrets, which may unlock cardholder data.
+  - level: Metadata
+    resources: [{ group: "", resources: [secrets] }]
+  # PCI DSS 10.2.1.2: interactive access to containers and nodes.
+  - level: Metadata
+    resources:
+      - group: ""
+        resources: [pods/exec, pods/attach, pods/portforward, pods/ephemeralcontainers, nodes/proxy]
+  # PCI DSS 10.2.1.5: changes of permissions, with their content.
+  - level: Request
+    verbs: ${WRITES}
+    resources:
+      - group: rbac.authorization.k8s.io
+        resources: [roles, rolebindings, clusterroles, clusterrolebindings]
+  # PCI DSS 10.2.1.5: changes of accounts and credentials.
+  - level: Metadata
+    verbs: ${WRITES}
+    resources:
+      - { group: "", resources: [serviceaccounts, serviceaccounts/token] }
+      - { group: certificates.k8s.io, resources: [certificatesigningrequests/approval] }
+  # PCI DSS 10.2.1.7: creation and deletion of system-level objects.
+  - level: Metadata
+    verbs: [create, delete, deletecollection]
+    resources:
+      - { group: "", resources: [namespaces, nodes, persistentvolumes] }
+      - { group: apps, resources: [daemonsets, deployments, statefulsets] }
+      - { group: apiextensions.k8s.io, resources: [customresourcedefinitions] }
+      - group: admissionregistration.k8s.io
+        resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]
+  # The control plane may be in system:masters, and is no administrator.
+  - level: None
+    users:
+      - system:apiserver
+      - system:cloud-controller-manager
+      - system:kube-controller-manager
+      - system:kube-scheduler
+  # PCI DSS 10.2.1.2: changes by administrators. Add the groups of yours.
+  - level: Metadata
+    userGroups: [system:masters, kubeadm:cluster-admins]
+    verbs: ${WRITES}
+`,
+  ],
+]);

@@ -1,0 +1,181 @@
+import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { requestChanges } from '../../../src/analysis/diff/changes.ts';
+import { outcomeOf, sortOf } from '../../../src/analysis/diff/outcome.ts';
+import { lintPolicy } from '../../../src/analysis/lint/lint.ts';
+import { type Minimum, readMinimum } from '../../../src/analysis/minimum/minimum.ts';
+import { belowMinimum, shortfallText } from '../../../src/analysis/minimum/search.ts';
+import { STANDARD_MINIMUMS } from '../../../src/analysis/minimum/standards.ts';
+import { withChanges } from '../../../src/policy/change.ts';
+import { readPolicySpec } from '../../../src/policy/content.ts';
+import { evaluate, type RequestAttributes } from '../../../src/policy/evaluate.ts';
+import { hasVerb } from '../../../src/policy/kubernetes-api.ts';
+import { targetOf } from '../../../src/policy/request-path.ts';
+import { type AuditPolicy, levelRank, type PolicyRule } from '../../../src/policy/types.ts';
+import { writtenSamples } from '../../support/advice.ts';
+import { plainVocabulary, policyOf } from '../support/arbitraries/policies.ts';
+
+const REST = { level: 'Metadata' };
+const of = (...resources: string[]) => ({ resources: [{ resources }] });
+const minimumOf = (...rules: PolicyRule[]): Minimum => ({
+  policy: { rules },
+  reasons: rules.map(() => 'why'),
+});
+const below = (demand: PolicyRule, policy: AuditPolicy) => belowMinimum(minimumOf(demand), policy).shortfalls;
+
+const words = (...choices: string[]) => fc.constantFrom(...choices);
+const policy = policyOf({
+  ...plainVocabulary,
+  user: words('jane', 'joe'),
+  userGroup: words('dev', 'system:authenticated'),
+  verb: words('get', 'create', 'watch'),
+  namespace: words('', 'shop'),
+  group: words('', '', 'apps'),
+  resource: words('*', 'pods', 'pods/exec', 'pods/*', 'nodes', 'deployments'),
+  name: words('web', ''),
+  url: words('/api*', '/healthz'),
+});
+const PODS = '/api/v1/namespaces/shop/pods';
+const URLS = [
+  PODS,
+  `${PODS}/web`,
+  `${PODS}/web/exec`,
+  `${PODS}?watch=1`,
+  '/api/v1/pods',
+  '/api/v1/nodes',
+  '/api/v1/nodes/web',
+];
+const REQUESTS: RequestAttributes[] = [
+  ...URLS,
+  '/apis/apps/v1/namespaces/other/deployments',
+  '/api',
+  '/healthz',
+]
+  .flatMap((url) => ['get', 'post', 'delete'].map((method) => targetOf(method, url)))
+  .filter(
+    (target) =>
+      hasVerb(target) && !(target.verb === 'create' && target.subresource === '' && target.name !== ''),
+  )
+  .flatMap((target) =>
+    ['jane', 'zoe'].flatMap((user) =>
+      [[], ['dev']].map((groups) => ({ ...target, user, groups: [...groups, 'system:authenticated'] })),
+    ),
+  );
+
+/** Asks the evaluator, which knows nothing of the search. */
+function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttributes): boolean {
+  const wanted = outcomeOf({ ...evaluate(minimum, request), omitStages: [] }, sortOf(request));
+  const { level, stages } = outcomeOf(evaluate(one, request), sortOf(request));
+  return (
+    levelRank(stages.some((stage) => stage.startsWith('Response')) ? level : 'None') < levelRank(wanted.level)
+  );
+}
+
+test('the search misses no request below the minimum, and names no wrong one, also among those that an older policy recorded', () => {
+  let found = 0;
+  fc.assert(
+    fc.property(policy, policy, fc.option(policy, { nil: undefined }), (minimum, now, before) => {
+      const { shortfalls, isUndecided } = belowMinimum({ policy: minimum, reasons: [] }, now, { before });
+      const counts = (request: RequestAttributes) =>
+        isBelow(minimum, now, request) && !(before && isBelow(minimum, before, request));
+      const pairOf = (request: RequestAttributes) =>
+        `${evaluate(minimum, request).rule} ${evaluate(now, request).rule}`;
+      const pairs = shortfalls.map(({ demand, rule }) => `${demand} ${rule}`);
+      found += pairs.length;
+      expect(isUndecided).toBe(false);
+      expect(REQUESTS.filter((request) => counts(request) && !pairs.includes(pairOf(request)))).toEqual([]);
+      expect(shortfalls.map(({ request }) => counts(request) && pairOf(request))).toEqual(pairs);
+    }),
+    { numRuns: 200 },
+  );
+  expect(found).toBeGreaterThan(25);
+});
+
+test('RequestReceived does not count, and ResponseStarted counts only for streams', () => {
+  const omitting = (...omitStages: string[]) => ({ omitStages, rules: [REST] });
+  expect(below({ ...REST, ...of('pods/exec') }, omitting('ResponseComplete'))).toEqual([]);
+  expect(
+    below({ ...REST, ...of('pods/exec') }, omitting('ResponseComplete', 'ResponseStarted')),
+  ).toHaveLength(1);
+  expect(below({ ...REST, ...of('secrets') }, omitting('ResponseComplete'))).toMatchObject([
+    { found: 'None' },
+  ]);
+});
+
+test.each<[string, PolicyRule, PolicyRule[]]>([
+  [
+    'a user who cannot exist',
+    REST,
+    [{ level: 'None', users: ['system:serviceaccount:<namespace>:<name>'] }, REST],
+  ],
+  ['a failed login', REST, [{ ...REST, userGroups: ['system:authenticated', 'system:unauthenticated'] }]],
+  ['a node in a namespace', { ...REST, ...of('nodes') }, [{ level: 'None', namespaces: ['shop'] }, REST]],
+  [
+    'a create with a name',
+    { ...REST, verbs: ['create'], ...of('pods') },
+    [{ level: 'None', resources: [{ resources: ['pods'], resourceNames: ['a'] }] }, REST],
+  ],
+  ['the body of a read', { level: 'Request', verbs: ['get'] }, [REST]],
+])('%s does not break a minimum', (_, demand, rules) => {
+  expect(below(demand, { rules })).toEqual([]);
+});
+
+test('a demand for a whole API group says that its example is invented', () => {
+  const group = 'rbac.authorization.k8s.io';
+  const resources = [{ group, resources: ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'] }];
+  const [shortfall] = below({ ...REST, resources: [{ group }] }, { rules: [{ ...REST, resources }] });
+  expect(shortfallText(shortfall!)).toMatch(
+    /no rule matches it \(an invented resource: .* should name its resources\)$/,
+  );
+});
+
+test('a search beyond its limit is undecided', () => {
+  const rules = Array.from({ length: 300 }, (_, i) => ({ level: 'None', users: [`user-${i}`] }));
+  expect(belowMinimum(minimumOf(REST), { rules }, { bounds: { maxTotal: 1000 } }).isUndecided).toBe(true);
+});
+
+test('the comment above a rule is its reason, on one line', () => {
+  const text =
+    'apiVersion: audit.k8s.io/v1\r\nkind: Policy\r\nrules:\r\n# Who used\r\n# a secret.\r\n- level: Metadata\r\n- level: None\r\n';
+  expect(readMinimum(text).minimum?.reasons).toEqual(['Who used a secret', 'rule 2 of the minimum']);
+});
+
+test.each([...STANDARD_MINIMUMS])(
+  '%s is valid, names its controls, and has no name that matches nothing',
+  (_, text) => {
+    const { minimum, problems } = readMinimum(text);
+    const demands = minimum!.reasons.filter((_reason, i) => minimum!.policy.rules![i]!.level !== 'None');
+    expect(problems).toEqual([]);
+    expect(demands.filter((reason) => !/^(?:CIS|PCI DSS) \d/.test(reason))).toEqual([]);
+    const { findings } = lintPolicy(readPolicySpec({ policy: minimum!.policy }), {
+      profiles: ['allow-list'],
+    });
+    expect(findings.filter(({ id }) => id < 'AP016')).toEqual([]);
+  },
+);
+
+test('the corrections bring every policy of the corpus up to the minimum, and lose nothing', () => {
+  const minimum = readMinimum(readFileSync('examples/minimum.yaml', 'utf8')).minimum!;
+  const broken = writtenSamples().filter(
+    ({ name, policy: one }) => !name.startsWith('AP0') && belowMinimum(minimum, one).shortfalls.length > 0,
+  );
+  const faulty = broken.filter(({ policy: before }) => {
+    let after = before;
+    for (let step = 0; step < 20; step++) {
+      const { findings } = lintPolicy(readPolicySpec({ policy: after }), {
+        minimums: [minimum],
+        profiles: ['allow-list'],
+        isQuick: true,
+      });
+      const fix = findings.find((finding) => finding.id === 'AP056' && finding.fix)?.fix;
+      if (fix === undefined) break;
+      after = withChanges(after, fix.changes);
+    }
+    const hasLoss = requestChanges(before, after).changes.some(
+      ({ kind }) => !['gained', 'more'].includes(kind),
+    );
+    return hasLoss || belowMinimum(minimum, after).shortfalls.length > 0;
+  });
+  expect(broken.length).toBeGreaterThan(35);
+  expect(faulty.map(({ name }) => name)).toEqual([]);
+});

@@ -1,0 +1,86 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { run, TestFolder } from './run.ts';
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\n';
+const SHELLS = `${HEAD}rules:\n# Who opened a shell.\n- level: Metadata\n  resources: [{resources: [pods/exec]}]\n`;
+const MINIMUM = folder.write('repository/minimum.yaml', SHELLS);
+const TEAM = `${HEAD}rules:\n- level: None # lint-ignore: AP056 too loud\n  users: [robot]\n- level: Metadata\n`;
+const lint = (minimum: string, args: string[], stdin = '') =>
+  run(['lint', '--profile', 'allow-list', '--minimum', minimum, ...args], { stdin });
+const configMap = (key: string, text: string) =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: audit-policy-minimum}\ndata:\n  ${key}: |\n${text.replaceAll(/^(?=.)/gm, '    ')}`;
+
+test('a finding names the reason, an example and the rule, and no comment suppresses it', async () => {
+  const { code, out } = await lint(MINIMUM, ['-'], TEAM);
+  expect(code).toBe(1);
+  expect(out).toMatch(
+    /^standard input:4:3: error: rule 1: the minimum demands Metadata for "Who opened a shell", but this rule drops it \[AP056\]/,
+  );
+  expect(out).toMatch(/example: user=robot verb=\w+ pods\/exec/);
+  expect(out).toContain('no lint-ignore suppresses AP056');
+});
+
+test('--fix inserts only the missing rule, and leaves the minimum in the same folder alone', async () => {
+  const file = folder.write('repository/team.yaml', TEAM);
+  const { code, out } = await run(['lint', '--fix', '--minimum', MINIMUM, join(folder.path, 'repository')]);
+  expect(code).toBe(0);
+  expect(out).toContain('minimum.yaml: no findings');
+  expect(readFileSync(MINIMUM, 'utf8')).toBe(SHELLS);
+  expect(readFileSync(file, 'utf8')).toContain(
+    'kind: Policy\nrules:\n# Minimum: Who opened a shell.\n- level: Metadata\n  users: [robot]\n  resources:\n  - group: ""\n    resources: [pods/exec]\n- level: None #',
+  );
+});
+
+test('the ConfigMap is validated and not linted, and its key warn gives warnings', async () => {
+  expect((await run(['lint', '-'], { stdin: configMap('refuse', SHELLS) })).out).toContain('no findings');
+  expect(
+    (await run(['lint', '-'], { stdin: configMap('refuse', SHELLS.replace('level', 'levl')) })).code,
+  ).toBe(1);
+  const { code, out } = await lint(folder.write('warn.yaml', configMap('warn', SHELLS)), ['-'], TEAM);
+  expect({ code, out }).toEqual({
+    code: 0,
+    out: expect.stringMatching(/warning: .*"Who opened a shell".*AP056/) as string,
+  });
+});
+
+test('an invalid minimum is an error of usage', async () => {
+  const { code, err } = await lint(
+    folder.write('wrong.yaml', SHELLS.replace('Metadata', 'Loud')),
+    ['-'],
+    TEAM,
+  );
+  expect({ code, err }).toEqual({
+    code: 2,
+    err: expect.stringMatching(/--minimum .*wrong\.yaml: .*Loud/) as string,
+  });
+});
+
+test('a minimum that demands the bodies of secrets is not corrected into a leak', async () => {
+  const minimum = folder.write(
+    'bodies.yaml',
+    `${HEAD}rules: [{level: Request, resources: [{resources: [secrets]}]}]\n`,
+  );
+  const text = `${HEAD}rules:\n- level: Metadata\n`;
+  expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text });
+});
+
+test('a reason stays text in a script', async () => {
+  const minimum = folder.write('command.yaml', SHELLS.replace('Who opened', '$(id) `id`'));
+  const script = folder.write('install.sh', `cat <<EOF\n${TEAM}EOF\n`);
+  await lint(minimum, ['--fix', script]);
+  expect(readFileSync(script, 'utf8')).toContain('# Minimum: (id) id a shell.\n');
+});
+
+test.each([
+  ['minimum-cis', 'cis'],
+  ['minimum-pci', 'baseline'],
+  ['minimum-pci', 'cis'],
+])('generate %s prints a minimum that the preset %s keeps', async (name, preset) => {
+  const minimum = folder.write(`${name}.yaml`, (await run(['generate', name])).out);
+  const { code, out } = await lint(minimum, ['-'], (await run(['generate', preset])).out);
+  expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('AP056') as string });
+});
