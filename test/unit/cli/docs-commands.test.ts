@@ -8,7 +8,7 @@ import { run, TestFolder } from './run.ts';
  * Pages whose commands the test runs in order, each page in its own folder. The other commands of the README need a cluster or
  * a large log: see docs-install.test.ts and tuning-guide.test.ts.
  */
-const PAGES = ['docs/policies.md', 'README.md'];
+const PAGES = ['docs/policies.md', 'docs/minimum.md', 'README.md'];
 
 /** Whether jq is installed, which CONTRIBUTING.md does not ask for. */
 const HAS_JQ = spawnSync('jq', ['--version']).status === 0;

@@ -56,7 +56,8 @@ function findingOf(context: LintContext, minimum: Minimum, shortfall: Shortfall)
     : found === 'None'
       ? 'drops it'
       : `has only ${found}`;
-  const { omitStages = [] } = context.policy;
+  const isOfRule = context.rules[index]?.omitStages?.includes('ResponseComplete') === true && lacksOutcome;
+  const { omitStages = [] } = (isOfRule ? context.rules[index] : context.policy) ?? {};
   const omitted = omitStages.indexOf('ResponseComplete');
   const place = index < 0 ? 'at the end' : 'before this one';
   return {
@@ -64,15 +65,16 @@ function findingOf(context: LintContext, minimum: Minimum, shortfall: Shortfall)
     severity: minimum.isWarning ? 'warning' : 'error',
     message: `the minimum demands ${wanted} for "${reason}", but ${index < 0 ? 'no rule matches' : `this rule ${effect}`}${inventedText(request)}`,
     witness: { request, rule: index, level },
-    // No rule can bring back a stage that the policy omits.
     ...(omitted < 0
       ? {
           hint: `record these requests at ${wanted} in a rule ${place}`,
           fix: fixOf(context, minimum, shortfall),
         }
       : {
-          hint: 'remove ResponseComplete from omitStages of the policy',
-          fix: { changes: removeFrom(['omitStages'], omitStages, [omitted]) },
+          hint: `remove ResponseComplete from omitStages of ${isOfRule ? 'this rule' : 'the policy'}`,
+          fix: {
+            changes: removeFrom([...(isOfRule ? ['rules', index] : []), 'omitStages'], omitStages, [omitted]),
+          },
         }),
   };
 }
