@@ -2,9 +2,10 @@ import type { Edit } from '../analysis/edit/edit-text.ts';
 import { applySuppressions } from '../analysis/lint/ignore.ts';
 import { byWeight, type Finding, lintPolicy } from '../analysis/lint/lint.ts';
 import { SEVERITIES, type Severity } from '../analysis/lint/rule.ts';
+import { readMinimum } from '../analysis/minimum/minimum.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
-import { pathText } from '../policy/problem.ts';
+import { pathText, refusalText } from '../policy/problem.ts';
 import { html, type Html } from '../report/html.ts';
 import { count, listText } from '../text/format.ts';
 import { editOf } from './read-policy.ts';
@@ -22,8 +23,13 @@ const WORDS: Readonly<Record<Severity, string>> = { error: 'error', warning: 'wa
 const MAX_EDITS = 20;
 
 /** Returns what lint says of a policy, as a part of the page and as notes beside its lines. */
-export function findingsOf(text: string, content: PolicyContent): { findings: string; notes: Note[] } {
-  const { findings, checked } = lintPolicy(content);
+export function findingsOf(
+  text: string,
+  content: PolicyContent,
+  minimumText?: string,
+): { findings: string; notes: Note[]; minimum: string } {
+  const { minimum, problems = [] } = minimumText === undefined ? {} : readMinimum(minimumText);
+  const { findings, checked } = lintPolicy(content, { minimums: minimum ? [minimum] : [] });
   const left = applySuppressions(text, findings, checked).findings.sort(byWeight);
   const notes = left.map((finding, index): Note => {
     const { severity, hint, position, fix } = finding;
@@ -41,6 +47,9 @@ export function findingsOf(text: string, content: PolicyContent): { findings: st
         ${left.map((finding, index) => findingItem(finding, notes[index]?.edit))}
       </ul>`.toString(),
     notes,
+    minimum: html`${minimum && 'The findings include it.'}${
+      minimumText !== undefined && !minimum && `That file is no valid minimum: ${refusalText(problems)}`
+    }`.toString(),
   };
 }
 

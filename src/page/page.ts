@@ -35,6 +35,7 @@ export function startPage(): void {
   const busy = new Set<string>();
   /** The text to compare with. */
   let before = '';
+  let minimumText: string | undefined;
   let log: readonly File[] = [];
   let pause: ReturnType<typeof setTimeout> | undefined;
 
@@ -46,8 +47,8 @@ export function startPage(): void {
   };
   const checker = new TaskWorker(
     'check',
-    ({ findings, notes, decision, deciding }) => {
-      show({ findings, decision });
+    ({ findings, notes, decision, deciding, minimum }) => {
+      show({ findings, decision, minimum });
       editor.mark(notes, deciding);
     },
     onBusy,
@@ -57,7 +58,7 @@ export function startPage(): void {
 
   const check = (): void => {
     const [request = '', user = '', groups = ''] = asked.map(({ value }) => value);
-    checker.ask({ text: editor.text, asked: { request, user, groups } });
+    checker.ask({ text: editor.text, asked: { request, user, groups }, minimum: minimumText });
   };
   const readLog = (): void => {
     clearTimeout(pause);
@@ -115,6 +116,10 @@ export function startPage(): void {
   for (const input of asked) input.oninput = check;
   onFiles('open', open);
   onFiles('open-log', openLog);
+  onFiles('open-minimum', async ([file]) => {
+    minimumText = file && (await textOf(file));
+    check();
+  });
   onFiles('compare-file', (files) => open(files, compareWith));
   element('try-log', HTMLButtonElement).onclick = () =>
     openLog([new File([Buffer.from(__EXAMPLE_LOG__, 'base64')], 'example.log.gz')]);

@@ -7,17 +7,22 @@ import { linesOfRule, readPolicy } from './read-policy.ts';
 export interface Checked extends Decided {
   findings: string;
   notes: Note[];
+  /** Says whether the minimum counts. */
+  minimum: string;
   /** The lines of the rule that decides. */
   deciding?: [first: number, last: number];
 }
 
 /** The work of the page that takes long. Each task runs in a worker of its own, and tells finished HTML. */
 export const TASKS = {
-  check: ({ text, asked }: { text: string; asked: Asked }, tell: (answer: Checked) => void): void => {
+  check: (
+    { text, asked, minimum }: { text: string; asked: Asked; minimum?: string | undefined },
+    tell: (answer: Checked) => void,
+  ): void => {
     const content = readPolicy(text);
     const decided = decide(content, asked);
     const deciding = linesOfRule(content, text, decided.rule);
-    tell({ ...findingsOf(text, content), ...decided, ...(deciding && { deciding }) });
+    tell({ ...findingsOf(text, content, minimum), ...decided, ...(deciding && { deciding }) });
   },
   compare: (versions: Versions, tell: (changes: string) => void): void => tell(editsOf(versions)),
   log: judgeLog,

@@ -21,3 +21,12 @@ test('no advice names a preset or an option of the command line', () => {
   expect(advice).toContainEqual(expect.stringMatching(/^record them in rules at the end.*nonResourceURLs$/));
   expect(advice.filter((one) => /preset|--/.test(one))).toEqual([]);
 });
+
+test('the findings include a minimum, and an invalid one is named', () => {
+  const text = `${HEAD}- level: None\n  users: [robot]\n- level: Metadata\n`;
+  const withMinimum = (rules: string) => findingsOf(text, readPolicy(text), HEAD + rules);
+  expect(withMinimum('# Everything.\n- level: Metadata\n').findings).toContain(
+    'The minimum demands Metadata',
+  );
+  expect(withMinimum('- level: Loud\n').minimum).toContain('no valid minimum');
+});
