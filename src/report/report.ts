@@ -38,7 +38,7 @@ export function renderReport(simulation: Simulation, texts: readonly PolicyText[
     <footer class="note">
       Made ${timeText(about.atMs)} by ${about.program}. It has names from the log: treat it like the log.
     </footer>`;
-  return page(body);
+  return page('Audit policy simulation', body);
 }
 
 /** Returns the content of the report, for a page that has its own frame. */
@@ -81,7 +81,8 @@ export function reportParts(
   return { header, sections: html`${overview} ${others}` };
 }
 
-function page(body: Html): string {
+/** Puts a body into a file that has the style, and allows nothing else. */
+export function page(title: string, body: Html): string {
   const hash = createHash('sha256').update(STYLE).digest('base64');
   const policy = `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
   const document = html`<html lang="en">
@@ -90,7 +91,7 @@ function page(body: Html): string {
       <meta http-equiv="Content-Security-Policy" content="${policy}" />
       <meta name="viewport" content="width=device-width, initial-scale=1" />
       <meta name="referrer" content="no-referrer" />
-      <title>Audit policy simulation</title>
+      <title>${title}</title>
       ${new Html(`<style>${STYLE}</style>`)}
     </head>
     <body>

@@ -27,19 +27,20 @@ import {
   type Column,
   type Extras,
   type Selection,
-  type ShowOptions,
 } from '../fleet/show.ts';
 import { parseDuration } from '../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';
 import { Table } from '../output/table.ts';
 import { CROSS, MARKER, printableLine, TICK } from '../output/terminal.ts';
 import type { Phase } from '../../plan/observed/changes.ts';
+import { prepareMinimum, type MinimumOptions } from './status-minimum.ts';
 
 const help = (name: string) => `
 Examples:
   $ ${name} status -A
   $ ${name} status -n fleet edge-1
   $ ${name} status -n fleet --watch --timeout 30m
+  $ ${name} status -A --minimum minimum.yaml --report audit.html
 
 Columns:
   DELIVERED    the ConfigMap and the HelmRelease values have the policy; "other"
@@ -52,12 +53,16 @@ servers: run verify. The operator need not run.
 For the fields of -o json and -o yaml, run "${name} docs cli".
 Exit code: 0 every cluster that names a policy has it, 1 one lacks it, a removal
 has not ended, a name was not found, or there is no cluster, 2 wrong usage, or
-the management cluster is not readable.`;
+the management cluster is not readable.
+With --minimum, a demand is compared with the policy that a cluster runs: during
+a rollout, with the old and the new one. "unconfirmed" means that Flux has
+applied a policy that keeps it, but the nodes cannot be seen. The exit code is 1
+if a demand is broken or unknown, or a cluster has no policy.`;
 
 const UNREADABLE =
   'note: you have no permission to read clusters of Cluster API. Clusters without a ClusterDeployment are missing, and more facts are unknown.\n';
 
-interface StatusOptions extends ShowOptions {
+interface StatusOptions extends MinimumOptions {
   requirePolicy?: boolean;
 }
 
@@ -108,24 +113,38 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
       ).argParser(parseDuration),
     )
     .option('--require-policy', 'fail if a cluster names no policy')
+    .addOption(
+      new Option('--minimum <file>', 'show which clusters keep each demand of this minimum').conflicts([
+        'watch',
+        'headers',
+      ]),
+    )
+    .option('--report <file>', 'with --minimum: write an HTML page, too')
     .addHelpText('after', help(io.programName))
     .action(async (names: string[], options: StatusOptions) => {
       const { allNamespaces, headers = true, output, timeout, watch = false } = options;
       if (timeout !== undefined && !watch) throw new UsageError('--timeout needs --watch.');
       const isComplete = (items: readonly ClusterState[]): boolean =>
         items.length > 0 && missingNames(names, items).length === 0 && items.every(({ ok }) => ok);
-      const { items, where, hint } = await withSession(options, io, async (session) => {
+      const showMinimum = await prepareMinimum(options, io);
+      const { items, where, hint, passes } = await withSession(options, io, async (session) => {
         const namespace = scopeOf(options, session);
         const fleet = await readFleet(session, { namespace, isReadOnly: true });
         requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
         if (fleet.unreadable.includes(CAPI_CLUSTER_VERSIONS[0].plural)) io.err(UNREADABLE);
         const itemsOf = (now: Fleet) => statesOf(now, { ...options, namespace, names }, options);
         const columns = columnsOf(() => session.clock.now());
-        const found = async (all: readonly ClusterState[]) => ({
+        const found = async (all: readonly ClusterState[], passes = isComplete(all)) => ({
           items: all,
+          passes,
           where: namespace === undefined ? 'any namespace' : `namespace "${namespace}"`,
           hint: await elsewhere(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all),
         });
+        if (showMinimum) {
+          const all = await itemsOf(fleet);
+          const isKept = await showMinimum(fleet, all, { ...options, namespace, names });
+          return found(all, isKept && missingNames(names, all).length === 0);
+        }
         if (output !== undefined || watch || !headers) {
           const view = { ...VIEW, columns };
           const extras = { ...extrasOf(allNamespaces), ...(timeout === undefined ? {} : { isComplete }) };
@@ -142,11 +161,11 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
       io.err(hint);
       const isTable = output === 'wide' || (output === undefined && (watch || names.length === 0));
       const hasEnded = !watch || timeout !== undefined;
-      if (isTable && headers && hasEnded && items.length > 0) {
+      if (isTable && !showMinimum && headers && hasEnded && items.length > 0) {
         const notes = watch ? notesOf(items, false, allNamespaces) : '';
         io.out(`${notes === '' ? '' : `\n${notes}`}\n${wrap(summaryText(summarize(items)))}`);
       }
-      finish(isComplete(items) ? EXIT.ok : EXIT.problems);
+      finish(passes ? EXIT.ok : EXIT.problems);
     });
 }
 

@@ -1,0 +1,79 @@
+import type { MinimumTable } from '../../report/minimum.ts';
+import { count, timeText } from '../../text/format.ts';
+import { Table } from '../output/table.ts';
+import { printableLine } from '../output/terminal.ts';
+import { merged, summaryOf, type Demand, type Finding, type Result } from './compliance.ts';
+import { GAP, wrap } from './overview.ts';
+import type { Revision, RunningCluster } from './running-policy.ts';
+
+const WORDS: Readonly<Record<Result, string>> = {
+  broken: 'broken',
+  noPolicy: 'no policy',
+  unknown: 'unknown',
+  unconfirmed: 'unconfirmed',
+  kept: 'kept',
+};
+
+/**
+ * Words the table, for the terminal and for the page.
+ * @param scope says which clusters were read, unless they are all
+ */
+export function tableOf(
+  demands: readonly Demand[],
+  clusters: readonly RunningCluster[],
+  scope: string,
+): MinimumTable {
+  const { result, kept, broken, noPolicy, unknown, unconfirmed } = summaryOf(demands, clusters.length);
+  const others = Object.entries({ broken, 'without a policy': noPolicy, unknown, unconfirmed })
+    .filter(([, number]) => number > 0)
+    .map(([word, number]) => `${number} ${word}`);
+  const share = `${kept} of ${count(clusters.length, 'cluster')} known to keep every demand${scope}`;
+  // These findings would be repeated under every demand.
+  const isGeneral = ({ cause }: Finding) => cause === null;
+  return {
+    headline: `${WORDS[result].toUpperCase()}: ${share}${others.length > 0 ? `; ${others.join(', ')}` : ''}.`,
+    demands: demands.map((demand) => ({
+      result: WORDS[demand.result],
+      kept: `${demand.kept} of ${clusters.length}`,
+      since: demand.kept === 0 ? '-' : sinceText(demand.since),
+      reason: `${demand.reason}${demand.isWarning ? ' (warn)' : ''}`,
+      findings: demand.findings.flatMap(causeLines),
+    })),
+    notes: merged(demands.flatMap(({ findings }) => findings.filter(isGeneral))).map(
+      (each) => `${WORDS[each.result]}: ${each.clusters.join(', ')}${each.message && `: ${each.message}`}`,
+    ),
+    clusters: clusters.map(({ namespace, name, evidence, revisions, since, note }) => ({
+      name: `${namespace}/${name}`,
+      policy: revisions.map(revisionText).join(', ') || (evidence === 'none' ? 'none' : 'unknown'),
+      since: evidence === 'none' ? '-' : sinceText(since),
+      note,
+    })),
+  };
+}
+
+function causeLines({ cause, clusters, message }: Finding): string[] {
+  if (cause === null) return [];
+  const revision = revisionText({ hash: cause.hash, name: cause.policy });
+  const rule = cause.rule === null ? 'no rule matches' : `rule ${cause.rule}`;
+  return [`${clusters.join(', ')}: ${revision}, ${rule}${message && `; ${message}`}`, cause.example];
+}
+
+function revisionText({ hash, name }: Omit<Revision, 'policy'>): string {
+  return name === null ? `revision ${hash}` : `policy ${name} (hash ${hash})`;
+}
+
+function sinceText(since: string | null): string {
+  return since === null ? 'unknown' : timeText(Date.parse(since));
+}
+
+export function tableText({ headline, demands, notes }: MinimumTable): string {
+  const [header, ...rows] = new Table(['RESULT', 'KEPT ON', 'SINCE', 'DEMAND'], GAP)
+    .withHeader(demands.map(({ result, kept, since, reason }) => [result, kept, since, reason]))
+    .split('\n');
+  const body = demands.map(
+    ({ findings }, index) =>
+      `${rows[index]}\n${findings.map((line) => `    ${printableLine(line)}\n`).join('')}`,
+  );
+  const end = notes.map((note) => wrap(note, '  ')).join('');
+  return `${headline}\n\n${header}\n${body.join('')}${end && `\n${end}`}`;
+}

@@ -1,0 +1,107 @@
+import type { Minimum } from '../../analysis/minimum/minimum.ts';
+import { belowMinimum, exampleText, type MinimumResult } from '../../analysis/minimum/search.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
+import type { RunningCluster } from './running-policy.ts';
+
+/** The worst first. */
+const RESULTS = ['broken', 'noPolicy', 'unknown', 'unconfirmed', 'kept'] as const;
+export type Result = (typeof RESULTS)[number];
+
+/** Why clusters do not count as keeping a demand. */
+export interface Finding {
+  result: Exclude<Result, 'kept'>;
+  /** Each as `namespace/name`. */
+  clusters: string[];
+  message: string;
+  /** The revision that breaks the demand. Its rules count from 1; null if none matches. */
+  cause: { policy: string | null; hash: string; rule: number | null; example: string } | null;
+}
+
+/** One rule of a minimum across the fleet; the shape of `-o json`. */
+export interface Demand {
+  rule: number;
+  reason: string;
+  isWarning: boolean;
+  result: Result;
+  /** The number of clusters that are known to keep it. */
+  kept: number;
+  /** Since then all of those have run their present policy (RFC 3339); null if that is unknown for one. */
+  since: string | null;
+  findings: Finding[];
+}
+
+/** Evaluates each demand by the revisions that the clusters run. Pure. */
+export function demandsOf(
+  minimum: Minimum,
+  clusters: readonly RunningCluster[],
+  search: typeof belowMinimum = belowMinimum,
+): Demand[] {
+  const policies = new Set(
+    clusters.flatMap(({ revisions }) => revisions.flatMap(({ policy }) => policy ?? [])),
+  );
+  const searched = new Map([...policies].map((policy) => [policy, search(minimum, policy)]));
+  return (minimum.policy.rules ?? []).flatMap(({ level }, index) => {
+    if (level === 'None') return [];
+    const all = clusters.map((cluster) => ({ cluster, findings: findingsOf(cluster, index, searched) }));
+    const times = all.filter(({ findings }) => findings.length === 0).map(({ cluster }) => cluster.since);
+    const findings = merged(all.flatMap((each) => each.findings));
+    return {
+      rule: index + 1,
+      reason: minimum.reasons[index] ?? '',
+      isWarning: minimum.isWarning === true,
+      result: clusters.length === 0 ? 'unknown' : (findings[0]?.result ?? 'kept'),
+      kept: times.length,
+      since: times.includes(null) ? null : (times.sort().at(-1) ?? null),
+      findings,
+    };
+  });
+}
+
+function findingsOf(
+  { namespace, name, evidence, note, revisions }: RunningCluster,
+  demand: number,
+  searched: ReadonlyMap<AuditPolicy, MinimumResult>,
+): Finding[] {
+  const finding = (result: Finding['result'], message: string, cause: Finding['cause'] = null) => [
+    { result, clusters: [`${namespace}/${name}`], message, cause },
+  ];
+  const results = revisions.map((each) => ({ ...each, found: each.policy && searched.get(each.policy) }));
+  const broken = results.flatMap(({ hash, name: policy, found }) => {
+    const shortfall = found?.shortfalls.find((each) => each.demand === demand);
+    if (shortfall === undefined) return [];
+    const rule = shortfall.rule < 0 ? null : shortfall.rule + 1;
+    return finding('broken', note, { policy, hash, rule, example: exampleText(shortfall) });
+  });
+  if (broken.length > 0) return broken;
+  if (evidence === 'none') return finding('noPolicy', note);
+  if (evidence === 'unknown') return finding('unknown', note);
+  for (const { hash, found } of results) {
+    if (found === undefined) return finding('unknown', `revision ${hash} cannot be read`);
+    if (found.isUndecided) return finding('unknown', `the search in revision ${hash} reached its work limit`);
+  }
+  return evidence === 'unconfirmed' ? finding('unconfirmed', note) : [];
+}
+
+/** Joins findings that differ only in their cluster, and puts the worst first. */
+export function merged(findings: readonly Finding[]): Finding[] {
+  const groups = Map.groupBy(findings, ({ result, message, cause }) =>
+    JSON.stringify([result, message, cause]),
+  );
+  return [...groups.values()]
+    .flatMap(([first, ...rest]) =>
+      first ? { ...first, clusters: [...new Set([first, ...rest].flatMap((each) => each.clusters))] } : [],
+    )
+    .sort((a, b) => RESULTS.indexOf(a.result) - RESULTS.indexOf(b.result));
+}
+
+export type Summary = { result: Result; clusters: number } & Record<Result, number>;
+
+/** Counts each cluster once, by its worst result. */
+export function summaryOf(demands: readonly Demand[], clusters: number): Summary {
+  const worst = new Map<string, Result>();
+  for (const finding of merged(demands.flatMap(({ findings }) => findings)).reverse())
+    for (const cluster of finding.clusters) worst.set(cluster, finding.result);
+  const counts = { kept: clusters - worst.size, broken: 0, noPolicy: 0, unknown: 0, unconfirmed: 0 };
+  for (const result of worst.values()) counts[result] += 1;
+  return { result: RESULTS.find((result) => counts[result] > 0) ?? 'unknown', clusters, ...counts };
+}

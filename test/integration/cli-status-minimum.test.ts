@@ -1,0 +1,111 @@
+import { readFileSync } from 'node:fs';
+import { sharedKubeconfig } from '../support/api.ts';
+import { parsed, runOn } from '../support/cli.ts';
+import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { eventually } from '../support/eventually.ts';
+import { METADATA_RULES } from '../support/fleet.ts';
+import { auditPolicies } from '../support/kinds.ts';
+import { Scenario } from '../support/scenario.ts';
+import { TestFolder } from '../unit/cli/run.ts';
+
+const MINIMUM = `apiVersion: audit.k8s.io/v1
+kind: Policy
+rules:
+  # Access to secrets
+  - level: Metadata
+    resources: [{resources: [secrets]}]
+  # Shells in <containers>
+  - level: Metadata
+    resources: [{resources: [pods/exec]}]
+`;
+const QUIET_RULES = [{ level: 'None', resources: [{ resources: ['pods/exec'] }] }, ...METADATA_RULES];
+const KIND = 'K0sControlPlane';
+const folder = new TestFolder();
+let s: Scenario;
+let planes: ControlPlanes;
+let quiet: string;
+
+const status = (...args: string[]) =>
+  runOn(sharedKubeconfig(), ['status', '-n', s.namespace, '--minimum', '-', ...args], { stdin: MINIMUM });
+
+async function deliveredHash(name: string, before?: string): Promise<string> {
+  await eventually(async () => expect([undefined, before]).not.toContain(await s.hash(name)));
+  return String(await s.hash(name));
+}
+
+async function cluster(name: string, auditPolicy: string): Promise<string> {
+  await s.fleet.createRelease(name);
+  await s.waitUntilSettled(name);
+  await planes.create(name, KIND);
+  await s.fleet.createDeployment(name, { auditPolicy });
+  const hash = await deliveredHash(name);
+  await planes.render(name, KIND, hash);
+  await planes.rolled(name, KIND, true);
+  await s.waitFor(name, 'True', 'Succeeded', 'The control plane reads it');
+  return hash;
+}
+
+beforeAll(async () => {
+  s = await Scenario.start('minimum', { settings: { pollIntervalMs: 300 } });
+  await installControlPlaneCrds(s.api);
+  planes = new ControlPlanes(s.api, s.namespace);
+  await s.fleet.createPolicy('baseline', METADATA_RULES);
+  await s.fleet.createPolicy('quiet', QUIET_RULES);
+  [quiet] = await Promise.all([
+    cluster('shop', 'quiet'),
+    cluster('edge', 'baseline'),
+    s.fleet.createDeployment('lab'),
+  ]);
+});
+
+afterAll(async () => {
+  folder.remove();
+  await s.stop();
+});
+
+test('the table and the page name the broken demand, its rule, and the cluster without a policy', async () => {
+  const page = folder.write('audit.html', '');
+  const { code, out, err } = await status('--report', page);
+  expect({ code, err }).toEqual({ code: 1, err: '' });
+  const text = out.replaceAll(s.namespace, 'ns').replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d/g, '2026-01-01 00:00');
+  expect(text)
+    .toBe(`BROKEN: 1 of 3 clusters known to keep every demand (only namespace ns); 1 broken, 1 without a policy.
+
+RESULT     KEPT ON  SINCE                 DEMAND
+no policy  2 of 3   2026-01-01 00:00 UTC  Access to secrets
+broken     1 of 3   2026-01-01 00:00 UTC  Shells in <containers>
+    ns/shop: policy quiet (hash ${quiet}), rule 1
+    user=jane verb=create pods/exec namespace=default name=example → None, not Metadata
+
+no policy: ns/lab
+`);
+  expect(readFileSync(page, 'utf8')).toContain(`<h1>${out.split('\n')[0]}</h1>`);
+  expect(readFileSync(page, 'utf8')).toContain('Shells in &#60;containers&#62;');
+});
+
+test('the exit code is 0 only if every selected cluster keeps every demand', async () => {
+  const ended = await Promise.all([status('edge'), status('edge', 'lab'), status('edge', 'missing')]);
+  expect(ended.map(({ code }) => code)).toEqual([0, 1, 1]);
+});
+
+test('a repaired policy counts only when all nodes run it', async () => {
+  const expectSummary = async (result: string, findings: object[]) =>
+    expect(parsed(await status('shop', '-o', 'json'))).toMatchObject({
+      summary: { result },
+      demands: [{ result: 'kept' }, { findings }],
+    });
+  await s.fleet.editPolicy('quiet', METADATA_RULES);
+  await planes.render('shop', KIND, await deliveredHash('shop', quiet));
+  await expectSummary('broken', [{ cause: { hash: quiet, rule: 1 } }]);
+  await planes.rolled('shop', KIND, true);
+  await eventually(() => expectSummary('kept', []), { intervalMs: 200 });
+});
+
+test('after its policy is deleted, a cluster counts by the revision in its ConfigMap', async () => {
+  // Both have the bytes of this revision now.
+  for (const name of ['baseline', 'quiet']) await s.api.delete(auditPolicies(s.namespace, name));
+  expect(parsed(await status('edge', '-o', 'json'))).toMatchObject({
+    summary: { result: 'kept' },
+    clusters: [{ note: expect.stringContaining('NotFound'), revisions: [{ policy: 'baseline' }] }],
+  });
+});

@@ -1,0 +1,133 @@
+import { belowMinimum } from '../../../src/analysis/minimum/search.ts';
+import { clusterState, type ClusterState } from '../../../src/cli/fleet/cluster-state.ts';
+import { tableOf } from '../../../src/cli/fleet/compliance-table.ts';
+import { demandsOf, summaryOf } from '../../../src/cli/fleet/compliance.ts';
+import { runningOf, type RunningCluster } from '../../../src/cli/fleet/running-policy.ts';
+import type { Phase } from '../../../src/plan/observed/changes.ts';
+import type { AuditPolicy } from '../../../src/policy/types.ts';
+import { edited, metadata, observed, request, settings, steady } from '../plan/fixtures.ts';
+import { run } from './run.ts';
+
+const [MAY, JUNE] = ['2026-05-01T00:00:00.000Z', '2026-06-01T00:00:00.000Z'];
+
+describe('the revisions that a cluster runs', () => {
+  const { hash } = metadata;
+  const changes = (...entries: [string, Phase][]) => ({
+    changes: entries.map(([each, state]) => ({ hash: each, state, since: JUNE })),
+  });
+  const applied = clusterState(steady, settings, false);
+  const done: ClusterState = { ...applied, consumed: 'yes', rolledOut: 'yes', ...changes([hash, 'done']) };
+  const rolling = (...earlier: [string, Phase][]): ClusterState => ({
+    ...done,
+    rolledOut: 'no',
+    ...changes([hash, 'rolling'], ...earlier),
+  });
+
+  test.each<[string, ClusterState, string, string[]]>([
+    ['all nodes have the policy', done, 'confirmed', [hash]],
+    ['only Flux can be seen', applied, 'unconfirmed', [hash]],
+    ['an edit is not delivered yet', clusterState(edited, settings, false), 'unconfirmed', [request.hash]],
+    [
+      'an edit is refused',
+      { ...done, delivered: false, policy: { name: 'p', hash: null } },
+      'confirmed',
+      [hash],
+    ],
+    [
+      'a rollout goes on',
+      rolling(['b', 'failed'], ['a', 'done'], ['z', 'done']),
+      'confirmed',
+      [hash, 'b', 'a'],
+    ],
+    ['the rollout before was not seen', rolling(['a', 'applied']), 'unconfirmed', [hash, 'a']],
+    ['the first rollout goes on', rolling(), 'unknown', [hash]],
+    ['a rollout follows a removal', rolling(['none', 'done']), 'unknown', [hash]],
+    ['the control plane takes no policy', { ...done, consumed: 'no' }, 'unknown', []],
+    ['the ConfigMap was changed', { ...done, configMap: { name: 'c', hash: 'other' } }, 'unknown', []],
+    ['the HelmRelease is missing', { ...done, helmRelease: null }, 'unknown', []],
+    ['the policy was never delivered', clusterState(observed(), settings, false), 'none', []],
+    ['the policy is being removed', { ...done, policy: null }, 'none', []],
+  ])('%s', (_, cluster, evidence, hashes) => expect(runningOf(cluster)).toMatchObject({ evidence, hashes }));
+
+  test('the time is known only if the operator has recorded the end of this rollout', () => {
+    const recorded = { hash, state: 'done', sinceMs: Date.parse(MAY) } as const;
+    expect(runningOf(done, recorded).since).toBe(MAY);
+    expect(runningOf(done, { ...recorded, state: 'rolling' }).since).toBeNull();
+    expect(runningOf({ ...done, mode: 'observer' }, recorded).since).toBeNull();
+    expect(runningOf(applied, recorded).since).toBeNull();
+  });
+});
+
+describe('the demands', () => {
+  const secrets = [{ resources: ['secrets'] }];
+  const rules: AuditPolicy['rules'] = [
+    { level: 'None', users: ['probe'] },
+    { level: 'Metadata', resources: secrets },
+  ];
+  const minimum = { policy: { rules }, reasons: ['probes', 'secrets'] };
+  const good = { hash: 'good', name: 'p', policy: metadata.policy };
+  const bad = {
+    hash: 'bad',
+    name: null,
+    policy: { rules: [{ level: 'None' as const, resources: secrets }] },
+  };
+  const cluster = (name: string, parts: Partial<RunningCluster> = {}): RunningCluster => ({
+    ...{ namespace: 'ns', name, evidence: 'confirmed', since: MAY, note: '', revisions: [good] },
+    ...parts,
+  });
+  const headline = (...clusters: RunningCluster[]) =>
+    tableOf(demandsOf(minimum, clusters), clusters, '').headline;
+
+  test('an exemption is no demand, and a demand is kept since the latest rollout', () => {
+    expect(demandsOf(minimum, [cluster('a', { since: JUNE }), cluster('b')])).toEqual([
+      { rule: 2, reason: 'secrets', isWarning: false, result: 'kept', kept: 2, since: JUNE, findings: [] },
+    ]);
+    expect(demandsOf(minimum, [cluster('a', { since: null }), cluster('b')])).toMatchObject([
+      { since: null },
+    ]);
+  });
+
+  test('one revision of a rollout breaks a demand, and clusters with the same cause share a finding', () => {
+    const clusters = ['a', 'b'].map((name) => cluster(name, { revisions: [good, bad] }));
+    expect(demandsOf(minimum, clusters)).toMatchObject([
+      {
+        kept: 0,
+        findings: [{ result: 'broken', clusters: ['ns/a', 'ns/b'], cause: { hash: 'bad', rule: 1 } }],
+      },
+    ]);
+  });
+
+  test('an undecided search keeps nothing, but what it has found is broken', () => {
+    const undecided: typeof belowMinimum = (...args) => ({ ...belowMinimum(...args), isUndecided: true });
+    const demands = demandsOf(minimum, [cluster('a'), cluster('b', { revisions: [bad] })], undecided);
+    expect(summaryOf(demands, 2)).toMatchObject({ result: 'broken', kept: 0, broken: 1, unknown: 1 });
+  });
+
+  test.each<[Partial<RunningCluster>, string]>([
+    [{}, 'KEPT: 2 of 2 clusters known to keep every demand.'],
+    [{ revisions: [bad] }, 'BROKEN: 1 of 2 clusters known to keep every demand; 1 broken.'],
+    [{ evidence: 'none' }, 'NO POLICY: 1 of 2 clusters known to keep every demand; 1 without a policy.'],
+    [{ evidence: 'unknown' }, 'UNKNOWN: 1 of 2 clusters known to keep every demand; 1 unknown.'],
+    [{ evidence: 'unconfirmed' }, 'UNCONFIRMED: 1 of 2 clusters known to keep every demand; 1 unconfirmed.'],
+    [
+      { revisions: [{ ...good, policy: undefined }] },
+      'UNKNOWN: 1 of 2 clusters known to keep every demand; 1 unknown.',
+    ],
+  ])('the first line has the worst result: %j', (parts, line) =>
+    expect(headline(cluster('a'), cluster('b', parts))).toBe(line),
+  );
+
+  test('an empty fleet proves nothing', () => expect(headline()).toMatch(/^UNKNOWN: 0 of 0 /));
+});
+
+test.each([
+  [['--report', 'a.html'], '--report needs --minimum'],
+  [['--minimum', '-', '--watch'], 'cannot be used with'],
+  [['--minimum', '-', '-o', 'name'], 'has no -o name'],
+  [['--minimum', '-'], 'demands nothing'],
+])('status %j is wrong usage', async (args, message) => {
+  const stdin = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]';
+  const { code, err } = await run(['status', ...args], { stdin });
+  expect(code).toBe(2);
+  expect(err).toContain(message);
+});
