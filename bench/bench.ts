@@ -1,3 +1,4 @@
+import { benchMinimum } from './minimum.ts';
 import { buildOperator } from './operator.ts';
 import { parseOptions } from './options.ts';
 import { measureStart, START_COMMANDS } from './phases/start.ts';
@@ -25,6 +26,7 @@ if (only === 'simulate') {
   await buildOperator();
   process.stdout.write(compareWithJq());
 }
+if (only === 'minimum') process.stdout.write(await benchMinimum());
 if (only === 'start') {
   await buildOperator();
   const progress = progressTo(process.stderr);

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 
-/** Parts that can be measured alone: the start of the program, and the reading of audit logs. */
-const ONLY_PARTS = ['start', 'simulate'] as const;
+/** Parts that can be measured alone: the start of the program, the reading of audit logs, and the webhook with a minimum. */
+const ONLY_PARTS = ['start', 'simulate', 'minimum'] as const;
 export type OnlyPart = (typeof ONLY_PARTS)[number];
 
 /** Options of one run of the bench. */

@@ -54,6 +54,7 @@ spec:
             - --webhook-secret=audit-policy-operator-webhook-tls
             - --webhook-service=audit-policy-operator-webhook
             - --webhook-configuration=audit-policy-operator
+            - --webhook-minimum-dir=/minimum
             - --webhook-lint=true
           env:
             - name: POD_NAMESPACE
@@ -95,6 +96,15 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          volumeMounts:
+            - name: minimum
+              mountPath: /minimum
+              readOnly: true
+      volumes:
+        - name: minimum
+          configMap:
+            name: audit-policy-minimum
+            optional: true
       topologySpreadConstraints:
         - labelSelector:
             matchLabels:

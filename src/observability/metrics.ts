@@ -35,6 +35,7 @@ export class Metrics {
   readonly #droppedEvents: Counter;
   #certificate: Gauge | undefined;
   #sources: MetricSources | undefined;
+  #minimumProblems = (): number => 0;
 
   /** @param version version of the program */
   constructor(version: string) {
@@ -96,6 +97,11 @@ export class Metrics {
    */
   setSources(sources: MetricSources): void {
     this.#sources = sources;
+  }
+
+  /** Sets the function that counts the problems of the minimum at each scrape. */
+  setMinimumProblems(count: () => number): void {
+    this.#minimumProblems = count;
   }
 
   recordReconcile(controller: string, { durationMs, outcome }: ReconcileOutcome): void {
@@ -169,6 +175,12 @@ export class Metrics {
       'state',
       (sources) => [...sources.clusters()],
     );
+    const minimum: Gauge = new Gauge({
+      name: 'audit_policy_minimum_problems',
+      help: 'Keys of the ConfigMap audit-policy-minimum that the webhook ignores, because they are unreadable, too large or unknown.',
+      registers: [this.#registry],
+      collect: () => minimum.set(this.#minimumProblems()),
+    });
     const leader: Gauge = new Gauge({
       name: 'audit_policy_leader',
       help: '1 while this process is the leader, otherwise 0.',

@@ -1,6 +1,7 @@
 import type { Worker } from 'node:worker_threads';
 import type { Clock, Timer } from '../runtime/clock.ts';
 import type { Validator, ValidatorTask } from './validator.ts';
+import type { Minimums } from './minimum.ts';
 import type { PolicyFacts } from './policy.ts';
 import type { AdmissionResponse, RequestSummary } from './review.ts';
 
@@ -55,6 +56,10 @@ export class ValidatorThread implements Validator {
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<AdmissionResponse> {
     // It has waited already.
     return this.#ask({ body, facts }, (each) => this.#waiting.unshift(each)) as Promise<AdmissionResponse>;
+  }
+
+  admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse> {
+    return this.#ask({ body, minimums }, (each) => this.#waiting.unshift(each)) as Promise<AdmissionResponse>;
   }
 
   /** Ends the thread. Requests that still wait get no answer. */

@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import { isObject } from '../api/json.ts';
+import { admitByMinimums, type Minimums } from './minimum.ts';
 import { admitPolicy, type PolicyFacts } from './policy.ts';
 import { type AdmissionResponse, type RequestSummary, readReview, summarizeRequest } from './review.ts';
 
@@ -9,12 +10,15 @@ export interface Validator {
   read(body: Buffer): Promise<RequestSummary | undefined>;
   /** @param body of a request that `read` has understood */
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<AdmissionResponse>;
+  /** @param body of a request that `admitPolicy` has allowed */
+  admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse>;
 }
 
-/** A task of the thread. With facts it is to validate a policy, without them to read the request. */
+/** A task of the thread. With facts or minimums it is to validate a policy, without them to read the request. */
 export interface ValidatorTask {
   body: Uint8Array;
   facts?: PolicyFacts;
+  minimums?: Minimums;
 }
 
 /** Tells a thread of the program to validate requests. */
@@ -31,11 +35,13 @@ export function serveValidator(port: MessagePort): void {
 export const localValidator: Validator = {
   read: (body) => Promise.resolve(validate({ body }) as RequestSummary | undefined),
   admitPolicy: (body, facts) => Promise.resolve(validate({ body, facts }) as AdmissionResponse),
+  admitByMinimums: (body, minimums) => Promise.resolve(validate({ body, minimums }) as AdmissionResponse),
 };
 
-function validate({ body, facts }: ValidatorTask): RequestSummary | AdmissionResponse | undefined {
+function validate({ body, facts, minimums }: ValidatorTask): RequestSummary | AdmissionResponse | undefined {
   const request = readReview(parse(body));
   if (request === undefined) return undefined;
+  if (minimums !== undefined) return admitByMinimums(request, minimums);
   return facts === undefined ? summarizeRequest(request) : admitPolicy(request, facts);
 }
 

@@ -279,6 +279,7 @@ describe('values of the chart', () => {
       leaderElect: true,
       leaderElectionId: RELEASE,
       webhookSecret: `${RELEASE}-webhook-tls`,
+      webhookMinimumDir: '/minimum',
       webhookService: `${RELEASE}-webhook`,
       webhookConfiguration: RELEASE,
       rollDeadline: 30 * 60_000,
@@ -341,7 +342,7 @@ describe('values of the chart', () => {
       metadata: { annotations: { 'cert-manager.io/inject-ca-from': `${NAMESPACE}/${name}` } },
     });
     const pod = dig(only(all, 'Deployment'), 'spec', 'template', 'spec');
-    expect(pod).toMatchObject({ volumes: [{ name: 'tls', secret: { secretName } }] });
+    expect(pod).toMatchObject({ volumes: [{ name: 'minimum' }, { name: 'tls', secret: { secretName } }] });
     const args = asArray(dig(pod, 'containers', 0, 'args'), 'args');
     expect(args).toContain('--webhook-cert-dir=/tls');
     expect(args.filter((arg) => /--webhook-(secret|configuration)/.test(String(arg)))).toEqual([]);

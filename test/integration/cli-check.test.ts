@@ -314,7 +314,7 @@ describe('permissions', () => {
     expect(ended.code).toBe(1);
     expect(ended.out).not.toContain('✗');
     expect(ended.out).toMatch(
-      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, rbac, modes, default-policy, operator\. Run this as a user who has it\.\n$/,
+      /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, minimum, rbac, modes, default-policy, operator\. Run this as a user who has it\.\n$/,
     );
     expect(
       lines(

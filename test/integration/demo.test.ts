@@ -174,7 +174,10 @@ test('the demo plays every scene, and leaves no process or file behind', async (
     /shops \(hash 7b2a6dbc\): 3 of 3 clusters/,
     /dev-1( +-){4}/,
   ]);
-  expectAuthoring(out, 8);
+  expect(scene(out, 8).join(' ').replace(/\s+/g, ' ')).toMatch(
+    /denied the request: .*"Shells in containers" .* rule 1 drops it ✓ the policy is unchanged/,
+  );
+  expectAuthoring(out, 9);
   // The rows of `status --watch`.
   expect(out).toMatch(/^ {4}cluster-name +yes /m);
   await expectNothingLeft();

@@ -1,14 +1,22 @@
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Daemon, logPath, startDaemon } from '../../test/control-plane/daemon.ts';
 import { REPO_ROOT } from '../../test/control-plane/paths.ts';
+import { freePorts } from '../../test/control-plane/ports.ts';
 import { type ControlPlane, startControlPlane } from '../../test/control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../test/support/api.ts';
 import { fluxStandIn, type RunningStandIn } from '../../test/support/flux-stand-in.ts';
 import { installCrdFiles } from '../../test/support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../../test/support/install-rbac.ts';
-import { namespaces } from '../../test/support/kinds.ts';
+import {
+  configObjects,
+  installObjects,
+  installRbac,
+  OPERATOR_NAMESPACE,
+  operatorKubeconfig,
+} from '../../test/support/install-rbac.ts';
+import { asArray, asRecord, dig } from '../../test/support/json.ts';
+import { namespaces, services } from '../../test/support/kinds.ts';
 import { Shops } from './control-planes.ts';
 import { crdFiles } from './crds.ts';
 import { NAMESPACE } from './examples.ts';
@@ -21,6 +29,9 @@ export class Stage {
   readonly api: Api;
   readonly controlPlane: ControlPlane;
   readonly shops: Shops;
+  /** Stands for the mounted ConfigMap with the minimum. */
+  readonly minimumDir: string;
+  #webhookPort = 0;
   #standIn: RunningStandIn | undefined;
   #operator: Daemon | undefined;
   readonly #pids: number[] = [];
@@ -29,6 +40,7 @@ export class Stage {
     this.controlPlane = controlPlane;
     this.api = api;
     this.shops = new Shops(api);
+    this.minimumDir = join(controlPlane.dir, 'minimum');
     const { etcd, apiserver } = controlPlane.pids();
     this.#pids.push(etcd, ...(apiserver === undefined ? [] : [apiserver]));
   }
@@ -70,12 +82,36 @@ export class Stage {
     const { dir } = this.controlPlane;
     const kubeconfig = await operatorKubeconfig(this.api, join(dir, 'operator.kubeconfig'));
     const program = await quickProgram(dir);
-    const args = [program, 'manager', '--kubeconfig', kubeconfig, '--configmap-retention', '1h'];
+    await mkdir(this.minimumDir);
+    [this.#webhookPort = 0] = await freePorts(1);
+    const args = [
+      program,
+      'manager',
+      `--kubeconfig=${kubeconfig}`,
+      '--configmap-retention=1h',
+      `--namespace=${OPERATOR_NAMESPACE}`,
+      `--webhook-bind-address=localhost:${this.#webhookPort}`,
+      `--webhook-minimum-dir=${this.minimumDir}`,
+    ];
     // Settings in the user's shell are meant for another operator.
     for (const name of Object.keys(process.env))
       if (name.startsWith('AUDIT_POLICY_')) Reflect.deleteProperty(process.env, name);
     this.#operator = await startDaemon(OPERATOR, process.execPath, args, dir);
     this.#pids.push(this.#operator.pid);
+  }
+
+  /** Installs config/webhook, with a Service whose name leads to the operator on loopback. */
+  async installWebhook(): Promise<void> {
+    await this.api.create(services(OPERATOR_NAMESPACE), {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: `${OPERATOR}-webhook` },
+      spec: { type: 'ExternalName', externalName: 'localhost' },
+    });
+    const objects = await configObjects('webhook');
+    for (const webhook of asArray(objects[0]?.webhooks, 'webhooks'))
+      asRecord(dig(webhook, 'clientConfig', 'service'), 'service').port = this.#webhookPort;
+    await installObjects(this.api, objects);
   }
 
   /** @throws Error with the end of its log when the operator has ended */

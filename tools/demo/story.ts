@@ -5,6 +5,7 @@ import { auditPolicies, configMaps, coreEvents, helmReleases } from '../../test/
 import { podOf, SHOPS } from './control-planes.ts';
 import { apply, type Manifest, NAMESPACE, policyOf, readExamples, renamed } from './examples.ts';
 import { seconds } from './layout.ts';
+import { minimum } from './minimum.ts';
 import type { Play } from './play.ts';
 
 /** The scenes in their order. Each throws NotObserved when an expected state is not reached. */
@@ -16,6 +17,7 @@ export const SCENES: readonly ((play: Play) => Promise<void>)[] = [
   clearing,
   missingPolicy,
   badEdit,
+  minimum,
 ];
 
 async function delivery(play: Play): Promise<void> {

@@ -75,7 +75,7 @@ subjects:
     name: {{ $name }}
     namespace: {{ .Release.Namespace }}
 ---
-# To check that the operator runs and has a leader.
+# To check that the operator runs and has a leader, and that it can use the minimum.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -87,6 +87,10 @@ rules:
   - apiGroups: [apps]
     resources: [deployments]
     resourceNames: [{{ $fullname }}]
+    verbs: [get]
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [audit-policy-minimum]
     verbs: [get]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

@@ -1,0 +1,44 @@
+import { readMinimums } from '../src/webhook/minimum.ts';
+import { localValidator } from '../src/webhook/validator.ts';
+import { drop, EVERYTHING, exemptions, MINIMUM } from '../test/support/webhook-minimum.ts';
+
+const RULES = 300;
+const RUNS = 5;
+
+/** Measures the CPU time of the webhook's answer to a large policy, with lint and with a minimum under both keys. */
+export async function benchMinimum(): Promise<string> {
+  const good = [...exemptions(RULES - 2), drop('events'), EVERYTHING];
+  const weak = good.with(-2, drop('pods/exec'));
+  const cases = [
+    ['a new policy that keeps the minimum', reviewOf(good)],
+    ['an edit that breaks it', reviewOf(weak, good)],
+    ['an edit of a policy that is below it', reviewOf(weak, weak.slice(2))],
+  ] as const;
+  const minimums = readMinimums({ warn: MINIMUM, refuse: MINIMUM });
+  let text = `The webhook's answer for ${RULES} rules, CPU time, median of ${RUNS} runs\n`;
+  for (const [title, body] of cases) {
+    const times: number[] = [];
+    let answer = '';
+    while (times.length < RUNS) {
+      const started = process.cpuUsage();
+      await localValidator.read(body);
+      await localValidator.admitPolicy(body, { clusters: [], lint: { profiles: ['baseline'] } });
+      const { message, warnings } = await localValidator.admitByMinimums(body, minimums);
+      const { user, system } = process.cpuUsage(started);
+      times.push(Math.round((user + system) / 1000));
+      answer = message === undefined ? ['allowed', ...warnings].join('\n    ') : `refused: ${message}`;
+    }
+    text += `  ${title}: ${times.sort((a, b) => a - b)[Math.floor(RUNS / 2)] ?? 0} ms\n    ${answer}\n`;
+  }
+  return text;
+}
+
+function reviewOf(rules: object[], before?: object[]): Buffer {
+  const request = {
+    uid: 'bench',
+    operation: before === undefined ? 'CREATE' : 'UPDATE',
+    object: { spec: { policy: { rules } } },
+    oldObject: { spec: { policy: { rules: before } } },
+  };
+  return Buffer.from(JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request }));
+}
