@@ -2,13 +2,14 @@ import { createHash } from 'node:crypto';
 import { namesIn } from '../simulate/groups.ts';
 import { dayNotes } from '../simulate/log-notes.ts';
 import type { Simulation } from '../simulate/result.ts';
-import { timeText } from '../text/format.ts';
+import { ruleText, timeText } from '../text/format.ts';
 import { heatMaps } from './heat-map.ts';
 import { html, Html } from './html.ts';
 import { logDetails, logText } from './log.ts';
 import { losses } from './losses.ts';
 import { bars, headline } from './overview.ts';
-import { writersOf } from './parts.ts';
+import { namesOf, writersOf } from './parts.ts';
+import { questionsPart } from './questions.ts';
 import { requesterList } from './requesters.ts';
 import { type PolicyText, rules } from './rules.ts';
 import { STYLE } from './style.ts';
@@ -33,7 +34,11 @@ export interface About {
  */
 export function renderReport(simulation: Simulation, texts: readonly PolicyText[], about: About): string {
   const { header, sections } = reportParts(simulation, texts);
-  const body = html`<header>${header}</header>
+  const { answers, ruleLines = [] } = texts.at(-1) ?? {};
+  const questions =
+    answers &&
+    questionsPart(answers, (rule) => ruleText(rule, ruleLines[rule]), namesOf(simulation.policies).at(-1));
+  const body = html`<header>${questions}${header}</header>
     <main>${sections}</main>
     <footer class="note">
       Made ${timeText(about.atMs)} by ${about.program}. It has names from the log: treat it like the log.

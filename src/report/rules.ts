@@ -1,3 +1,4 @@
+import type { Answer } from '../analysis/lint/questions.ts';
 import type { Finding } from '../analysis/lint/lint.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
 import { activityText, groupsOf, mainGroup, type Names } from '../simulate/groups.ts';
@@ -20,6 +21,8 @@ export interface PolicyText {
   undecided?: readonly string[];
   /** Number of findings that comments suppress. */
   ignored?: number;
+  /** The report opens with those of the last policy. */
+  answers?: readonly Answer[] | undefined;
 }
 
 const MAX_RULES = 100;

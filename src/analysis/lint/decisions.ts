@@ -16,7 +16,7 @@ import { recordsBodies } from './sensitive.ts';
  * search takes too long.
  */
 export function witnessOf(
-  context: LintContext,
+  context: PolicyFacts & Pick<LintContext, 'undecided'>,
   rule: number,
   pattern: RequestPattern,
   except: readonly RequestPattern[] = [],

@@ -1,3 +1,4 @@
+import { answersOf } from '../../../analysis/lint/questions.ts';
 import { ruleLinesOf, type AcceptedPolicy } from '../../../policy/content.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { renderReport } from '../../../report/report.ts';
@@ -82,7 +83,9 @@ export function pageOf(
   const texts = policies.map((policy) => {
     const { findings = [], undecided = [], ignored = [] } = linted.get(policy) ?? {};
     const { text } = policy.source;
-    return { text, ruleLines: ruleLinesOf(policy), findings, undecided, ignored: ignored.length };
+    const running = policy.accepted?.policy ?? policy.running;
+    const answers = running && answersOf(running);
+    return { text, ruleLines: ruleLinesOf(policy), findings, undecided, ignored: ignored.length, answers };
   });
   return renderReport(simulation, texts, { program: `audit-policy-operator ${VERSION}`, atMs: Date.now() });
 }

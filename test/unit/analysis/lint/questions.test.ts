@@ -1,0 +1,40 @@
+import { answersOf } from '../../../../src/analysis/lint/questions.ts';
+import type { PolicyRule } from '../../../../src/policy/types.ts';
+import { questionsPart } from '../../../../src/report/questions.ts';
+
+const REST = { level: 'Metadata' };
+
+test.each<[string, PolicyRule[], string[]]>([
+  ['everything is recorded', [REST], ['yes 0', 'yes 0', 'yes 0']],
+  [
+    'reads are dropped',
+    [{ level: 'None', verbs: ['get', 'list', 'watch'] }, REST],
+    ['no 0', 'only in part 0', 'yes 1'],
+  ],
+  [
+    'only secrets are recorded',
+    [{ ...REST, resources: [{ resources: ['secrets'] }] }],
+    ['yes 0', 'no -1', 'no -1'],
+  ],
+  [
+    'the API server is dropped',
+    [{ level: 'None', users: ['system:apiserver'] }, REST],
+    ['yes 1', 'yes 1', 'yes 1'],
+  ],
+  [
+    'only strangers are recorded',
+    [{ level: 'None', userGroups: ['system:authenticated'] }, REST],
+    ['no 0', 'no 0', 'no 0'],
+  ],
+])('the three answers if %s', (_, rules, expected) => {
+  expect(answersOf({ rules }).map(({ answer, example }) => `${answer} ${example?.rule}`)).toEqual(expected);
+});
+
+test('a line names the rule, and for a part an example that stays text', () => {
+  const answers = answersOf({ rules: [{ level: 'None', users: ['a&b'], verbs: ['get'] }, REST] });
+  const text = questionsPart(answers, (rule) => `rule ${rule + 1}`).toString();
+  expect(text).toMatch(
+    /who read a secret: <b>only in part<\/b>, because rule 1 drops user=.*a&(?:amp|#38);b.* verb=get secrets/,
+  );
+  expect(text).toContain('who changed permissions: <b>yes</b>, by rule 2');
+});
