@@ -1,7 +1,8 @@
 import docsExample from '../../examples/policies/kubernetes-docs-example.yaml';
 import gkeExample from '../../examples/policies/gke-configure-helper.yaml';
 import { Editor } from './editor.ts';
-import { element } from './elements.ts';
+import { element, onFiles, show } from './elements.ts';
+import { LogBox } from './log-box.ts';
 import secretsMissed from './secrets-missed.yaml';
 import { TaskWorker } from './task-worker.ts';
 import { edited } from '../analysis/edit/edit-text.ts';
@@ -14,10 +15,6 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   GKE: gkeExample,
 };
 
-/** The first minute of a log, in gzip and base64. The build fills it in. */
-declare const __EXAMPLE_LOG__: string;
-/** The log is read again after this pause in typing. */
-const PAUSE_MS = 800;
 /** Enough to tell a log from a policy. */
 const HEAD_BYTES = 64 * 1024;
 const MAX_POLICY_BYTES = 1024 * 1024;
@@ -29,20 +26,16 @@ export function startPage(): void {
   const main = element('main', HTMLElement);
   const example = element('example', HTMLSelectElement);
   const copy = element('copy', HTMLButtonElement);
-  const stop = element('stop', HTMLButtonElement);
   const compared = element('compared', HTMLElement);
   const asked = ['request', 'user', 'groups'].map((id) => element(id, HTMLInputElement));
   const busy = new Set<string>();
   /** The text to compare with. */
   let before = '';
   let minimumText: string | undefined;
-  let log: readonly File[] = [];
-  let pause: ReturnType<typeof setTimeout> | undefined;
 
   const onBusy = (name: string, isBusy: boolean): void => {
     if (isBusy) busy.add(name);
     else busy.delete(name);
-    stop.hidden = !busy.has('log');
     main.ariaBusy = String(busy.size > 0);
   };
   const checker = new TaskWorker(
@@ -54,24 +47,16 @@ export function startPage(): void {
     onBusy,
   );
   const comparer = new TaskWorker('compare', (changes) => show({ changes }), onBusy);
-  const reader = new TaskWorker('log', (answer) => show({ ...answer }), onBusy);
+  const logBox = new LogBox(onBusy);
 
   const check = (): void => {
     const [request = '', user = '', groups = ''] = asked.map(({ value }) => value);
     checker.ask({ text: editor.text, asked: { request, user, groups }, minimum: minimumText });
   };
-  const readLog = (): void => {
-    clearTimeout(pause);
-    onBusy('pause', false);
-    if (log.length > 0) reader.ask({ files: log, before, after: editor.text });
-  };
   const compare = (): void => {
-    comparer.ask({ before, after: editor.text });
-    if (log.length === 0) return;
-    reader.stop();
-    clearTimeout(pause);
-    onBusy('pause', true);
-    pause = setTimeout(readLog, PAUSE_MS);
+    const after = editor.text;
+    comparer.ask({ before, after });
+    logBox.setPolicy({ before, after, isExample: Object.values(EXAMPLES).includes(after) });
   };
   const editor = new Editor(() => {
     copy.textContent = 'Copy';
@@ -90,13 +75,6 @@ export function startPage(): void {
     compared.textContent = name;
     editor.replaceAll(text);
   };
-  const openLog = (files: readonly File[]): void => {
-    log = files;
-    reader.stop();
-    show({ status: 'Reading the log', headline: '', suggestions: '', report: '' });
-    element('log-box', HTMLElement).scrollIntoView();
-    readLog();
-  };
   /** Takes the policies out of the files, and reads the others as a log. */
   const open = async (files: readonly File[], takePolicy = load): Promise<void> => {
     const arePolicies = await Promise.all(files.map((file) => isPolicy(file, files.length === 1)));
@@ -107,7 +85,7 @@ export function startPage(): void {
       main.firstElementChild?.scrollIntoView({ block: 'nearest' });
     }
     if (other) compareWith(await textOf(other), other.name);
-    if (logs.length > 0) openLog(logs);
+    if (logs.length > 0) logBox.open(logs);
   };
 
   example.prepend(...Object.keys(EXAMPLES).map((name) => new Option(name)));
@@ -115,19 +93,11 @@ export function startPage(): void {
   example.onchange = () => load(EXAMPLES[example.value] ?? '', `the example “${example.value}”`);
   for (const input of asked) input.oninput = check;
   onFiles('open', open);
-  onFiles('open-log', openLog);
   onFiles('open-minimum', async ([file]) => {
     minimumText = file && (await textOf(file));
     check();
   });
   onFiles('compare-file', (files) => open(files, compareWith));
-  element('try-log', HTMLButtonElement).onclick = () =>
-    openLog([new File([Buffer.from(__EXAMPLE_LOG__, 'base64')], 'example.log.gz')]);
-  stop.onclick = () => {
-    log = [];
-    reader.stop();
-    show({ status: 'Stopped. Open the log again for new figures.' });
-  };
   element('compare-now', HTMLButtonElement).onclick = () =>
     compareWith(editor.text, 'the text of a moment ago');
   copy.onclick = async () => {
@@ -189,25 +159,6 @@ function handleClicks(main: HTMLElement, editor: Editor): void {
     if (button !== null) write([button]);
     else if (target.id === 'add-all' && offered.length > 0) write([...offered]);
   });
-}
-
-/** Shows finished HTML in the elements with these ids. */
-function show(parts: Readonly<Record<string, string | undefined>>): void {
-  for (const [id, markup] of Object.entries(parts)) {
-    const box = element(id, HTMLElement);
-    // The same answer again must not take the focus or the selection away.
-    if (markup === undefined || box.dataset.shown === markup) continue;
-    box.innerHTML = box.dataset.shown = markup;
-  }
-}
-
-/** Calls back with the files that the user chooses. */
-function onFiles(id: string, chosen: (files: readonly File[]) => unknown): void {
-  const input = element(id, HTMLInputElement);
-  input.onchange = () => {
-    chosen([...(input.files ?? [])]);
-    input.value = '';
-  };
 }
 
 /** Whether a file is small text without audit events. Beside others, it must have the head of an object. A folder cannot be read. */
