@@ -106,6 +106,6 @@ test('after its policy is deleted, a cluster counts by the revision in its Confi
   for (const name of ['baseline', 'quiet']) await s.api.delete(auditPolicies(s.namespace, name));
   expect(parsed(await status('edge', '-o', 'json'))).toMatchObject({
     summary: { result: 'kept' },
-    clusters: [{ note: expect.stringContaining('NotFound'), revisions: [{ policy: 'baseline' }] }],
+    clusters: [{ note: expect.stringContaining('NotFound') as unknown, revisions: [{ policy: 'baseline' }] }],
   });
 });
