@@ -54,6 +54,11 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
   const create = (body: object, namespace = 'fleet') => api.create(clusterDeployments(namespace), body);
   const probe = (namespace: string) =>
     api.create(clusterDeployments(namespace), cluster('probe'), { dryRun: true });
+  // The API server loads a new admission policy in the background.
+  const untilRefused = (namespace: string) =>
+    eventually(() => expect(probe(namespace)).rejects.toThrow(REFUSAL));
+  const untilFilledIn = (namespace: string) =>
+    eventually(async () => expect(await policyOf(probe(namespace))).toBe('baseline'), { timeoutMs: 60_000 });
   const patch = (name: string, body: object) => api.mergePatch(clusterDeployments('fleet', name), body);
   const clear = (name: string, metadata = {}) => patch(name, { metadata, spec: { auditPolicy: null } });
   const apply = (name: string, spec = {}) =>
@@ -114,7 +119,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
   describe('requirePolicy', () => {
     beforeAll(async () => {
       await release.install({ ...VALUES, requirePolicy: true });
-      await eventually(() => expect(probe('fleet')).rejects.toThrow(REFUSAL));
+      await untilRefused('fleet');
     });
 
     test('refuses a cluster that names no policy, or loses its reference', async () => {
@@ -133,13 +138,8 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
   describe('defaultPolicy', () => {
     beforeAll(async () => {
       await release.upgrade({ ...VALUES, defaultPolicy: 'baseline' });
-      await eventually(
-        async () => {
-          expect(await policyOf(probe('fleet'))).toBe('baseline');
-          await probe('bare');
-        },
-        { timeoutMs: 60_000 },
-      );
+      await untilFilledIn('fleet');
+      await eventually(() => probe('bare'));
     });
 
     test('fills in the policy of a new cluster; nobody owns the field, and applying again changes nothing', async () => {
@@ -180,13 +180,13 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
 
     test('with requirePolicy, too, refuses a cluster only where the default is missing', async () => {
       await release.upgrade({ ...VALUES, defaultPolicy: 'baseline', requirePolicy: true });
-      await eventually(() => expect(probe('bare')).rejects.toThrow(REFUSAL));
+      await untilRefused('bare');
       expect(await policyOf(probe('fleet'))).toBe('baseline');
     });
 
     test('a policy that comes after its cluster is not filled in', async () => {
       await api.create(auditPolicies('bare'), policyManifest('baseline', METADATA_RULES));
-      await eventually(async () => expect(await policyOf(probe('bare'))).toBe('baseline'));
+      await untilFilledIn('bare');
       const edited = api.mergePatch(clusterDeployments('bare', 'early'), { spec: { template: 'newer' } });
       expect(await policyOf(edited)).toBeUndefined();
       expect(await check()).toContain('✔ default policy "baseline": exists in 2 namespaces\n');
