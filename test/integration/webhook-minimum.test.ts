@@ -39,13 +39,18 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     await writeFile(join(dir, key), text);
   }
 
+  /** Waits until the API server calls the webhook, because it applies a new configuration with a delay. */
+  function untilAsked(): Promise<void> {
+    return eventually(async () => expect((await check()).out).toContain('refuses a bad policy'));
+  }
+
   beforeAll(async () => {
     dir = await mkdtemp(join(tmpdir(), 'audit-policy-minimum-'));
     stage = await WebhookStage.start(crds);
     await stage.installWebhooks(stage.port, (webhook) => ({ ...webhook, timeoutSeconds: 30 }));
     replica = stage.startReplica({ minimumDir: dir });
     await untilTrusted(stage, replica);
-    await eventually(async () => expect((await check()).out).toContain('refuses a bad policy'));
+    await untilAsked();
   });
 
   afterAll(async () => {

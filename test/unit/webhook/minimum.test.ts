@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterStore } from '../../../src/controllers/cluster-store.ts';
-import type { KubeClient } from '../../../src/kube/client.ts';
+import { KubeClient } from '../../../src/kube/client.ts';
+import type { Transport } from '../../../src/kube/transport.ts';
 import { admitByMinimums, readMinimums, UNDECIDED_WARNING } from '../../../src/webhook/minimum.ts';
 import { mountedMinimums } from '../../../src/webhook/mounted-minimums.ts';
 import { allow, summarizeRequest } from '../../../src/webhook/review.ts';
@@ -107,7 +108,7 @@ test('an unreadable key does not switch off the other one', () => {
 test('a search that misses the deadline of the thread lets the policy pass, with all warnings', async () => {
   const reviewer = reviewers({
     cache: new ClusterStore(),
-    client: {} as KubeClient,
+    client: new KubeClient({ transport: {} as Transport, fieldManager: 'unused' }),
     assumedVersion: { major: 1, minor: 34 },
     isSynced: () => true,
     minimums: () => REFUSE,
