@@ -3,8 +3,16 @@ const AUDIT_LOG = 'kube-apiserver writes its audit log to the file that --audit-
 /** A header with a column for each field of an event. */
 export const TABLE_HEADER = /(?:^|[,;|│\t]) *"?\w*audit_?id"? *(?:[,;|│\t]|$)/i;
 
+/** What a text without audit events is. */
+export interface Hint {
+  /** Sentences that say what it is, and what to do on the command line. */
+  answer: string;
+  /** Set where a caller without a command line needs other advice. */
+  code?: 'policy';
+}
+
 /** By a word that only they have, files that people take for an audit log, and what to do. */
-const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string])[] = [
+const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: Hint['code']])[] = [
   [
     /\bprotoPayload\b/,
     'These are entries of Google Cloud Logging, and GKE hands out no audit events. Record on a cluster whose audit policy you control.',
@@ -36,6 +44,7 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string])[] = [
   [
     /kind\W{1,6}(?:ClusterAudit)?Policy\b/,
     'This is an audit policy. Name it by -f, and audit logs without it.',
+    'policy',
   ],
   [
     /\b[IWEF]\d{4} [\d:.]{15} +\d+ [^ ]+:\d+\]|"caller":"[^"]+\.go:\d/,
@@ -46,8 +55,9 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string])[] = [
 /** The words stand near the beginning, and a line can have 128 MiB. */
 const MAX_LENGTH = 10_000;
 
-/** Returns sentences that say what a text without audit events is, and what to do. */
-export function answerTo(text: string): string | undefined {
+/** Returns undefined if the text is of no known kind. */
+export function answerTo(text: string): Hint | undefined {
   const head = text.slice(0, MAX_LENGTH);
-  return OTHER_FILES.find(([pattern]) => pattern.test(head))?.[1];
+  const [, answer, code] = OTHER_FILES.find(([pattern]) => pattern.test(head)) ?? [];
+  return answer === undefined ? undefined : { answer, ...(code && { code }) };
 }

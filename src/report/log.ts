@@ -14,9 +14,12 @@ export function logText({ recorded, fromMs, toMs }: LogSummary): string {
 }
 
 /** Describes the files, and what could not be read. */
-export function logDetails({ log, policies }: Simulation): Html {
+export function logDetails({ log, policies }: Simulation, hasOptions: boolean): Html {
   const { files, problems } = log;
-  const notes = policies.length > 0 ? [recorderNote(log), ...logNotes(log)] : logNotes(log);
+  const notes = [
+    ...(policies.length > 0 ? [recorderNote(log, hasOptions)] : []),
+    ...logNotes(log, hasOptions),
+  ];
   return html`<ul>
       ${notes.map((text) => html`<li>${clip(text, 600)}</li>`)}
     </ul>

@@ -46,10 +46,18 @@ export function renderReport(simulation: Simulation, texts: readonly PolicyText[
   return page('Audit policy simulation', body);
 }
 
+interface Frame {
+  /** Whether notes may name the options of `simulate`. Default: true. */
+  hasOptions?: boolean;
+  /** Stands in place of the headline. */
+  lead?: Html | undefined;
+}
+
 /** Returns the content of the report, for a page that has its own frame. */
 export function reportParts(
   simulation: Simulation,
   texts: readonly PolicyText[],
+  { hasOptions = true, lead }: Frame = {},
 ): { header: Html; sections: Html } {
   const { log, policies, logComparison } = simulation;
   // A single policy is the second writer, after the log.
@@ -63,13 +71,13 @@ export function reportParts(
     ['what', 'Verbs and resources', heatMaps(writers)],
     comparisons.length > 0 && ['lost', 'What is lost', losses(writers, comparisons)],
     policies.length > 0 && ['rules', 'Rules', rules(policies, texts, names)],
-    ['log', 'The log', logDetails(simulation)],
+    ['log', 'The log', logDetails(simulation, hasOptions)],
   ];
   const shown = sections.filter((section) => section !== false);
   const hasDayFigures = [log.keep, log.costPerDay, log.retentionDays].some((one) => one !== undefined);
   const header = html`<p class="note">Audit log: ${logText(log)}</p>
-    ${headline(writers, comparisons, logComparison !== undefined)}
-    ${dayNotes(log).map((text) => html`<p class="note">${text}</p>`)}
+    ${lead ?? headline(writers, comparisons, logComparison !== undefined)}
+    ${dayNotes(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
     <nav>${shown.map(([id, title]) => html`<a href="#${id}">${title}</a> `)}</nav>`;
   const overview = html`<section>
     ${(writers.length > 1 || hasDayFigures) && bars(writers)}

@@ -27,6 +27,8 @@ export interface PolicyText {
 
 const MAX_RULES = 100;
 const MAX_FINDINGS = 100;
+/** The section on the log says once how to name that policy. */
+const LOWER_BOUNDS = 'The log lacks what its own policy left out, so the figures are lower bounds.';
 
 /** Lists the rules of each policy with their source and the findings of lint. */
 export function rules(policies: readonly PolicyResult[], texts: readonly PolicyText[], names: Names): Html {
@@ -88,7 +90,8 @@ function ruleDetails(
     <p>
       ${rule.isDead ? `No event of the log reaches this rule${rule.whyDead === undefined ? '' : ` (${clip(rule.whyDead, 600)})`}.` : `It decides ${countText(seen.events, 'event')} of the log and writes ${numberText(rule.written.events)}.`}
     </p>
-    ${unknown.map(({ message }) => html`<p>${clip(message, 600)}</p>`)} ${findingList(findings)}
+    ${unknown.map(({ reason, message }) => html`<p>${reason === 'recorder' ? LOWER_BOUNDS : clip(message, 600)}</p>`)}
+    ${findingList(findings)}
   </details>`;
 }
 

@@ -1,3 +1,4 @@
+import type { Hint } from '../audit-log/other-files.ts';
 import { countText, durationText, listText, numberText, shareText, summarize } from '../text/format.ts';
 import type { Gap } from './gaps.ts';
 import { MIN_COVERED_SHARE, type LogProblem, type LogSummary } from './result.ts';
@@ -5,9 +6,13 @@ import { overlap } from './servers.ts';
 
 const DAY_MS = 86_400_000;
 
-/** Returns the reasons why figures a day can be wrong. */
+/**
+ * Returns the reasons why figures a day can be wrong.
+ * @param hasOptions whether the reader can use the options of `simulate`; a user of the web page cannot
+ */
 export function dayNotes(
   log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | 'gaps' | 'serverSpans'> & { apiServers?: number },
+  hasOptions = true,
 ): string[] {
   const { fromMs = NaN, toMs = NaN, covered, gaps = [], serverSpans: spans = [], apiServers = 1 } = log;
   const isStaggered = spans.some((a) => spans.some((b) => !overlap(a, b)));
@@ -21,11 +26,11 @@ export function dayNotes(
       covered < MIN_COVERED_SHARE &&
       `The log has gaps: no event in ${shareText(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, figures a day are too low.`,
     gaps.length > 0 &&
-      `${summarize(gaps.map(gapText))} These are separate times: simulate each alone, or compare them (--compare-with).`,
+      `${summarize(gaps.map(gapText))} These are separate times: simulate each alone${hasOptions ? ', or compare them (--compare-with)' : ''}.`,
     isStaggered &&
       (apiServers > 1
         ? 'The files of the API servers cover different times. If one server replaced another, figures a day are too high.'
-        : 'The files cover different times, so they count as one API server. If several ran at once, figures a day are too low (--api-servers).'),
+        : `The files cover different times, so they count as one API server. If several ran at once, figures a day are too low${hasOptions ? ' (--api-servers)' : ''}.`),
   ].filter((text) => text !== false);
 }
 
@@ -34,7 +39,7 @@ function gapText({ after, before, fromMs, toMs }: Gap): string {
 }
 
 /** Returns what was left out of a log, converted or assumed. */
-export function logNotes(log: LogSummary): string[] {
+export function logNotes(log: LogSummary, hasOptions = true): string[] {
   const { duplicates, foreign, otherFiles, wrappers, ambiguous, truncated, apiServers, bodiesFrom } = log;
   const fields = Object.keys(wrappers).map((field) => `"${field}"`);
   const skipped = foreign - otherFiles.reduce((sum, { lines }) => sum + lines, 0);
@@ -45,18 +50,18 @@ export function logNotes(log: LogSummary): string[] {
   ];
   return [
     fields.length > 0 && `Events were taken out of ${listText(fields)}.`,
-    ...otherFiles.map(({ files, answer }) => `${listText(files)}: no audit event found. ${answer}`),
+    ...otherFiles.map((one) => `${listText(one.files)}: no audit event found. ${hintText(one, hasOptions)}`),
     skipped > 0 && `${countText(skipped, 'line')} of other programs skipped.`,
     ...counts.map(([events, text]) => events > 0 && `${countText(events, 'event')} ${text}.`),
     apiServers > 1 &&
-      `Written by ${apiServers} API servers, judging by the names of the files (--api-servers).`,
+      `Written by ${apiServers} API servers, judging by the names of the files${hasOptions ? ' (--api-servers)' : ''}.`,
     bodiesFrom.length > 0 && `Sizes of missing bodies are estimated by those in ${listText(bodiesFrom)}.`,
   ].filter((text) => text !== false);
 }
 
-export function recorderNote({ recordedWith, recorded }: LogSummary): string {
+export function recorderNote({ recordedWith, recorded }: LogSummary, hasOptions = true): string {
   if (recordedWith === undefined)
-    return 'All figures are lower bounds, because the log lacks what its policy left out. Name that policy by --recorded-with.';
+    return `All figures are lower bounds, because the log lacks what its policy left out.${hasOptions ? ' Name that policy by --recorded-with.' : ''}`;
   const { title, disagreeing, example } = recordedWith;
   if (disagreeing === 0) return `Recorded with ${title}.`;
   const where = example === undefined ? '' : `, the first at ${example.file}:${example.line}`;
@@ -73,11 +78,17 @@ export interface OtherLines {
   /** The first damaged event, with its place. */
   damaged: string | undefined;
   others: number;
-  hint: string | undefined;
+  hint: Hint | undefined;
 }
 
 /** Says why a log has no audit event, and what to do. The text continues another sentence, and can be empty. */
-export function whyNoEvent({ damaged, others, hint }: OtherLines): string {
+export function whyNoEvent({ damaged, others, hint }: OtherLines, hasOptions = true): string {
   const found = others > 0 ? `It has ${countText(others, 'line')} of other programs.` : undefined;
-  return [damaged && `${damaged}.`, hint ?? found].map((text) => (text ? ` ${text}` : '')).join('');
+  return [damaged && `${damaged}.`, hint ? hintText(hint, hasOptions) : found]
+    .map((text) => (text ? ` ${text}` : ''))
+    .join('');
+}
+
+function hintText({ answer, code }: Hint, hasOptions: boolean): string {
+  return code === 'policy' && !hasOptions ? 'This is an audit policy. Open it above.' : answer;
 }

@@ -78,9 +78,10 @@ function foreignIn(files: readonly RecordedFile[]): number {
 
 function otherFilesOf(files: readonly RecordedFile[]): OtherFiles[] {
   const others = files.filter(({ hasEvent }) => !hasEvent);
-  return [...Map.groupBy(others, ({ hint }) => hint)].flatMap(([answer, some]) =>
-    answer === undefined ? [] : [{ files: some.map(({ name }) => name), lines: foreignIn(some), answer }],
-  );
+  return [...Map.groupBy(others, ({ hint }) => hint?.answer).values()].flatMap((some) => {
+    const hint = some[0]?.hint;
+    return hint ? [{ files: some.map(({ name }) => name), lines: foreignIn(some), ...hint }] : [];
+  });
 }
 
 /** Returns the rows that the recording policy would have written differently. */

@@ -1,3 +1,4 @@
+import type { Hint } from '../audit-log/other-files.ts';
 import type { Level } from '../policy/types.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
 import type { Gap } from './gaps.ts';
@@ -28,12 +29,10 @@ export interface Volume {
 }
 
 /** Files that are no audit logs. */
-export interface OtherFiles {
+export interface OtherFiles extends Hint {
   files: readonly string[];
   /** Their part of `foreign`. */
   lines: number;
-  /** Sentences that say what the files are, and what to do. */
-  answer: string;
 }
 
 /** The content of the log, and how reliable it is. */

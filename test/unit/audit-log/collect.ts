@@ -25,7 +25,7 @@ export function find(log: string | Buffer): Found {
     damaged: (line, message) => found.damaged.push([line, message]),
     other(hint) {
       found.others++;
-      if (hint !== undefined) found.hints.push(hint);
+      if (hint !== undefined) found.hints.push(hint.answer);
     },
   });
   reader.lines(Buffer.from(log));
