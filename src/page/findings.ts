@@ -27,10 +27,14 @@ export function findingsOf(
   text: string,
   content: PolicyContent,
   minimumText?: string,
+  hasLog = false,
 ): { findings: string; notes: Note[]; minimum: string } {
   const { minimum, problems = [] } = minimumText === undefined ? {} : readMinimum(minimumText);
   const { findings, checked } = lintPolicy(content, { minimums: minimum ? [minimum] : [] });
-  const left = applySuppressions(text, findings, checked).findings.sort(byWeight);
+  // AP035 guesses the noise from a typical cluster. A log shows the real noise, and the two can disagree.
+  const left = applySuppressions(text, findings, checked)
+    .findings.filter(({ id }) => !hasLog || id !== 'AP035')
+    .sort(byWeight);
   const notes = left.map((finding, index): Note => {
     const { severity, hint, position, fix } = finding;
     const edit = fix && index < MAX_EDITS ? editOf(text, content, fix.changes) : undefined;

@@ -1,5 +1,6 @@
 import type { Versions } from './edits.ts';
 import { element, onFiles, show } from './elements.ts';
+import type { LogAnswer } from './log.ts';
 import { TaskWorker } from './task-worker.ts';
 
 /** The first minute of a log, in gzip and base64. The build fills it in. */
@@ -13,46 +14,100 @@ export interface EditedPolicy extends Versions {
 
 /** The part of the page that takes an audit log and shows its figures. */
 export class LogBox {
+  readonly #box = element('log-box', HTMLElement);
+  readonly #stop = element('stop', HTMLButtonElement);
+  readonly #price = element('price', HTMLInputElement);
   readonly #worker: TaskWorker<'log'>;
+  readonly #onLog: () => void;
   #files: readonly File[] = [];
+  #logId = 0;
+  #hasLog = false;
   #policy: EditedPolicy = { before: '', after: '', isExample: true };
+  /** The latest example in the editor. Nobody runs it, so a saving against it would mean nothing. */
+  #example = '';
 
-  constructor(onBusy: (name: string, isBusy: boolean) => void) {
-    const stop = element('stop', HTMLButtonElement);
-    this.#worker = new TaskWorker(
-      'log',
-      (answer) => show({ ...answer }),
-      (name, isBusy) => {
-        stop.hidden = !isBusy;
-        onBusy(name, isBusy);
-      },
-    );
-    stop.onclick = () => {
-      this.#files = [];
-      this.#worker.stop();
-      show({ status: 'Stopped. Open the log again for new figures.' });
-    };
+  /** @param onLog is called when `hasLog` changes */
+  constructor(onBusy: (name: string, isBusy: boolean) => void, onLog: () => void) {
+    this.#onLog = onLog;
+    this.#worker = new TaskWorker('log', (answer) => this.#show(answer), onBusy);
+    this.#stop.onclick = () => this.#reset([], 'Stopped. Open the log again for new figures.');
+    this.#price.oninput = () => this.#ask();
     onFiles('open-log', (files) => this.open(files));
     element('try-log', HTMLButtonElement).onclick = () =>
       this.open([new File([Buffer.from(__EXAMPLE_LOG__, 'base64')], 'example.log.gz')]);
+    this.#box.addEventListener('click', scrollToTarget);
+    this.#box.addEventListener('drop', (event) => {
+      const files = [...(event.dataTransfer?.files ?? [])];
+      if (files.length === 0) return;
+      event.preventDefault();
+      // The rest of the page would take a small file without audit events for a policy.
+      event.stopPropagation();
+      this.open(files);
+    });
+  }
+
+  /** Whether the figures of a log are shown. */
+  get hasLog(): boolean {
+    return this.#hasLog;
   }
 
   /** Replaces the log. */
   open(files: readonly File[]): void {
-    this.#files = files;
-    this.#worker.stop();
-    show({ status: 'Reading the log', headline: '', suggestions: '', report: '' });
-    element('log-box', HTMLElement).scrollIntoView();
-    this.#ask();
+    this.#reset(files, 'Reading the log');
+    this.#box.scrollIntoView();
   }
 
   /** Call it whenever one of the texts changes. */
   setPolicy(policy: EditedPolicy): void {
     this.#policy = policy;
+    if (policy.isExample) this.#example = policy.after;
+    this.#ask();
+  }
+
+  #reset(files: readonly File[], status: string): void {
+    this.#worker.stop();
+    this.#show({ status, headline: '', suggestions: '', report: '' });
+    this.#stop.hidden = files.length === 0;
+    this.#files = files;
+    this.#logId++;
     this.#ask();
   }
 
   #ask(): void {
-    if (this.#files.length > 0) this.#worker.ask({ files: this.#files, ...this.#policy });
+    if (this.#files.length === 0) return;
+    const { before, after, isExample } = this.#policy;
+    const price = this.#price.valueAsNumber;
+    this.#worker.ask({
+      logId: this.#logId,
+      files: this.#files,
+      text: after,
+      isExample,
+      before: before === this.#example ? undefined : before,
+      pricePerGb: price >= 0 ? price : undefined,
+    });
   }
+
+  #show(answer: LogAnswer): void {
+    show({ ...answer });
+    const isReading = answer.headline === undefined;
+    this.#stop.hidden = !isReading;
+    if (isReading) return;
+    const hasLog = answer.headline !== '';
+    if (!hasLog) this.#files = [];
+    if (hasLog === this.#hasLog) return;
+    this.#hasLog = hasLog;
+    element('pricing', HTMLElement).hidden = !hasLog;
+    this.#onLog();
+  }
+}
+
+/** Follows a link of the report without changing the address, whose fragment can hold a policy. */
+function scrollToTarget(event: MouseEvent): void {
+  const link = event.target instanceof Element ? event.target.closest('a') : null;
+  const target = link && document.getElementById(link.hash.slice(1));
+  if (!target) return;
+  event.preventDefault();
+  target.tabIndex = -1;
+  target.focus({ preventScroll: true });
+  target.scrollIntoView();
 }

@@ -1,118 +1,98 @@
-import { ruleLinesOf, type PolicyContent } from '../policy/content.ts';
+import { ruleLinesOf } from '../policy/content.ts';
 import { html, type Html } from '../report/html.ts';
-import { reportParts } from '../report/report.ts';
+import { type PolicyText, reportParts } from '../report/report.ts';
+import { compareWithLog, policyAgainstNoise, simulatorOf } from '../simulate/against-log.ts';
+import type { RecordedLog } from '../simulate/log-reader.ts';
+import { resultOf } from '../simulate/result-of.ts';
 import type { Simulation } from '../simulate/result.ts';
-import { savedAgainst } from '../simulate/suggestion-text.ts';
-import { suggestRules, trialPolicy, withoutReceived } from '../simulate/suggestions.ts';
-import type { Versions } from './edits.ts';
-import { LoadedLog, UselessLog, type Writer } from './read-log.ts';
+import { savingText } from '../simulate/saving-text.ts';
+import { LoadedLog, UselessLog } from './read-log.ts';
 import { readPolicy } from './read-policy.ts';
-import { onceRow, ruleRows, suggestionList } from './suggestions.ts';
+import { noiseHeadline, noiseOffer, suggestionsFor } from './suggestions.ts';
 
-/** The files of a log, and the texts of the policy. */
-export interface LogQuestion extends Versions {
+export interface LogQuestion {
+  /** Changes with the files. A worker receives copies of them, which it cannot recognize. */
+  logId: number;
   files: readonly File[];
+  /** The text of the editor. */
+  text: string;
+  /** The text is an untouched example, so the answer is about the log alone. */
+  isExample: boolean;
+  /** The user's policy before the edits. */
+  before: string | undefined;
+  pricePerGb: number | undefined;
 }
 
 /** Parts of the page. A part that is not there stays. */
 export interface LogAnswer {
-  /** The present work of the worker. */
+  /** How far the files are read, or why they are of no use. */
   status: string;
+  /** Empty if the files are of no use. */
   headline?: string;
   report?: string;
   suggestions?: string;
 }
 
-/** Titles lose what is before their last space, so these have others. */
-const [YOURS, LOADED] = ['Your\u00a0policy', 'the\u00a0loaded\u00a0policy'];
-/** Texts about options of the command line, and what the page says instead. */
-const OPTIONS = [
-  [
-    'Name that policy by --recorded-with.',
-    'On the command line, simulate --recorded-with can name that policy.',
-  ],
-  [' (--recorded-with)', ''],
-  [' (--api-servers)', ''],
-  [', or compare them (--compare-with)', ''],
-] as const;
+/** Titles lose what is before their last space, so this one has a no-break space. */
+const YOURS = 'Your\u00a0policy';
 
-/** Reads a log, and tells what the policy of the editor writes of it, and which rules would save. */
-export async function judgeLog(
-  { files, before, after }: LogQuestion,
-  tell: (answer: LogAnswer) => void,
-): Promise<void> {
-  const progress = (task: string) => (part: number) =>
-    tell({ status: html`${task}: ${Math.floor(part * 100)} %`.toString() });
-  const log = new LoadedLog(files);
+/** Stays in the worker between questions, so that an edit reads no file. */
+let loaded: { id: number; log: LoadedLog } | undefined;
+
+/** Tells how large a log is, what the policy of the editor writes of it, and which rules would save. */
+export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer) => void): Promise<void> {
+  const { logId, files, text, isExample, before, pricePerGb } = question;
+  if (loaded?.id !== logId) loaded = { id: logId, log: new LoadedLog(files) };
+  const content = readPolicy(text);
+  const policy = isExample ? undefined : content.accepted?.policy;
+  const old = before === undefined || before === text ? undefined : readPolicy(before).accepted?.policy;
+  let log: RecordedLog;
   try {
-    const content = readPolicy(after);
-    const mine = writerOf(YOURS, content);
-    const isCompared = before !== after && mine.length > 0;
-    const shown = [...(isCompared ? writerOf(LOADED, readPolicy(before)) : []), ...mine];
-    const [once] = mine.flatMap((writer) => {
-      const policy = withoutReceived(writer.policy);
-      return policy === undefined ? [] : [{ ...writer, policy }];
-    });
-    const all = await log.simulate([...shown, ...(once ? [once] : [])], progress('Reading the log'));
-    const simulation: Simulation = {
-      log: all.log,
-      policies: all.policies.slice(0, shown.length),
-      comparisons: all.comparisons.slice(0, Math.max(0, shown.length - 1)),
-    };
-    tell({ status: '', ...reportOf(simulation, shown, { before, after }) });
-    const [writer] = mine;
-    const [result, lean] = all.policies.slice(shown.length - 1);
-    if (writer === undefined || result === undefined) {
-      const wrong = html`<p>Your policy has errors. Correct them to see what it writes.</p>`;
-      tell({ status: '', suggestions: wrong.toString() });
-      return;
-    }
-    const saved = lean && savedAgainst(result, lean);
-    const [{ policy }, base] = once && lean && saved !== undefined ? [once, lean] : [writer, result];
-    const suggestions = suggestRules(policy, base);
-    const rows = saved === undefined ? [] : [onceRow(content, after, saved)];
-    if (suggestions.length > 0) {
-      const tried = { ...writer, policy: trialPolicy(policy, suggestions) };
-      const trial = await log.simulate([tried], progress('Trying rules that save'));
-      rows.push(...ruleRows(suggestions, trial, content, after));
-    }
-    tell({ status: '', suggestions: suggestionList(rows).toString() });
+    log = await loaded.log.read(
+      [old, policy].filter((one) => one !== undefined),
+      (part) => tell({ status: `Reading the log: ${Math.floor(part * 100)} %` }),
+    );
   } catch (error) {
     if (!(error instanceof UselessLog)) throw error;
-    tell({
-      status: html`<b class="error">${error.message}</b>`.toString(),
-      headline: '',
-      report: '',
-      suggestions: '',
-    });
+    const status = html`<b class="error">${error.message}</b>`.toString();
+    return tell({ status, headline: '', report: '', suggestions: '' });
   }
+  const simulate = simulatorOf(log, { pricePerGb });
+  if (isExample) {
+    const [alone, noise] = [simulate({ policies: [] }), policyAgainstNoise(simulate)];
+    return tell(answerOf(alone, [], noiseOffer(noise, alone.log, text), noiseHeadline(noise)));
+  }
+  if (policy === undefined) {
+    const wrong = html`<p>Your policy has errors. Correct them to see what it writes.</p>`;
+    return tell(answerOf(simulate({ policies: [] }), [], wrong));
+  }
+  const ruleLines = ruleLinesOf(content);
+  const result = resultOf(log, { policies: [policy], titles: [YOURS], ruleLines: [ruleLines], pricePerGb });
+  // Losses count against the log: the policy before the edits may have dropped the same requests.
+  const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };
+  const suggestions = html`${old && editsText(simulate({ policies: [old, policy] }))}
+  ${suggestionsFor(policy, content, text, simulate)}`;
+  tell(answerOf(simulation, [{ text, ruleLines, findings: [] }], suggestions));
 }
 
-function writerOf(title: string, content: PolicyContent): Writer[] {
-  const { accepted } = content;
-  return accepted === undefined ? [] : [{ title, policy: accepted.policy, ruleLines: ruleLinesOf(content) }];
+/** Says what the second policy saves against the first. */
+function editsText({ policies, comparisons: [comparison] }: Simulation): Html | undefined {
+  if (comparison === undefined) return undefined;
+  const { before, amount, after } = savingText(comparison, policies, ['the loaded policy', YOURS]);
+  return html`<p id="edits-save">${before}<b>${amount}</b>${after}.</p>`;
 }
 
 /** Returns the report with lower headings, since the page has its own. */
-function reportOf(
-  simulation: Simulation,
-  writers: readonly Writer[],
-  { before, after }: Versions,
-): Pick<LogAnswer, 'headline' | 'report'> {
-  const texts = writers.map(({ title, ruleLines }) => ({
-    text: title === YOURS ? after : before,
-    ruleLines,
-    findings: [],
-  }));
-  const { header, sections } = reportParts(simulation, texts);
+function answerOf(simulation: Simulation, texts: PolicyText[], suggestions: Html, lead?: Html): LogAnswer {
+  const { header, sections } = reportParts(simulation, texts, { hasOptions: false, lead });
   const lower = (part: Html): string =>
-    withoutOptions(part.toString()).replace(
-      /(<\/?h)([1-3])(?=>)/g,
-      (_, tag: string, level: string) => tag + String(+level + 1),
-    );
-  return { headline: lower(header), report: lower(sections) };
-}
-
-function withoutOptions(text: string): string {
-  return OPTIONS.reduce((all, [option, said]) => all.replaceAll(option, said), text);
+    part
+      .toString()
+      .replace(/(<\/?h)([1-3])(?=>)/g, (_, tag: string, level: string) => tag + String(+level + 1));
+  return {
+    status: '',
+    headline: lower(header),
+    report: lower(sections),
+    suggestions: suggestions.toString(),
+  };
 }

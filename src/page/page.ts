@@ -47,11 +47,16 @@ export function startPage(): void {
     onBusy,
   );
   const comparer = new TaskWorker('compare', (changes) => show({ changes }), onBusy);
-  const logBox = new LogBox(onBusy);
+  const logBox = new LogBox(onBusy, () => check());
 
   const check = (): void => {
     const [request = '', user = '', groups = ''] = asked.map(({ value }) => value);
-    checker.ask({ text: editor.text, asked: { request, user, groups }, minimum: minimumText });
+    checker.ask({
+      text: editor.text,
+      asked: { request, user, groups },
+      minimum: minimumText,
+      hasLog: logBox.hasLog,
+    });
   };
   const compare = (): void => {
     const after = editor.text;

@@ -1,23 +1,94 @@
-import type { Edit } from '../analysis/edit/edit-text.ts';
+import { stringify } from 'yaml';
+import { type Edit, editText } from '../analysis/edit/edit-text.ts';
 import { addTo } from '../analysis/lint/fix.ts';
 import { type Change, insertAt } from '../policy/change.ts';
 import type { PolicyContent } from '../policy/content.ts';
+import { POLICY_API_VERSION, POLICY_KIND } from '../policy/decode/policy.ts';
+import type { AuditPolicy } from '../policy/types.ts';
 import { html, type Html } from '../report/html.ts';
 import { table } from '../report/parts.ts';
+import type { NoisePolicy, Simulate } from '../simulate/against-log.ts';
 import { activityText, namesIn } from '../simulate/groups.ts';
-import type { Simulation } from '../simulate/result.ts';
-import { LOSS, refusedText, savedText } from '../simulate/suggestion-text.ts';
-import { type Suggestion, triedSuggestions } from '../simulate/suggestions.ts';
+import { totalBytes } from '../simulate/reliability.ts';
+import type { LogSummary, PolicyResult } from '../simulate/result.ts';
+import { LOSS, refusedText, savedAgainst, savedText } from '../simulate/suggestion-text.ts';
+import {
+  suggestRules,
+  trialPolicy,
+  type TriedSuggestion,
+  triedSuggestions,
+  withoutReceived,
+} from '../simulate/suggestions.ts';
 import { printableLine } from '../text/escape.ts';
-import { count } from '../text/format.ts';
+import { bytesText, count, shareText } from '../text/format.ts';
 import { editButton } from './findings.ts';
-import { editOf } from './read-policy.ts';
+import { editOf, readPolicy } from './read-policy.ts';
 
 /** A change that makes the log smaller. Without an edit, the user has to write it. */
 interface Row {
   drops: string;
   saves: string;
   edit?: Edit | undefined;
+}
+
+/** `Your log: 1.36 GB a day. 71 % of it is noise`. */
+export function noiseHeadline({ left: { atFirst, withRules }, rules }: NoisePolicy): Html {
+  const whole = totalBytes(atFirst);
+  const size = atFirst.perDay ? `${bytesText(atFirst.perDay.bytes)} a day` : bytesText(whole);
+  const share = shareText(whole - totalBytes(withRules), whole);
+  const noise =
+    rules.length > 0 ? html`<strong>${share}</strong> of it is noise` : 'No noise was found in it';
+  const [cost, costLeft = 0] = [atFirst.costPerDay, withRules.costPerDay];
+  return html`<h1>Your log: <strong>${size}</strong>. ${noise}</h1>
+    ${
+      cost !== undefined &&
+      html`<p class="lead">
+        It costs ${cost.toFixed(2)} a day, ${(cost - costLeft).toFixed(2)} of that for noise
+      </p>`
+    }`;
+}
+
+/** Offers a whole policy against the noise of a log, in place of the text of the editor. */
+export function noiseOffer({ policy, rules, left }: NoisePolicy, log: LogSummary, replaced: string): Html {
+  const saved = savedAgainst(left.atFirst, left.withoutBodies);
+  if (rules.length === 0 || saved === undefined)
+    return html`<p class="note">
+      No harmless activity makes 1 % of this log. Paste a policy to see what it writes.
+    </p>`;
+  const rows = rules.map((rule) => ruleRow(rule, left.atFirst, log));
+  const head = { apiVersion: POLICY_API_VERSION, kind: POLICY_KIND };
+  const base = `# Records every request, except the noise of one audit log.
+${stringify({ ...head, ...policy, rules: policy.rules?.slice(rules.length) })}`;
+  const changes = rules.map(({ suggestion }, i) => insertAt(['rules', i], suggestion.rule, rows[i]?.comment));
+  const text = editText(base, readPolicy(base), changes);
+  return html`<p>
+      ${text !== undefined && editButton({ start: 0, end: replaced.length, text }, 'Write a policy against this noise')}
+    </p>
+    <p>It records every other request once, without bodies, and saves ${saved}. ${LOSS}</p>
+    ${rowTable(rows)}`;
+}
+
+/** Offers the changes to the policy of the editor that make its log smaller. */
+export function suggestionsFor(
+  given: AuditPolicy,
+  content: PolicyContent,
+  text: string,
+  simulate: Simulate,
+): Html {
+  const once = withoutReceived(given);
+  const { log, policies } = simulate({ policies: once ? [given, once] : [given] });
+  const [result, lean] = policies;
+  if (result === undefined) throw new Error('a policy has no result');
+  const saves = lean && savedAgainst(result, lean);
+  const [policy, base] = once && lean && saves !== undefined ? [once, lean] : [given, result];
+  const suggestions = suggestRules(policy, base);
+  const [trial = base] = simulate({ policies: [trialPolicy(policy, suggestions)] }).policies;
+  const rows: Row[] = triedSuggestions(suggestions, trial).map((tried) => {
+    const row = ruleRow(tried, trial, log);
+    const { rule, recordedBy } = tried.suggestion;
+    return { ...row, edit: newLines(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]) };
+  });
+  return suggestionList(saves === undefined ? rows : [onceRow(content, text, saves), ...rows]);
 }
 
 /** Offers to record each request once: many policies record it when it arrives, and again when it is answered. */
@@ -30,29 +101,14 @@ export function onceRow(content: PolicyContent, text: string, saves: string): Ro
   };
 }
 
-/** Offers the rules that were tried. */
-export function ruleRows(
-  suggestions: readonly Suggestion[],
-  { log, policies: [trial] }: Simulation,
-  content: PolicyContent,
-  text: string,
-): Row[] {
-  if (trial === undefined) return [];
-  const names = namesIn(log);
-  return triedSuggestions(suggestions, trial).map(({ suggestion, saved }) => {
-    const { rule, activities, recordedBy } = suggestion;
-    const drops = activityText(names, activities);
-    const saves = savedText([saved], trial);
-    const why = printableLine(`${drops}: saved ${saves}`);
-    return {
-      drops: drops + refusedText(suggestion).replace(/^ /, '. '),
-      saves,
-      edit: newLines(text, content, [insertAt(['rules', recordedBy], rule, why)]),
-    };
-  });
+function ruleRow({ suggestion, saved }: TriedSuggestion, whole: PolicyResult, log: LogSummary) {
+  const drops = activityText(namesIn(log), suggestion.activities);
+  const saves = savedText([saved], whole);
+  const comment = printableLine(`${drops}: saved ${saves}`);
+  return { drops: drops + refusedText(suggestion).replace(/^ /, '. '), saves, comment };
 }
 
-export function suggestionList(rows: readonly Row[]): Html {
+function suggestionList(rows: readonly Row[]): Html {
   if (rows.length === 0)
     return html`<p class="note">
       Nothing to leave out: no harmless activity makes 1 % of what your policy writes.
@@ -67,11 +123,19 @@ export function suggestionList(rows: readonly Row[]): Html {
           : 'This page can write them only into a policy in YAML whose rules have lines of their own.'
       }
     </p>
-    ${table('What to leave out', rows, [
-      { title: 'Drops', cell: ({ drops }) => drops },
-      { title: 'Saves', isNumber: true, cell: ({ saves }) => saves },
-      isWritable && { title: 'Policy', isNumber: true, cell: ({ edit }) => edit && editButton(edit, 'Add') },
-    ])}`;
+    ${rowTable(rows)}`;
+}
+
+function rowTable(rows: readonly Row[]): Html {
+  return table('What to leave out', rows, [
+    { title: 'Drops', cell: ({ drops }) => drops },
+    { title: 'Saves', isNumber: true, cell: ({ saves }) => saves },
+    rows.some(({ edit }) => edit) && {
+      title: 'Policy',
+      isNumber: true,
+      cell: ({ edit }) => edit && editButton(edit, 'Add'),
+    },
+  ]);
 }
 
 /** "Add all" writes the edits one after the other, so none may replace a line. */

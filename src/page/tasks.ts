@@ -1,7 +1,7 @@
 import { type Asked, decide, type Decided } from './decision.ts';
 import { editsOf, type Versions } from './edits.ts';
 import { findingsOf, type Note } from './findings.ts';
-import { judgeLog } from './log.ts';
+import { answerLog } from './log.ts';
 import { linesOfRule, readPolicy } from './read-policy.ts';
 
 export interface Checked extends Decided {
@@ -16,15 +16,20 @@ export interface Checked extends Decided {
 /** The work of the page that takes long. Each task runs in a worker of its own, and tells finished HTML. */
 export const TASKS = {
   check: (
-    { text, asked, minimum }: { text: string; asked: Asked; minimum?: string | undefined },
+    {
+      text,
+      asked,
+      minimum,
+      hasLog,
+    }: { text: string; asked: Asked; minimum?: string | undefined; hasLog: boolean },
     tell: (answer: Checked) => void,
   ): void => {
     const content = readPolicy(text);
     const decided = decide(content, asked);
     const deciding = linesOfRule(content, text, decided.rule);
-    tell({ ...findingsOf(text, content, minimum), ...decided, ...(deciding && { deciding }) });
+    tell({ ...findingsOf(text, content, minimum, hasLog), ...decided, ...(deciding && { deciding }) });
   },
   compare: (versions: Versions, tell: (changes: string) => void): void => tell(editsOf(versions)),
-  log: judgeLog,
+  log: answerLog,
 };
 export type TaskName = keyof typeof TASKS;

@@ -1,9 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { jest } from '@jest/globals';
+import type { Page } from 'playwright-core';
 import { auditLog } from '../../bench/simulate/cluster/audit-log.ts';
+import { readPolicyFile } from '../../src/policy/content.ts';
 import type { Simulation } from '../../src/simulate/result.ts';
 import { bytesText } from '../../src/text/format.ts';
 import { answered, folder, open, TYPO, write } from './built-page.ts';
@@ -13,8 +15,124 @@ jest.setTimeout(120_000);
 
 const LOG = [...auditLog(1)].slice(0, 800).map((line) => `${line}\n`);
 
+const OWN = `apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [RequestReceived]
+rules:
+  - level: Metadata
+`;
+
+const fileOf = (name: string, text: string) => ({ name, mimeType: '', buffer: Buffer.from(text) });
+
+async function openPolicy(page: Page, text: string): Promise<void> {
+  await page.setInputFiles('#open', fileOf('policy.yaml', text));
+  await page.waitForFunction((opened) => document.querySelector('textarea')?.value === opened, text);
+  await answered(page);
+}
+
+async function openLog(page: Page, ...files: ReturnType<typeof fileOf>[]): Promise<void> {
+  await page.setInputFiles('#open-log', [fileOf('audit.log', LOG.join('')), ...files]);
+  await answered(page);
+}
+
+test('a log alone: its size, noise and price, and a button that writes the policy of "simulate --suggest"', async () => {
+  const { page, complaints } = await open();
+  await openLog(page);
+  expect(await page.innerText('#headline h2')).toMatch(/^Your log: [\d.]+ GB a day. \d+\s% of it is noise$/);
+  expect(await page.innerText('#log-box')).not.toMatch(/Your\spolicy|would miss/);
+  const gigabytes = Number.parseFloat(await page.innerText('#headline strong'));
+  await page.fill('#price', '100');
+  await answered(page);
+  const [, cost] = /It costs ([\d.]+) a day/.exec(await page.innerText('#headline')) ?? [];
+  expect(Number(cost) / 100).toBeCloseTo(gigabytes, 1);
+  expect(await page.evaluate(structuralFaults)).toEqual([]);
+
+  // The locator is strict: it fails if there is a second button.
+  await page.locator('#suggestions button').click();
+  await answered(page);
+  const suggested = execFileSync(process.execPath, ['src/main.ts', 'simulate', '--suggest', '-'], {
+    input: LOG.join(''),
+    encoding: 'utf8',
+  });
+  const rulesOf = (text: string) => readPolicyFile(text).accepted?.yaml.replaceAll(/group: ""\s+/g, '');
+  expect(rulesOf(await page.inputValue('#text'))).toBe(rulesOf(suggested) ?? 'no valid policy');
+  expect(await page.innerText('#headline')).toMatch(
+    /Your\spolicy saves .* of this log[^]*less at the given price/,
+  );
+  expect(complaints).toEqual([]);
+});
+
+test('losses count against the log, also those that the policy had before the edit', async () => {
+  const { page } = await open();
+  const blind = OWN.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [get, list, watch]\n');
+  await openPolicy(page, blind);
+  await openLog(page);
+  await write(page, `${blind}# edited\n`);
+  expect(await page.innerText('#headline')).toMatch(/would miss \d+ requests/);
+  expect(await page.innerText('#lost')).toContain('get secrets');
+
+  await write(page, OWN.replace('Metadata', 'RequestResponse'));
+  expect(await page.innerText('#headline')).toContain('would miss nothing');
+});
+
+test('an edit reads no file, and another log does', async () => {
+  const { page } = await open();
+  const file = join(folder, 'deleted.log');
+  writeFileSync(file, LOG.join(''));
+  await page.setInputFiles('#open-log', file);
+  await page.waitForSelector('#headline h2');
+  await answered(page);
+  rmSync(file);
+  await write(page, OWN.replace('rules:\n', 'rules:\n  - level: None\n    users: [somebody-new]\n'));
+  expect(await page.innerText('#status')).toBe('');
+  expect(await page.innerText('#headline')).toMatch(/800 events[^]*Your\spolicy saves/);
+
+  await page.setInputFiles('#open-log', fileOf('short.log', LOG.slice(0, 100).join('')));
+  await answered(page);
+  expect(await page.innerText('#headline')).toContain('100 events');
+});
+
+test('the links of the report scroll, and leave the address as it is', async () => {
+  const { page } = await open();
+  await openLog(page);
+  const address = page.url();
+  await page.click('#headline a[href="#log"]');
+  expect(page.url()).toBe(address);
+  expect((await page.locator('#log').boundingBox())?.y).toBeLessThan(900);
+  expect(await page.evaluate(() => document.activeElement?.id)).toBe('log');
+});
+
+test('a small file without events that is dropped on the box for logs does not replace the policy', async () => {
+  const { page } = await open();
+  const policy = await page.inputValue('#text');
+  await page.locator('.drop').evaluate((box) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File(['hello\n'], 'audit.log'));
+    box.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }));
+  });
+  await answered(page);
+  expect(await page.innerText('#status')).toMatch(/^No audit event found/);
+  expect(await page.inputValue('#text')).toBe(policy);
+});
+
+test('with a log, lint does not guess the noise, and no note names an option of the command line', async () => {
+  const { page } = await open();
+  await write(page, OWN);
+  expect(await page.innerText('#findings')).toMatch(/noise is recorded/i);
+  const later = LOG.slice(0, 50)
+    .join('')
+    .replaceAll(/(?<=Timestamp":")\d{4}/g, '2099');
+  await openLog(page, fileOf('later.log', later), fileOf('policy.yaml', OWN));
+  expect(await page.innerText('#findings')).not.toMatch(/noise is recorded/i);
+  const text = await page.textContent('#log-box');
+  expect(text).toContain('These are separate times: simulate each alone.');
+  expect(text).toContain('policy.yaml: no audit event found. This is an audit policy. Open it above.');
+  expect(text).not.toMatch(/[ (]--?[a-z]/);
+});
+
 test('a log of several gzip members: figures match "simulate", and "Add all" applies every suggestion', async () => {
   const { page, complaints, requests } = await open();
+  await openPolicy(page, OWN.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [watch]\n'));
   const log = Buffer.concat([LOG.slice(0, 300), LOG.slice(300)].map((part) => gzipSync(part.join(''))));
   await page.setInputFiles('#open-log', { name: 'audit.log.gz', mimeType: '', buffer: log });
   await answered(page);
@@ -25,15 +143,18 @@ test('a log of several gzip members: figures match "simulate", and "Add all" app
     execFileSync(process.execPath, ['src/main.ts', 'simulate', '-f', policy, ...options, file], {
       encoding: 'utf8',
     });
-  const { policies } = JSON.parse(simulate('-o', 'json')) as Simulation;
-  expect(await page.innerText('#headline')).toContain(`${bytesText(policies[0]?.perDay?.bytes ?? 0)} a day`);
+  const { logComparison } = JSON.parse(simulate('-o', 'json')) as Simulation;
+  expect(await page.innerText('#headline')).toContain(
+    `saves ${bytesText(logComparison?.saving.perDayBytes ?? 0)} a day`,
+  );
   const rows = await page.locator('#suggestions tbody tr').allInnerTexts();
   const printed = simulate('--suggest').matchAll(/# (.*): saves (.*)\.$/gm);
   expect(rows).toEqual(Array.from(printed, ([, drops, saves]) => `${drops}\t${saves}\tAdd`));
 
   await page.click('#add-all');
   await answered(page);
-  expect(await page.innerText('#headline')).toMatch(/saves .* a day[^]*would miss nothing/);
+  expect(await page.innerText('#headline')).toMatch(/saves .* a day of this log/);
+  expect(await page.innerText('#edits-save')).toMatch(/saves .* a day against the loaded policy/);
   expect(await page.locator('#changes .lost').count()).toBe(rows.length);
   expect((await page.evaluate(lowContrasts)).low).toEqual([]);
   expect(await page.evaluate(structuralFaults)).toEqual([]);
