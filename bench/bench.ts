@@ -6,7 +6,8 @@ import { progressTo } from './progress.ts';
 import { reportText, startText } from './report.ts';
 import { runBench } from './run.ts';
 import { SeriesFile } from './series.ts';
-import { compareWithJq } from './simulate/jq.ts';
+import { compareWithJq, PROGRAM } from './simulate/jq.ts';
+import { memoryText } from './simulate/memory.ts';
 import { benchSimulate, simulateText } from './simulate/run.ts';
 
 /** Runs `npm run bench`. See README.md beside this file. */
@@ -25,6 +26,7 @@ if (only === 'simulate') {
   process.stdout.write(simulateText(await benchSimulate()));
   await buildOperator();
   process.stdout.write(compareWithJq());
+  process.stdout.write(await memoryText(PROGRAM));
 }
 if (only === 'minimum') process.stdout.write(await benchMinimum());
 if (only === 'start') {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { auditLog } from './cluster/audit-log.ts';
 import { logOf } from './run.ts';
 
-const PROGRAM = join(import.meta.dirname, '../../bin/audit-policy-operator.mjs');
+export const PROGRAM = join(import.meta.dirname, '../../bin/audit-policy-operator.mjs');
 /** A program for jq that counts events by user, verb and resource. Grouping them in jq itself would take twice the time. */
 const GROUPS =
   "command -v jq && jq -r '[.user.username, .verb, .objectRef.resource] | @tsv' | LC_ALL=C sort | uniq -c";

@@ -11,12 +11,16 @@ const DAY_MS = 86_400_000;
  * @param hasOptions whether the reader can use the options of `simulate`; a user of the web page cannot
  */
 export function dayNotes(
-  log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | 'gaps' | 'serverSpans'> & { apiServers?: number },
+  log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | 'gaps' | 'serverSpans' | 'isMeasuredApart'> & {
+    apiServers?: number;
+  },
   hasOptions = true,
 ): string[] {
   const { fromMs = NaN, toMs = NaN, covered, gaps = [], serverSpans: spans = [], apiServers = 1 } = log;
   const isStaggered = spans.some((a) => spans.some((b) => !overlap(a, b)));
   const spanMs = toMs - fromMs;
+  const lengthsMs = spans.map((one) => one.toMs - one.fromMs);
+  const [shortestMs, longestMs] = [Math.min(...lengthsMs), Math.max(...lengthsMs)];
   return [
     spanMs === 0 && 'All events have the same time, so there are no figures a day.',
     spanMs > 0 &&
@@ -27,6 +31,9 @@ export function dayNotes(
       `The log has gaps: no event in ${shareText(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, figures a day are too low.`,
     gaps.length > 0 &&
       `${summarize(gaps.map(gapText))} These are separate times: simulate each alone${hasOptions ? ', or compare them (--compare-with)' : ''}.`,
+    log.isMeasuredApart === true &&
+      longestMs > 2 * shortestMs &&
+      `The files of the API servers reach back unequally, from ${durationText(shortestMs)} to ${durationText(longestMs)}. Each server is measured over its own time.`,
     isStaggered &&
       (apiServers > 1
         ? 'The files of the API servers cover different times. If one server replaced another, figures a day are too high.'

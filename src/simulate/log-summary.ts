@@ -66,6 +66,7 @@ export function summaryOf(
     truncated: seenOf(all.filter(({ row }) => row.isTruncated)).events,
     apiServers: servers.count,
     ...(spans.length > 0 && { serverSpans: spans }),
+    ...(servers.isApart && { isMeasuredApart: true as const }),
     activities: activitiesOf(all, servers),
     timeline: timelineOf(all, axis, ({ bytes }) => bytes),
     ...dailyOutput(all, seenOf, servers, options),

@@ -76,6 +76,8 @@ export interface LogSummary extends DailyOutput {
   apiServers: number;
   /** The time of each, if the names of the files tell several apart. */
   serverSpans?: readonly ServerSpan[];
+  /** Set if the rate of each API server comes from its own span, and not from that of the whole log. */
+  isMeasuredApart?: true;
   /** The largest come first. */
   activities: readonly Activity[];
   /** Recorded bytes over time. */

@@ -145,10 +145,10 @@ test('changes by people come first, then the rarest deletion', () => {
   ]);
 });
 
-test('evidence stays visible when there are too many kinds of changes to count each kind', () => {
+test('a deletion keeps its name among thousands of kinds of changes', () => {
   const log = Array.from({ length: 2100 }, (_, i) =>
     event({ user: machine('bot'), requestURI: `/apis/example.com/v1/things${i}` }),
   );
   const deletion = event({ user: machine('bot'), verb: 'delete', requestURI: '/api/v1/namespaces/a' });
-  expect(missed([...log, deletion])).toMatchObject([{ verb: '(other)', requests: 1 }]);
+  expect(missed([...log, deletion])).toMatchObject([{ verb: 'delete', resource: 'namespaces', requests: 1 }]);
 });

@@ -1,0 +1,81 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
+import { NO_USER } from '../../../src/analysis/request-space/describe.ts';
+import type { Simulation } from '../../../src/simulate/result.ts';
+import { event, textOf, type Json } from '../simulate/events.ts';
+import { run, TestFolder } from './run.ts';
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const simulate = (...args: string[]) => run(['simulate', ...args]);
+const at = (minutes: number) => ({ requestReceivedTimestamp: new Date(minutes * 60_000).toISOString() });
+
+function requests(events: number, account: string, verb: string, resource: string): Json[] {
+  const user = { username: `system:serviceaccount:ops:${account}` };
+  const requestURI = `/api/v1/namespaces/shop/${resource}/web`;
+  return Array.from({ length: events }, () => event({ user, verb, requestURI, objectRef: undefined }));
+}
+
+/** 600 harmless reads of two events each. A write and a deletion are the smallest rows. */
+const LONG_LIST = folder.write(
+  'long-list.log',
+  textOf([
+    ...Array.from({ length: 600 }, (_, n) => requests(2, `reader-${n}`, 'get', `things${n}`)).flat(),
+    ...requests(1, 'writer', 'update', 'gadgets'),
+    ...requests(1, 'thief', 'delete', 'secrets'),
+  ]),
+);
+
+test('the text shows the smallest row if an investigation asks for it, and sums up the rest', async () => {
+  const { out } = await simulate('--top', '2', LONG_LIST);
+  expect(out.trimEnd().split('\n').slice(-3)).toEqual([
+    expect.stringContaining('and of interest to an investigation:'),
+    expect.stringMatching(/^ +1 .* ops:thief delete secrets$/),
+    '  and 599 more rows, 1,197 events (--top 602 shows them)',
+  ]);
+});
+
+test('JSON and the report cut harmless reads first, and sum them up', async () => {
+  const report = folder.write('report.html', '');
+  const { out } = await simulate('-o', 'json', '--report', report, LONG_LIST);
+  const { log } = JSON.parse(out) as Simulation;
+  expect(log.activities).toHaveLength(500);
+  expect(log.activities.map(({ verb }) => verb)).toEqual(expect.arrayContaining(['update', 'delete']));
+  expect(log).toMatchObject({ otherActivities: { rows: 102, seen: { events: 204 } } });
+  const page = readFileSync(report, 'utf8');
+  expect(page).toContain('and 102 more rows, 204 events');
+  expect(page).toContain('thief');
+});
+
+test('API servers whose files reach back unequally are named', async () => {
+  const since = (from: number) =>
+    textOf(Array.from({ length: 100 }, (_, n) => event(at(from + (n * (1440 - from)) / 99))));
+  const [whole, alike] = [folder.write('cp-0-audit.log', since(0)), folder.write('cp-1-audit.log', since(5))];
+  const short = folder.write('cp-2-audit.log', since(1380));
+  expect((await simulate(whole, short)).out).toMatch(
+    /The files of the API servers reach back unequally, from 1 \w+ to .*\. Each server is measured over its own time\./,
+  );
+  expect((await simulate(whole, alike)).out).not.toContain('unequally');
+});
+
+/** CONTRIBUTING.md does not ask for jq. */
+const testWithJq = spawnSync('jq', ['--version']).status === 0 ? test : test.skip;
+
+testWithJq('events and bytes of each user and verb are those that jq counts', async () => {
+  const log = folder.write('made.log', textOf([...auditLog(1)]));
+  const program = `[inputs | {bytes: (utf8bytelength + 1)} + (fromjson | {verb, who: .user.username}) | select(.who)
+    | .who |= sub("^system:node:.*"; "node")] | group_by([.who, .verb])
+    | map({key: "\\(.[0].who) \\(.[0].verb)", value: [length, (map(.bytes) | add)]}) | from_entries`;
+  const counted: unknown = JSON.parse(spawnSync('jq', ['-Rn', program, log], { encoding: 'utf8' }).stdout);
+  const { activities } = (JSON.parse((await simulate('-o', 'json', log)).out) as Simulation).log;
+  const sums: Record<string, [number, number]> = {};
+  for (const { who, requester, verb, seen } of activities.filter(({ who }) => who !== NO_USER)) {
+    const sum = (sums[`${requester === 'node' ? 'node' : who} ${verb}`] ??= [0, 0]);
+    sum[0] += seen.events;
+    sum[1] += seen.bytes;
+  }
+  expect(Object.keys(sums).length).toBeGreaterThan(20);
+  expect(sums).toEqual(counted);
+});
