@@ -55,16 +55,19 @@ export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer)
   } catch (error) {
     if (!(error instanceof UselessLog)) throw error;
     const status = html`<b class="error">${error.message}</b>`.toString();
-    return tell({ status, headline: '', report: '', suggestions: '' });
+    tell({ status, headline: '', report: '', suggestions: '' });
+    return;
   }
   const simulate = simulatorOf(log, { pricePerGb });
   if (isExample) {
     const [alone, noise] = [simulate({ policies: [] }), policyAgainstNoise(simulate)];
-    return tell(answerOf(alone, [], noiseOffer(noise, alone.log, text), noiseHeadline(noise)));
+    tell(answerOf(alone, [], noiseOffer(noise, alone.log, text), noiseHeadline(noise)));
+    return;
   }
   if (policy === undefined) {
     const wrong = html`<p>Your policy has errors. Correct them to see what it writes.</p>`;
-    return tell(answerOf(simulate({ policies: [] }), [], wrong));
+    tell(answerOf(simulate({ policies: [] }), [], wrong));
+    return;
   }
   const ruleLines = ruleLinesOf(content);
   const result = resultOf(log, { policies: [policy], titles: [YOURS], ruleLines: [ruleLines], pricePerGb });

@@ -64,7 +64,7 @@ ${stringify({ ...head, ...policy, rules: policy.rules?.slice(rules.length) })}`;
   return html`<p>
       ${text !== undefined && editButton({ start: 0, end: replaced.length, text }, 'Write a policy against this noise')}
     </p>
-    <p>It records every other request once, without bodies, and saves ${saved}. ${LOSS}</p>
+    <p>It records all other requests once, without bodies, and saves ${saved}. ${LOSS}</p>
     ${rowTable(rows)}`;
 }
 
