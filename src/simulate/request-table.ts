@@ -40,6 +40,9 @@ export function entryOf(event: RecordedEvent): Entry {
   };
 }
 
+/** The data of a table, which can be sent to another thread. */
+export type PlainTable = Pick<RequestTable, 'rows' | 'periodMs'>;
+
 /**
  * The requests of a log, with rows of their own for each API server. A full table folds names, so that its size does not
  * depend on the size of the cluster. All sums stay exact.
@@ -88,6 +91,19 @@ export class RequestTable {
     if (writtenMs < this.#fromMs || writtenMs > this.#toMs || this.#periods > MAX_PERIODS)
       this.#fitPeriods(writtenMs);
     return row;
+  }
+
+  /** Adds the rows of a table that has folded no names. */
+  addTable({ rows, periodMs }: PlainTable, comparePlaces: (a: Place, b: Place) => number): void {
+    for (const from of rows) {
+      if (this.#rows.size >= this.#maxRows) this.#compact();
+      for (const period of [from.periods[0], from.periods.at(-1)])
+        if (period !== undefined) this.#fitPeriods(period.startMs, periodMs);
+      const key = this.#folds.has('objects') ? this.#folding.objects(from) : from;
+      const into = this.#addRow(from, key, keyText(key));
+      if (comparePlaces(from.place, into.place) < 0) [into.place, into.example] = [from.place, from.example];
+    }
+    this.#rows = new Map([...this.#rows].sort(([, a], [, b]) => comparePlaces(a.place, b.place)));
   }
 
   #rowOf(event: RecordedEvent, server: string | undefined, place: Place): Row {
@@ -162,15 +178,19 @@ export class RequestTable {
     this.#periods = 0;
     for (const [oldText, from] of old) {
       const key = keyOf(from);
-      const text = key === from ? oldText : keyText(key);
-      const into = this.#rows.get(text) ?? createRow(key, from.example, from.place);
-      this.#rows.set(text, into);
-      addSums(into.sums, from.sums);
-      into.receivedBytes += from.receivedBytes;
-      for (const top of ['topObject', 'topUser'] as const)
-        vote(into[top], from[top].name, from[top].events, from[top].lead);
-      for (const period of from.periods) this.#addPeriod(into, period.startMs, period);
+      this.#addRow(from, key, key === from ? oldText : keyText(key));
     }
+  }
+
+  #addRow(from: Row, key: RowKey, text: string): Row {
+    const into = this.#rows.get(text) ?? createRow(key, from.example, from.place);
+    this.#rows.set(text, into);
+    addSums(into.sums, from.sums);
+    into.receivedBytes += from.receivedBytes;
+    for (const top of ['topObject', 'topUser'] as const)
+      vote(into[top], from[top].name, from[top].events, from[top].lead);
+    for (const period of from.periods) this.#addPeriod(into, period.startMs, period);
+    return into;
   }
 
   #addPeriod({ periods }: Row, timeMs: number, sums: Sums): void {
@@ -188,10 +208,10 @@ export class RequestTable {
   }
 
   /** Widens the periods if the log has become too long for them, or if there are too many. */
-  #fitPeriods(timeMs: number): void {
+  #fitPeriods(timeMs: number, minPeriodMs = 0): void {
     this.#fromMs = Math.min(this.#fromMs, timeMs);
     this.#toMs = Math.max(this.#toMs, timeMs);
-    const leastMs = this.periodMs + (this.#periods > MAX_PERIODS ? 1 : 0);
+    const leastMs = Math.max(minPeriodMs, this.periodMs + (this.#periods > MAX_PERIODS ? 1 : 0));
     const widthMs = periodWidthMs(this.#fromMs, this.#toMs, leastMs);
     if (widthMs === this.periodMs) return;
     this.periodMs = widthMs;

@@ -25,7 +25,7 @@ test('the program runs without Node.js, as a plugin of kubectl', async () => {
   expect(stderr).toBe('');
 });
 
-test('a large log is read, and --threads is still accepted', async () => {
+test('a large log with bodies is read in two threads', async () => {
   const event = {
     kind: 'Event',
     apiVersion: 'audit.k8s.io/v1',

@@ -1,8 +1,10 @@
 import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
+import { SeenEvents } from '../../../src/simulate/duplicates.ts';
 import { limited } from '../../../src/simulate/limits.ts';
+import { LogReader } from '../../../src/simulate/log-reader.ts';
 import { sumOf } from '../../../src/simulate/outcome.ts';
 import { randomFrom } from '../../support/random.ts';
-import { event, policyOf, resultFor, simulate, simulated } from './events.ts';
+import { event, policyOf, resultFor, simulate, simulated, textOf } from './events.ts';
 
 const at = (minutes: number) => ({ requestReceivedTimestamp: new Date(minutes * 60_000).toISOString() });
 
@@ -55,6 +57,28 @@ test.each([10, 700])(
     expect(limited(result).log.activities.map(({ who }) => who)).toContain('system:serviceaccount:a:thief');
   },
 );
+
+test('the tables of two readers add up to that of one, with damaged lines and duplicates', () => {
+  const events = [...auditLog(0.5, true)];
+  const lines = [...events, ...events.slice(0, 5)].map((line, n) =>
+    n % 300 === 7 ? line.slice(0, 200) : line,
+  );
+  const plan = { policies: [policyOf({ level: 'None', verbs: ['get'] }, { level: 'Request' })] };
+  const seen = new SeenEvents();
+  const [main, other] = [new LogReader([], undefined, seen), new LogReader([], Infinity, seen)];
+  const [own, theirs] = [main.open('log'), other.open('log')];
+  for (let from = 0; from < lines.length; from += 100) {
+    const block = Buffer.from(textOf(lines.slice(from, from + 100)));
+    const [taker, skipper] = from % 200 === 0 ? [theirs, own] : [own, theirs];
+    taker.lines(block);
+    skipper.skip(block);
+  }
+  main.addPart(other.toPart());
+  const whole = simulate(lines, plan);
+  expect(whole.log.duplicates).toBe(5);
+  expect(whole.log.problems.count).toBeGreaterThan(1);
+  expect(resultFor(main.log, plan)).toEqual(whole);
+});
 
 test('each API server is measured over its own time, and the busiest decides how long files last', () => {
   const over = (from: number) =>
