@@ -61,21 +61,23 @@ test('API servers whose files reach back unequally are named', async () => {
 });
 
 /** CONTRIBUTING.md does not ask for jq. */
-const testWithJq = spawnSync('jq', ['--version']).status === 0 ? test : test.skip;
+const describeWithJq = spawnSync('jq', ['--version']).status === 0 ? describe : describe.skip;
 
-testWithJq('events and bytes of each user and verb are those that jq counts', async () => {
-  const log = folder.write('made.log', textOf([...auditLog(1)]));
-  const program = `[inputs | {bytes: (utf8bytelength + 1)} + (fromjson | {verb, who: .user.username}) | select(.who)
-    | .who |= sub("^system:node:.*"; "node")] | group_by([.who, .verb])
-    | map({key: "\\(.[0].who) \\(.[0].verb)", value: [length, (map(.bytes) | add)]}) | from_entries`;
-  const counted: unknown = JSON.parse(spawnSync('jq', ['-Rn', program, log], { encoding: 'utf8' }).stdout);
-  const { activities } = (JSON.parse((await simulate('-o', 'json', log)).out) as Simulation).log;
-  const sums: Record<string, [number, number]> = {};
-  for (const { who, requester, verb, seen } of activities.filter(({ who }) => who !== NO_USER)) {
-    const sum = (sums[`${requester === 'node' ? 'node' : who} ${verb}`] ??= [0, 0]);
-    sum[0] += seen.events;
-    sum[1] += seen.bytes;
-  }
-  expect(Object.keys(sums).length).toBeGreaterThan(20);
-  expect(sums).toEqual(counted);
+describeWithJq('an independent count', () => {
+  test('events and bytes of each user and verb are those that jq counts', async () => {
+    const log = folder.write('made.log', textOf([...auditLog(1)]));
+    const program = `[inputs | {bytes: (utf8bytelength + 1)} + (fromjson | {verb, who: .user.username}) | select(.who)
+      | .who |= sub("^system:node:.*"; "node")] | group_by([.who, .verb])
+      | map({key: "\\(.[0].who) \\(.[0].verb)", value: [length, (map(.bytes) | add)]}) | from_entries`;
+    const counted: unknown = JSON.parse(spawnSync('jq', ['-Rn', program, log], { encoding: 'utf8' }).stdout);
+    const { activities } = (JSON.parse((await simulate('-o', 'json', log)).out) as Simulation).log;
+    const sums: Record<string, [number, number]> = {};
+    for (const { who, requester, verb, seen } of activities.filter(({ who }) => who !== NO_USER)) {
+      const sum = (sums[`${requester === 'node' ? 'node' : who} ${verb}`] ??= [0, 0]);
+      sum[0] += seen.events;
+      sum[1] += seen.bytes;
+    }
+    expect(Object.keys(sums).length).toBeGreaterThan(20);
+    expect(sums).toEqual(counted);
+  });
 });
