@@ -14,7 +14,7 @@ export function fromProblems(
   return ({ problems }) =>
     problems.filter(isMine).map((problem) => ({
       at: [],
-      message: messageOf(problem),
+      ...messageOf(problem),
       hint: hintOf(problem),
       severity: severity ?? problem.severity,
       problem,
@@ -22,9 +22,10 @@ export function fromProblems(
 }
 
 /** Removes the leading field name, unless the sentence needs it. */
-function messageOf(problem: Problem): string {
-  const message = messageWithoutField(problem);
-  return (message.startsWith(' ') ? problem.message : message).replace(/\.$/, '');
+function messageOf(problem: Problem): Pick<RawFinding, 'message' | 'isFieldNamed'> {
+  const rest = messageWithoutField(problem);
+  const isFieldNamed = rest.startsWith(' ');
+  return { message: (isFieldNamed ? problem.message : rest).replace(/\.$/, ''), isFieldNamed };
 }
 
 /** Empty if only the reference page of the lint rule has advice. */

@@ -30,6 +30,8 @@ export interface Finding {
   /** In upstream's notation: `rules[3].level`. */
   path: string;
   message: string;
+  /** Whether the message begins with the name of its field. */
+  isFieldNamed?: boolean;
   hint: string;
   /** Continues the hint with presets and options, which only the command line has. */
   commandHint?: string;
@@ -186,6 +188,7 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
     ...(ruleIndex === undefined ? {} : { ruleIndex }),
     path,
     message,
+    ...(find.isFieldNamed && { isFieldNamed: true }),
     hint,
     ...(commandHint === undefined ? {} : { commandHint }),
     ...(witness === undefined ? {} : { witness: located(witness, lineOf(content, witness.rule)) }),

@@ -2,12 +2,12 @@ import { nearest } from '../../policy/suggest.ts';
 import { COMMANDS, COMMANDS_WITHOUT_REQUESTS } from './kubectl-commands.ts';
 import { parseKubectl, type KubectlLine, withoutKubectl } from './kubectl-line.ts';
 import type { ManifestObject, Step } from './kubectl-steps.ts';
-import { unknownNote, UnclearRequest } from './request-spec.ts';
+import { type RequestNote, unknownNote, UnclearRequest } from './request-spec.ts';
 import { findResource } from '../../policy/resource-name.ts';
 
 export interface KubectlRequests {
   steps: readonly Step[];
-  notes: readonly string[];
+  notes: readonly RequestNote[];
 }
 
 const WRITES: readonly string[] = ['create', 'update', 'patch', 'delete'];
@@ -67,17 +67,17 @@ function unknownCommand(command: string): string {
   return `unknown command: kubectl ${command}. ${advice}`;
 }
 
-function impersonation({ flags }: KubectlLine): string[] {
+function impersonation({ flags }: KubectlLine): RequestNote[] {
   return flags.has('as') || flags.has('as-group')
-    ? ['audit rules see the user who logs in, not the user of --as. Name that user with --user']
+    ? [{ message: 'audit rules see the user who logs in, not the user of --as', missing: 'user' }]
     : [];
 }
 
-function unknownResources(steps: readonly Step[], apiGroup: string | undefined): string[] {
+function unknownResources(steps: readonly Step[], apiGroup: string | undefined): RequestNote[] {
   const notes = steps.flatMap(({ target: { resource, apiGroup: group, isResourceRequest } }) =>
     isResourceRequest
       ? unknownNote(findResource(resource, group).isKnown, resource, group, apiGroup !== undefined)
       : [],
   );
-  return [...new Set(notes)];
+  return [...new Map(notes.map((note) => [note.message, note])).values()];
 }

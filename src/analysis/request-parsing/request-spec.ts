@@ -36,6 +36,19 @@ export interface DescribedRequest {
   notes: readonly string[];
 }
 
+/** A note on a request. Each user interface says in its own words how to give the part that is `missing`. */
+export interface RequestNote {
+  message: string;
+  missing?: 'user' | 'apiGroup';
+}
+
+const COMMAND_HINTS = { user: 'Name that user with --user', apiGroup: 'Name another group with --api-group' };
+
+/** Joins a note and its hint. The default hints name the options of the command line. */
+export function noteText({ message, missing }: RequestNote, hints = COMMAND_HINTS): string {
+  return missing === undefined ? message : `${message}. ${hints[missing]}`;
+}
+
 /** The description is incomplete or contradictory. The message says how to fix it. */
 export class UnclearRequest extends Error {
   override readonly name = 'UnclearRequest';
@@ -98,7 +111,7 @@ function resourceTarget(spec: RequestSpec): DescribedTarget {
       ...(isNameless && (spec.name ?? '') !== ''
         ? [`the name "${spec.name ?? ''}" is ignored, because audit rules see no name in a ${verb}`]
         : []),
-      ...unknownNote(found.isKnown, resource, found.group, apiGroup !== undefined),
+      ...unknownNote(found.isKnown, resource, found.group, apiGroup !== undefined).map((note) => noteText(note)),
       ...(namespace !== '' && attributes.namespace !== namespace
         ? [`the namespace "${namespace}" is ignored, because ${found.resource} have none`]
         : []),
@@ -118,11 +131,11 @@ function verbNote(verb: string, resource: string): string[] {
 }
 
 /** Explains how an unknown resource is interpreted. */
-export function unknownNote(isKnown: boolean, word: string, group: string, isGroupGiven: boolean): string[] {
+export function unknownNote(isKnown: boolean, word: string, group: string, isGroupGiven: boolean): RequestNote[] {
   if (isKnown) return [];
   const where = group === '' ? 'the core group' : `the group "${group}"`;
-  const advice = isGroupGiven || group !== '' ? '' : '. Name another group with --api-group';
-  return [`"${word}" is not a built-in resource. It is used as written, in ${where}${advice}`];
+  const message = `"${word}" is not a built-in resource. It is used as written, in ${where}`;
+  return [isGroupGiven || group !== '' ? { message } : { message, missing: 'apiGroup' }];
 }
 
 function fromUrl(url: string, spec: RequestSpec): DescribedTarget {

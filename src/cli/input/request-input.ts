@@ -2,7 +2,7 @@ import { readObjects } from '../../analysis/embedded/objects.ts';
 import { requestOfEvent } from '../../analysis/request-parsing/audit-event.ts';
 import { filesOf, kubectlRequests } from '../../analysis/request-parsing/kubectl.ts';
 import type { ManifestObject } from '../../analysis/request-parsing/kubectl-steps.ts';
-import {
+import { noteText,
   toRequest,
   UnclearRequest,
   userOf,
@@ -64,7 +64,7 @@ export async function requestsOfKubectl(
       isMain,
       ...(note === undefined ? {} : { when: note }),
     })),
-    notes,
+    notes: notes.map((note) => noteText(note)),
   };
 }
 

@@ -9,7 +9,7 @@ export const rule: LintRule = {
   docs: {
     title: 'a misspelt or repeated field was the only condition of a rule',
     why: 'Without the field the rule has no condition, so it matches every request. kube-apiserver drops the wrong field and starts all the same.',
-    fix: 'Correct the field before anything loads this policy.',
+    fix: 'Give the rule its condition back: write the field once, with its right name.',
     bad: `rules:
 - level: None
   user: [system:kube-proxy]
@@ -27,7 +27,7 @@ const NO_CONDITION = /^(?:level|omit|stages?$)/i;
 
 function check({ problems, rules }: LintContext): RawFinding[] {
   const seen = new Set<number>();
-  return problems.flatMap(({ code, path, suggestion }) => {
+  return problems.flatMap(({ code, path, suggestion, changes }) => {
     if (code !== 'UnknownField' && code !== 'DuplicateField') return [];
     const [, rule, key = ''] = LOST.exec(path) ?? [];
     if (NO_CONDITION.test(suggestion ?? key) || REMARK.test(key.toLowerCase())) return [];
@@ -35,11 +35,17 @@ function check({ problems, rules }: LintContext): RawFinding[] {
     const left = rules[index];
     if (left === undefined || seen.has(index) || hasConditions(left)) return [];
     seen.add(index);
+    const remedy =
+      code === 'DuplicateField'
+        ? `write ${key} once, with its entries`
+        : `rename ${key} to ${suggestion ?? 'a condition, such as users, verbs or resources'}`;
     return [
       {
         at: ['rules', index],
         message: 'kube-apiserver ignores the wrong field, so this rule matches every request',
-        hint: 'correct the field before anything loads this policy',
+        hint: `give the rule its condition back: ${remedy}`,
+        // `lint --fix` writes the same changes for AP004, so it must skip these.
+        ...(changes && suggestion !== undefined && { fix: { changes, needsDecision: true } }),
       },
     ];
   });

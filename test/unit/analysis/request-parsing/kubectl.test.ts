@@ -3,7 +3,7 @@ import { anyCharacter } from '../../../support/any-character.ts';
 import { COMMANDS } from '../../../../src/analysis/request-parsing/kubectl-commands.ts';
 import { kubectlRequests } from '../../../../src/analysis/request-parsing/kubectl.ts';
 import type { ManifestObject } from '../../../../src/analysis/request-parsing/kubectl-steps.ts';
-import { UnclearRequest } from '../../../../src/analysis/request-parsing/request-spec.ts';
+import { noteText, UnclearRequest } from '../../../../src/analysis/request-parsing/request-spec.ts';
 import { shellWords } from '../../../../src/analysis/request-parsing/kubectl-line.ts';
 
 const OBJECTS: ManifestObject[] = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'cm1' }];
@@ -301,7 +301,7 @@ test.each<[string, string[]]>([
   ],
   ['kubectl get pods', []],
 ])('notes on %s', (line, notes) => {
-  expect(kubectlRequests(shellWords(line)).notes).toEqual(notes);
+  expect(kubectlRequests(shellWords(line)).notes.map((note) => noteText(note))).toEqual(notes);
 });
 
 test('the API group of a custom resource can be given', () => {
