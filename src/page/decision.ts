@@ -1,14 +1,16 @@
 import { explain, type Explanation } from '../analysis/explain.ts';
+import { answersOf } from '../analysis/lint/questions.ts';
 import { requestOfEvent } from '../analysis/request-parsing/audit-event.ts';
 import { filesOf, kubectlRequests } from '../analysis/request-parsing/kubectl.ts';
 import { shellWords } from '../analysis/request-parsing/kubectl-line.ts';
-import { UnclearRequest, userOf } from '../analysis/request-parsing/request-spec.ts';
+import { noteText, UnclearRequest, userOf } from '../analysis/request-parsing/request-spec.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import { EventFinder } from '../audit-log/find-events.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
 import { html, type Html } from '../report/html.ts';
 import { moreText, table } from '../report/parts.ts';
+import { questionsPart } from '../report/questions.ts';
 import { lineLink, sentence } from './findings.ts';
 
 /** A request in the words of a visitor. */
@@ -20,10 +22,20 @@ export interface Asked {
   groups: string;
 }
 
-/** The rule is the one that decides the first request; -1 if there is none. */
 export interface Decided {
   decision: string;
+  /** The decision in a few words, for screen readers. */
+  verdict: string;
+  /** The arguments that ask the command line the same. */
+  command: string;
+  /** The rule that decides the first request; -1 if there is none. */
   rule: number;
+}
+
+interface Sent {
+  request: RequestAttributes;
+  /** The case in which kubectl sends this request: `older kubectl`. */
+  when?: string | undefined;
 }
 
 const METADATA = 'who did what and when, without the content';
@@ -32,45 +44,77 @@ const WITH_BODIES: Readonly<Record<string, string>> = {
   RequestResponse: 'who did what and when, and the content of both request and answer',
 };
 
+const HINTS = {
+  user: 'Name that user above',
+  apiGroup: 'Write its group behind it, as in widgets.example.com',
+};
+
 /** Explains which rule decides a request, and why the earlier ones do not. */
-export function decide({ accepted, locate }: PolicyContent, asked: Asked): Decided {
-  const nothing = (text: string): Decided => ({ decision: html`<p>${text}</p>`.toString(), rule: -1 });
-  if (accepted === undefined)
-    return nothing('No rule yet: kube-apiserver refuses this policy. Correct its errors first.');
+export function decide(content: PolicyContent, asked: Asked): Decided {
+  const nothing = (text: string): Decided => ({
+    decision: html`<p>${text}</p>`.toString(),
+    verdict: '',
+    command: 'lint policy.yaml',
+    rule: -1,
+  });
+  const policy = content.accepted?.policy ?? content.running;
+  if (policy === undefined)
+    return nothing('No rule yet: this policy cannot be loaded. Correct its errors first.');
   try {
-    const { requests, notes } = requestsOf(asked);
-    const explained = requests.map((request) => ({
-      request,
-      explanation: explain(accepted.policy, request),
-    }));
-    const answers = explained.map(({ request, explanation }) =>
-      answer(request, explanation, (rule) => locate?.(['rules', rule], 'value')?.line ?? 1),
-    );
+    const { requests, notes, args } = requestsOf(asked);
+    const explained = requests.map((one) => ({ ...one, explanation: explain(policy, one.request) }));
+    const answers = explained.map((one) => answer(one, (rule) => ruleLink(content, rule)));
     return {
-      decision: html`${answers} ${notes.map((note) => html`<p class="note">${sentence(note)}</p>`)}`.toString(),
+      decision:
+        html`${!content.accepted && html`<p class="note">As kube-apiserver would run this policy, with its errors:</p>`}
+        ${answers} ${notes.map((note) => html`<p class="note">${sentence(note)}</p>`)}`.toString(),
+      verdict: explained.map(({ explanation }) => verdictOf(explanation)).join('. '),
+      command: html`explain -f policy.yaml ${args.map(shellWord).join(' ')}`.toString(),
       rule: explained[0]?.explanation.decision.rule ?? -1,
     };
   } catch (error) {
     if (!(error instanceof UnclearRequest)) throw error;
-    return nothing(`${error.message.charAt(0).toUpperCase()}${error.message.slice(1)}`);
+    return nothing(sentence(error.message));
   }
 }
 
-/** @throws UnclearRequest */
-function requestsOf({ request, user, groups }: Asked): { requests: RequestAttributes[]; notes: string[] } {
+/** Returns the answers to the first questions of an investigation; nothing for a policy that cannot be loaded. */
+export function questionsOf(content: PolicyContent): string {
+  const policy = content.accepted?.policy ?? content.running;
+  const subject = content.accepted ? 'This policy' : 'With its errors, this policy';
+  return policy
+    ? questionsPart(answersOf(policy), (rule) => ruleLink(content, rule), subject).toString()
+    : '';
+}
+
+/** Returns a link that selects the first line of a rule. */
+function ruleLink({ locate }: PolicyContent, rule: number): Html {
+  return lineLink(locate?.(['rules', rule], 'value')?.line ?? 1, `rule ${rule + 1}`);
+}
+
+function shellWord(word: string): string {
+  return /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+/**
+ * Returns the requests that a visitor asks about, and the arguments of `explain` for the same question.
+ * @throws UnclearRequest
+ */
+function requestsOf(asked: Asked): { requests: Sent[]; notes: string[]; args: string[] } {
+  const { request } = asked;
+  const user = asked.user.trim();
+  const groups = asked.groups.split(/[\s,]+/).filter(Boolean);
   // The options of a command can have braces, too.
   if (/auditID|^\W*\{/.test(request)) {
-    const isNamed = (user + groups).trim() !== '';
+    const isNamed = user !== '' || groups.length > 0;
     return {
-      requests: [requestInLog(request)],
+      requests: [{ request: requestInLog(request) }],
       notes: isNamed ? ['user and groups are those of the event, not those above'] : [],
+      args: ['--event', 'event.json'],
     };
   }
-  const who = userOf({
-    ...(user.trim() === '' ? {} : { user: user.trim() }),
-    groups: groups.split(/[\s,]+/).filter(Boolean),
-  });
-  // A document may show the prompt. A browser removes the line breaks of a pasted text, or makes blanks of them.
+  const who = userOf({ ...(user === '' ? {} : { user }), groups });
+  // A document may show the prompt. A browser removes the line breaks of a pasted text, or makes spaces of them.
   const words = shellWords(request.replaceAll(/^\s*\$ |\\(?=\s|$)/g, ''));
   if (filesOf(words).length > 0)
     throw new UnclearRequest(
@@ -78,16 +122,16 @@ function requestsOf({ request, user, groups }: Asked): { requests: RequestAttrib
     );
   const { steps, notes } = kubectlRequests(words);
   return {
-    requests: steps.filter(({ isMain }) => isMain).map(({ target }) => ({ ...who, ...target })),
-    // The options are those of the command line.
-    notes: notes.map((note) =>
-      note
-        .replace(
-          'Name another group with --api-group',
-          'Write its group behind it, as in widgets.example.com',
-        )
-        .replace('Name that user with --user', 'Name that user above'),
-    ),
+    requests: steps
+      .filter(({ isMain }) => isMain)
+      .map(({ target, note }) => ({ request: { ...who, ...target }, when: note })),
+    notes: notes.map((note) => noteText(note, HINTS)),
+    args: [
+      ...(user === '' ? [] : ['--user', user]),
+      ...groups.flatMap((one) => ['--group', one]),
+      '--',
+      ...words,
+    ],
   };
 }
 
@@ -106,23 +150,33 @@ function requestInLog(text: string): RequestAttributes {
   return first;
 }
 
+function isRecorded({ decision, stages }: Explanation): boolean {
+  return decision.level !== 'None' && stages.length > 0;
+}
+
+function verdictOf(explanation: Explanation): string {
+  return isRecorded(explanation) ? `Recorded at level ${explanation.decision.level}` : 'Not recorded';
+}
+
 function answer(
-  request: RequestAttributes,
-  explanation: Explanation,
-  lineOf: (rule: number) => number,
+  { request, when, explanation }: Sent & { explanation: Explanation },
+  link: (rule: number) => Html,
 ): Html {
-  const { decision, stages, rules, whyNoBody } = explanation;
-  const isRecorded = decision.level !== 'None' && stages.length > 0;
-  const asked = decision.rule < 0 ? rules : rules.slice(0, decision.rule + 1);
-  const link = (rule: number): Html => lineLink(lineOf(rule), `rule ${rule + 1}`);
-  return html`<p class="lead">
-      <b>${isRecorded ? `Recorded at level ${decision.level}` : 'Not recorded'}</b>:
+  const { decision, rules, whyNoBody } = explanation;
+  // The deciding rule comes first: the rules before it can fill the box.
+  const asked =
+    decision.rule < 0
+      ? rules
+      : [...rules.slice(decision.rule, decision.rule + 1), ...rules.slice(0, decision.rule)];
+  return html`${when !== undefined && html`<h3>${when}</h3>`}
+    <p class="lead">
+      <b>${verdictOf(explanation)}</b>:
       ${decision.rule < 0 ? 'no rule matches' : html`${link(decision.rule)} decides`}
     </p>
     <p class="note">
       ${describeRequest(request)}.
       ${
-        isRecorded
+        isRecorded(explanation)
           ? `The log will say ${(whyNoBody === undefined ? WITH_BODIES[decision.level] : undefined) ?? METADATA}.`
           : 'The log will not say that this happened.'
       }

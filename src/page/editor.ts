@@ -1,5 +1,5 @@
 import { element } from './elements.ts';
-import type { Note } from './findings.ts';
+import { type Note, SEVERITY_WORDS } from './findings.ts';
 import type { Edit } from '../analysis/edit/edit-text.ts';
 
 /**
@@ -40,6 +40,12 @@ export class Editor {
     // eslint-disable-next-line @typescript-eslint/no-deprecated
     if (!document.execCommand('insertHTML', false, markup)) document.execCommand('insertText', false, text);
     window.scrollTo(0, scrollY);
+  }
+
+  /** Sets the text without undo, and without touching the focus: the first Tab still starts at the top of the page. */
+  reset(text: string): void {
+    this.#text.value = text;
+    this.#text.dispatchEvent(new Event('input'));
   }
 
   /** The focus stays where it is: on a phone, the keyboard would cover the findings. */
@@ -85,9 +91,9 @@ export class Editor {
 }
 
 /** The list of findings has the same, so the keyboard and screen readers pass over it. */
-function noteElement({ advice, edit }: Note): HTMLElement {
+function noteElement({ severity, advice, edit }: Note): HTMLElement {
   const note = document.createElement(edit ? 'button' : 'span');
-  note.textContent = `← ${advice}`;
+  note.textContent = `← ${SEVERITY_WORDS[severity]}: ${advice}`;
   note.ariaHidden = 'true';
   note.tabIndex = -1;
   if (edit) Object.assign(note.dataset, { ...edit, text: encodeURIComponent(edit.text) });

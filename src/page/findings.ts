@@ -1,14 +1,14 @@
-import type { Edit } from '../analysis/edit/edit-text.ts';
+import { type Edit, edited } from '../analysis/edit/edit-text.ts';
 import { applySuppressions } from '../analysis/lint/ignore.ts';
 import { byWeight, type Finding, lintPolicy } from '../analysis/lint/lint.ts';
 import { SEVERITIES, type Severity } from '../analysis/lint/rule.ts';
 import { readMinimum } from '../analysis/minimum/minimum.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
-import { pathText, refusalText } from '../policy/problem.ts';
+import { refusalText } from '../policy/problem.ts';
 import { html, type Html } from '../report/html.ts';
 import { count, listText } from '../text/format.ts';
-import { editOf } from './read-policy.ts';
+import { editOf, readPolicy } from './read-policy.ts';
 
 /** The advice of a finding, for the end of its line. */
 export interface Note {
@@ -18,9 +18,15 @@ export interface Note {
   edit?: Edit;
 }
 
-const WORDS: Readonly<Record<Severity, string>> = { error: 'error', warning: 'warning', info: 'hint' };
+export const SEVERITY_WORDS: Readonly<Record<Severity, string>> = {
+  error: 'error',
+  warning: 'warning',
+  info: 'hint',
+};
 /** Each edit is tried, which takes as long as reading the policy. */
 const MAX_EDITS = 20;
+/** Longer advice stands above its button. */
+const MAX_BUTTON_LENGTH = 70;
 
 /** Returns what lint says of a policy, as a part of the page and as notes beside its lines. */
 export function findingsOf(
@@ -28,21 +34,32 @@ export function findingsOf(
   content: PolicyContent,
   minimumText?: string,
   hasLog = false,
-): { findings: string; notes: Note[]; minimum: string } {
+): { findings: string; count: string; notes: Note[]; minimum: string } {
   const { minimum, problems = [] } = minimumText === undefined ? {} : readMinimum(minimumText);
-  const { findings, checked } = lintPolicy(content, { minimums: minimum ? [minimum] : [] });
+  const minimums = minimum ? [minimum] : [];
+  const { findings, checked } = lintPolicy(content, { minimums });
   // AP035 guesses the noise from a typical cluster. A log shows the real noise, and the two can disagree.
   const left = applySuppressions(text, findings, checked)
     .findings.filter(({ id }) => !hasLog || id !== 'AP035')
     .sort(byWeight);
-  const notes = left.map((finding, index): Note => {
-    const { severity, hint, position, fix } = finding;
-    const edit = fix && index < MAX_EDITS ? editOf(text, content, fix.changes) : undefined;
-    return { line: position?.line ?? 1, severity, advice: hint, ...(edit && { edit }) };
+  // Lint has tried its fixes for leaks, but not against a minimum.
+  const errorsOf = (policy: PolicyContent): number => {
+    const all =
+      minimum && content.accepted
+        ? lintPolicy(policy, { minimums, isQuick: true }).findings
+        : policy.problems;
+    return all.filter(({ severity }) => severity === 'error').length;
+  };
+  const errors = errorsOf(content);
+  let triesLeft = MAX_EDITS;
+  const notes = left.map(({ severity, hint, position, fix }): Note => {
+    const edit = fix && triesLeft-- > 0 ? editOf(text, content, fix.changes) : undefined;
+    const isSafe = edit !== undefined && errorsOf(readPolicy(edited(text, edit))) <= errors;
+    return { line: position?.line ?? 1, severity, advice: hint, ...(isSafe && { edit }) };
   });
   const found = SEVERITIES.flatMap((severity) => {
     const { length } = left.filter((finding) => finding.severity === severity);
-    return length === 0 ? [] : [count(length, WORDS[severity])];
+    return length === 0 ? [] : [count(length, SEVERITY_WORDS[severity])];
   });
   return {
     findings: html`<h2>What is wrong? ${found.length === 0 ? 'Nothing' : listText(found)}</h2>
@@ -50,6 +67,7 @@ export function findingsOf(
       <ul class="findings">
         ${left.map((finding, index) => findingItem(finding, notes[index]?.edit))}
       </ul>`.toString(),
+    count: found.length === 0 ? 'No findings' : listText(found),
     notes,
     minimum: html`${minimum && 'The findings include it.'}${
       minimumText !== undefined && !minimum && `That file is no valid minimum: ${refusalText(problems)}`
@@ -58,23 +76,23 @@ export function findingsOf(
 }
 
 function findingItem(finding: Finding, edit: Edit | undefined): Html {
-  const { severity, path, message, hint, witness, position, ignoreLines } = finding;
+  const { severity, path, message, isFieldNamed, hint, witness, position, ignoreLines } = finding;
   // The link names the line already, so the number of the rule can go. Lint names the level, but speaks of the whole rule.
-  const place = pathText(path).replace(/^rule \d+(?:, )?/, '');
+  const place = path.replace(/^(?:spec\.policy\.)?rules\[\d+\]\.?/, '');
   const field = place === 'level' && ignoreLines.length > 0 ? '' : place;
-  const isNamed = path !== '' && message.startsWith(`${path} `);
-  const text = field === '' ? sentence(message) : ended(isNamed ? message : `${field}: ${message}`);
+  const text = field === '' ? sentence(message) : ended(isFieldNamed ? message : `${field}: ${message}`);
   const advice = sentence(hint);
+  const isOnButton = edit !== undefined && hint.length <= MAX_BUTTON_LENGTH;
   return html`<li class="${severity}">
-    ${lineLink(position?.line ?? 1, 'Line')}: ${text}
-    ${edit ? editButton(edit, advice.replace(/\.$/, '')) : html`<b>${advice}</b>`}
+    <span class="severity">${SEVERITY_WORDS[severity]}</span> ${lineLink(position?.line ?? 1)}: ${text}
+    ${!isOnButton && html`<b>${advice}</b>`}${edit && editButton(edit, isOnButton ? advice.replace(/\.$/, '') : 'Apply this advice')}
     ${witness && html`<p class="note">For example: ${describeWitness(witness)}</p>`}
   </li>`;
 }
 
 /** Returns a link that selects a line of the policy. */
-export function lineLink(line: number, name: string): Html {
-  return html`<a href="#text" data-line="${line}">${name === 'Line' ? `Line ${line}` : name}</a>`;
+export function lineLink(line: number, name = `Line ${line}`): Html {
+  return html`<a href="#text" data-line="${line}">${name}</a>`;
 }
 
 /** Returns a button that changes the policy. `html` would escape the line breaks of the new text. */
@@ -84,9 +102,9 @@ export function editButton({ start, end, text }: Edit, title: string): Html {
   </button>`;
 }
 
+/** Capitalizes a plain first word. Names such as kube-apiserver and omitStages keep their spelling. */
 export function sentence(text: string): string {
-  const isName = text.startsWith('kube-');
-  return ended(isName ? text : `${text.charAt(0).toUpperCase()}${text.slice(1)}`);
+  return ended(text.replace(/^[a-z](?=[a-z]*(?![\w-]))/, (letter) => letter.toUpperCase()));
 }
 
 function ended(text: string): string {

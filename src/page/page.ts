@@ -1,25 +1,22 @@
-import docsExample from '../../examples/policies/kubernetes-docs-example.yaml';
-import gkeExample from '../../examples/policies/gke-configure-helper.yaml';
+import { edited } from '../analysis/edit/edit-text.ts';
+import { connectAddress } from './address.ts';
+import type { Asked } from './decision.ts';
 import { Editor } from './editor.ts';
 import { element, onFiles, show } from './elements.ts';
 import { LogBox } from './log-box.ts';
-import secretsMissed from './secrets-missed.yaml';
 import { TaskWorker } from './task-worker.ts';
-import { edited } from '../analysis/edit/edit-text.ts';
-import typos from './typos.yaml';
 
-const EXAMPLES: Readonly<Record<string, string>> = {
-  'Who read the secret?': secretsMissed,
-  'Three typos': typos,
-  'Kubernetes docs': docsExample,
-  GKE: gkeExample,
-};
+/** The texts of the examples by their names. The build fills them in. */
+declare const __EXAMPLES__: Readonly<Record<string, string>>;
+const EXAMPLES = __EXAMPLES__;
 
 /** Enough to tell a log from a policy. */
 const HEAD_BYTES = 64 * 1024;
 const MAX_POLICY_BYTES = 1024 * 1024;
 /** Only audit events and packed files have these. */
 const EVENT = /auditID|\0/;
+/** The field of an event as JSON writes it, also inside the string of a wrapping. */
+const EVENT_IDS = /auditID\\*"\s*:/g;
 const HEAD = /^[ \t{]*["']?(?:apiVersion|kind)["']? *:/m;
 
 export function startPage(): void {
@@ -27,7 +24,10 @@ export function startPage(): void {
   const example = element('example', HTMLSelectElement);
   const copy = element('copy', HTMLButtonElement);
   const compared = element('compared', HTMLElement);
-  const asked = ['request', 'user', 'groups'].map((id) => element(id, HTMLInputElement));
+  const request = element('request', HTMLInputElement);
+  const user = element('user', HTMLInputElement);
+  const groups = element('groups', HTMLInputElement);
+  const asked = (): Asked => ({ request: request.value, user: user.value, groups: groups.value });
   const busy = new Set<string>();
   /** The text to compare with. */
   let before = '';
@@ -40,8 +40,8 @@ export function startPage(): void {
   };
   const checker = new TaskWorker(
     'check',
-    ({ findings, notes, decision, deciding, minimum }) => {
-      show({ findings, decision, minimum });
+    ({ parts, notes, deciding }) => {
+      show(parts);
       editor.mark(notes, deciding);
     },
     onBusy,
@@ -50,13 +50,8 @@ export function startPage(): void {
   const logBox = new LogBox(onBusy, () => check());
 
   const check = (): void => {
-    const [request = '', user = '', groups = ''] = asked.map(({ value }) => value);
-    checker.ask({
-      text: editor.text,
-      asked: { request, user, groups },
-      minimum: minimumText,
-      hasLog: logBox.hasLog,
-    });
+    remember();
+    checker.ask({ text: editor.text, asked: asked(), minimum: minimumText, hasLog: logBox.hasLog });
   };
   const compare = (): void => {
     const after = editor.text;
@@ -65,8 +60,8 @@ export function startPage(): void {
   };
   const editor = new Editor(() => {
     copy.textContent = 'Copy';
-    // So that the same example can be chosen again.
-    if (editor.text !== EXAMPLES[example.value]) example.value = '';
+    // An edited example is no longer selected, so that it can be chosen again.
+    example.value = Object.keys(EXAMPLES).find((name) => EXAMPLES[name] === editor.text) ?? '';
     check();
     compare();
   });
@@ -79,6 +74,26 @@ export function startPage(): void {
     before = text;
     compared.textContent = name;
     editor.replaceAll(text);
+  };
+  const start = (text: string, name: string): void => {
+    before = text;
+    compared.textContent = name;
+    editor.reset(text);
+  };
+  const remember = connectAddress({
+    read: () => ({ text: editor.text, ...asked() }),
+    restore: (state, name) => {
+      [request.value, user.value, groups.value] = [state.request, state.user, state.groups];
+      start(state.text, name);
+    },
+    showExample: () => start(Object.values(EXAMPLES)[0] ?? '', 'the first example'),
+  });
+  /** Moves one audit event into the question, and several into the box for logs. */
+  const takeEvents = (text: string, events: number): void => {
+    if (events > 1) return logBox.open([new File([text], 'the pasted log')]);
+    request.value = text.trim().replaceAll('\n', ' ');
+    request.focus();
+    check();
   };
   /** Takes the policies out of the files, and reads the others as a log. */
   const open = async (files: readonly File[], takePolicy = load): Promise<void> => {
@@ -94,9 +109,8 @@ export function startPage(): void {
   };
 
   example.prepend(...Object.keys(EXAMPLES).map((name) => new Option(name)));
-  example.selectedIndex = 0;
   example.onchange = () => load(EXAMPLES[example.value] ?? '', `the example “${example.value}”`);
-  for (const input of asked) input.oninput = check;
+  for (const input of [request, user, groups]) input.oninput = check;
   onFiles('open', open);
   onFiles('open-minimum', async ([file]) => {
     minimumText = file && (await textOf(file));
@@ -114,10 +128,15 @@ export function startPage(): void {
   // A whole policy in the middle of an example would be no policy.
   document.addEventListener('paste', (event) => {
     const text = event.clipboardData?.getData('text/plain').replace(/\r\n?/g, '\n') ?? '';
+    const events = text.match(EVENT_IDS)?.length ?? 0;
+    if (events > 0 && !(event.target instanceof HTMLInputElement)) {
+      event.preventDefault();
+      return takeEvents(text, events);
+    }
     const isPart =
       event.target instanceof HTMLInputElement ||
       (event.target instanceof HTMLTextAreaElement && !editor.isSelected && editor.text !== before);
-    if (isPart || !HEAD.test(text) || EVENT.test(text)) return;
+    if (isPart || !HEAD.test(text)) return;
     event.preventDefault();
     load(text, 'the pasted policy');
   });
@@ -128,7 +147,6 @@ export function startPage(): void {
     event.preventDefault();
     void open(files);
   });
-  example.onchange(new Event('change'));
 }
 
 /** Lets links select a line of the policy, and buttons change it. Both are in the HTML of the answers. */

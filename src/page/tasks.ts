@@ -1,14 +1,13 @@
-import { type Asked, decide, type Decided } from './decision.ts';
+import { type Asked, decide, questionsOf } from './decision.ts';
 import { editsOf, type Versions } from './edits.ts';
 import { findingsOf, type Note } from './findings.ts';
 import { answerLog } from './log.ts';
 import { linesOfRule, readPolicy } from './read-policy.ts';
 
-export interface Checked extends Decided {
-  findings: string;
+export interface Checked {
+  /** Finished HTML, by the ids of its elements. */
+  parts: Record<string, string>;
   notes: Note[];
-  /** Says whether the minimum counts. */
-  minimum: string;
   /** The lines of the rule that decides. */
   deciding?: [first: number, last: number];
 }
@@ -25,9 +24,14 @@ export const TASKS = {
     tell: (answer: Checked) => void,
   ): void => {
     const content = readPolicy(text);
-    const decided = decide(content, asked);
-    const deciding = linesOfRule(content, text, decided.rule);
-    tell({ ...findingsOf(text, content, minimum, hasLog), ...decided, ...(deciding && { deciding }) });
+    const { rule, ...decided } = decide(content, asked);
+    const { notes, ...found } = findingsOf(text, content, minimum, hasLog);
+    const deciding = linesOfRule(content, text, rule);
+    tell({
+      parts: { ...found, ...decided, questions: questionsOf(content) },
+      notes,
+      ...(deciding && { deciding }),
+    });
   },
   compare: (versions: Versions, tell: (changes: string) => void): void => tell(editsOf(versions)),
   log: answerLog,

@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { jest } from '@jest/globals';
+import axe from 'axe-core';
 import { startServer } from '../support/http-server.ts';
 import { answered, browser, html, open, TYPO, write } from './built-page.ts';
 import { brokenWords, lowContrasts, overflowing, structuralFaults } from './probes.ts';
@@ -22,7 +24,7 @@ test('a misspelled field: one click corrects the field, and the deciding rule is
   const { page, complaints, requests } = await open();
   await write(page, TYPO);
   expect(await page.locator('#findings').innerText()).toContain('1 error');
-  expect(await page.locator('#lines .error').innerText()).toBe('← write users');
+  expect(await page.locator('#lines .error').innerText()).toBe('← error: write users');
 
   await page.click('text=Write users');
   await answered(page);
@@ -231,4 +233,111 @@ test('long names stay in their columns, and paper shows the whole policy', async
 test('the page has no structural accessibility faults', async () => {
   const { page } = await open();
   expect(await page.evaluate(structuralFaults)).toEqual([]);
+});
+
+test.each(['light', 'dark'] as const)('%s: axe-core finds nothing', async (colorScheme) => {
+  const { page } = await open({ colorScheme });
+  await page.evaluate(axe.source);
+  const violations = () =>
+    page.evaluate(async () => {
+      const results = await (window as unknown as { axe: typeof axe }).axe.run({
+        resultTypes: ['violations'],
+      });
+      return results.violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
+    });
+  await page.selectOption('#example', 'Three typos');
+  await page.fill('#request', 'kubectl exec web -- sh');
+  await answered(page);
+  expect(await violations()).toEqual([]);
+  await page.selectOption('#example', { index: 0 });
+  await write(page, (await page.inputValue('#text')).replace('get, list, watch', 'delete'));
+  await page.click('#try-log');
+  await answered(page);
+  expect(await violations()).toEqual([]);
+});
+
+test('at the start: three answers with their rules, a short announcement, and the menu at the first Tab', async () => {
+  const { page } = await open();
+  expect(await page.locator('#questions li').allInnerTexts()).toEqual([
+    'who read a secret: no, because rule 1 drops it',
+    expect.stringMatching(/^who opened a shell: only in part, because rule 1 drops .*pods\/exec/),
+    'who changed permissions: yes, by rule 3',
+  ]);
+  expect(await page.textContent('#count[role=status]')).toMatch(/^\d+ warnings? and \d+ hints?$/);
+  expect(await page.locator('#findings[aria-live], #decision[aria-live]').count()).toBe(0);
+  expect(await page.locator('#findings li').first().innerText()).toMatch(/^Warning Line/);
+  await page.keyboard.press('Tab');
+  expect(await page.evaluate(() => document.activeElement?.id)).toBe('example');
+
+  await page.click('#questions >> text=rule 3');
+  const selected = await page
+    .locator('#text')
+    .evaluate((box: HTMLTextAreaElement) => box.value.slice(box.selectionStart));
+  expect(selected).toBe('  - level: Metadata\n');
+});
+
+test('bare names of resources and long advice get buttons that write what they say', async () => {
+  const { page } = await open();
+  const text = TYPO.replace('user: [jane]', 'resources: ["secrets"]');
+  await write(page, text);
+  await page.click('#findings button');
+  await answered(page);
+  expect(await page.inputValue('#text')).toMatch(/group: "",\s+resources: \["?secrets"?\]/);
+  expect(await page.textContent('#count')).not.toContain('error');
+
+  await write(
+    page,
+    TYPO.replace(/ +- level: None\n.*\n/, '').replace('Metadata', 'Metadata\n    verbs: [create]'),
+  );
+  const advice = await page.locator('#findings li:has-text("Apply this advice") b').first().innerText();
+  await page.click('text=Apply this advice');
+  await answered(page);
+  expect(await page.innerText('#findings')).not.toContain(advice);
+  expect(await page.textContent('#count')).not.toContain('error');
+});
+
+test('kubectl exec: each answer names its kubectl and begins with the deciding rule, and the footer has the command', async () => {
+  const { page } = await open();
+  await page.fill('#request', 'kubectl exec web -- sh');
+  await page.fill('#user', "o'brien");
+  await answered(page);
+  expect(await page.locator('#decision h3').allInnerTexts()).toEqual([
+    'kubectl 1.31 and newer, over WebSockets',
+    'older kubectl',
+  ]);
+  expect(await page.locator('#decision tbody').last().locator('a').allInnerTexts()).toEqual([
+    'rule 3',
+    'rule 1',
+    'rule 2',
+  ]);
+  expect(await page.innerText('footer')).toMatch(/^Made by audit-policy-operator \d+\.\d+\.\d+/);
+  expect(await page.innerText('footer code')).toBe(
+    String.raw`kubectl audit-policy explain -f policy.yaml --user 'o'\''brien' -- kubectl exec web -- sh`,
+  );
+});
+
+test('an audit event that is pasted as a policy moves to the question, and several move to the log', async () => {
+  const { page } = await open({ permissions: ['clipboard-read', 'clipboard-write'] });
+  const example = await page.inputValue('#text');
+  const [first = '', second = ''] = readFileSync('examples/audit.jsonl', 'utf8').split('\n');
+  for (const text of [first, `${first}\n${second}\n`]) {
+    await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
+    await page.click('#text');
+    await page.keyboard.press('Control+v');
+    await answered(page);
+  }
+  expect(await page.inputValue('#text')).toBe(example);
+  expect(await page.inputValue('#request')).toBe(first);
+  expect(await page.innerText('#report')).toContain('2 events');
+});
+
+test("a platform's minimum adds its findings, and one click meets a demand", async () => {
+  const { page } = await open();
+  await page.setInputFiles('#open-minimum', 'examples/minimum.yaml');
+  await page.waitForSelector('#minimum >> text=The findings include it');
+  const demands = page.locator('#findings li', { hasText: 'The minimum demands' });
+  const before = await demands.count();
+  await demands.locator('button').first().click();
+  await answered(page);
+  expect(await demands.count()).toBeLessThan(before);
 });

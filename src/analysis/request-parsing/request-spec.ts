@@ -111,7 +111,9 @@ function resourceTarget(spec: RequestSpec): DescribedTarget {
       ...(isNameless && (spec.name ?? '') !== ''
         ? [`the name "${spec.name ?? ''}" is ignored, because audit rules see no name in a ${verb}`]
         : []),
-      ...unknownNote(found.isKnown, resource, found.group, apiGroup !== undefined).map((note) => noteText(note)),
+      ...unknownNote(found.isKnown, resource, found.group, apiGroup !== undefined).map((note) =>
+        noteText(note),
+      ),
       ...(namespace !== '' && attributes.namespace !== namespace
         ? [`the namespace "${namespace}" is ignored, because ${found.resource} have none`]
         : []),
@@ -131,7 +133,12 @@ function verbNote(verb: string, resource: string): string[] {
 }
 
 /** Explains how an unknown resource is interpreted. */
-export function unknownNote(isKnown: boolean, word: string, group: string, isGroupGiven: boolean): RequestNote[] {
+export function unknownNote(
+  isKnown: boolean,
+  word: string,
+  group: string,
+  isGroupGiven: boolean,
+): RequestNote[] {
   if (isKnown) return [];
   const where = group === '' ? 'the core group' : `the group "${group}"`;
   const message = `"${word}" is not a built-in resource. It is used as written, in ${where}`;

@@ -2,7 +2,8 @@ import { readObjects } from '../../analysis/embedded/objects.ts';
 import { requestOfEvent } from '../../analysis/request-parsing/audit-event.ts';
 import { filesOf, kubectlRequests } from '../../analysis/request-parsing/kubectl.ts';
 import type { ManifestObject } from '../../analysis/request-parsing/kubectl-steps.ts';
-import { noteText,
+import {
+  noteText,
   toRequest,
   UnclearRequest,
   userOf,

@@ -30,3 +30,25 @@ test('the findings include a minimum, and an invalid one is named', () => {
   );
   expect(withMinimum('- level: Loud\n').minimum).toContain('no valid minimum');
 });
+
+test.each([
+  ['user: [a]', ['write users', 'give the rule its condition back: rename user to users'], true],
+  [
+    'users: [a]\n  users: [b]',
+    ['keep one of the two fields, and move the entries of the other into it'],
+    false,
+  ],
+])('the advice for %j says what to do', (field, advice, hasButton) => {
+  const text = `${HEAD}- level: None\n  ${field}\n- level: Metadata\n`;
+  const { notes } = findingsOf(text, readPolicy(text));
+  expect(notes.map((note) => [note.advice, note.edit !== undefined])).toEqual(
+    advice.map((one) => [one, hasButton]),
+  );
+});
+
+test('advice that would break the minimum gets no button', () => {
+  const text = `${HEAD}- level: Metadata\n`;
+  const dropsNoise = (minimum?: string) =>
+    findingsOf(text, readPolicy(text), minimum).notes.some(({ edit }) => edit?.text.includes('level: None'));
+  expect([dropsNoise(), dropsNoise(`${HEAD}# Everything.\n- level: Metadata\n`)]).toEqual([true, false]);
+});

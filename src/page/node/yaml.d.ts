@@ -1,5 +1,0 @@
-/** `build.mjs` bundles the text of the file. */
-declare module '*.yaml' {
-  const text: string;
-  export default text;
-}
