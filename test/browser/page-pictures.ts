@@ -8,7 +8,7 @@ const html = readFileSync(join(root, 'dist/page.html'), 'utf8');
 const browser = await ReportBrowser.start();
 try {
   for (const colorScheme of ['light', 'dark'] as const) {
-    const { page } = await browser.open(html, { colorScheme, viewport: { width: 1280, height: 860 } });
+    const { page } = await browser.open(html, { colorScheme, viewport: { width: 1280, height: 960 } });
     const text = await page.inputValue('#text');
     // Edits the policy, so that the box about edits shows a difference.
     await page.fill('#text', text.replace('watch]', 'watch, create]'));

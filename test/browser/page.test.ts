@@ -328,7 +328,7 @@ test('an audit event that is pasted as a policy moves to the question, and sever
   }
   expect(await page.inputValue('#text')).toBe(example);
   expect(await page.inputValue('#request')).toBe(first);
-  expect(await page.innerText('#report')).toContain('2 events');
+  expect(await page.innerText('#report')).toContain('alice@example.com get /version');
 });
 
 test("a platform's minimum adds its findings, and one click meets a demand", async () => {
