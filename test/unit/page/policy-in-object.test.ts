@@ -28,7 +28,8 @@ test('a policy in a ConfigMap: the advice is at its line, and a click changes on
   expect(notesOf(configMap(TYPO))).toContainEqual(
     expect.objectContaining({ line: 10, severity: 'error', advice: 'write users' }),
   );
-  expect(clicked(configMap(TYPO))).toEqual([configMap(POLICY)]);
+  // The error and the warning about the lost condition offer the same correction.
+  expect(clicked(configMap(TYPO))).toEqual([configMap(POLICY), configMap(POLICY)]);
 });
 
 test.each([
@@ -58,7 +59,8 @@ test.each([
 
 test('a click corrects rules without a head', () => {
   const text = 'kind: X\ncustom_rules:\n- level: None\n  user: [jane]\n';
-  expect(clicked(text)).toEqual([text.replace('user', 'users')]);
+  const corrected = text.replace('user', 'users');
+  expect(clicked(text)).toEqual([corrected, corrected]);
 });
 
 test('a stage to leave out is offered for a policy in a block, and not for a text in quotation marks', () => {
