@@ -90,7 +90,10 @@ export function startPage(): void {
   });
   /** Moves one audit event into the question, and several into the box for logs. */
   const takeEvents = (text: string, events: number): void => {
-    if (events > 1) return logBox.open([new File([text], 'the pasted log')]);
+    if (events > 1) {
+      logBox.open([new File([text], 'the pasted log')]);
+      return;
+    }
     request.value = text.trim().replaceAll('\n', ' ');
     request.focus();
     check();
@@ -131,7 +134,8 @@ export function startPage(): void {
     const events = text.match(EVENT_IDS)?.length ?? 0;
     if (events > 0 && !(event.target instanceof HTMLInputElement)) {
       event.preventDefault();
-      return takeEvents(text, events);
+      takeEvents(text, events);
+      return;
     }
     const isPart =
       event.target instanceof HTMLInputElement ||

@@ -30,6 +30,6 @@ export const rule: LintRule = {
   check: (context) =>
     fromProblems(({ code }) => code in HINTS)(context).map((find) => ({
       ...find,
-      hint: find.hint || (find.problem && HINTS[find.problem.code]) || '',
+      hint: find.hint || ((find.problem && HINTS[find.problem.code]) ?? ''),
     })),
 };
