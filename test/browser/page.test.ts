@@ -251,6 +251,8 @@ test.each(['light', 'dark'] as const)('%s: axe-core finds nothing', async (color
   expect(await violations()).toEqual([]);
   await page.selectOption('#example', { index: 0 });
   await write(page, (await page.inputValue('#text')).replace('get, list, watch', 'delete'));
+  await page.click('#try-log');
+  await answered(page);
   expect(await violations()).toEqual([]);
 });
 
