@@ -60,7 +60,7 @@ export function bars(writers: readonly Writer[]): Html {
   const max = Math.max(...results.map(totalBytes));
   return html`${table('What each policy writes', shown, [
       { title: 'Policy', cell: ({ name }) => name },
-      { title: '', cell: ({ result }) => bar(result, max, isPolicyLowerBound(result)) },
+      { title: 'Size', cell: ({ result }) => bar(result, max, isPolicyLowerBound(result)) },
       { title: 'Writes', isNumber: true, cell: ({ result }) => amountText(result) },
       results.some(({ costPerDay }) => costPerDay !== undefined) && {
         title: 'Price a day',
