@@ -19,6 +19,7 @@ const OTTL: Language = {
 
 /** The functions fail for a missing field, and a statement whose condition fails is skipped. */
 const READ = `
+set(log.body, String(log.body)) where IsMap(log.body)
 set(log.cache, {"apiGroup": "", "namespace": "", "subresource": "", "name": "", "groups": [], "omitStages": []})
 set(log.cache["event"], ParseJSON(log.body))
 set(log.cache["level"], "no event") where log.cache["event"]["auditID"] == nil
@@ -41,8 +42,11 @@ delete_key(log.cache["event"], "requestObject") where log.cache["cut"] == true a
 delete_matching_keys(log.cache["event"]["annotations"], "^patch[.]webhook[.]admission[.]k8s[.]io/") where log.cache["cut"] == true and log.cache["level"] == "Metadata" and log.cache["event"]["annotations"] != nil
 delete_key(log.cache["event"], "annotations") where log.cache["cut"] == true and log.cache["event"]["annotations"] != nil and Len(log.cache["event"]["annotations"]) == 0`;
 
+/** A `json_parser` in the receiver has copied the fields into attributes. */
 const WRITE = `
-set(log.body, String(log.cache["event"])) where log.cache["cut"] == true`;
+set(log.body, String(log.cache["event"])) where log.cache["cut"] == true
+delete_matching_keys(log.attributes, "^(requestObject|responseObject|annotations)$") where log.cache["cut"] == true and log.attributes["auditID"] != nil
+merge_maps(log.attributes, log.cache["event"], "upsert") where log.cache["cut"] == true and log.attributes["auditID"] != nil`;
 
 /** A patch is recorded as it was sent. */
 const OMIT_MANAGED_FIELDS = [
@@ -58,9 +62,11 @@ export function otelText(policy: AuditPolicy): string {
   const tests = testsOf(policy);
   const isWithout = omitsManagedFields(tests);
   const statements = [READ, ...tests.map(statementOf), CUT, ...(isWithout ? OMIT_MANAGED_FIELDS : []), WRITE];
-  return `# An audit policy as processors for the OpenTelemetry Collector, version 0.146 or later.
-# The body of a record must be the text of one event. Other records pass unchanged.
+  return `# An audit policy as processors for the OpenTelemetry Collector 0.146 or later: otelcol-k8s or otelcol-contrib.
+# Parse events after the filter: a copy that is made before it can keep what the filter removes.
+# The body of a record must be one event. A parsed one becomes text again. Other records pass unchanged.
 # An event that is shortened gets sorted fields, and its numbers above 2^53 are rounded.
+# From version 0.167 on, ParseJSON(log.body, parse_ints=true) keeps them.
 ${isWithout ? '# omitManagedFields cannot be expressed for lists: their items keep managed fields.\n' : ''}\
 processors:
   transform/audit-policy:

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Collector } from '../../src/collectors/collector-text.ts';
+import { findLua, luaQuestion } from './fluent-bit/lua.ts';
 import { go } from '../control-plane/go.ts';
 import { cacheRoot } from '../control-plane/paths.ts';
 
@@ -10,7 +11,11 @@ import { cacheRoot } from '../control-plane/paths.ts';
 export interface Question {
   text: string;
   lines: readonly string[];
+  form: Form;
 }
+
+/** How a receiver hands over an event: as text, as a map, or as text with its fields copied into attributes. */
+export type Form = 'text' | 'parsed' | 'attributes';
 
 /** Compiles the collector with `otel/main.go`, and returns its path. Go compiles only what has changed. */
 export async function buildOtel(): Promise<string> {
@@ -35,12 +40,15 @@ export async function* askCollector(
   collector: Collector,
   questions: Iterable<Question>,
 ): AsyncGenerator<(string | null)[]> {
-  const program = await { otel: buildOtel, vector: buildVector }[collector]();
-  const child = spawn(program, ['ask'], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const isLua = collector === 'fluent-bit';
+  const program = await { otel: buildOtel, vector: buildVector, 'fluent-bit': findLua }[collector]();
+  const child = spawn(program, [isLua ? join(import.meta.dirname, 'fluent-bit', 'ask.lua') : 'ask'], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   const closed = once(child, 'close');
   const answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   for (const question of questions) {
-    child.stdin.write(`${JSON.stringify(question)}\n`);
+    child.stdin.write(`${isLua ? luaQuestion(question) : JSON.stringify(question)}\n`);
     const answer = await answers.next();
     if (answer.done) throw new Error(`the collector failed for\n${question.text}`);
     yield JSON.parse(answer.value) as (string | null)[];

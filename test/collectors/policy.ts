@@ -26,7 +26,11 @@ export const ODD_NAMES = [
  * collector agrees.
  */
 export function provedFile(collector: Collector): string {
-  return join(import.meta.dirname, 'proved', { otel: 'otel.yaml', vector: 'vector.vrl' }[collector]);
+  return join(
+    import.meta.dirname,
+    'proved',
+    { otel: 'otel.yaml', vector: 'vector.vrl', 'fluent-bit': 'fluent-bit.lua' }[collector],
+  );
 }
 
 /** A policy with every kind of condition. */

@@ -55,8 +55,7 @@ test('a webhook set up as in docs/shipping.md receives the events that explain p
   // Falco reads both from this file.
   const pem = await readFile(join(folder, 'falco.pem'), 'utf8');
   const receiver = await startEventReceiver({ key: pem, cert: pem });
-  const [example = ''] =
-    /^apiVersion: v1\nkind: Config\n.*?(?=^```)/ms.exec(await readFile('docs/shipping.md', 'utf8')) ?? [];
+  const example = await readFile('examples/collectors/falco-kubeconfig.yaml', 'utf8');
   const kubeconfig = example
     .replace('https://falco.example:30007', receiver.url.origin)
     .replace(/^( +)server:.*$/m, '$&\n$1tls-server-name: falco.example')

@@ -45,7 +45,7 @@ function parseSeed(value: string): number {
   return seed;
 }
 
-const list = CHECKS.map(({ name, minutes, what }) => `  ${name.padEnd(16)}${minutes.padEnd(10)}${what}`);
+const list = CHECKS.map(({ name, minutes, what }) => `  ${name.padEnd(20)}${minutes.padEnd(10)}${what}`);
 const program = new Command('npm run test:long --')
   .description(
     'Runs the long checks one after the other; ends with the counts, exit status 1 on any failure.',

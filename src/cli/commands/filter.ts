@@ -29,6 +29,7 @@ Examples:
   $ kubectl logs -f -n kube-system kube-apiserver-cp-0 |
       ${name} filter -f policy.yaml
   $ ${name} filter -f policy.yaml --for otel
+  $ ${name} filter -f policy.yaml --for fluent-bit > filter.lua
 
 Reads the same logs as simulate, or standard input. Events that need no change
 keep their bytes. An event that is among the last two million is not repeated.

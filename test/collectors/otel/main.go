@@ -1,7 +1,8 @@
 // A small OpenTelemetry Collector: `otel --config FILE` runs it.
 //
 // With the argument `ask`, it only runs processors on log lines. It reads JSON lines `{"text": CONFIGURATION, "lines":
-// [LINE, ...]}`, and answers each with the list of the lines that the processors leave, with null for each dropped one.
+// [LINE, ...], "form": FORM}`, and answers each with the list of the lines that the processors leave, with null for each dropped
+// one. The form "parsed" gives them events as maps, and "attributes" copies the fields into attributes and answers with those.
 package main
 
 import (
@@ -13,6 +14,7 @@ import (
 	"os"
 
 	"github.com/open-telemetry/opentelemetry-collector-contrib/exporter/fileexporter"
+	"github.com/open-telemetry/opentelemetry-collector-contrib/extension/healthcheckextension"
 	"github.com/open-telemetry/opentelemetry-collector-contrib/extension/storage/filestorage"
 	"github.com/open-telemetry/opentelemetry-collector-contrib/processor/filterprocessor"
 	"github.com/open-telemetry/opentelemetry-collector-contrib/processor/transformprocessor"
@@ -20,11 +22,13 @@ import (
 	"go.opentelemetry.io/collector/component"
 	"go.opentelemetry.io/collector/component/componenttest"
 	"go.opentelemetry.io/collector/confmap"
+	"go.opentelemetry.io/collector/confmap/provider/envprovider"
 	"go.opentelemetry.io/collector/confmap/provider/fileprovider"
 	"go.opentelemetry.io/collector/confmap/provider/yamlprovider"
 	"go.opentelemetry.io/collector/consumer"
 	"go.opentelemetry.io/collector/consumer/consumertest"
 	"go.opentelemetry.io/collector/exporter"
+	"go.opentelemetry.io/collector/exporter/otlphttpexporter"
 	"go.opentelemetry.io/collector/extension"
 	"go.opentelemetry.io/collector/otelcol"
 	"go.opentelemetry.io/collector/pdata/pcommon"
@@ -46,8 +50,8 @@ func factories() (otelcol.Factories, error) {
 	return otelcol.Factories{
 		Receivers:  must(otelcol.MakeFactoryMap[receiver.Factory](filelogreceiver.NewFactory())),
 		Processors: must(otelcol.MakeFactoryMap[processor.Factory](transformprocessor.NewFactory(), filterprocessor.NewFactory())),
-		Exporters:  must(otelcol.MakeFactoryMap[exporter.Factory](fileexporter.NewFactory())),
-		Extensions: must(otelcol.MakeFactoryMap[extension.Factory](filestorage.NewFactory())),
+		Exporters:  must(otelcol.MakeFactoryMap[exporter.Factory](fileexporter.NewFactory(), otlphttpexporter.NewFactory())),
+		Extensions: must(otelcol.MakeFactoryMap[extension.Factory](filestorage.NewFactory(), healthcheckextension.NewFactory())),
 		// Without logs and metrics of its own, so it opens no port.
 		Telemetry: telemetry.NewFactory(func() component.Config { return &struct{}{} }),
 	}, nil
@@ -62,7 +66,7 @@ func main() {
 		BuildInfo: component.BuildInfo{Command: "otel"},
 		Factories: factories,
 		ConfigProviderSettings: otelcol.ConfigProviderSettings{ResolverSettings: confmap.ResolverSettings{
-			ProviderFactories: []confmap.ProviderFactory{fileprovider.NewFactory(), yamlprovider.NewFactory()},
+			ProviderFactories: []confmap.ProviderFactory{envprovider.NewFactory(), fileprovider.NewFactory(), yamlprovider.NewFactory()},
 			DefaultScheme:     "file",
 		}},
 	})
@@ -82,15 +86,16 @@ func ask(in io.Reader, out io.Writer) {
 		var question struct {
 			Text  string
 			Lines []string
+			Form  string
 		}
 		must(0, err)
 		must(0, json.Unmarshal(line, &question))
-		must(0, answers.Encode(run(question.Text, question.Lines)))
+		must(0, answers.Encode(run(question.Text, question.Lines, question.Form)))
 	}
 }
 
 // run returns what the processors of a configuration leave of each line.
-func run(text string, lines []string) []*string {
+func run(text string, lines []string, form string) []*string {
 	ctx := context.Background()
 	resolver := must(confmap.NewResolver(confmap.ResolverSettings{
 		URIs:              []string{"yaml:" + text},
@@ -106,6 +111,12 @@ func run(text string, lines []string) []*string {
 	for i, line := range lines {
 		record := records.AppendEmpty()
 		record.Body().SetStr(line)
+		var fields map[string]any
+		if json.Unmarshal([]byte(line), &fields) == nil && form == "parsed" {
+			must(0, record.Body().FromRaw(fields))
+		} else if fields != nil && form == "attributes" {
+			must(0, record.Attributes().FromRaw(fields))
+		}
 		record.SetTimestamp(1 + pcommon.Timestamp(i))
 	}
 	must(0, transform.ConsumeLogs(ctx, logs))
@@ -113,7 +124,10 @@ func run(text string, lines []string) []*string {
 	for _, logs := range left.AllLogs() {
 		records := logs.ResourceLogs().At(0).ScopeLogs().At(0).LogRecords()
 		for _, record := range records.All() {
-			body := record.Body().Str()
+			body := record.Body().AsString()
+			if record.Attributes().Len() > 0 {
+				body = string(must(json.Marshal(record.Attributes().AsRaw())))
+			}
 			answers[record.Timestamp()-1] = &body
 		}
 	}

@@ -10,7 +10,7 @@ import { compilePolicy, type RequestAttributes } from '../../../src/policy/evalu
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { policyFromJson } from '../../../tools/vectors/policy.ts';
 import { readLines } from '../../../tools/vectors/read.ts';
-import { askCollector } from '../../collectors/ask.ts';
+import { askCollector, type Form } from '../../collectors/ask.ts';
 import { eventsOf, recordedLine, type RequestEvent } from '../../collectors/events.ts';
 import { EVERY_CONDITION, ODD_NAMES, provedFile } from '../../collectors/policy.ts';
 import { dig } from '../../support/json.ts';
@@ -36,9 +36,23 @@ const OTHER_LINES = [
  */
 export async function compareFilter(collector: Collector, share: number): Promise<number> {
   const cases = await casesOf(share);
+  let different = 0;
+  for (const form of FORMS[collector]) different += await compareForm(collector, cases, form);
+  if (different === 0) await writeFile(provedFile(collector), collectorText(EVERY_CONDITION, collector));
+  return different;
+}
+
+const FORMS: Readonly<Record<Collector, readonly Form[]>> = {
+  otel: ['text', 'parsed', 'attributes'],
+  vector: ['text'],
+  'fluent-bit': ['text', 'parsed'],
+};
+
+async function compareForm(collector: Collector, cases: readonly Case[], form: Form): Promise<number> {
   const questions = cases.map(({ policy, events }) => ({
     text: collectorText(policy, collector),
     lines: [...events.map(({ line }) => line), ...OTHER_LINES],
+    form,
   }));
   const [started, counts] = [performance.now(), { events: 0, kept: 0, different: 0 }];
   let next = 0;
@@ -46,13 +60,13 @@ export async function compareFilter(collector: Collector, share: number): Promis
     const { policy, events } = cases[next++]!;
     const decide = compilePolicy(policy);
     const expected = events.map(({ request, line }) =>
-      recordedLine(line, decide(request), collector === 'vector'),
+      recordedLine(line, decide(request), collector !== 'otel'),
     );
     for (const [i, line] of [...expected, ...OTHER_LINES].entries()) {
       const [answer = null, original] = [answers[i], events[i]?.line ?? line];
       counts.events++;
       if (answer !== null) counts.kept++;
-      if (isSame(answer, line, original)) continue;
+      if (isSame(answer, line, form === 'text' ? original : null)) continue;
       if (counts.different++ < 10)
         console.log(
           `DIFFERENT ${JSON.stringify(policy)}\n  event    ${original}\n  expected ${line}\n  actual   ${answer}`,
@@ -61,10 +75,8 @@ export async function compareFilter(collector: Collector, share: number): Promis
   }
   const seconds = ((performance.now() - started) / 1000).toFixed(0);
   console.log(
-    `${collector}: ${cases.length} policies, ${counts.events} events, ${counts.kept} kept, ${counts.different} different, ${seconds} s`,
+    `${collector}, ${form}: ${cases.length} policies, ${counts.events} events, ${counts.kept} kept, ${counts.different} different, ${seconds} s`,
   );
-  if (counts.different === 0)
-    await writeFile(provedFile(collector), collectorText(EVERY_CONDITION, collector));
   return counts.different;
 }
 

@@ -1,0 +1,77 @@
+/**
+ * Reads and writes JSON in Lua, since Fluent Bit has no library for it. `encode` copies every value that has not changed, so the
+ * order of fields and large numbers stay.
+ */
+export const LUA_JSON = String.raw`local ESCAPES = { b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
+
+local function utf8_of(code)
+  if code < 0x80 then return string.char(code) end
+  local bytes, room = "", 0x40
+  while code >= room do
+    bytes, code, room = string.char(0x80 + code % 0x40) .. bytes, math.floor(code / 0x40), room / 2
+  end
+  return string.char(0x100 - 2 * room + code) .. bytes
+end
+
+local function unescape(text)
+  local parts, at = {}, 1
+  while true do
+    local slash = text:find("\\", at, true)
+    if not slash then return table.concat(parts) .. text:sub(at) end
+    local letter = text:sub(slash + 1, slash + 1)
+    parts[#parts + 1], at = text:sub(at, slash - 1), slash + 2
+    if letter == "u" then
+      local code, low = tonumber(text:sub(at, at + 3), 16), text:match("^\\u([dD][c-fC-F]%x%x)", at + 4)
+      if low and code >= 0xD800 and code < 0xDC00 then
+        code, at = 0x10000 + (code - 0xD800) * 0x400 + tonumber(low, 16) - 0xDC00, at + 6
+      end
+      parts[#parts + 1], at = utf8_of(code), at + 4
+    else
+      parts[#parts + 1] = ESCAPES[letter] or letter
+    end
+  end
+end
+
+-- Returns the value that begins at a position, and the position after it. Numbers, booleans and null are all true.
+-- layouts receives the members of each object and list.
+local function decode(text, at, layouts)
+  local first = text:sub(at, at)
+  if first == '"' then
+    local last = text:find('["\\]', at + 1)
+    while text:sub(last, last) == "\\" do last = text:find('["\\]', last + 2) end
+    return unescape(text:sub(at + 1, last - 1)), last + 1
+  end
+  local close = first == "{" and "}" or first == "[" and "]"
+  if not close then return true, text:match("^[%w.+-]+()", at) + 0 end
+  local value, members = {}, { open = first, close = close }
+  layouts[value] = members
+  at = text:find("%S", at + 1)
+  while text:sub(at, at) ~= close do
+    if #members > 0 then at = text:match("^,%s*()", at) end
+    local member = { key = #members + 1, start = at }
+    if first == "{" then
+      member.key, at = decode(text, at, layouts)
+      at = text:match("^%s*:%s*()", at)
+    end
+    member.value_start = at
+    member.value, member.after = decode(text, at, layouts)
+    members[#members + 1], value[member.key], at = member, member.value, text:find("%S", member.after)
+  end
+  return value, at + 1
+end
+
+-- A value may be removed, or replaced by a word.
+local function encode(text, value, layouts)
+  local parts, members = {}, layouts[value]
+  for _, member in ipairs(members) do
+    local now, name = value[member.key], text:sub(member.start, member.value_start - 1)
+    if type(now) == "table" then
+      parts[#parts + 1] = name .. encode(text, now, layouts)
+    elseif now == member.value then
+      parts[#parts + 1] = text:sub(member.start, member.after - 1)
+    elseif now ~= nil then
+      parts[#parts + 1] = name .. '"' .. now .. '"'
+    end
+  end
+  return members.open .. table.concat(parts, ",") .. members.close
+end`;

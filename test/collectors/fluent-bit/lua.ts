@@ -1,0 +1,60 @@
+import { execFile, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { isObject } from '../../../src/api/json.ts';
+import { cacheRoot } from '../../control-plane/paths.ts';
+
+/** Returns the LuaJIT of the PATH, or installs that of conda-forge. Fluent Bit embeds LuaJIT. */
+export async function findLua(): Promise<string> {
+  if (spawnSync('luajit', ['-v']).status === 0) return 'luajit';
+  const prefix = join(cacheRoot(), 'luajit');
+  const program = join(prefix, 'bin', 'luajit');
+  const channel = ['--override-channels', '--channel', 'conda-forge'];
+  if (!existsSync(program))
+    await promisify(execFile)('micromamba', [
+      'create',
+      '--yes',
+      '--quiet',
+      '--prefix',
+      prefix,
+      ...channel,
+      'luajit',
+    ]);
+  return program;
+}
+
+/** Writes a question for ask.lua, as one line of Lua. */
+export function luaQuestion({
+  text,
+  lines,
+  form,
+}: {
+  text: string;
+  lines: readonly string[];
+  form: string;
+}): string {
+  const records = lines.map((line) => (form === 'parsed' ? parsed(line) : undefined) ?? { log: line });
+  // A function for each record: one function can hold only 65,536 constants.
+  const makers = records.map((record) => `function() return ${luaValue(record)} end`);
+  return `return ${luaValue(text)}, {${makers.join()}}`;
+}
+
+function parsed(line: string): object | undefined {
+  try {
+    const value: unknown = JSON.parse(line);
+    return isObject(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function luaValue(value: unknown): string {
+  if (typeof value === 'string')
+    return `"${value.replaceAll(/["\\\p{Cc}]/gu, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`)}"`;
+  if (Array.isArray(value)) return `{${value.map(luaValue).join()}}`;
+  if (!isObject(value)) return value === null ? 'flb_null' : JSON.stringify(value);
+  return `{${Object.entries(value)
+    .map(([key, one]) => `[${luaValue(key)}]=${luaValue(one)}`)
+    .join()}}`;
+}

@@ -1,0 +1,35 @@
+import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { parse } from 'yaml';
+import { collectorText } from '../../src/collectors/collector-text.ts';
+import { buildOtel } from '../collectors/ask.ts';
+import { EVERY_CONDITION } from '../collectors/policy.ts';
+
+/**
+ * Lets a real OpenTelemetry Collector validate the examples, together with a filter: `node test/long/collector-examples.ts`. Our
+ * collector lacks the receivers of AWS and Azure, so `file_log` stands in for them.
+ */
+interface Configuration {
+  extensions: { file_storage: { directory: string } };
+  receivers: Record<string, unknown>;
+  service: { pipelines: { logs: { receivers: string[] } } };
+}
+
+const program = await buildOtel();
+const filter = collectorText(EVERY_CONDITION, 'otel');
+for (const path of globSync('examples/collectors/otel-*.yaml').sort()) {
+  const file = parse(readFileSync(path, 'utf8')) as Configuration & { alternateConfig?: Configuration };
+  const configuration = file.alternateConfig ?? file;
+  configuration.extensions.file_storage.directory = tmpdir();
+  const isReplaced = !('file_log' in configuration.receivers);
+  if (isReplaced) {
+    configuration.receivers = { file_log: { include: ['audit.log'] } };
+    configuration.service.pipelines.logs.receivers = ['file_log'];
+  }
+  const configs = [JSON.stringify(configuration), filter].map((text) => `--config=yaml:${text}`);
+  const env = { ...process.env, MY_POD_IP: '127.0.0.1' };
+  const { status } = spawnSync(program, ['validate', ...configs], { stdio: 'inherit', env });
+  console.log(`${path}: ${status === 0 ? 'valid' : 'INVALID'}${isReplaced ? ', without its receiver' : ''}`);
+  if (status !== 0) process.exitCode = 1;
+}

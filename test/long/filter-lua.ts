@@ -1,0 +1,40 @@
+import fc from 'fast-check';
+import { collectorText } from '../../src/collectors/collector-text.ts';
+import { askCollector } from '../collectors/ask.ts';
+import { compareFilter } from './filter/compare.ts';
+
+/**
+ * Compares the filter for Fluent Bit, run by LuaJIT, with our own evaluation, and fuzzes its reader of JSON.
+ * `node test/long/filter-lua.ts [N]` takes only every Nth test vector. The exit status is 1 on any difference.
+ */
+const FUZZED = 5000;
+
+/** Any JSON survives in an event that is shortened, a user matches in any escaping, and a damaged line passes unchanged. */
+async function fuzz(): Promise<number> {
+  const user = 'jö😀\n"€';
+  const escaped = user.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  const text = collectorText({ rules: [{ level: 'Request', users: [user] }] }, 'fluent-bit');
+  const event = (level: string, rest: string) =>
+    `{"level":"${level}","auditID":"1","user":{"username":"${escaped}"},${rest}}`;
+  const pairs = fc
+    .sample(fc.tuple(fc.json({ stringUnit: 'binary' }), fc.nat()), { seed: 1, numRuns: FUZZED })
+    .flatMap(([json, at]) => {
+      const line = event('RequestResponse', `"responseObject":${json},"requestObject":${json}`);
+      const cut = line.slice(0, at % line.length).toWellFormed();
+      return [
+        [line, event('Request', `"requestObject":${json}`)],
+        [cut, cut],
+      ] as const;
+    });
+  let different = 0;
+  for await (const answers of askCollector('fluent-bit', [
+    { text, lines: pairs.map(([line]) => line), form: 'text' },
+  ]))
+    different += pairs.filter(([, expected], i) => answers[i] !== expected).length;
+  console.log(`fluent-bit, generated JSON: ${pairs.length} lines, ${different} different`);
+  return different;
+}
+
+process.exitCode = Number(
+  (await fuzz()) + (await compareFilter('fluent-bit', Number(process.argv[2] ?? 1))) > 0,
+);
