@@ -47,10 +47,11 @@ export class PolicyPair {
   readonly #a: readonly Decider[];
   readonly #b: readonly Decider[];
 
-  constructor(a: AuditPolicy, b: AuditPolicy, bounds: Bounds = {}) {
+  /** @param isASmall whether A has so few rules that preparing those of B costs more than it saves */
+  constructor(a: AuditPolicy, b: AuditPolicy, bounds: Bounds = {}, isASmall = false) {
     this.#solver = new Solver(bounds);
     this.#a = this.#decidersOf(a);
-    this.#b = this.#decidersOf(b);
+    this.#b = this.#decidersOf(b, isASmall);
   }
 
   /**
@@ -110,10 +111,11 @@ export class PolicyPair {
   }
 
   /** Drops unreachable rules and, for each rule, the earlier rules that do not overlap with it. */
-  #decidersOf({ rules = [] }: AuditPolicy): Decider[] {
+  #decidersOf({ rules = [] }: AuditPolicy, keepsAll = false): Decider[] {
     const conditions = rules.map((rule) => this.#solver.conditionOf(rule));
     return [...rules.keys(), -1].flatMap((rule) => {
       const { own, before } = decidedBy(conditions, rule);
+      if (keepsAll) return [{ rule, own, before }];
       if (this.#solver.isSpent) return [{ rule, own, before: [] }];
       const near = before.filter((one) => this.#solver.findAny([...own, one], []) !== undefined);
       return this.#solver.findAny(own, near) === undefined ? [] : [{ rule, own, before: near }];

@@ -4,6 +4,7 @@ import { configMapName, deploymentOf, isObjectName, revisionName } from '../../.
 test('names that other programs and later versions rely on stay the same', () => {
   const texts = Object.entries(names).filter(([, value]) => typeof value === 'string');
   expect(Object.fromEntries(texts)).toStrictEqual({
+    MINIMUM_CONFIG_MAP: 'audit-policy-minimum',
     FIELD_MANAGER: 'audit-policy-operator',
     K0RDENT_GROUP: 'k0rdent.mirantis.com',
     K0RDENT_VERSION: 'v1beta1',
