@@ -1,6 +1,8 @@
-# An audit policy as processors for the OpenTelemetry Collector, version 0.146 or later.
-# The body of a record must be the text of one event. Other records pass unchanged.
+# An audit policy as processors for the OpenTelemetry Collector 0.146 or later: otelcol-k8s or otelcol-contrib.
+# Parse events after the filter: a copy that is made before it can keep what the filter removes.
+# The body of a record must be one event. A parsed one becomes text again. Other records pass unchanged.
 # An event that is shortened gets sorted fields, and its numbers above 2^53 are rounded.
+# From version 0.167 on, ParseJSON(log.body, parse_ints=true) keeps them.
 # omitManagedFields cannot be expressed for lists: their items keep managed fields.
 processors:
   transform/audit-policy:
@@ -8,6 +10,7 @@ processors:
     log_statements:
       - conditions: ['IsMatch(log.body, "\"auditID\"")']
         statements:
+          - 'set(log.body, String(log.body)) where IsMap(log.body)'
           - 'set(log.cache, {"apiGroup": "", "namespace": "", "subresource": "", "name": "", "groups": [], "omitStages": []})'
           - 'set(log.cache["event"], ParseJSON(log.body))'
           - 'set(log.cache["level"], "no event") where log.cache["event"]["auditID"] == nil'
@@ -41,6 +44,8 @@ processors:
           - 'set(log.cache["cut"], true) where log.cache["omitManagedFields"] == true and log.cache["event"]["requestObject"]["metadata"]["managedFields"] != nil and log.cache["verb"] != "patch"'
           - 'delete_key(log.cache["event"]["requestObject"]["metadata"], "managedFields") where log.cache["omitManagedFields"] == true and log.cache["event"]["requestObject"]["metadata"]["managedFields"] != nil and log.cache["verb"] != "patch"'
           - 'set(log.body, String(log.cache["event"])) where log.cache["cut"] == true'
+          - 'delete_matching_keys(log.attributes, "^(requestObject|responseObject|annotations)$") where log.cache["cut"] == true and log.attributes["auditID"] != nil'
+          - 'merge_maps(log.attributes, log.cache["event"], "upsert") where log.cache["cut"] == true and log.attributes["auditID"] != nil'
   filter/audit-policy:
     error_mode: ignore
     log_conditions: ['log.attributes["audit.drop"] == true']
