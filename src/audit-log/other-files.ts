@@ -3,7 +3,7 @@ const AUDIT_LOG = 'kube-apiserver writes its audit log to the file that --audit-
 /** A header with a column for each field of an event. */
 export const TABLE_HEADER = /(?:^|[,;|│\t]) *"?\w*audit_?id"? *(?:[,;|│\t]|$)/i;
 
-/** What a text without audit events is. */
+/** Describes a text without audit events. */
 export interface Hint {
   /** Sentences that say what it is, and what to do on the command line. */
   answer: string;

@@ -68,7 +68,7 @@ function builtInRules(): PolicyRule[] {
 /** Replaces the names in a key by `OTHER`, except those that rules ask for. These rules then decide as before. */
 export class Folding {
   readonly #asked: Record<Fold, ReadonlySet<string>>;
-  /** Of URLs, the longest first. */
+  /** The prefixes of URLs, the longest first. */
   readonly #prefixes: readonly string[];
 
   constructor(policies: readonly AuditPolicy[]) {

@@ -64,7 +64,7 @@ export interface LintOptions {
   version?: KubernetesVersion;
   /** More resources that hold credentials, for AP021. */
   credentials?: readonly GroupResources[];
-  /** What the platform demands of every policy, for AP056. */
+  /** The demands of the platform on every policy, for AP056. */
   minimums?: readonly Minimum[];
   /** Reports only the problems of validation: a minimum is a policy that no cluster runs. */
   isOnlyValidated?: boolean;

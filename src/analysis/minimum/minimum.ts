@@ -4,7 +4,7 @@ import type { AuditPolicy } from '../../policy/types.ts';
 import { cutText, printableLine } from '../../text/escape.ts';
 
 /**
- * What every policy must record at least. It is a policy itself: the first rule that matches a request says how much. A rule at
+ * The least that every policy must record. It is a policy itself: the first rule that matches a request says how much. A rule at
  * level None exempts its requests, and so does the end of the rules.
  */
 export interface Minimum {
