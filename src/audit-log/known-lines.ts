@@ -28,7 +28,7 @@ const CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
 });
 
 const HEAD =
-  /^\{"kind":"Event","apiVersion":"audit\.k8s\.io\/v1","level":"\w+","auditID":"([\da-f-]{36})","stage":"\w+","requestURI":"[^"?]*([^"]*)","verb"/d;
+  /^\{"kind":"Event","apiVersion":"audit\.k8s\.io\/v1","level":"\w+","auditID":"([\da-f-]{36})","stage":"\w+","requestURI":"[^"?]*(\?[^"]*|)","verb"/d;
 const TIMES = /,"requestReceivedTimestamp":"[\d:.TZ-]{27}","stageTimestamp":"[\d:.TZ-]{27}"$/;
 const ID_LENGTH = 36;
 const TIME_LENGTH = 27;
