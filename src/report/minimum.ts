@@ -27,7 +27,7 @@ export function renderMinimum(content: MinimumTable, subject: string, about: Abo
       cell: ({ result }) => (result === 'kept' ? result : html`<b class="error">${result}</b>`),
     },
     { title: 'Kept on', isNumber: true, cell: ({ kept }) => kept },
-    { title: 'Since', isNumber: true, cell: ({ since }) => since },
+    { title: 'Kept since', isNumber: true, cell: ({ since }) => since },
   ]);
   const clusters = table('Clusters', content.clusters, [
     { title: 'Cluster', cell: ({ name }) => name },
@@ -45,7 +45,7 @@ export function renderMinimum(content: MinimumTable, subject: string, about: Abo
       <h2>Demands</h2>
       ${demands}
       <p class="note">
-        Since: from then on, all clusters that keep the demand have run their present policy.
+        Kept since: from then on, all clusters that keep the demand have run their present policy.
       </p>
       ${content.notes.map((note) => html`<p>${note}</p>`)}
       <h2>Clusters</h2>

@@ -1,5 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
+import { readMinimum } from '../../src/analysis/minimum/minimum.ts';
+import { tableOf } from '../../src/cli/fleet/compliance-table.ts';
+import { demandsOf } from '../../src/cli/fleet/compliance.ts';
+import type { RunningCluster } from '../../src/cli/fleet/running-policy.ts';
+import { renderMinimum } from '../../src/report/minimum.ts';
 import { renderReport } from '../../src/report/report.ts';
 import { hostileSimulation, policyTexts, simulation } from '../support/simulation.ts';
 import { startServer } from '../support/http-server.ts';
@@ -131,4 +137,32 @@ test('diagrams of one row have the same place, however long the names are', asyn
 test('the page has no structural accessibility faults', async () => {
   const { page } = await browser.open(REPORT);
   expect(await page.evaluate(structuralFaults)).toEqual([]);
+});
+
+test.each([390, 1280])("at %i px the auditor's page is readable, and names stay text", async (width) => {
+  const cluster = (name: string, parts: Partial<RunningCluster> = {}): RunningCluster => ({
+    namespace: 'fleet',
+    name,
+    evidence: 'confirmed',
+    since: '2026-05-01T00:00:00Z',
+    note: '',
+    revisions: [{ hash: 'b4dfc723', name: 'baseline', policy: { rules: [{ level: 'Request' }] } }],
+    ...parts,
+  });
+  const user = '<img src=x onerror="window.hurt=1">';
+  const rules = [{ level: 'None', users: [user], verbs: ['get'] }, { level: 'Request' }];
+  const clusters = [
+    cluster('edge-1'),
+    cluster('edge-2', { revisions: [{ hash: '5321b167', name: 'quiet', policy: { rules } }] }),
+    cluster('lab', { evidence: 'none', revisions: [] }),
+  ];
+  const minimum = readMinimum(readFileSync('examples/minimum.yaml', 'utf8')).minimum!;
+  const html = renderMinimum(tableOf(demandsOf(minimum, clusters), clusters, ''), 'minimum.yaml', ABOUT);
+  const { page, complaints } = await browser.open(html, { viewport: { width, height: 844 } });
+  expect(await page.locator('h1').innerText()).toMatch(/^BROKEN: 1 of 3 clusters/);
+  expect(await page.locator('body').innerText()).toContain('<img src=x');
+  expect({ complaints, isHurt: await isHurt(page) }).toEqual({ complaints: [], isHurt: false });
+  expect(await page.evaluate(overflowing)).toEqual([]);
+  expect(await page.evaluate(structuralFaults)).toEqual([]);
+  expect((await page.evaluate(lowContrasts)).low).toEqual([]);
 });
