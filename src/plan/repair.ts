@@ -32,8 +32,7 @@ export function repairInPlace(cluster: Assessment): Repair {
       ? configMap?.sha256?.startsWith(hash) === true
       : configMap !== undefined && holdsExactly(configMap, content.sha256);
   if (hasContent && configMap?.labelled) return NOTHING;
-  const found = configMap === undefined ? 'deleted' : 'changed';
-  const problem = `ConfigMap "${configMapName(deployment.name)}": ${found} by another writer.`;
+  const problem = `ConfigMap "${configMapName(deployment.name)}": ${damageOf(cluster)}.`;
   if (content === undefined) {
     const loss = `${problem} No copy of hash ${hash} is left to restore it.`;
     return { ...NOTHING, loss };
@@ -52,6 +51,16 @@ export function repairInPlace(cluster: Assessment): Repair {
     }),
     events: [{ reason: 'AuditPolicyConfigMapRepaired', message }],
   };
+}
+
+function damageOf({ configMap, helmRelease }: Assessment): string {
+  if (configMap === undefined) return 'deleted by another writer';
+  const { annotatedSha256 } = configMap;
+  const isIntact =
+    annotatedSha256 !== undefined && holdsExactly(configMap, annotatedSha256) && configMap.labelled;
+  return isIntact && !hasOwnHash(helmRelease)
+    ? 'lacks the revision that another writer has named in the HelmRelease values'
+    : 'changed by another writer';
 }
 
 /** Creates or patches a ConfigMap. An immutable one can only be replaced, unless its data stays. */
