@@ -137,7 +137,11 @@ describe('the check as its Job runs it', () => {
 
   test('beside KCM before 1.10 the check and the notes report that no cluster can name a policy', async () => {
     await installCrdFiles(api, [join(REPO_ROOT, 'test/crds/kcm-1.9/clusterdeployments.yaml')]);
-    const notes = await release.install({ 'webhook.enabled': false, 'crds.k0rdent': 'never' });
+    const values = { 'webhook.enabled': false, 'crds.k0rdent': 'never' };
+    await expect(release.install({ ...values, requirePolicy: true })).rejects.toThrow(
+      'requirePolicy: would refuse every new cluster',
+    );
+    const notes = await release.install(values);
     expect(notes).toContain(
       'The ClusterDeployment CRD drops spec.auditPolicy, so no cluster can name a policy.',
     );

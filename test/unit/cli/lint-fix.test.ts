@@ -31,6 +31,17 @@ test('--fix corrects the file, says what it did, and ends with 0 if nothing rema
   expect(out).toContain('no findings');
 });
 
+test.each([
+  ['as text', 'auditPolicy: |'],
+  ['as an object', 'auditPolicy:'],
+])('a policy in Helm values, %s, is corrected in its place', async (name, key) => {
+  const values = (policy: string) =>
+    `# The control plane.\napiServer:\n  ${key}\n${policy.replaceAll(/^(?=.)/gm, '    ')}replicas: 3 # odd\n`;
+  const file = folder.write(`${name}/values.yaml`, values(WRONG));
+  expect((await run(['lint', '--fix', ...ALLOW_LIST, file])).code).toBe(0);
+  expect(read(file)).toBe(values(RIGHT));
+});
+
 test('it says which requests are recorded differently', async () => {
   const file = folder.write('effect.yaml', WRONG.replace('metadata', 'Metadata'));
   const { out } = await run(['lint', '--fix', ...ALLOW_LIST, file]);

@@ -1,0 +1,33 @@
+import { run, TestFolder } from '../../unit/cli/run.ts';
+import { event, type Json, textOf } from '../../unit/simulate/events.ts';
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+function request(account: string, code: number, fields: Json = {}): Json {
+  const user = { username: `system:serviceaccount:ops:${account}` };
+  const requestURI = '/api/v1/namespaces/shop/pods/web';
+  return event({ user, requestURI, objectRef: undefined, responseStatus: { code }, ...fields });
+}
+
+/** More accounts than the table has rows. The refused request of the poller is among the small rows, which lose their names. */
+const LOG = textOf([
+  request('poller', 403),
+  ...Array.from({ length: 11_000 }, (_, n) =>
+    request(`large-${n}`, 403, { userAgent: 'makes the line longer' }),
+  ),
+  ...Array.from({ length: 30_000 }, (_, n) => request(`small-${n}`, 403)),
+  ...Array.from({ length: 1000 }, () => request('poller', 200)),
+]);
+
+test('--suggest reads a file again if a rule has a folded name, and counts all that the rule drops', async () => {
+  const { out } = await run(['simulate', '--suggest', folder.write('accounts.log', LOG)]);
+  expect(out).toMatch(/ops:poller get pods: saves .* It also drops 1 refused request of this log/);
+});
+
+test('--suggest says that the rules can drop more if it cannot read the log again', async () => {
+  const { out } = await run(['simulate', '--suggest', '-'], { stdin: LOG });
+  expect(out).toContain('ops:poller get pods: saves');
+  expect(out).not.toContain('It also drops');
+  expect(out).toContain('these rules can drop more. For exact figures, save it to a file.');
+});
