@@ -1,5 +1,5 @@
 import type { Change } from '../../policy/change.ts';
-import { messageWithoutField, type Problem } from '../../policy/problem.ts';
+import type { Problem } from '../../policy/problem.ts';
 import { flowText } from '../../policy/suggest-entries.ts';
 import type { LintContext, RawFinding, Severity } from './rule.ts';
 
@@ -22,10 +22,12 @@ export function fromProblems(
 }
 
 /** Removes the leading field name, unless the sentence needs it. */
-function messageOf(problem: Problem): Pick<RawFinding, 'message' | 'isFieldNamed'> {
-  const rest = messageWithoutField(problem);
-  const isFieldNamed = rest.startsWith(' ');
-  return { message: (isFieldNamed ? problem.message : rest).replace(/\.$/, ''), isFieldNamed };
+function messageOf({
+  message,
+  detail = message,
+  predicate,
+}: Problem): Pick<RawFinding, 'message' | 'isFieldNamed'> {
+  return { message: detail.replace(/\.$/, ''), isFieldNamed: predicate !== undefined };
 }
 
 /** Empty if only the reference page of the lint rule has advice. */

@@ -34,7 +34,8 @@ export function targetsOf(
   if (flags.has('filename') || flags.has('kustomize')) {
     if (objects === undefined || flags.has('kustomize'))
       throw new UnclearRequest(
-        'explain cannot read these files. Describe the request with --verb and --resource',
+        'explain cannot read these files',
+        '. Describe the request with --verb and --resource',
       );
     if (objects.length === 0) throw new UnclearRequest('the files of -f contain no object');
     return objects.map(fromManifest);

@@ -26,7 +26,7 @@ export function kubectlRequests(
   const parsed = parse(line);
   const { command, flags } = parsed;
   const build = commandOf(command);
-  if (build === undefined) throw new UnclearRequest(unknownCommand(command));
+  if (build === undefined) throw unknownCommand(command);
   const all = build({
     ...parsed,
     ...(objects === undefined ? {} : { objects }),
@@ -41,8 +41,7 @@ export function kubectlRequests(
 /** Looks at the command first: flags of another program are unknown, too, but say less about the mistake. */
 function parse(line: readonly string[]): KubectlLine {
   const [first = ''] = withoutKubectl(line);
-  if (!first.startsWith('-') && commandOf(first) === undefined)
-    throw new UnclearRequest(unknownCommand(first));
+  if (!first.startsWith('-') && commandOf(first) === undefined) throw unknownCommand(first);
   return parseKubectl(line);
 }
 
@@ -56,15 +55,19 @@ export function filesOf(line: readonly string[]): readonly string[] {
   return flags.has('raw') ? [] : (flags.get('filename') ?? []);
 }
 
-function unknownCommand(command: string): string {
-  if (command === '') return 'no kubectl command given. Write one such as: kubectl get secrets -n prod';
-  if (COMMANDS_WITHOUT_REQUESTS.includes(command)) return `kubectl ${command} sends no request to audit`;
+function unknownCommand(command: string): UnclearRequest {
+  if (command === '')
+    return new UnclearRequest('no kubectl command given. Write one such as: kubectl get secrets -n prod');
+  if (COMMANDS_WITHOUT_REQUESTS.includes(command))
+    return new UnclearRequest(`kubectl ${command} sends no request to audit`);
   const meant = nearest(command, Object.keys(COMMANDS));
-  const advice =
-    meant === undefined
-      ? 'For plugins and other programs, describe the request with --verb and --resource'
-      : `Did you mean "${meant}"?`;
-  return `unknown command: kubectl ${command}. ${advice}`;
+  const message = `unknown command: kubectl ${command}`;
+  return meant === undefined
+    ? new UnclearRequest(
+        message,
+        '. For plugins and other programs, describe the request with --verb and --resource',
+      )
+    : new UnclearRequest(`${message}. Did you mean "${meant}"?`);
 }
 
 function impersonation({ flags }: KubectlLine): RequestNote[] {

@@ -52,6 +52,13 @@ export function noteText({ message, missing }: RequestNote, hints = COMMAND_HINT
 /** The description is incomplete or contradictory. The message says how to fix it. */
 export class UnclearRequest extends Error {
   override readonly name = 'UnclearRequest';
+  /** Continues the message with options, which only the command line has. */
+  readonly commandHint: string;
+
+  constructor(message: string, commandHint = '') {
+    super(message);
+    this.commandHint = commandHint;
+  }
 }
 
 const RESOURCE_FIELDS = ['subresource', 'namespace', 'name', 'apiGroup', 'apiVersion'] as const;

@@ -123,8 +123,8 @@ export async function requestsOfEvents(path: string, io: Io): Promise<RequestInp
 }
 
 /** Returns the message as a whole sentence. */
-export function sentenceOf({ message }: UnclearRequest): string {
-  return message.endsWith('?') ? message : `${message}.`;
+export function sentenceOf({ message, commandHint }: UnclearRequest): string {
+  return message.endsWith('?') ? message : `${message}${commandHint}.`;
 }
 
 /** Turns an unclear request into an error of usage. */

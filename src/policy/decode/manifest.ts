@@ -3,7 +3,7 @@ import { describe, quote } from './describe.ts';
 import { POLICY_SPEC } from './schema.ts';
 import { decodePolicyObject, toDecodedPolicy, type DecodedPolicy } from './policy.ts';
 import { addProblem, MAX_VALUES, type DecodeContext, type Locate } from './value.ts';
-import { isEnough } from '../problem.ts';
+import { isEnough, unknownFieldProblem } from '../problem.ts';
 import { nearest, normalise } from '../suggest.ts';
 
 /**
@@ -48,8 +48,7 @@ function unknownInSpec(context: DecodeContext, key: string): void {
         ? `did you mean "${near}"?`
         : 'the spec of a ClusterAuditPolicy has only policy';
   addProblem(context, [key], 'key', {
-    code: 'UnknownField',
-    message: `unknown field ${quote(key)}: ${advice}`,
+    ...unknownFieldProblem(quote(key), advice),
     ...(near !== undefined && { suggestion: near }),
   });
 }

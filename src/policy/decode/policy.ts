@@ -13,7 +13,7 @@ import {
   type Locate,
 } from './value.ts';
 import { byPosition } from '../yaml/documents.ts';
-import type { Problem } from '../problem.ts';
+import { aboutField, type Problem } from '../problem.ts';
 import { normalise } from '../suggest.ts';
 import type { AuditPolicy } from '../types.ts';
 
@@ -130,17 +130,15 @@ function checkTypeMeta(
     return false;
   }
   const state = found === undefined ? 'is missing' : found === null || found === '' ? 'is empty' : undefined;
-  const message =
-    state === undefined
-      ? `expected ${quote(expected)}, found ${describe(found)}${reasonFor(found)}`
-      : `${field} ${state}`;
   const advice = isEmbedded ? 'remove the field, it has no place here' : `write ${field}: ${expected}`;
   // A ClusterRole has rules, too, but they have no levels.
   const isPolicy =
     Array.isArray(policy.rules) && policy.rules.some((rule) => at(rule, 'level') !== undefined);
   addProblem(context, [field], found === undefined ? 'key' : 'value', {
     code,
-    message: `${message}: ${advice}`,
+    ...(state === undefined
+      ? { message: `expected ${quote(expected)}, found ${describe(found)}${reasonFor(found)}: ${advice}` }
+      : aboutField(field, `${state}: ${advice}`)),
     suggestion: expected,
     ...(isPolicy && { changes: [isEmbedded ? replaceAt([field]) : replaceAt([field], expected)] }),
   });
@@ -157,7 +155,7 @@ function ignore(context: DecodeContext, field: string): void {
   addProblem(context, [field], 'key', {
     code: 'IgnoredField',
     severity: 'warning',
-    message: `${field} is ignored inside spec.policy: remove it`,
+    ...aboutField(field, 'is ignored inside spec.policy: remove it'),
     changes: [replaceAt([field])],
   });
 }

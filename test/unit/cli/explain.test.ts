@@ -415,7 +415,11 @@ test.each<[string, string[], string]>([
   ],
   ['no kubectl command', ['explain', '-f', POLICY, '--', 'rm', '-rf'], 'unknown command: kubectl rm'],
   ['a mistyped command', ['explain', '-f', POLICY, '--', 'kubectl', 'gett'], 'Did you mean "get"?\n'],
-  ['a command of something else', ['explain', '-f', POLICY, '--', 'ls'], 'unknown command: kubectl ls'],
+  [
+    'a command of something else',
+    ['explain', '-f', POLICY, '--', 'ls'],
+    'kubectl ls. For plugins and other programs, describe the request with --verb',
+  ],
 ])('%s: exit 2 and a hint', async (_, args, message) => {
   const { code, out, err } = await run(args);
   expect({ code, out }).toEqual({ code: 2, out: '' });

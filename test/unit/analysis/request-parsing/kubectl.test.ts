@@ -314,7 +314,7 @@ test.each([
   ['kubectl', 'no kubectl command given'],
   ['kubectl gett pods', 'unknown command: kubectl gett. Did you mean "get"?'],
   ['kubectl constructor', 'unknown command: kubectl constructor'],
-  ['helm upgrade web ./web --install', 'unknown command: kubectl helm. For plugins and other programs'],
+  ['helm upgrade web ./web --install', 'unknown command: kubectl helm'],
   ['kubectl config view', 'kubectl config sends no request to audit'],
   ['kubectl get', 'no resource given. Name one, such as pods or deployment/web'],
   ['kubectl get pod/web db', '"pod/web" is TYPE/NAME, but the other arguments are not'],
