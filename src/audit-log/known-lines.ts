@@ -34,9 +34,9 @@ const ID_LENGTH = 36;
 const TIME_LENGTH = 27;
 const BEFORE_TIMES = ',"requestReceivedTimestamp":"'.length;
 const TIMES_LENGTH = 2 * TIME_LENGTH + '","stageTimestamp":"'.length;
-const PARAMETERS = /(?<=(?:\?|\\u0026)(?:resourceVersion|timeout|timeoutSeconds)=)[\dms]{1,18}/g;
-const VERSIONS = /(?<="resourceVersion":")\d+(?=")/g;
-const UIDS = /(?<="uid":")[\da-f-]{36}(?=")/g;
+const PARAMETERS = /(?:\?|\\u0026)(?:resourceVersion|timeout|timeoutSeconds)=([\dms]{1,18})/dg;
+const VERSIONS = /"resourceVersion":"(\d+)"/dg;
+const UIDS = /"uid":"([\da-f-]{36})"/dg;
 
 /** The audit ID has ended here, whatever the level. */
 const AFTER_ID = 121;
@@ -135,8 +135,9 @@ function hashOf(view: DataView, start: number, end: number): number {
 function isRepeated({ bytes, freedom }: KnownLine<unknown>, view: DataView, start: number): boolean {
   const { length } = freedom;
   for (let at = 0; at < length;) {
-    while (at + 4 <= length && bytes.getInt32(at, true) === view.getInt32(start + at, true)) at += 4;
-    for (const stop = Math.min(length, at + 4); at < stop; at++) {
+    // Compares eight bytes at once. Only 0 and -0 are equal with other bytes, and JSON has no zero byte.
+    while (at + 8 <= length && bytes.getFloat64(at, true) === view.getFloat64(start + at, true)) at += 8;
+    for (const stop = Math.min(length, at + 8); at < stop; at++) {
       const byte = view.getUint8(start + at);
       if (byte !== bytes.getUint8(at) && ((freedom[at] ?? 0) & (CLASSES[byte] ?? 0)) === 0) return false;
     }
@@ -167,8 +168,10 @@ function layoutOf(text: string, line: EventLine): Omit<KnownLine<never>, 'bytes'
       if (((CLASSES[text.charCodeAt(at)] ?? 0) & byteClass) !== 0) freedom[at] = byteClass;
   };
   const freeMatches = (byteClass: number, pattern: RegExp, from: number, to: number): void => {
-    for (const { index, 0: found } of text.slice(from, to).matchAll(pattern))
-      free(byteClass, from + index, from + index + found.length);
+    for (const { indices } of text.slice(from, to).matchAll(pattern)) {
+      const [start = 0, end = 0] = indices?.[1] ?? [];
+      free(byteClass, from + start, from + end);
+    }
   };
   free(HEX, ...id);
   freeMatches(DIGIT, PARAMETERS, ...query);

@@ -29,7 +29,7 @@ export function compareWithLog(simulate: Simulate, policy: AuditPolicy): Compari
   const { policies, comparisons } = simulate({ policies: [EVERYTHING, policy], isCollector: true });
   const [[before, after], [comparison]] = [policies, comparisons];
   if (!before || !after || !comparison) throw new Error('two policies have no comparison');
-  const { saving, changes, detections } = comparison;
+  const { saving, changes } = comparison;
   const costPerDay = (before.costPerDay ?? NaN) - (after.costPerDay ?? NaN);
   return {
     ...comparison,
@@ -42,8 +42,6 @@ export function compareWithLog(simulate: Simulate, policy: AuditPolicy): Compari
       isComplete: true,
     },
     changes: changes.map((change) => ({ ...change, before: { ...change.before, rule: -1 } })),
-    // The log does not show what its policy would have recorded on another day.
-    detections: detections.filter(({ requestsBefore, requestsAfter }) => requestsAfter < requestsBefore),
   };
 }
 

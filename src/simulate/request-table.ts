@@ -87,9 +87,9 @@ export class RequestTable {
     vote(row.topObject, entry.object);
     vote(row.topUser, entry.user);
     if (Number.isNaN(writtenMs)) return row;
+    const periods = this.#periods;
     this.#addPeriod(row, writtenMs, entry.sums);
-    if (writtenMs < this.#fromMs || writtenMs > this.#toMs || this.#periods > MAX_PERIODS)
-      this.#fitPeriods(writtenMs);
+    if (this.#periods > periods) this.#fitPeriods(writtenMs);
     return row;
   }
 
