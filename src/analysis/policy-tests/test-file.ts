@@ -5,7 +5,7 @@ import { formatPath } from '../../policy/decode/path.ts';
 import { addProblem, decodeStruct, type DecodeContext } from '../../policy/decode/value.ts';
 import { byPosition, parseDocuments, type ParsedDocument } from '../../policy/yaml/documents.ts';
 import { parseKubernetesVersion, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
-import { documentProblem, firstProblems, type Problem } from '../../policy/problem.ts';
+import { aboutField, documentProblem, firstProblems, type Problem } from '../../policy/problem.ts';
 import type { RequestSpec } from '../request-parsing/request-spec.ts';
 import { nearest } from '../../policy/suggest.ts';
 import { LEVELS, STAGES } from '../../policy/types.ts';
@@ -153,10 +153,10 @@ function readCase(
   if (kubectl === undefined && request === undefined && !isMisspelt(context, path, ['kubectl', 'request']))
     invalid(context, path, 'a test needs a request or a kubectl command line');
   if (kubectl !== undefined && target !== undefined)
-    invalid(
+    invalidField(
       context,
       [...path, 'request', target],
-      `${target} contradicts kubectl, which already describes the request. Remove one of them`,
+      'contradicts kubectl, which already describes the request. Remove one of them',
     );
   return {
     name: text(one.name) ?? '',
@@ -200,11 +200,12 @@ function readExpectation(context: DecodeContext, path: (string | number)[], foun
 
 function mustBe(context: DecodeContext, field: string, found: unknown, expected: string): void {
   if (found === expected) return;
-  const what =
-    typeof found === 'string' ? `expected ${quote(expected)}, found ${quote(found)}` : `${field} is missing`;
+  const advice = `Write ${field}: ${expected}`;
   addProblem(context, [field], found === undefined ? 'key' : 'value', {
     code: field === 'kind' ? 'WrongKind' : 'WrongApiVersion',
-    message: `${what}. Write ${field}: ${expected}`,
+    ...(typeof found === 'string'
+      ? { message: `expected ${quote(expected)}, found ${quote(found)}. ${advice}` }
+      : aboutField(field, `is missing. ${advice}`)),
     suggestion: expected,
   });
 }
@@ -213,8 +214,7 @@ function required(context: DecodeContext, path: (string | number)[], found: unkn
   const isAlreadyReported =
     context.problems.some(({ path: known }) => known === formatPath('', path)) ||
     isMisspelt(context, path.slice(0, -1), [String(path.at(-1))]);
-  if ((found === undefined || found === '') && !isAlreadyReported)
-    invalid(context, path, `${String(path.at(-1))} is missing`);
+  if ((found === undefined || found === '') && !isAlreadyReported) invalidField(context, path, 'is missing');
 }
 
 /** Checks whether a misspelled field was already reported, so that it is not also reported as missing. */
@@ -243,6 +243,10 @@ function oneOf(
 
 function invalid(context: DecodeContext, path: (string | number)[], message: string): void {
   addProblem(context, path, 'value', { code: 'InvalidValue', message });
+}
+
+function invalidField(context: DecodeContext, path: (string | number)[], predicate: string): void {
+  addProblem(context, path, 'value', { code: 'InvalidValue', ...aboutField(String(path.at(-1)), predicate) });
 }
 
 function text(value: unknown): string | undefined {

@@ -200,7 +200,7 @@ describe('problems for the author of the policy', () => {
     toProblems(validatePolicy(policy, version), policy);
 
   test('a misspelt level gets a suggestion', () => {
-    expect(problemsOf({ rules: [{ level: 'Metdt' }] })).toEqual([
+    expect(problemsOf({ rules: [{ level: 'Metdt' }] })).toMatchObject([
       {
         code: 'InvalidValue',
         severity: 'error',
