@@ -97,13 +97,13 @@ export class KnownLines<Meaning> {
     this.#byHash.set(hash, [{ ...layout, bytes, meaning }, ...others]);
   }
 
-  /** Learning costs more than parsing, and some lines never repeat. So only the 2nd, 4th, 8th, … miss is learnt. */
+  /** Learning costs more than parsing, and some lines never repeat. So only the 4th, 8th, 16th, … miss is learnt. */
   #isWorthLearning(hash: number): boolean {
     const slot = hash & (SLOTS - 1);
     const misses = this.#missed[slot] === hash ? (this.#misses[slot] ?? 0) + 1 : 1;
     this.#missed[slot] = hash;
     this.#misses[slot] = misses;
-    return misses > 1 && (misses & (misses - 1)) === 0;
+    return misses > 2 && (misses & (misses - 1)) === 0;
   }
 
   #viewOf(block: Buffer): DataView {
@@ -123,8 +123,11 @@ function hashOf(view: DataView, start: number, end: number): number {
   let hash = end - start;
   let at = start + AFTER_ID;
   // Up to the query, or to the `v` of `,"verb"`.
-  for (; at < last && view.getUint8(at) !== 0x3f && view.getInt32(at) !== 0x222c2276; at++)
-    hash = Math.imul(hash ^ view.getUint8(at), 0x01000193);
+  for (; at < last; at++) {
+    const byte = view.getUint8(at);
+    if (byte === 0x3f || (byte === 0x22 && view.getInt32(at) === 0x222c2276)) break;
+    hash = Math.imul(hash ^ byte, 0x01000193);
+  }
   while (at < last && view.getUint8(at) !== 0x22) at++;
   for (const stop = at + USER_BYTES; at < stop; at += 4)
     hash = Math.imul(hash ^ view.getInt32(at, true), 0x5bd1e995) ^ (hash >>> 15);

@@ -11,76 +11,43 @@ export interface LineSink {
   skippedLine(message: string): void;
 }
 
-const BLOCK_BYTES = 512 * 1024;
-
-/** Splits a stream into blocks of complete lines. Holds at most one block and one line in memory. */
+/** Splits a stream into blocks of complete lines. It copies only a line that spans chunks. */
 export class LineFramer {
   readonly #sink: LineSink;
-  readonly #maxLine: number;
-  readonly #blockBytes: number;
+  /** The beginning of the present line; empty if it is too long. */
   #parts: Buffer[] = [];
   #size = 0;
-  /** Number of bytes that belong to complete lines. */
-  #whole = 0;
-  /** Skipping the rest of a line that is too long. */
-  #isSkipping = false;
 
-  /** @param blockBytes smaller blocks wait for more lines; with 1, none does */
-  constructor(sink: LineSink, maxLine = MAX_VALUE_BYTES, blockBytes = BLOCK_BYTES) {
+  constructor(sink: LineSink) {
     this.#sink = sink;
-    this.#maxLine = maxLine;
-    this.#blockBytes = blockBytes;
   }
 
   push(chunk: Buffer): void {
     // In a piece of this size, only the first line can exceed the limit, together with its earlier bytes.
-    for (let from = 0; from < chunk.length; from += this.#maxLine)
-      this.#pushPiece(chunk.subarray(from, from + this.#maxLine));
+    for (let from = 0; from < chunk.length; from += MAX_VALUE_BYTES) {
+      const piece = chunk.subarray(from, from + MAX_VALUE_BYTES);
+      const [second, rest] = [piece.indexOf(NEWLINE) + 1, piece.lastIndexOf(NEWLINE) + 1];
+      if (rest > 0) {
+        this.#keep(piece.subarray(0, second));
+        this.end();
+        this.#sink.lines(piece.subarray(second, rest));
+      }
+      this.#keep(piece.subarray(rest));
+    }
   }
 
-  #pushPiece(piece: Buffer): void {
-    let rest = piece;
-    if (this.#isSkipping) {
-      const newline = rest.indexOf(NEWLINE);
-      if (newline < 0) return;
-      this.#isSkipping = false;
-      rest = rest.subarray(newline + 1);
-    }
-    const first = rest.indexOf(NEWLINE);
-    if (this.#size - this.#whole + (first < 0 ? rest.length : first) > this.#maxLine) {
-      this.#skip();
-      this.#pushPiece(rest);
-      return;
-    }
-    const last = rest.lastIndexOf(NEWLINE);
-    if (last >= 0) this.#whole = this.#size + last + 1;
-    this.#parts.push(rest);
-    this.#size += rest.length;
-    if (this.#whole >= this.#blockBytes) this.#flush();
-  }
-
-  /** Drops the current line and reports it. */
-  #skip(): void {
-    if (this.#whole > 0) this.#sink.lines(Buffer.concat(this.#parts, this.#whole));
-    this.#sink.skippedLine(`the line is longer than ${this.#maxLine / 1024 / 1024} MiB`);
+  /** Ends the present line. The last one of a file may have no line feed. */
+  end(): void {
+    const [line, size] = [Buffer.concat(this.#parts), this.#size];
     this.#parts = [];
     this.#size = 0;
-    this.#whole = 0;
-    this.#isSkipping = true;
+    if (size <= MAX_VALUE_BYTES) this.#sink.lines(line);
+    else this.#sink.skippedLine(`the line is longer than ${MAX_VALUE_BYTES / 1024 / 1024} MiB`);
   }
 
-  /** The last line may have no line feed. */
-  end(): void {
-    this.#whole = this.#size;
-    this.#flush();
-  }
-
-  #flush(): void {
-    const bytes = Buffer.concat(this.#parts);
-    const whole = this.#whole;
-    this.#parts = [bytes.subarray(whole)];
-    this.#size -= whole;
-    this.#whole = 0;
-    if (whole > 0) this.#sink.lines(bytes.subarray(0, whole));
+  #keep(part: Buffer): void {
+    this.#size += part.length;
+    if (this.#size <= MAX_VALUE_BYTES) this.#parts.push(part);
+    else this.#parts = [];
   }
 }

@@ -1,5 +1,5 @@
 import { listText, numberText } from '../text/format.ts';
-import { actorOf, majorityOf, sumOf } from './activities.ts';
+import { actorOf, majorityOf, OTHER, sumOf } from './activities.ts';
 import type { Activity, Volume } from './result.ts';
 
 /** Machines that do the same. Each person and the nodes have groups of their own, and so has a machine that makes most of it. */
@@ -72,8 +72,12 @@ export function namesIn({ activities }: { activities: readonly Named[] }): Names
     });
   return {
     who: (some) => {
-      const [first = '', ...others] = new Set(some.map(actor));
-      return others.length === 0 ? first : `${first} and ${numberText(others.length)} more`;
+      const actors = new Set(some.map(actor));
+      // A full table has folded an unknown number of accounts into this one.
+      const atLeast = actors.size > 1 && actors.delete(OTHER) ? 'at least ' : '';
+      const [first = ''] = actors;
+      const others = actors.size - (atLeast ? 0 : 1);
+      return others <= 0 ? first : `${first} and ${atLeast}${numberText(others)} more`;
     },
     what: (some) => {
       const verbs = [...new Set(some.map(({ verb }) => verb))];

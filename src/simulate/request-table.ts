@@ -10,7 +10,7 @@ import { clip, copyRequest, mapRequest, MAX_PART } from './strings.ts';
 import { periodWidthMs } from './time-series.ts';
 
 /** A row takes about 2 kB, and a period 100 bytes. */
-const MAX_ROWS = 40_000;
+const MAX_ROWS = 20_000;
 const MAX_PERIODS = 1_000_000;
 
 /** An event with everything that any policy can ask about it. A line that repeats adds the same entry again. */
@@ -39,9 +39,6 @@ export function entryOf(event: RecordedEvent): Entry {
     compactions: 0,
   };
 }
-
-/** The data of a table, which can be sent to another thread. */
-export type PlainTable = Pick<RequestTable, 'rows' | 'periodMs'>;
 
 /**
  * The requests of a log, with rows of their own for each API server. A full table folds names, so that its size does not
@@ -91,19 +88,6 @@ export class RequestTable {
     this.#addPeriod(row, writtenMs, entry.sums);
     if (this.#periods > periods) this.#fitPeriods(writtenMs);
     return row;
-  }
-
-  /** Adds the rows of a table that has folded no names. */
-  addTable({ rows, periodMs }: PlainTable, comparePlaces: (a: Place, b: Place) => number): void {
-    for (const from of rows) {
-      if (this.#rows.size >= this.#maxRows) this.#compact();
-      for (const period of [from.periods[0], from.periods.at(-1)])
-        if (period !== undefined) this.#fitPeriods(period.startMs, periodMs);
-      const key = this.#folds.has('objects') ? this.#folding.objects(from) : from;
-      const into = this.#addRow(from, key, keyText(key));
-      if (comparePlaces(from.place, into.place) < 0) [into.place, into.example] = [from.place, from.example];
-    }
-    this.#rows = new Map([...this.#rows].sort(([, a], [, b]) => comparePlaces(a.place, b.place)));
   }
 
   #rowOf(event: RecordedEvent, server: string | undefined, place: Place): Row {
@@ -178,19 +162,15 @@ export class RequestTable {
     this.#periods = 0;
     for (const [oldText, from] of old) {
       const key = keyOf(from);
-      this.#addRow(from, key, key === from ? oldText : keyText(key));
+      const text = key === from ? oldText : keyText(key);
+      const into = this.#rows.get(text) ?? createRow(key, from.example, from.place);
+      this.#rows.set(text, into);
+      addSums(into.sums, from.sums);
+      into.receivedBytes += from.receivedBytes;
+      for (const top of ['topObject', 'topUser'] as const)
+        vote(into[top], from[top].name, from[top].events, from[top].lead);
+      for (const period of from.periods) this.#addPeriod(into, period.startMs, period);
     }
-  }
-
-  #addRow(from: Row, key: RowKey, text: string): Row {
-    const into = this.#rows.get(text) ?? createRow(key, from.example, from.place);
-    this.#rows.set(text, into);
-    addSums(into.sums, from.sums);
-    into.receivedBytes += from.receivedBytes;
-    for (const top of ['topObject', 'topUser'] as const)
-      vote(into[top], from[top].name, from[top].events, from[top].lead);
-    for (const period of from.periods) this.#addPeriod(into, period.startMs, period);
-    return into;
   }
 
   #addPeriod({ periods }: Row, timeMs: number, sums: Sums): void {
@@ -200,7 +180,7 @@ export class RequestTable {
     while (at >= 0 && (periods[at]?.startMs ?? 0) > startMs) at--;
     let period = at < 0 ? undefined : periods[at];
     if (period?.startMs !== startMs) {
-      period = { startMs, ...createSums() };
+      period = createSums(startMs);
       periods.splice(at + 1, 0, period);
       this.#periods++;
     }
@@ -208,10 +188,10 @@ export class RequestTable {
   }
 
   /** Widens the periods if the log has become too long for them, or if there are too many. */
-  #fitPeriods(timeMs: number, minPeriodMs = 0): void {
+  #fitPeriods(timeMs: number): void {
     this.#fromMs = Math.min(this.#fromMs, timeMs);
     this.#toMs = Math.max(this.#toMs, timeMs);
-    const leastMs = Math.max(minPeriodMs, this.periodMs + (this.#periods > MAX_PERIODS ? 1 : 0));
+    const leastMs = this.periodMs + (this.#periods > MAX_PERIODS ? 1 : 0);
     const widthMs = periodWidthMs(this.#fromMs, this.#toMs, leastMs);
     if (widthMs === this.periodMs) return;
     this.periodMs = widthMs;

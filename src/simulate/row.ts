@@ -53,11 +53,17 @@ export function vote(majority: Majority, name: string, events = 1, lead = events
     majority.events += events;
     majority.lead += lead;
   } else if (lead <= majority.lead) majority.lead -= lead;
-  else Object.assign(majority, { name, events, lead: lead - majority.lead });
+  else {
+    majority.name = name;
+    majority.events = events;
+    majority.lead = lead - majority.lead;
+  }
 }
 
-export function createSums(): Sums {
+/** Totals and periods have the same fields, which keeps `addSums` fast. */
+export function createSums(startMs = NaN): Period {
   return {
+    startMs,
     events: 0,
     bytes: 0,
     requestBody: 0,

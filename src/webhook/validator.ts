@@ -21,11 +21,6 @@ export interface ValidatorTask {
   minimums?: Minimums;
 }
 
-/** Tells a thread of the program to validate requests. */
-export interface ValidatorThreadTask {
-  kind: 'validator';
-}
-
 /** Answers tasks in a thread. */
 export function serveValidator(port: MessagePort): void {
   port.on('message', (task: ValidatorTask) => port.postMessage(validate(task)));

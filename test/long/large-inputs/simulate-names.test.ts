@@ -37,7 +37,7 @@ test('a log with 100,000 users: the result stays bounded, and the totals are exa
     Array.from({ length: DISTINCT }, (_, index) => hostile(index)),
     PLAN,
   );
-  expect(log.table.rows.length).toBeLessThanOrEqual(40_000);
+  expect(log.table.rows.length).toBeLessThanOrEqual(20_000);
   const result = resultFor(log, PLAN);
   expect(JSON.stringify(limited(result)).length).toBeLessThan(3 * MB);
   expect(result.policies[0]?.rules[0]?.written.events).toBe(DISTINCT);

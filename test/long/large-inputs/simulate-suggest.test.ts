@@ -13,10 +13,10 @@ function request(account: string, code: number, fields: Json = {}): Json {
 /** More accounts than the table has rows. The refused request of the poller is among the small rows, which lose their names. */
 const LOG = textOf([
   request('poller', 403),
-  ...Array.from({ length: 11_000 }, (_, n) =>
+  ...Array.from({ length: 6000 }, (_, n) =>
     request(`large-${n}`, 403, { userAgent: 'makes the line longer' }),
   ),
-  ...Array.from({ length: 30_000 }, (_, n) => request(`small-${n}`, 403)),
+  ...Array.from({ length: 15_000 }, (_, n) => request(`small-${n}`, 403)),
   ...Array.from({ length: 1000 }, () => request('poller', 200)),
 ]);
 

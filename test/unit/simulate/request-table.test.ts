@@ -1,10 +1,10 @@
 import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
-import { SeenEvents } from '../../../src/simulate/duplicates.ts';
+import { OTHER } from '../../../src/simulate/actors.ts';
+import { namesIn } from '../../../src/simulate/groups.ts';
 import { limited } from '../../../src/simulate/limits.ts';
-import { LogReader } from '../../../src/simulate/log-reader.ts';
 import { sumOf } from '../../../src/simulate/outcome.ts';
 import { randomFrom } from '../../support/random.ts';
-import { event, policyOf, resultFor, simulate, simulated, textOf } from './events.ts';
+import { event, policyOf, resultFor, simulate, simulated } from './events.ts';
 
 const at = (minutes: number) => ({ requestReceivedTimestamp: new Date(minutes * 60_000).toISOString() });
 
@@ -17,8 +17,8 @@ test('known lines give the same result as parsed ones, whatever byte is changed'
   const changed = (line: string, place: number): string =>
     line.slice(0, place) + '0179af"\\x-:,'.charAt(below(12)) + line.slice(place + 1);
   const lines = originals.flatMap((line) => [
-    line,
-    line,
+    // A line is learnt when it comes for the fourth time.
+    ...Array<string>(4).fill(line),
     ...Array.from({ length: 40 }, () => changed(line, below(line.length))),
   ]);
   const plan = { policies: [{ ...policyOf({ level: 'RequestResponse' }), omitManagedFields: true }] };
@@ -58,26 +58,13 @@ test.each([10, 700])(
   },
 );
 
-test('the tables of two readers add up to that of one, with damaged lines and duplicates', () => {
-  const events = [...auditLog(0.5, true)];
-  const lines = [...events, ...events.slice(0, 5)].map((line, n) =>
-    n % 300 === 7 ? line.slice(0, 200) : line,
-  );
-  const plan = { policies: [policyOf({ level: 'None', verbs: ['get'] }, { level: 'Request' })] };
-  const seen = new SeenEvents();
-  const [main, other] = [new LogReader([], undefined, seen), new LogReader([], Infinity, seen)];
-  const [own, theirs] = [main.open('log'), other.open('log')];
-  for (let from = 0; from < lines.length; from += 100) {
-    const block = Buffer.from(textOf(lines.slice(from, from + 100)));
-    const [taker, skipper] = from % 200 === 0 ? [theirs, own] : [own, theirs];
-    taker.lines(block);
-    skipper.skip(block);
-  }
-  main.addPart(other.toPart());
-  const whole = simulate(lines, plan);
-  expect(whole.log.duplicates).toBe(5);
-  expect(whole.log.problems.count).toBeGreaterThan(1);
-  expect(resultFor(main.log, plan)).toEqual(whole);
+test('folded accounts are counted as a lower bound, and never named first', () => {
+  const { who } = namesIn({ activities: [] });
+  const named = (...names: string[]) =>
+    who(names.map((name) => ({ who: name, verb: 'get', resource: 'pods' })));
+  expect(named(OTHER, 'a', 'b')).toBe('a and at least 2 more');
+  expect(named('a', 'b')).toBe('a and 1 more');
+  expect(named(OTHER)).toBe(OTHER);
 });
 
 test('each API server is measured over its own time, and the busiest decides how long files last', () => {
