@@ -1,4 +1,4 @@
-import { sumOf } from '../simulate/activities.ts';
+import { sumOf } from '../simulate/outcome.ts';
 import type { Cell, Volume } from '../simulate/result.ts';
 import { bytesText, countText } from '../text/format.ts';
 import { html, type Html } from './html.ts';

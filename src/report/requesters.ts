@@ -1,4 +1,5 @@
-import { actorOf, OTHER, sumOf } from '../simulate/activities.ts';
+import { actorOf, OTHER } from '../simulate/actors.ts';
+import { sumOf } from '../simulate/outcome.ts';
 import { type Group, groupOf } from '../simulate/groups.ts';
 import { limitActivities } from '../simulate/limits.ts';
 import type { Activity, PolicyResult, Requester, Simulation, Volume } from '../simulate/result.ts';

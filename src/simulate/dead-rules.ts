@@ -3,7 +3,8 @@ import { resourceText } from '../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../policy/evaluate.ts';
 import type { AuditPolicy, PolicyRule } from '../policy/types.ts';
 import { listText, ruleText } from '../text/format.ts';
-import { ANY_NODE, nameOf, OTHER, requestOf } from './activities.ts';
+import { ANY_NODE, nameOf, requestOf } from './activities.ts';
+import { OTHER } from './actors.ts';
 import type { Activity, RuleResult } from './result.ts';
 
 const isNode = (user: string): boolean => user.startsWith('system:node:');

@@ -1,5 +1,7 @@
 import { listText, numberText } from '../text/format.ts';
-import { actorOf, majorityOf, OTHER, sumOf } from './activities.ts';
+import { majorityOf } from './activities.ts';
+import { actorOf, OTHER } from './actors.ts';
+import { sumOf } from './outcome.ts';
 import type { Activity, Volume } from './result.ts';
 
 /** Machines that do the same. Each person and the nodes have groups of their own, and so has a machine that makes most of it. */

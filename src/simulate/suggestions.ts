@@ -5,9 +5,11 @@ import { decisionsOf } from '../policy/evaluate.ts';
 import type { KubernetesVersion } from '../policy/kubernetes-version.ts';
 import type { AuditPolicy, PolicyRule } from '../policy/types.ts';
 import { count, numberText } from '../text/format.ts';
-import { nameOf, OTHER, requestOf, sumOf } from './activities.ts';
+import { nameOf, requestOf } from './activities.ts';
+import { OTHER } from './actors.ts';
 import { isChange, isSensitive, significanceOf } from './evidence.ts';
 import { type Group, groupOf } from './groups.ts';
+import { sumOf } from './outcome.ts';
 import type { Activity, PolicyResult, RuleResult } from './result.ts';
 
 /** A rule that drops activities which another rule records so far. */

@@ -1,4 +1,4 @@
-import { actorOf } from '../../../simulate/activities.ts';
+import { actorOf } from '../../../simulate/actors.ts';
 import {
   activityText,
   type Group,
