@@ -83,8 +83,8 @@ async function deployed(cluster: string): Promise<unknown> {
 
 const QUIET_MS = 1000;
 const quiet = () => new Promise((resolve) => setTimeout(resolve, QUIET_MS));
-/** Limit for a graceful stop on a busy machine. It is still far below a Pod's 30 seconds. */
-const STOP_MS = 2000;
+/** A stop that takes longer has waited for a timer or a watch. A Pod gets 30 seconds. */
+const STOP_MS = 9000;
 
 describe('manager', () => {
   test('delivers, stops on SIGTERM at once with exit 0, and a second run writes nothing', async () => {

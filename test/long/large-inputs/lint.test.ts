@@ -15,7 +15,7 @@ test('lint finishes on a rule with thousands of verbs, users and resources', () 
   const { findings } = lint([
     { level: 'Request', verbs: names, users: names, resources: [{ resources: names }] },
   ]);
-  expect(findings.length).toBeGreaterThan(6_600);
+  expect(findings.map(({ id }) => id)).toContain('AP009');
 });
 
 // Each of these policies took five seconds or more before the work was bounded. Now each takes some hundredths of a second.

@@ -109,7 +109,7 @@ test('an unclosed list of 256 MiB is refused within the memory limit', async () 
     prepend('[\n', repeated(Buffer.alloc(MIB, `  {"auditID": "${'x'.repeat(100)}",\n`), 256)),
   );
   expect(code).toBe(2);
-  expect(err).toMatch(/no audit event found\. standard input:1: the audit event is damaged or cut off/);
+  expect(err).toMatch(/no audit event found\. standard input:1: the JSON value is larger than 128 MiB/);
   expect(rssMib).toBeLessThan(MAX_RSS_MIB);
 }, 120_000);
 

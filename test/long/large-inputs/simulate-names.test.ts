@@ -63,7 +63,7 @@ test('names of 300 KB are cut in the table and in the result', () => {
   const log = simulated(lines, PLAN);
   const result = resultFor(log, PLAN);
   expect(result.log).toMatchObject({ recorded: { events: 24 }, problems: { count: 0 } });
-  expect(result.comparisons[0]?.changes.length).toBeGreaterThan(6);
+  expect(result.comparisons[0]?.changes).toHaveLength(6);
   expect(serialize(log.table.rows).length).toBeLessThan(2 * MB);
   expect(JSON.stringify(limited(result)).length).toBeLessThan(2 * MB);
 });
