@@ -98,3 +98,15 @@ export function quorumWarning(cluster: ControlPlane): string | undefined {
   const size = nodes === 1 ? '1 node' : `${nodes} nodes, an even number`;
   return `The control plane has ${size}, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.`;
 }
+
+export function staysDeployedText(hash: string): string {
+  return `Hash ${hash} stays deployed.`;
+}
+
+const HASH = '[0-9a-f]{8}';
+const HASHES = new RegExp(String.raw` \(hash ${HASH}\)| ${staysDeployedText(HASH)}`, 'g');
+
+/** Shortens the message of a condition, for output that shows the hashes beside it. */
+export function withoutHashes(message: string): string {
+  return message.replaceAll(HASHES, '');
+}

@@ -4,16 +4,7 @@ import { configMapName } from '../../api/names.ts';
 import { count, timeText } from '../../text/format.ts';
 import type { ClusterState, Mode, RollOut } from '../fleet/cluster-state.ts';
 import type { Seen } from '../fleet/control-plane-facts.ts';
-import {
-  brokenText,
-  GAP,
-  notesOf,
-  overview,
-  rolloutsOf,
-  rolloutText,
-  withoutHashes,
-  wrap,
-} from '../fleet/overview.ts';
+import { brokenText, GAP, notesOf, overview, rolloutsOf, rolloutText, wrap } from '../fleet/overview.ts';
 import { readFleet, requireKind, CLUSTERS_HINT, type Fleet } from '../fleet/read-fleet.ts';
 import { forecastSettings, scopeOf, withSession } from '../fleet/session.ts';
 import {
@@ -32,6 +23,7 @@ import { parseDuration } from '../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';
 import { Table } from '../output/table.ts';
 import { CROSS, MARKER, printableLine, TICK } from '../output/terminal.ts';
+import { withoutHashes } from '../../plan/messages.ts';
 import type { Phase } from '../../plan/observed/changes.ts';
 import { prepareMinimum, type MinimumOptions } from './status-minimum.ts';
 

@@ -1,4 +1,4 @@
-import { ELSEWHERE, type KeptRevision } from '../../plan/observed/revision.ts';
+import { ELSEWHERE, HIDDEN_CLUSTER, type KeptRevision } from '../../plan/observed/revision.ts';
 import { desiredHash, summarize } from '../../plan/rollout/fleet.ts';
 import { recordOf } from '../../plan/rollout/record.ts';
 import type { Observed, RevisionState } from '../../plan/types.ts';
@@ -35,5 +35,5 @@ export function withBrokenCluster(message: string, hash: string, marked: readonl
   if (halt === undefined || halt.cluster === ELSEWHERE) return message;
   // Another tenant may have written this text, which must not look like a command of ours.
   const [name, error] = [halt.cluster, halt.error].map((text) => text.replaceAll('"', "'"));
-  return message.replace(`a cluster ${ELSEWHERE}`, () => `cluster "${halt.namespace}/${name}" (${error})`);
+  return message.replace(HIDDEN_CLUSTER, () => `cluster "${halt.namespace}/${name}" (${error})`);
 }

@@ -1,3 +1,4 @@
+import { withoutHashes } from '../../plan/messages.ts';
 import { count } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
 import { displayWidth, printableLine } from '../output/terminal.ts';
@@ -223,11 +224,6 @@ function commonText(cluster: ClusterState): string {
     (text, suffix) => text.replaceAll(`"${cluster.name}${suffix}"`, `"<cluster>${suffix}"`),
     shorten(cluster),
   );
-}
-
-/** Removes the hashes that stand beside the message anyway. */
-export function withoutHashes(message: string): string {
-  return message.replaceAll(/ \(hash [0-9a-f]{8}\)| Hash [0-9a-f]{8} stays deployed\./g, '');
 }
 
 /** The hash of the policy stands above its clusters. */

@@ -28,6 +28,8 @@ export interface Halt {
 
 /** Stands for the cluster in the copy of another namespace's halt. No object can have this name, and older operators print it. */
 export const ELSEWHERE = 'in another namespace';
+/** Stands for that cluster in a message. */
+export const HIDDEN_CLUSTER = `a cluster ${ELSEWHERE}`;
 
 /** The cluster that gets a revision first. A cluster that is created again has the same key and another uid. */
 export interface Canary {
