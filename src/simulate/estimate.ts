@@ -1,6 +1,6 @@
 import type { Evaluator } from '../policy/evaluate.ts';
 import { LEVELS } from '../policy/types.ts';
-import { type Judged, sumOf } from './outcome.ts';
+import { type EvaluatedRow, sumOf } from './outcome.ts';
 import type { Estimate, Volume } from './result.ts';
 import { margin, meanOf, project, type Moments, type Samples } from './body-samples.ts';
 import { compareText } from './strings.ts';
@@ -42,7 +42,7 @@ export function missingStages(rows: readonly Row[], recorder: Evaluator | undefi
 }
 
 /** Returns the earlier events of requests that a policy writes and the log lacks. The final events tell their size. */
-function earlierEvents({ row, decision: { level, omitStages } }: Judged, lacks: LacksStage): Volume[] {
+function earlierEvents({ row, decision: { level, omitStages } }: EvaluatedRow, lacks: LacksStage): Volume[] {
   // A failed login has no other event.
   if (!row.isEnd || level === 'None' || row.stage === 'ResponseStarted') return [];
   const { events, bytes, requestBody, responseBody } = row.sums;
@@ -67,9 +67,12 @@ interface MissingBodies {
 }
 
 /** @param others the same rows under another policy: the bodies that it lacks as well are not counted */
-function missingBodies(judged: readonly Judged[], others: readonly Judged[]): Map<string, MissingBodies> {
+function missingBodies(
+  evaluated: readonly EvaluatedRow[],
+  others: readonly EvaluatedRow[],
+): Map<string, MissingBodies> {
   const bodies = new Map<string, MissingBodies>();
-  for (const [index, { row, decision, outcome }] of judged.entries()) {
+  for (const [index, { row, decision, outcome }] of evaluated.entries()) {
     const withoutManagedFields = decision.omitManagedFields;
     const other = others[index];
     const shared = other?.decision.omitManagedFields === withoutManagedFields ? other.outcome : undefined;
@@ -89,9 +92,13 @@ function missingBodies(judged: readonly Judged[], others: readonly Judged[]): Ma
 }
 
 /** Estimates what a rule writes of its rows besides the part that the log has. */
-export function estimateRule(judged: readonly Judged[], samples: Samples, lacks: LacksStage): RuleEstimate {
-  const stages = sumOf(judged.flatMap((one) => earlierEvents(one, lacks)));
-  const { bytes: bodies, usualBytes, variance, ...unknown } = estimateBodies(judged, samples);
+export function estimateRule(
+  evaluated: readonly EvaluatedRow[],
+  samples: Samples,
+  lacks: LacksStage,
+): RuleEstimate {
+  const stages = sumOf(evaluated.flatMap((one) => earlierEvents(one, lacks)));
+  const { bytes: bodies, usualBytes, variance, ...unknown } = estimateBodies(evaluated, samples);
   const bytes = stages.bytes + bodies;
   const half = margin(variance);
   return {
@@ -107,13 +114,13 @@ export function estimateRule(judged: readonly Judged[], samples: Samples, lacks:
 
 /** @param others see `missingBodies` */
 export function estimateBodies(
-  judged: readonly Judged[],
+  evaluated: readonly EvaluatedRow[],
   samples: Samples,
-  others: readonly Judged[] = [],
+  others: readonly EvaluatedRow[] = [],
 ): BodiesEstimate {
   let [bytes, usualBytes, variance, usual, cut] = [0, 0, 0, 0, 0];
   const [usualKinds, cutKinds]: [string[], string[]] = [[], []];
-  for (const [kind, missing] of mostFrequentFirst(missingBodies(judged, others))) {
+  for (const [kind, missing] of mostFrequentFirst(missingBodies(evaluated, others))) {
     const sample = samples.get(kind);
     const usualSize = usualSizeOf(kind);
     const ofRequests = missing.withoutManagedFields ? sample?.requestWithoutManagedFields : sample?.request;

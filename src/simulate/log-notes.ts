@@ -61,7 +61,7 @@ export function logNotes(log: LogSummary, hasOptions = true): string[] {
     skipped > 0 && `${countText(skipped, 'line')} of other programs skipped.`,
     ...counts.map(([events, text]) => events > 0 && `${countText(events, 'event')} ${text}.`),
     apiServers > 1 &&
-      `Written by ${apiServers} API servers, judging by the names of the files${hasOptions ? ' (--api-servers)' : ''}.`,
+      `Written by ${apiServers} API servers, according to the names of the files${hasOptions ? ' (--api-servers)' : ''}.`,
     bodiesFrom.length > 0 && `Sizes of missing bodies are estimated by those in ${listText(bodiesFrom)}.`,
   ].filter((text) => text !== false);
 }

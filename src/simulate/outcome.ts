@@ -24,14 +24,14 @@ export interface Outcome {
 }
 
 /** A row of the log, and what a policy does with it. */
-export interface Judged {
+export interface EvaluatedRow {
   row: Row;
   decision: Decision;
   outcome: Outcome | undefined;
 }
 
 /** @param isCollector the policy filters the log, so it cannot raise the level of an event */
-export function judge(rows: readonly Row[], policy: AuditPolicy, isCollector = false): Judged[] {
+export function evaluateRows(rows: readonly Row[], policy: AuditPolicy, isCollector = false): EvaluatedRow[] {
   const decide = compilePolicy(policy);
   return rows.map((row) => {
     const wanted = decide(row.request);
@@ -47,7 +47,7 @@ export function seenOf(some: readonly { row: Row }[]): Volume {
 }
 
 /** Adds up what a policy writes of rows. */
-export function writtenOf(some: readonly Judged[]): Volume {
+export function writtenOf(some: readonly EvaluatedRow[]): Volume {
   return sumOf(
     some.flatMap(({ row, outcome }) => (outcome ? [{ events: row.sums.events, bytes: outcome.bytes }] : [])),
   );

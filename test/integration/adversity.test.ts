@@ -87,10 +87,10 @@ describe('the API server refuses a write', () => {
 
 test('another writer keeps removing the reference: the operator restores it twice, then gives up', async () => {
   await s.deliver('contested', 'metadata');
-  const rival = new AbortController();
+  const otherWriter = new AbortController();
   let reverts = 0;
-  const rivalry = (async () => {
-    while (!rival.signal.aborted) {
+  const contest = (async () => {
+    while (!otherWriter.signal.aborted) {
       const release = await s.fleet.release('contested');
       const values = asRecord(release.spec?.values ?? {}, 'values');
       if ('audit' in values) {
@@ -106,8 +106,8 @@ test('another writer keeps removing the reference: the operator restores it twic
   await s.waitFor('contested', 'False', 'Reverted', 'The last known writer of spec.values is "test"');
   await s.restartOperator();
   await sleep(2000);
-  rival.abort();
-  await rivalry;
+  otherWriter.abort();
+  await contest;
   expect(reverts).toBe(3);
   expect(await s.hash('contested')).toBeUndefined();
   // The operator tries again with another revision.

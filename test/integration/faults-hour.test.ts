@@ -87,7 +87,7 @@ describe('an hour of refused writes', () => {
       await eventually(async () => expect(await told()).toHaveLength(1));
       const events = writesOn('events');
       const conditions = writesOn('clusterdeployments');
-      const mend = proxy.add({ match: values, fault });
+      const removeFault = proxy.add({ match: values, fault });
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
       await eventually(async () => expect((await said()).reason).toBe(reason));
       const seen = await anHour(() => undefined);
@@ -97,7 +97,7 @@ describe('an hour of refused writes', () => {
       expect(writesOn('events') - events).toBeLessThanOrEqual(2);
       expect(proxy.seen(values).length).toBeLessThan(60);
 
-      mend();
+      removeFault();
       await clock.pass(10 * MINUTE_MS);
       await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
       expect((await told()).length).toBeLessThanOrEqual(4);
@@ -106,14 +106,14 @@ describe('an hour of refused writes', () => {
 
   test('errors that come and go each minute: few Events, and new times only with a new status', async () => {
     const { proxy, scenario } = faulty;
-    let mend: (() => void) | undefined;
+    let removeFault: (() => void) | undefined;
     const seen = await anHour(async (minute) => {
       if (minute % 2 === 0) {
-        mend = proxy.add({ match: values, fault: { do: 'answer', status: 403 } });
+        removeFault = proxy.add({ match: values, fault: { do: 'answer', status: 403 } });
         await scenario.fleet.editPolicy('p', REQUEST_RULES);
         await scenario.waitFor('c', 'False', 'Forbidden');
       } else {
-        mend?.();
+        removeFault?.();
         await scenario.fleet.editPolicy('p', minute % 4 === 1 ? OTHER_RULES : METADATA_RULES);
         await scenario.waitFor('c', 'True', 'Succeeded');
       }

@@ -61,7 +61,7 @@ describe('watches and lists fail for five minutes', () => {
     async ({ fault, leastGapMs }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       const writes = await scenario.settledWrites();
-      const mend = proxy.add({ match: reads, fault });
+      const removeFault = proxy.add({ match: reads, fault });
       const from = proxy.requests.length + 1;
       proxy.dropConnections();
       await clock.pass(STORM_MS);
@@ -80,7 +80,7 @@ describe('watches and lists fail for five minutes', () => {
       expect(new Set(lasts).size).toBeGreaterThan(3);
       expect(await scenario.settledWrites(100)).toBe(writes);
 
-      mend();
+      removeFault();
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
       await clock.pass(40 * SECOND_MS);
       await delivered(REQUEST);
@@ -134,7 +134,7 @@ describe('writes fail for five minutes', () => {
       const { chronicle, clock, proxy, scenario } = faulty;
       // The operator writes the cluster counts of the policy a little later.
       await clock.pass(10 * SECOND_MS);
-      const mend = proxy.add({ match, fault });
+      const removeFault = proxy.add({ match, fault });
       const from = proxy.requests.length + 1;
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
       await eventually(() => expect(proxy.seen(match, from)).not.toEqual([]));
@@ -152,7 +152,7 @@ describe('writes fail for five minutes', () => {
         hit.filter(({ at }) => Math.floor((at - start) / MINUTE_MS) === minute).length;
       expect(inMinute(3) + inMinute(4)).toBeLessThanOrEqual(inMinute(0) + inMinute(1));
 
-      mend();
+      removeFault();
       await clock.pass(10 * MINUTE_MS);
       await delivered(REQUEST);
       for (const cluster of CLUSTERS)

@@ -40,10 +40,10 @@ function inOrder<T>(steps: readonly T[], wanted: readonly T[]): T[] {
 describe('events that never arrive', () => {
   test('a missed update of the policy reaches the cluster at the relist, within an hour', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
-    const mend = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
+    const removeFault = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
     await quiet();
-    mend();
+    removeFault();
     await clock.pass(30 * MINUTE_MS);
     expect(await scenario.hash('c')).toBe(METADATA);
     await clock.pass(31 * MINUTE_MS);
@@ -54,12 +54,12 @@ describe('events that never arrive', () => {
 
   test('after missed events, the relist restores a deleted ConfigMap and finds a new cluster', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
-    const mend = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
+    const removeFault = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
     await scenario.api.delete(configMaps(scenario.namespace, 'c-audit-policy'));
     await scenario.fleet.createRelease('late');
     await scenario.fleet.createDeployment('late', { auditPolicy: 'p' });
     await quiet();
-    mend();
+    removeFault();
     await clock.pass(HOUR_MS + MINUTE_MS);
     await scenario.waitForContent('c', 'level: Metadata');
     await scenario.waitForHash('late', METADATA);
@@ -88,7 +88,7 @@ describe('the operator sees outdated objects', () => {
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
     await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
     await scenario.waitUntilSettled('c');
-    const mend = proxy.add({ match: {}, fault: { do: 'stale', snapshot } });
+    const removeFault = proxy.add({ match: {}, fault: { do: 'stale', snapshot } });
     const writes = await scenario.settledWrites();
     proxy.endWatches({}, 410);
     await eventually(() =>
@@ -97,7 +97,7 @@ describe('the operator sees outdated objects', () => {
     // After half a minute, the operator would take the outdated lists for a restored backup.
     await clock.pass(20_000);
     expect(await scenario.settledWrites()).toBe(writes);
-    mend();
+    removeFault();
     await clock.pass(MINUTE_MS);
     await scenario.fleet.editPolicy('p', NONE_RULES);
     await eventually(async () => expect(await scenario.hash('c')).not.toBe(REQUEST));
@@ -127,14 +127,14 @@ describe('the operator sees outdated objects', () => {
       const rolls = chronicle.rolls('c');
       const contents = chronicle.contents('c');
       const fault = { do: 'stale', snapshot } as const;
-      const mend = proxy.add({ match: kind === '' ? {} : { kind }, fault });
+      const removeFault = proxy.add({ match: kind === '' ? {} : { kind }, fault });
       await scenario.restartOperator();
       await eventually(() => expect(logged('ready')).toHaveLength(2));
       await quiet();
       await clock.pass(2 * MINUTE_MS);
       expect(chronicle.rolls('c')).toEqual(rolls);
       expect(chronicle.contents('c')).toEqual(contents);
-      mend();
+      removeFault();
       proxy.dropConnections();
       await clock.pass(5 * MINUTE_MS);
       await quiet();
@@ -148,7 +148,10 @@ describe('the operator sees outdated objects', () => {
     'a delayed watch of %s restores no older policy, and repeats no rollout',
     async (kind) => {
       const { chronicle, clock, proxy, scenario } = faulty;
-      const mend = proxy.add({ match: { kind, isWatch: true }, fault: { do: 'delayEvents', ms: 20_000 } });
+      const removeFault = proxy.add({
+        match: { kind, isWatch: true },
+        fault: { do: 'delayEvents', ms: 20_000 },
+      });
       for (const rules of [REQUEST_RULES, NONE_RULES, [{ level: 'RequestResponse' }]]) {
         await scenario.fleet.editPolicy('p', rules);
         await clock.pass(8000);
@@ -158,7 +161,7 @@ describe('the operator sees outdated objects', () => {
       await scenario.fleet.setReference('c', 'q');
       await clock.pass(MINUTE_MS);
       await quiet();
-      mend();
+      removeFault();
       await clock.pass(2 * MINUTE_MS);
       await scenario.waitForHash('c', REQUEST);
       await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
@@ -227,10 +230,10 @@ describe('a watch hangs half-open', () => {
 
   test('a watch whose answer never begins is restarted, too', async () => {
     const { clock, proxy, scenario } = faulty;
-    const mend = proxy.add({ match: { isWatch: true }, fault: { do: 'silence', when: 'before' } });
+    const removeFault = proxy.add({ match: { isWatch: true }, fault: { do: 'silence', when: 'before' } });
     proxy.endWatches({ kind: 'clusterauditpolicies' });
     await eventually(() => expect(proxy.requests.some(({ fault }) => fault === 'silence')).toBe(true));
-    mend();
+    removeFault();
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
     await clock.pass(170_000);
     await scenario.waitForHash('c', REQUEST);
@@ -243,13 +246,13 @@ test('an operator that cannot list HelmReleases writes nothing until the list su
   await scenario.operator.stop();
   await scenario.fleet.editPolicy('p', REQUEST_RULES);
   const releases = { kind: 'helmreleases' };
-  const mend = proxy.add({ match: releases, fault: { do: 'answer', status: 500 } });
+  const removeFault = proxy.add({ match: releases, fault: { do: 'answer', status: 500 } });
   const from = proxy.requests.length + 1;
   await scenario.restartOperator();
   await clock.pass(MINUTE_MS);
   expect(proxy.seen(releases, from).length).toBeGreaterThan(2);
   expect(scenario.writesSince(0)).toEqual([]);
-  mend();
+  removeFault();
   await clock.pass(MINUTE_MS);
   await scenario.waitForHash('c', REQUEST);
 });

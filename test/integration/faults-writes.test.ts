@@ -48,7 +48,7 @@ describe('writes to the HelmRelease fail for a while', () => {
     async ({ fault, match }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       await scenario.deliver('c', 'p');
-      const mend = proxy.add({ match, fault });
+      const removeFault = proxy.add({ match, fault });
       const from = proxy.requests.length + 1;
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
       await eventually(() => expect(proxy.seen(releases, from).length).toBeGreaterThan(0));
@@ -58,7 +58,7 @@ describe('writes to the HelmRelease fail for a while', () => {
         expect((await scenario.configMap('c'))?.data?.policy).toContain('level: Metadata');
         expect(await scenario.hash('c')).toBe(METADATA);
       });
-      mend();
+      removeFault();
       await clock.pass(LONGEST_BACKOFF_MS);
       await scenario.waitForContent('c', 'level: Request');
       await scenario.waitForHash('c', REQUEST);
@@ -72,14 +72,14 @@ describe('writes to the HelmRelease fail for a while', () => {
 
   test('a first delivery continues with the same ConfigMap', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
-    const mend = proxy.add({ match: releases, fault: { do: 'answer', status: 500 } });
+    const removeFault = proxy.add({ match: releases, fault: { do: 'answer', status: 500 } });
     await scenario.fleet.createRelease('c', { replicas: 3 });
     await scenario.fleet.createDeployment('c', { auditPolicy: 'p' });
     await eventually(() => expect(proxy.seen(releases).length).toBeGreaterThan(0));
     await clock.pass(60_000);
     expect(await scenario.hash('c')).toBeUndefined();
     const made = await scenario.api.get(configMaps(scenario.namespace, 'c-audit-policy'));
-    mend();
+    removeFault();
     await clock.pass(LONGEST_BACKOFF_MS);
     await scenario.waitForHash('c', METADATA);
     await scenario.waitFor('c', 'True', 'Succeeded', METADATA);

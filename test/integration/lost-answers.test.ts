@@ -32,7 +32,7 @@ test('lost answers do not make an edit exceed the limit of concurrent changes', 
   // The operator must have seen that all clusters are settled. Otherwise the edit waits for them forever.
   await scenario.settledWrites(5_000);
   await scenario.pauseFlux();
-  const mends = [
+  const faultRemovers = [
     proxy.add({ match: valuesWrite, fault: { do: 'reset', when: 'after' } }),
     proxy.add({
       match: { method: 'GET', kind: 'helmreleases', isWatch: false },
@@ -45,7 +45,7 @@ test('lost answers do not make an edit exceed the limit of concurrent changes', 
   await eventually(() => expect(proxy.seen(valuesWrite, from).length).toBeGreaterThan(0));
   await clock.pass(300_000);
   expect(await named(REQUEST)).toBe(1);
-  for (const mend of mends) mend();
+  for (const removeFault of faultRemovers) removeFault();
   scenario.resumeFlux();
   // The longest back-off is five minutes plus a random tenth.
   await clock.pass(330_000);

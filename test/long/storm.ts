@@ -202,8 +202,8 @@ async function vandalise({ name, policy }: Cluster, patch: object | undefined): 
   await eventually(async () => {
     const map = await api.find(path);
     const hash = dig(await users.release(name), 'spec', 'values', 'audit', 'policyRef', 'hash');
-    assert.equal(map?.data?.policy, textOf.get(hash), `${name}: the ConfigMap is not mended`);
-    assert.ok(map?.metadata.labels, `${name}: the label is not mended`);
+    assert.equal(map?.data?.policy, textOf.get(hash), `${name}: the ConfigMap is not repaired`);
+    assert.ok(map?.metadata.labels, `${name}: the label is not repaired`);
   }, PATIENCE);
 }
 
@@ -241,7 +241,7 @@ async function change(
       return vandalise(cluster, { metadata: { labels: null, ownerReferences: null } });
     case 'dropReference':
       if (cluster.hasLostReference) return;
-      // While the policy is refused or missing, the operator does not put the reference back.
+      // While the policy is refused or missing, the operator does not restore the reference.
       Object.assign(cluster, { hasLostReference: true, mustKeep: false });
       changeLog.noteForeignWrite(await api.mergePatch(release, { spec: { values: { audit: null } } }));
       return;

@@ -96,7 +96,7 @@ async function playScenes(stage: Stage, terminal: Terminal, signal: AbortSignal)
     () => 'installing CRDs',
     () => stage.install((line) => terminal.note(line)),
     (names) =>
-      `${names.length} CRDs installed, and the operator's ServiceAccount with the rights of config/rbac`,
+      `${names.length} CRDs installed, and the operator's ServiceAccount with the permissions of config/rbac`,
   );
   if (await ensureBundle()) terminal.note('src was newer than the bundle, so the bundle was built again');
   const clusters = await readExamples('clusters.yaml');

@@ -6,7 +6,7 @@ export class Table {
   readonly #gap: string;
   #widths: number[];
 
-  /** @param gap blanks between columns */
+  /** @param gap spaces between columns */
   constructor(headers: readonly string[], gap = 3) {
     this.#headers = headers;
     this.#gap = ' '.repeat(gap);
@@ -19,7 +19,7 @@ export class Table {
     return this.#format([this.#headers, ...rows]);
   }
 
-  /** Returns the whole table indented by two blanks, without the last line feed. */
+  /** Returns the whole table indented by two spaces, without the last line feed. */
   indented(rows: readonly (readonly string[])[]): string {
     return this.withHeader(rows).trimEnd().replace(/^/gm, '  ');
   }

@@ -64,7 +64,7 @@ test.each<[string, string, string]>([
   ['anchors', `${HEAD}rules: [${fill('&a x,', 80_000)}]`, 'WrongType'],
   ['repeated keys', HEAD + fill('rules: 1\n', 100_000), 'DuplicateField'],
   ['numbers', `${HEAD}rules: [${fill('1,', 50_000)}]`, 'TooLarge'],
-  ['blanks before a break', `${HEAD}rules: "${fill(' ')}\n "`, 'WrongType'],
+  ['spaces before a break', `${HEAD}rules: "${fill(' ')}\n "`, 'WrongType'],
   ['digits', `${HEAD}rules: ${fill('9')}`, 'WrongType'],
   ['dollar signs', `${HEAD}rules: "${fill('${')}"`, 'WrongType'],
   ['escapes', `${HEAD}rules: "${fill('\\n', 300_000)}"`, 'WrongType'],

@@ -13,9 +13,8 @@ const MIB = 1024 * 1024;
 /** Module that prints the peak memory of the process in KiB; see hostile-files.test.ts. */
 const TELL_RSS = `data:text/javascript,${encodeURIComponent(`
   import { existsSync, readFileSync } from 'node:fs';
-  import { isMainThread } from 'node:worker_threads';
   const status = '/proc/self/status';
-  if (isMainThread) process.on('exit', () => {
+  process.on('exit', () => {
     const peak = existsSync(status) ? /VmHWM:\\s+(\\d+)/.exec(readFileSync(status, 'utf8'))[1] : process.resourceUsage().maxRSS;
     process.stderr.write('\\nmaxRSS ' + peak);
   });`)}`;
@@ -78,7 +77,7 @@ function* repeated(chunk: Buffer, times: number, ...behind: string[]): Generator
 const good = () => textOf([event(), event()]);
 
 test.each([
-  ['of blanks', ' '],
+  ['of spaces', ' '],
   ['of braces', '{'],
   ['of brackets', '['],
   ['within a string', 'x'],
@@ -114,7 +113,7 @@ test('an unclosed list of 256 MiB is refused within the memory limit', async () 
 }, 120_000);
 
 test.each([
-  ['blanks', ' '],
+  ['spaces', ' '],
   ['braces', '{'],
 ])(
   'gzip that unpacks to 1 GiB of %s: the long line is skipped within the memory limit',

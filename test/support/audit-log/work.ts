@@ -735,7 +735,10 @@ async function actForOthers(day: Day): Promise<void> {
     'impersonate-user': user,
     ...(groups.length === 0 ? {} : { 'impersonate-group': groups.join(',') }),
   });
-  await day.step('act for bob: 403 by the rights of bob', { path: `${CORE}/configmaps`, headers: as('bob') });
+  await day.step('act for bob: 403 by the permissions of bob', {
+    path: `${CORE}/configmaps`,
+    headers: as('bob'),
+  });
   await day.step('act for who may', { path: `${CORE}/configmaps/named`, headers: as('dave', 'developers') });
   await day.step('act for a service account', {
     path: `${CORE}/configmaps/named`,
@@ -764,7 +767,7 @@ async function actForOthers(day: Day): Promise<void> {
     created('/api/v1/namespaces/other/configmaps', configMap('elsewhere'), { token: USERS.carol.token }),
   );
   await day.step(
-    'carol gives rights',
+    'carol gives permissions',
     created(
       `/apis/rbac.authorization.k8s.io/v1/namespaces/other/roles`,
       {

@@ -23,7 +23,7 @@ const marked = configMap(metadata, {
 const takenOut = { ...inPlace, helmRelease: helmRelease(), configMap: marked };
 
 const rows: [state: string, given: Observed, step: string][] = [
-  ['in place, though it is still named', inPlace, 'write MarkReleased,ReleasePolicyRef'],
+  ['the policy is deployed and still referenced', inPlace, 'write MarkReleased,ReleasePolicyRef'],
   ['taken out, not settled', { ...takenOut, helmRelease: helmRelease({ status: ROLLING }) }, 'wait'],
   ['taken out, settled: no retention', takenOut, 'write DeleteConfigMap'],
   [

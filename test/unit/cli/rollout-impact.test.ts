@@ -47,7 +47,7 @@ test.each<[string, Observed, { willRoll: boolean; isRisky: boolean; nodes: numbe
   ['and on one node', byKcm(metadata.hash, {}, 1), { willRoll: true, isRisky: true, nodes: 1 }],
   ['KCM has written it', byKcm(wanted, {}, 1), { willRoll: false, isRisky: false, nodes: 1 }],
   [
-    'KCM only looks',
+    'KCM does a dry run',
     byKcm(metadata.hash, { deployment: deployment({ auditPolicy: 'p', dryRun: true }) }),
     { willRoll: false, isRisky: false, nodes: 3 },
   ],

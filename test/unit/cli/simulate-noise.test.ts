@@ -51,7 +51,7 @@ const POLICY = folder.write(
 );
 
 const simulate = (...args: string[]) => run(['simulate', ...args]);
-/** Returns the lines of an output, with ` | ` in place of the blanks between columns. */
+/** Returns the lines of an output, with ` | ` in place of the spaces between columns. */
 const lines = (text: string) => text.split('\n').map((line) => line.trim().replace(/ {2,}/g, ' | '));
 
 test('without a policy: lists activities, with alike machines grouped and people by name', async () => {

@@ -3,7 +3,7 @@ import { readPolicy } from '../../../src/page/read-policy.ts';
 
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]\n';
 
-// Browsers remove line breaks from a pasted text, or replace them by blanks.
+// Browsers remove line breaks from a pasted text, or replace them by spaces.
 test.each(['', ' '])('a command of several lines, joined by %j', (joint) => {
   const request = ['kubectl get pods \\', '  -n prod \\', '-o yaml \\'].join(joint);
   const { decision } = decide(readPolicy(POLICY), { request, user: '', groups: '' });

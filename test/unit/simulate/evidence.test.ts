@@ -32,7 +32,7 @@ test.each<[string, Json]>([
   ['a robot reads a secret', { user: machine('bot'), requestURI: api('secrets/b') }],
   ['a robot opens a shell', { user: machine('bot'), requestURI: api('pods/b/exec') }],
   [
-    'a controller grants rights',
+    'a controller grants permissions',
     { user: scheduler, verb: 'update', requestURI: '/apis/rbac.authorization.k8s.io/v1/clusterroles/a' },
   ],
   [

@@ -93,7 +93,7 @@ export function pageOf(
 const GB = 1e9;
 
 /**
- * Lint rule AP043, which needs a log. Without a policy, the log itself is judged. A policy that cannot be judged counts
+ * Lint rule AP043, which needs a log. Without a policy, the log itself is evaluated. A policy that cannot be evaluated counts
  * as over budget.
  */
 export function overBudget({ policies, log }: Simulation, budget: number | undefined, io: Io): boolean {

@@ -46,7 +46,7 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
     },
   ],
   [
-    'gains sight with the bodies',
+    'a detection works once bodies are recorded',
     rules({}),
     rules({ level: 'Request', ...SERVICES }, {}),
     'Create NodePort Service',

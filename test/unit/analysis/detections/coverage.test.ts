@@ -179,7 +179,7 @@ test.each<[string, AuditPolicy, string, string]>([
     'blind user=system:anonymous verb=get pods namespace=default name=example → None as no rule matches',
   ],
   [
-    'and nobody is in his',
+    'no other user is in system:unauthenticated',
     rules({ level: 'None', userGroups: ['system:unauthenticated'] }, {}),
     'K8s Secret Created',
     'sees',

@@ -21,7 +21,7 @@ test.each<[string, AuditPolicy, string[]]>([
   ],
   ['omitted by the rule', { rules: [{ ...RIGHTS, omitStages }, REST] }, ['rules[0].omitStages[0]']],
   ['with responses', { rules: [{ level: 'RequestResponse', omitStages }] }, ['rules[0].omitStages[0]']],
-  ['kept for changes of rights', { rules: [RIGHTS, { level: 'Request', omitStages }] }, []],
+  ['kept for changes of permissions', { rules: [RIGHTS, { level: 'Request', omitStages }] }, []],
   ['level Metadata', { omitStages, rules: [{ ...RIGHTS, level: 'Metadata' }, REST] }, []],
   ['other verbs', { omitStages, rules: [{ ...RIGHTS, verbs: ['create', 'delete'] }, REST] }, []],
   ['other kinds', { omitStages, rules: [{ level: 'Request', resources: [{ group: 'apps' }] }, REST] }, []],
