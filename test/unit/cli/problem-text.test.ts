@@ -1,5 +1,11 @@
 import { formatProblems } from '../../../src/cli/output/problems.ts';
-import { problemText, refusedText, type Problem } from '../../../src/policy/problem.ts';
+import {
+  aboutField,
+  problemText,
+  refusedText,
+  type Problem,
+  unknownFieldProblem,
+} from '../../../src/policy/problem.ts';
 
 function problem(part: Partial<Problem> = {}): Problem {
   return { code: 'UnknownField', severity: 'error', path: '', message: 'wrong', ...part };
@@ -73,24 +79,31 @@ describe('the text of a problem has path, fault and suggestion, each once', () =
       {
         position: { line: 9, column: 7 },
         path: 'spec.policy.rules[0].user',
-        message: 'unknown field "user": did you mean "users"?',
+        ...unknownFieldProblem('"user"', 'did you mean "users"?'),
         suggestion: 'users',
       },
     ],
-    ['Rules: unknown field, write "x"', { path: 'Rules', message: 'unknown field "Rules": write "x"' }],
+    ['Rules: unknown field, write "x"', { path: 'Rules', ...unknownFieldProblem('"Rules"', 'write "x"') }],
     [
       'rule 2 (line 4): expected a rule',
       { path: 'rules[1]', position: { line: 4, column: 3 }, message: 'expected a rule' },
     ],
-    ['rule 2, level: stands here twice', { path: 'rules[1].level', message: '"level" stands here twice' }],
-    ['apiVersion is empty: write it', { path: 'apiVersion', message: 'apiVersion is empty: write it' }],
-    ['spec.policy.kind is ignored', { path: 'spec.policy.kind', message: 'kind is ignored' }],
+    [
+      'rule 2, level: stands here twice',
+      { path: 'rules[1].level', message: '"level" stands here twice', detail: 'stands here twice' },
+    ],
+    [
+      'apiVersion is empty: write it',
+      { path: 'apiVersion', ...aboutField('apiVersion', 'is empty: write it') },
+    ],
+    ['spec.policy.kind is ignored', { path: 'spec.policy.kind', ...aboutField('kind', 'is ignored') }],
     [
       'rules[0].level: Unsupported value: "Metdt" (did you mean "Metadata"?)',
       {
         code: 'InvalidValue',
         path: 'rules[0].level',
         message: 'rules[0].level: Unsupported value: "Metdt"',
+        detail: 'Unsupported value: "Metdt"',
         suggestion: 'Metadata',
       },
     ],
@@ -100,6 +113,7 @@ describe('the text of a problem has path, fault and suggestion, each once', () =
         code: 'InvalidValue',
         path: 'rules[0].resources[2].group',
         message: 'rules[0].resources.group: Invalid value: "*"',
+        detail: 'Invalid value: "*"',
       },
     ],
     [
