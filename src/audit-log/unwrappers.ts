@@ -31,6 +31,7 @@ const TEXT_UNWRAPPERS: readonly Unwrapper<string>[] = [
 const RECORD_UNWRAPPERS: readonly Unwrapper<JsonObject>[] = [
   lineField,
   lokiStream,
+  storedDocument,
   kibanaHit,
   eventFields,
   anyField,
@@ -180,6 +181,13 @@ function lokiStream(record: JsonObject, source: Source): true | undefined {
   if (!isObject(record.stream)) return undefined;
   const lines = listAt(record, 'values').map((entry): unknown => (Array.isArray(entry) ? entry[1] : entry));
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
+}
+
+/** Reads a hit of Elasticsearch by its document, because `fields` beside it can have only some copies. */
+function storedDocument(record: JsonObject, source: Source): true | undefined {
+  return (
+    (isObject(record._source) && unwrapValue(record._source, { ...source, wrapper: '_source' })) || undefined
+  );
 }
 
 function kibanaHit(record: JsonObject, source: Source): boolean | undefined {
