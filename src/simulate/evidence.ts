@@ -9,6 +9,7 @@ import {
   secretAccess,
   workloads,
 } from '../analysis/presets/parts.ts';
+import { ANONYMOUS } from '../analysis/request-space/accounts.ts';
 import { resourceText } from '../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../policy/evaluate.ts';
 import type { GroupResources } from '../policy/types.ts';
@@ -52,6 +53,14 @@ const isReview = matcherFor([{ group: 'authorization.k8s.io' }]);
 const isAboutCredentials = compileRule(secretAccess().rule);
 const CHANGES_OF_PERMISSIONS = [permissionChanges(), extensions()].map(({ rule }) => compileRule(rule));
 const changesWorkload = compileRule(workloads().rule);
+/** No controller of Kubernetes creates these, so one that does is stolen. */
+const createsOwner = matcherFor(
+  [
+    { group: 'apps', resources: ['daemonsets', 'deployments', 'statefulsets'] },
+    { group: 'batch', resources: ['cronjobs'] },
+  ],
+  ['create'],
+);
 
 /** Whether a request is about secrets, tokens, permissions, the API itself, or access to containers. */
 export function isSensitive(request: RequestAttributes): boolean {
@@ -62,9 +71,10 @@ export function isDeletion({ verb }: Pick<RequestAttributes, 'verb'>): boolean {
   return verb === 'delete' || verb === 'deletecollection';
 }
 
-/** Whether an investigation asks for an event, whatever was requested: it was refused, or sent for somebody else. */
-export function isSuspicious({ status, impersonatedUser }: EventKind): boolean {
-  return status === 401 || status === 403 || impersonatedUser !== undefined;
+/** Whether an investigation asks for an event, whatever was requested: it was refused, sent for somebody else, or a login. */
+export function isSuspicious({ status, impersonatedUser, person, request }: EventKind): boolean {
+  const isLogin = person !== undefined && request.user === ANONYMOUS;
+  return status === 401 || status === 403 || impersonatedUser !== undefined || isLogin;
 }
 
 /**
@@ -109,8 +119,9 @@ function isChangeOfInterest(request: RequestAttributes, requester: Requester): b
   return !isPartOfKubernetes(request, requester);
 }
 
-function isPartOfKubernetes({ user }: RequestAttributes, requester: Requester): boolean {
-  if (user === null || user.startsWith('system:bootstrap:')) return false;
+function isPartOfKubernetes(request: RequestAttributes, requester: Requester): boolean {
+  const { user } = request;
+  if (user === null || user.startsWith('system:bootstrap:') || createsOwner(request)) return false;
   return requester === 'control-plane' || BUILT_IN_CONTROLLERS.includes(user);
 }
 

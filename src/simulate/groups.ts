@@ -19,12 +19,26 @@ export function groupOf(activities: readonly Activity[]): Group {
   };
 }
 
+/** More sessions of one account that do the same get one row. */
+const MAX_SESSIONS = 10;
+
 /** Returns the largest groups first. */
 export function groupsOf(activities: readonly Activity[]): Group[] {
+  const bySession = Map.groupBy(activities, ({ who, verb, resource }) =>
+    JSON.stringify([who, verb, resource]),
+  );
+  // A pipeline opens a new session for each run.
+  const ofPrograms = new Set(
+    [...bySession.values()].flatMap((some) =>
+      some.filter(({ person }) => person).length > MAX_SESSIONS ? some : [],
+    ),
+  );
   const alike = Map.groupBy(activities, (one) => {
     const { requester, verb, resource, rules } = one;
-    const isApart = requester === 'person' || requester === 'node';
-    return JSON.stringify([isApart && actorOf(one), verb, resource, rules.map(({ rule }) => rule)]);
+    const actor = ofPrograms.has(one)
+      ? one.who
+      : (requester === 'person' || requester === 'node') && actorOf(one);
+    return JSON.stringify([actor, verb, resource, rules.map(({ rule }) => rule)]);
   });
   return [...alike.values()]
     .flatMap((some) => {
@@ -93,7 +107,7 @@ export function activityText({ who, what }: Names, activities: readonly Activity
   return activities.length === 0 ? '' : `${who(activities)} ${what(activities)}`;
 }
 
-/** Returns `, mostly gitops/checkout` if one object or node has most events of a group; otherwise an empty text. */
+/** Returns `, mostly gitops/checkout` if one object or node has most events of a group, and names dry runs. Can be empty. */
 export function mostlyText({ activities, seen }: Group): string {
   const topOf = (part: 'topObject' | 'topNode') =>
     majorityOf(
@@ -101,7 +115,12 @@ export function mostlyText({ activities, seen }: Group): string {
       seen.events,
     );
   const [object, node] = [topOf('topObject'), topOf('topNode')];
-  return (object ? `, mostly ${object.name}` : '') + (node ? `, mostly by ${node.name}` : '');
+  const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
+  return [
+    object && `, mostly ${object.name}`,
+    node && `, mostly by ${node.name}`,
+    dryRuns * 2 > seen.events ? `, ${dryRuns === seen.events ? 'only' : 'mostly'} dry runs` : '',
+  ].join('');
 }
 
 function shortener(names: readonly string[], shorten: (name: string) => string): (name: string) => string {

@@ -11,13 +11,11 @@ const DAY_MS = 86_400_000;
  * @param hasOptions whether the reader can use the options of `simulate`; a user of the web page cannot
  */
 export function dayNotes(
-  log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | 'gaps' | 'serverSpans' | 'isMeasuredApart'> & {
-    apiServers?: number;
-  },
+  log: Pick<LogSummary, 'fromMs' | 'toMs' | 'covered' | 'gaps' | 'serverSpans' | 'isMeasuredApart'>,
   hasOptions = true,
 ): string[] {
-  const { fromMs = NaN, toMs = NaN, covered, gaps = [], serverSpans: spans = [], apiServers = 1 } = log;
-  const isStaggered = spans.some((a) => spans.some((b) => !overlap(a, b)));
+  const { fromMs = NaN, toMs = NaN, covered, gaps = [], serverSpans: spans = [] } = log;
+  const isStaggered = log.isMeasuredApart === true && spans.some((a) => spans.some((b) => !overlap(a, b)));
   const spanMs = toMs - fromMs;
   const lengthsMs = spans.map((one) => one.toMs - one.fromMs);
   const [shortestMs, longestMs] = [Math.min(...lengthsMs), Math.max(...lengthsMs)];
@@ -35,9 +33,7 @@ export function dayNotes(
       longestMs > 2 * shortestMs &&
       `The files of the API servers reach back unequally, from ${durationText(shortestMs)} to ${durationText(longestMs)}. Each server is measured over its own time.`,
     isStaggered &&
-      (apiServers > 1
-        ? 'The files of the API servers cover different times. If one server replaced another, figures a day are too high.'
-        : `The files cover different times, so they count as one API server. If several ran at once, figures a day are too low${hasOptions ? ' (--api-servers)' : ''}.`),
+      'The files of the API servers cover different times. If one server replaced another, figures a day are too high.',
   ].filter((text) => text !== false);
 }
 
@@ -61,7 +57,7 @@ export function logNotes(log: LogSummary, hasOptions = true): string[] {
     skipped > 0 && `${countText(skipped, 'line')} of other programs skipped.`,
     ...counts.map(([events, text]) => events > 0 && `${countText(events, 'event')} ${text}.`),
     apiServers > 1 &&
-      `Written by ${apiServers} API servers, according to the names of the files${hasOptions ? ' (--api-servers)' : ''}.`,
+      `Counted as the log of ${apiServers} API servers${hasOptions ? ' (--api-servers)' : ''}.`,
     bodiesFrom.length > 0 && `Sizes of missing bodies are estimated by those in ${listText(bodiesFrom)}.`,
   ].filter((text) => text !== false);
 }

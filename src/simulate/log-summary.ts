@@ -96,17 +96,18 @@ export function disagreeingRows(rows: readonly Row[], recorder: Evaluator): Item
 /** Splits rows into the parts that are measured over their own time. */
 function byServer<One extends Item>(
   items: readonly One[],
-  { isApart }: Servers,
-): [string | undefined, One[]][] {
-  return [...Map.groupBy(items, ({ row }) => (isApart ? row.server : undefined))];
+  servers: Servers,
+): { some: One[]; perDay: number }[] {
+  const parts = Map.groupBy(items, ({ row }) => servers.serverOf(row.source)).values();
+  return [...parts].map((some) => ({ some, perDay: servers.perDay(some[0]?.row.source ?? '') }));
 }
 
 /** Returns the share of the time that is no gap. The gaps of a server count as much as it writes. */
 function coveredOf(all: readonly Item[], servers: Servers, axis: TimeAxis): number {
-  const parts = byServer(all, servers).map(([server, some]) => {
+  const parts = byServer(all, servers).map(({ some, perDay }) => {
     const series = seriesOf(some, axis, ({ events }) => events);
     const own = series.slice(series.findIndex(Boolean), series.findLastIndex(Boolean) + 1);
-    return { share: coveredShare(own), weight: seenOf(some).bytes * (servers.perDay(server) || 1) };
+    return { share: coveredShare(own), weight: seenOf(some).bytes * (perDay || 1) };
   });
   const timed = parts.filter(({ share }) => share > 0);
   if (timed.length < 2) return timed[0]?.share ?? 0;
@@ -122,9 +123,7 @@ export function dailyOutput<One extends Item>(
   { limits = {}, keepDays, pricePerGb }: DailyOptions,
 ): DailyOutput {
   if (!(servers.toMs > servers.fromMs)) return {};
-  const rates = byServer(items, servers).map(([server, some]) =>
-    scaled(volumeOf(some), servers.perDay(server)),
-  );
+  const rates = byServer(items, servers).map(({ some, perDay }) => scaled(volumeOf(some), perDay));
   const perDay = sumOf(rates);
   const busiest = servers.isApart
     ? Math.max(0, ...rates.map(({ bytes }) => bytes))

@@ -73,10 +73,10 @@ export class RequestTable {
   }
 
   /** @param writtenMs NaN if unknown */
-  add(entry: Entry, server: string | undefined, writtenMs: number, place: Place): Row {
+  add(entry: Entry, source: string, writtenMs: number, place: Place): Row {
     let { row } = entry;
-    if (row === undefined || row.server !== server || entry.compactions !== this.#compactions) {
-      row = entry.row = this.#rowOf(entry.event, server, place);
+    if (row === undefined || row.source !== source || entry.compactions !== this.#compactions) {
+      row = entry.row = this.#rowOf(entry.event, source, place);
       entry.compactions = this.#compactions;
     }
     addSums(row.sums, entry.sums);
@@ -90,9 +90,9 @@ export class RequestTable {
     return row;
   }
 
-  #rowOf(event: RecordedEvent, server: string | undefined, place: Place): Row {
+  #rowOf(event: RecordedEvent, source: string, place: Place): Row {
     if (this.#rows.size >= this.#maxRows) this.#compact();
-    let key: RowKey = { ...event, server, requester: requesterOf(event) };
+    let key: RowKey = { ...event, source, requester: requesterOf(event) };
     if (this.#folds.has('objects')) key = this.#folding.objects(key);
     let text = keyText(key);
     if (text.length > MAX_PART) text = keyText((key = this.#folding.clipped(key)));
@@ -105,6 +105,7 @@ export class RequestTable {
       const example = {
         ...copyRequest(event.request),
         ...(impersonatedUser !== undefined && { impersonatedUser }),
+        ...(person !== undefined && { person }),
       };
       row = createRow({ ...key, stage, request, impersonatedUser, person }, example, place);
       this.#rows.set(text, row);

@@ -74,7 +74,7 @@ export interface LogSummary extends DailyOutput {
   bodiesFrom: readonly string[];
   /** The number of API servers that wrote the log. */
   apiServers: number;
-  /** The time of each, if the names of the files tell several apart. */
+  /** The time of each, if the files tell several apart. */
   serverSpans?: readonly ServerSpan[];
   /** Set if the rate of each API server comes from its own span, and not from that of the whole log. */
   isMeasuredApart?: true;
@@ -95,7 +95,7 @@ export interface LogSummary extends DailyOutput {
 }
 
 export interface ServerSpan {
-  /** The common beginning of the names of its files. */
+  /** The name of its first file, without date and ending. */
   name: string;
   fromMs: number;
   toMs: number;
@@ -340,8 +340,8 @@ export interface Change {
   requests: number;
   before: { rule: number; level: Level };
   after: { rule: number; level: Level };
-  /** The first such request in the log, and the user that it was sent for. Very long parts are cut. */
-  example: RequestAttributes & { impersonatedUser?: string };
+  /** The first such request in the log, with the people as in `Activity`. Very long parts are cut. */
+  example: RequestAttributes & { impersonatedUser?: string; person?: string };
 }
 
 export interface DetectionChange {

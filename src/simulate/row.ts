@@ -3,13 +3,13 @@ import { resourceText } from '../analysis/request-space/describe.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
 import { type Actor, whoActs } from './actors.ts';
 import type { EventKind, Sums } from './recorded-event.ts';
-import type { Place, Requester } from './result.ts';
+import type { Change, Place, Requester } from './result.ts';
 import { clip } from './strings.ts';
 
 /** The fields that all events of a row have in common. Folding replaces names in them by `OTHER`. */
 export interface RowKey extends EventKind {
-  /** The name of the API server, see `serverOf`. */
-  server: string | undefined;
+  /** Tells the API servers apart, see `sourceOf`. */
+  source: string;
   requester: Requester;
 }
 
@@ -29,7 +29,7 @@ export interface Row extends RowKey, Actor {
   /** The sums of each part of the time that has events. */
   periods: Period[];
   /** The first event: its request, never folded, and its place. */
-  example: RequestAttributes & { impersonatedUser?: string };
+  example: Change['example'];
   place: Place;
   /** The object and the user with most events, even after their names are folded. */
   topObject: Majority;
@@ -90,7 +90,7 @@ export function createRow(key: RowKey, example: Row['example'], place: Place): R
   const { who, impersonatedUser, person } = whoActs(key);
   const [verb, resource] = [clip(request.verb), clip(resourceOf(request))];
   return {
-    server: key.server,
+    source: key.source,
     level: key.level,
     stage,
     request,
@@ -134,7 +134,7 @@ export function resourceOf(request: RequestAttributes): string {
 export function keyText(key: RowKey): string {
   const { user, groups, verb, namespace, apiGroup, resource, subresource, name, path } = key.request;
   return JSON.stringify([
-    [key.server, key.level, key.stage, key.status, key.requester, key.impersonatedUser, key.person],
+    [key.source, key.level, key.stage, key.status, key.requester, key.impersonatedUser, key.person],
     [+key.isDryRun, key.isTruncated ? 1 + +key.hasRequestBody + 2 * +key.hasResponseBody : 0],
     [user, groups, verb],
     key.request.isResourceRequest ? [namespace, apiGroup, resource, subresource, name] : path,

@@ -12,11 +12,14 @@ export const NO_USER = 'no user (401)';
  * Formats a request: `user=jane verb=get pods/exec namespace=default name=example`. Groups that every user has are
  * omitted. `as=joe` follows the user if the request was sent for somebody else, as by `kubectl --as`.
  */
-export function describeRequest(request: RequestAttributes & { impersonatedUser?: string }): string {
-  const { user, impersonatedUser, verb, namespace, name, path, isResourceRequest } = request;
+export function describeRequest(
+  request: RequestAttributes & { impersonatedUser?: string; person?: string },
+): string {
+  const { user, impersonatedUser, person, verb, namespace, name, path, isResourceRequest } = request;
   const groups = request.groups.filter((group) => group !== AUTHENTICATED && group !== UNAUTHENTICATED);
   return [
     user === null ? NO_USER : `user=${plain(user)}`,
+    ...(person === undefined ? [] : [`person=${plain(person)}`]),
     ...(impersonatedUser === undefined ? [] : [`as=${plain(impersonatedUser)}`]),
     ...(groups.length > 0 ? [`groups=${groups.map(plain).join(',')}`] : []),
     `verb=${plain(verb)}`,

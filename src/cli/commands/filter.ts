@@ -104,7 +104,7 @@ async function filterLogs(
         ]);
         return;
       }
-      if (event.identity && !seen.add(event.identity)) {
+      if (event.identity && seen.add(event.identity) !== undefined) {
         repeated++;
         return;
       }

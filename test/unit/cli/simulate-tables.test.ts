@@ -81,3 +81,42 @@ describeWithJq('an independent count', () => {
     expect(sums).toEqual(counted);
   });
 });
+
+const inSession = (name: string, fields: Json = {}): Json =>
+  event({ user: { username: 'admin', extra: { sessionName: [name] } }, ...fields });
+
+test('the sessions of a pipeline make one row', async () => {
+  const log = textOf(Array.from({ length: 30 }, (_, n) => inSession(`run-${100 + n}`)));
+  const { out } = await simulate(folder.write('sessions.log', log));
+  expect(out).toMatch(/\n +30 .* run-\d+ through admin and 29 more get configmaps/);
+});
+
+test('a loss names the person behind a shared account', async () => {
+  const policy = folder.write(
+    'none.yaml',
+    'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n',
+  );
+  const { out } = await simulate('-f', policy, folder.write('dora.log', textOf([inSession('dora')])));
+  expect(out).toContain('user=admin person=dora verb=get configmaps');
+});
+
+test('a row of dry runs says so', async () => {
+  const dryRun = event({ verb: 'patch', requestURI: '/api/v1/namespaces/day/configmaps/web?dryRun=All' });
+  const { out } = await simulate(folder.write('dry.log', textOf([dryRun])));
+  expect(out).toContain('jane patch configmaps, only dry runs');
+});
+
+test('a hit of Kibana is read by its document, if its fields have only some copies', async () => {
+  const hit = {
+    fields: {
+      requestURI: ['/api/v1/pods'],
+      verb: ['list'],
+      auditID: ['a'],
+      stage: ['ResponseComplete'],
+      level: ['Metadata'],
+    },
+    _source: event(),
+  };
+  const { code, out } = await simulate(folder.write('hit.json', JSON.stringify({ hits: { hits: [hit] } })));
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('jane get configmaps') as string });
+});

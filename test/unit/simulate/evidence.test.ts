@@ -47,6 +47,19 @@ test.each<[string, Json]>([
     'an add-on in kube-system creates a pod',
     { user: inKubeSystem('ebs-csi-controller'), verb: 'create', requestURI: api('pods') },
   ],
+  [
+    'a controller of Kubernetes creates a DaemonSet',
+    { user: inKubeSystem('clusterrole-aggregation-controller'), verb: 'create', requestURI: DAEMON_SETS },
+  ],
+  [
+    'a login to OpenShift',
+    {
+      user: { username: 'system:anonymous' },
+      verb: 'post',
+      requestURI: '/login',
+      annotations: { 'authentication.openshift.io/username': 'dora' },
+    },
+  ],
   ['a person lists pods', { requestURI: api('pods') }],
   ['a URL is refused', { requestURI: '/metrics', ...refused }],
 ])('evidence: %s', (_, fields) => {

@@ -1,6 +1,5 @@
 import { coveredShare } from '../../../src/simulate/reliability.ts';
 import { keepFor, retentionOf } from '../../../src/simulate/retention.ts';
-import { event, simulate } from './events.ts';
 
 const MB = 1024 * 1024;
 
@@ -28,19 +27,6 @@ test.each([1000, 10 * MB, 5000 * MB])(
 
 test('flags can use a given size', () => {
   expect(keepFor(10, 100 * MB, 500)).toMatchObject({ maxSize: 500, maxBackup: 3 });
-});
-
-test.each([
-  [1, ['audit.log', 'audit-2026-11-24T10-00-00.000.log.gz', 'audit.log.1', 'audit.log-20261123']],
-  [2, ['cp-0-audit.log', 'cp-0-audit-2026-11-24T10-00-00.000.log', 'cp-1-audit.log']],
-  [2, ['logs/cp-0/audit.log', 'logs/cp-0/audit-2026-11-24T10-00-00.000.log', 'logs/cp-1/audit.log']],
-  [3, ['a', 'b', 'c'].map((node) => `kube-apiserver/${node}-audit-2026-11-24T10-00-00.000.log.gz`)],
-  [1, ['2026-11-23/audit.log', '2026-11-24/audit.log']],
-  [1, ['2026-11-23-audit.log', '2026-11-24-audit.log']],
-  [1, ['before.log', 'after.log', 'standard input']],
-])('%d API servers wrote %j', (servers, files) => {
-  const logs = Object.fromEntries(files.map((file) => [file, [event()]]));
-  expect(simulate({ ...logs, 'linux/audit.log': ['no event'] }).log.apiServers).toBe(servers);
 });
 
 const times = (number: number, events: number): number[] => Array.from({ length: number }, () => events);

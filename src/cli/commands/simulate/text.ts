@@ -96,7 +96,7 @@ interface Marks {
 const EXACT: Marks = { events: '', bytes: '', bodies: '' };
 
 function volumeOf({ events, bytes }: Volume, marks: Marks): string {
-  return `${marks.events}${countText(events, 'event')}, ${marks.bytes}${bytesText(bytes)}`;
+  return `${Math.round(events) === 0 ? '' : marks.events}${countText(events, 'event')}, ${marks.bytes}${bytesText(bytes)}`;
 }
 
 function dayLines({ perDay, costPerDay, ...kept }: DailyOutput, marks: Marks): string[] {
