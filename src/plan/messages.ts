@@ -103,10 +103,10 @@ export function staysDeployedText(hash: string): string {
   return `Hash ${hash} stays deployed.`;
 }
 
-const HASH = '[0-9a-f]{8}';
-const HASHES = new RegExp(String.raw` \(hash ${HASH}\)| ${staysDeployedText(HASH)}`, 'g');
-
 /** Shortens the message of a condition, for output that shows the hashes beside it. */
 export function withoutHashes(message: string): string {
-  return message.replaceAll(HASHES, '');
+  return (message.match(/\b[0-9a-f]{8}\b/g) ?? []).reduce(
+    (text, hash) => text.replace(` (hash ${hash})`, '').replace(` ${staysDeployedText(hash)}`, ''),
+    message,
+  );
 }

@@ -75,7 +75,7 @@ export class RequestTable {
   /** @param writtenMs NaN if unknown */
   add(entry: Entry, source: string, writtenMs: number, place: Place): Row {
     let { row } = entry;
-    if (row === undefined || row.source !== source || entry.compactions !== this.#compactions) {
+    if (row?.source !== source || entry.compactions !== this.#compactions) {
       row = entry.row = this.#rowOf(entry.event, source, place);
       entry.compactions = this.#compactions;
     }
