@@ -61,14 +61,15 @@ export function readReview(body: unknown): AdmissionRequest | undefined {
 
 /** Wraps the response in an AdmissionReview. */
 export function writeReview(uid: string, response: AdmissionResponse): object {
-  const { allowed, message, code, reason, warnings } = response;
+  const { allowed, message, code, reason, cause, warnings } = response;
+  const details = cause === undefined ? {} : { details: { causes: [{ reason: cause }] } };
   return {
     apiVersion: API_VERSION,
     kind: KIND,
     response: {
       uid,
       allowed,
-      ...(allowed ? {} : { status: { status: 'Failure', message, code, reason } }),
+      ...(allowed ? {} : { status: { status: 'Failure', message, code, reason, ...details } }),
       ...(warnings.length > 0 ? { warnings } : {}),
     },
   };
@@ -115,6 +116,8 @@ export interface AdmissionResponse {
   /** HTTP status of a refusal, which the API server passes on. */
   code?: number;
   reason?: string;
+  /** Tells programs why, in `details.causes`. */
+  cause?: string;
   /** Shown by kubectl, and in the logs of GitOps tools. */
   warnings: readonly string[];
 }
