@@ -1,4 +1,5 @@
 import type { PolicyRule } from '../../../policy/types.ts';
+import { WITHOUT_BODIES } from '../../recorded-bodies.ts';
 import { addTo } from '../fix.ts';
 import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
@@ -28,13 +29,13 @@ export const rule: LintRule = {
     context.rules.flatMap((one, index) => {
       const { verbs = [] } = one;
       if (!verbs.includes('update') || verbs.includes('patch') || isForApprovals(one)) return [];
-      // A later rule that keeps their bodies out of the log is right.
+      // A later rule that keeps their bodies out of the log is right. So is one for requests that have no bodies.
       const credentials = kindsOf(context).map(({ resources }) => ({ resources: [...resources] }));
       const forgotten = forgottenBy(
         context,
         index,
         { verbs: ['patch'] },
-        recordsBodies(one.level) ? credentials : [],
+        recordsBodies(one.level) ? [...credentials, ...WITHOUT_BODIES] : [],
       );
       const witness = forgotten && laterExamples(forgotten).find(({ level }) => isLess(level, one.level));
       if (forgotten === undefined || witness === undefined) return [];

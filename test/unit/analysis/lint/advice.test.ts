@@ -31,6 +31,23 @@ test('all advice for generated policies works', () => {
   expect(followed).toBeGreaterThan(30);
 });
 
+const READS = ['get', 'list', 'watch'];
+const JANE = { level: 'RequestResponse', users: ['jane'] };
+
+test.each<[string, PolicyRule[]]>([
+  ['a rule against bodies hides a later one', [JANE, { ...JANE, verbs: READS }, { level: 'Metadata' }]],
+  [
+    'only streams lack the verb patch',
+    [
+      { level: 'Request', verbs: ['create', 'update', 'delete'] },
+      JANE,
+      { level: 'Metadata', resources: [{ resources: ['secrets', 'nodes/proxy'] }] },
+    ],
+  ],
+])('advice comes to an end if %s', (name, rules) => {
+  expect(faultsOfAdvice({ name, policy: { rules }, options: {} }).faults).toEqual([]);
+});
+
 const REST = { level: 'Metadata' };
 const VERBS = ['rules', 0, 'verbs'];
 
