@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import fc from 'fast-check';
 import { requestChanges } from '../../src/analysis/diff/changes.ts';
 import { editText } from '../../src/analysis/edit/edit-text.ts';
+import { policyFacts } from '../../src/analysis/lint/decisions.ts';
 import { type Finding, lintPolicy, type LintOptions } from '../../src/analysis/lint/lint.ts';
 import { LOSSES } from '../../src/analysis/lint/losses.ts';
 import { matchable } from '../../src/analysis/lint/matchable.ts';
@@ -156,6 +157,12 @@ export function faultsOfAdvice({ policy, options }: Sample): { followed: number;
   };
 }
 
+/** Counts the rules that decide no real request. */
+function idleRules(policy: AuditPolicy): number {
+  const { rules, space } = policyFacts(policy);
+  return rules.filter((_, index) => space.decidedBy(index, {}) === undefined).length;
+}
+
 /** @param findings all of the policy */
 export function faultsOf(
   finding: Finding,
@@ -180,11 +187,11 @@ export function faultsOf(
     if (OF_EVERY_EVENT.includes(one.id)) return OF_GAPS.includes(id);
     if (one.witness && OF_GAPS.includes(one.id))
       return isUnchanged(one.witness) || evaluate(policy, one.witness.request).level === 'None';
+    // The rule was reached only by requests that no client sends, such as a patch of pods/exec.
+    if (one.id === 'AP011') return idleRules(policy) > 0 && idleRules(after) <= idleRules(policy);
     // The mistakes of a rule that nothing reached before.
     const own = JSON.stringify(after.rules?.[one.ruleIndex ?? -1]);
-    return (
-      REVIVING.test(one.id) && one.id !== 'AP011' && policy.rules!.some((old) => JSON.stringify(old) === own)
-    );
+    return REVIVING.test(one.id) && policy.rules!.some((old) => JSON.stringify(old) === own);
   };
   const added = now
     .filter((one) => !findings.some((old) => old.id === one.id))
