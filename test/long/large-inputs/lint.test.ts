@@ -15,7 +15,9 @@ test('lint finishes on a rule with thousands of verbs, users and resources', () 
   const { findings } = lint([
     { level: 'Request', verbs: names, users: names, resources: [{ resources: names }] },
   ]);
+  // The rule matches nothing, so it gets a few findings that say why, not one for each word.
   expect(findings.map(({ id }) => id)).toContain('AP009');
+  expect(findings).toHaveLength(6);
 });
 
 // Each of these policies took five seconds or more before the work was bounded. Now each takes some hundredths of a second.

@@ -200,9 +200,11 @@ describe('problems for the author of the policy', () => {
     toProblems(validatePolicy(policy, version), policy);
 
   test('a misspelt level gets a suggestion', () => {
-    expect(problemsOf({ rules: [{ level: 'Metdt' }] })).toMatchObject([
+    expect(problemsOf({ rules: [{ level: 'Metdt' }] })).toEqual([
       {
         code: 'InvalidValue',
+        detail:
+          'Unsupported value: "Metdt": supported values: "None", "Metadata", "Request", "RequestResponse"',
         severity: 'error',
         path: 'rules[0].level',
         message: `rules[0].level: Unsupported value: "Metdt": ${SUPPORTED}`,
