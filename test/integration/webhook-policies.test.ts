@@ -60,6 +60,19 @@ const setRules = (name: string, rules: unknown) =>
 
 const remove = (path: string) => stage.api.raw('DELETE', path);
 
+/**
+ * Waits until the webhook protects a policy, and returns its refusal. Uses dry runs, because a real deletion succeeds
+ * as long as the webhook's watch has not seen the clusters.
+ */
+function untilProtected(path: string, clusters: string): Promise<RawResponse> {
+  return eventually(async () => {
+    const response = await stage.api.raw('DELETE', path, { query: { dryRun: 'All' } });
+    expect(response.status).toBe(403);
+    expect(messageOf(response)).toContain(`ClusterDeployments: ${clusters}`);
+    return response;
+  });
+}
+
 function messageOf({ body }: RawResponse): unknown {
   return typeof body === 'object' && body !== null && 'message' in body ? body.message : body;
 }
@@ -181,13 +194,9 @@ describe('the deletion of a policy', () => {
     await createCluster('user-b', { auditPolicy: 'used' });
     await createCluster('user-a', { auditPolicy: 'used' });
     const path = auditPolicies(namespace, 'used');
-    await eventually(async () => {
-      const response = await stage.api.raw('DELETE', path, { query: { dryRun: 'All' } });
-      expect(response.status).toBe(403);
-      expect(messageOf(response)).toBe(
-        `admission webhook "policy-deletions.auditpolicy.dev" denied the request: cannot delete ClusterAuditPolicy ${namespace}/used: it is still referenced by one or more ClusterDeployments: user-a, user-b`,
-      );
-    });
+    expect(messageOf(await untilProtected(path, 'user-a, user-b'))).toBe(
+      `admission webhook "policy-deletions.auditpolicy.dev" denied the request: cannot delete ClusterAuditPolicy ${namespace}/used: it is still referenced by one or more ClusterDeployments: user-a, user-b`,
+    );
     expect((await remove(path)).status).toBe(403);
     const all = await stage.api.raw('DELETE', auditPolicies(namespace), {
       query: { fieldSelector: 'metadata.name=used' },
@@ -204,7 +213,8 @@ describe('the deletion of a policy', () => {
       metadata: { name: 'slow', finalizers: ['example.com/slow'] },
     });
     const path = auditPolicies(namespace, 'released');
-    await eventually(async () => expect((await remove(path)).status).toBe(403));
+    await untilProtected(path, 'other, slow');
+    expect((await remove(path)).status).toBe(403);
     await remove(clusterDeployments(namespace, 'slow'));
     expect((await remove(path)).status).toBe(403);
     await patch(clusterDeployments(namespace, 'other'), { spec: { auditPolicy: null } });
@@ -216,7 +226,8 @@ describe('the deletion of a policy', () => {
     await createPolicy('used', METADATA_RULES, {}, doomed);
     await createCluster('user', { auditPolicy: 'used' }, doomed);
     const path = auditPolicies(doomed, 'used');
-    await eventually(async () => expect((await remove(path)).status).toBe(403));
+    await untilProtected(path, 'user');
+    expect((await remove(path)).status).toBe(403);
     await remove(namespaces(doomed));
     // The namespace controller does the same, with the policies first.
     expect((await stage.api.raw('DELETE', auditPolicies(doomed))).status).toBe(200);
