@@ -85,9 +85,26 @@ function escaped(text: string): string {
  * @param start a position in the field
  */
 export function csvField(text: string, start: number): string {
+  return text.slice(start, endOfCsvField(text, start)).replaceAll('""', '"');
+}
+
+function endOfCsvField(text: string, start: number): number {
   let end = text.indexOf('"', start);
   while (end >= 0 && text[end + 1] === '"') end = text.indexOf('"', end + 2);
-  return text.slice(start, end < 0 ? undefined : end).replaceAll('""', '"');
+  return end < 0 ? text.length : end;
+}
+
+/** Decodes all fields of a row of CSV. */
+export function csvCells(row: string): string[] {
+  const cells: string[] = [];
+  for (let start = 0; start <= row.length;) {
+    const isQuoted = row[start] === '"';
+    const comma = row.indexOf(',', isQuoted ? endOfCsvField(row, start + 1) : start);
+    const end = comma < 0 ? row.length : comma;
+    cells.push(isQuoted ? csvField(row, start + 1) : row.slice(start, end));
+    start = end + 1;
+  }
+  return cells;
 }
 
 /** A text, and how it becomes bytes again. */

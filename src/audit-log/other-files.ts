@@ -21,7 +21,7 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
   [/k\p{Cc}i\p{Cc}n\p{Cc}d/u, 'This is UTF-16 without a byte order mark. Save it as UTF-8.'],
   [TABLE_HEADER, 'This is a table with a column for each field of an event. Export it as JSON.'],
   [
-    /^[^{]*[",.](?:auditID|requestURI|user\.username)"?(?:,|$)/,
+    /^[^{]*[",.;\t](?:auditID|requestURI|user\.username)"?(?:[,;\t]|$)/,
     'This is a table with a column for each field of an event. Export it as JSON. Kibana shows that under Inspect, Response.',
   ],
   [

@@ -1,6 +1,7 @@
 import { isObject, type JsonObject, listAt, stringAt } from '../api/json.ts';
 import { isWholeEvent, tryReadEventLine } from './event-line.ts';
 import {
+  csvCells,
   csvField,
   type Decoded,
   decodeText,
@@ -21,6 +22,7 @@ import type { Source } from './source.ts';
 type Unwrapper<Content> = (content: Content, source: Source) => boolean | undefined;
 
 const TEXT_UNWRAPPERS: readonly Unwrapper<string>[] = [
+  grafanaRow,
   criLine,
   k0sLine,
   fluentBitLine,
@@ -31,6 +33,7 @@ const TEXT_UNWRAPPERS: readonly Unwrapper<string>[] = [
 const RECORD_UNWRAPPERS: readonly Unwrapper<JsonObject>[] = [
   lineField,
   lokiStream,
+  grafanaFrame,
   storedDocument,
   kibanaHit,
   eventFields,
@@ -91,6 +94,18 @@ function unwrapValue(value: unknown, source: Source): boolean {
   if (typeof value === 'string') return AUDIT_ID.test(value) && unwrapText(value.trim(), source);
   if (Array.isArray(value)) return unwrap([listItems], value, source);
   return isObject(value) && unwrap(RECORD_UNWRAPPERS, value, source);
+}
+
+/** Reads a row of a CSV file from Grafana by its column `Line`. After `| json`, other columns have copies of its fields. */
+function grafanaRow(text: string, source: Source): boolean | undefined {
+  const { file, depth } = source;
+  if (depth > 1) return undefined;
+  if (/^[\w",]+\r?$/.test(text) && text.includes('Line')) {
+    const names = csvCells(text.trimEnd());
+    if (names.includes('Time') && names.includes('Line')) file.lineColumn = names.indexOf('Line');
+  }
+  const line = file.lineColumn === undefined ? undefined : csvCells(text)[file.lineColumn];
+  return (line !== undefined && unwrapText(line.trim(), source)) || undefined;
 }
 
 /** Reads a line of containerd or CRI-O: time, stream, and P for a piece or F for the end of a line. */
@@ -180,6 +195,13 @@ function hasDockerSize(text: string): boolean {
 function lokiStream(record: JsonObject, source: Source): true | undefined {
   if (!isObject(record.stream)) return undefined;
   const lines = listAt(record, 'values').map((entry): unknown => (Array.isArray(entry) ? entry[1] : entry));
+  return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
+}
+
+/** Reads the column of lines in a data frame of Grafana. The column of labels has copies of their fields. */
+function grafanaFrame(record: JsonObject, source: Source): true | undefined {
+  const names = listAt(record, 'schema', 'fields').map((field) => stringAt(field, 'name'));
+  const lines = listAt(record, 'data', 'values')[names.findIndex((one) => one === 'Line' || one === 'body')];
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
 }
 

@@ -1,3 +1,4 @@
+import { stringAt } from '../../../../src/api/json.ts';
 import { gzipSync } from 'node:zlib';
 import type { Lines, Shape } from '../shape.ts';
 import {
@@ -167,6 +168,38 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
       )}`,
     }),
   },
+  {
+    name: 'Grafana: the data of a query with "| json" as CSV, with the labels in one column',
+    source: GRAFANA,
+    proof: 'derived',
+    files: (lines) => ({
+      'Explore-data.csv': csv(
+        ['labels', 'Time', 'Line', 'tsNs'],
+        lines.map((line) => [JSON.stringify(labelsOf(line)), timeOf(line), line, nanosecondsOf(line)]),
+      ).replaceAll('\n', '\r\n'),
+    }),
+  },
+  {
+    name: 'Grafana: logs of a query with "| json" as CSV, with a column for each label',
+    source: GRAFANA,
+    proof: 'derived',
+    files: (lines) => {
+      const labels = ['auditID', 'userAgent', 'user_username', 'verb'];
+      const cellsOf = (line: string) => labels.map((name) => stringAt(labelsOf(line), name) ?? '');
+      const rows = lines.map((line) => [timeOf(line), line, ...cellsOf(line)]);
+      return { 'Explore-logs.csv': `\ufeff${csv(['Time', 'Line', ...labels], rows)}` };
+    },
+  },
+  {
+    name: 'Grafana: the data frame of a query with "| json"',
+    source: 'https://grafana.com/developers/dataplane/logs',
+    proof: 'derived',
+    files: (lines) => {
+      const schema = { fields: ['labels', 'Time', 'Line', 'tsNs'].map((name) => ({ name })) };
+      const values = [lines.map(labelsOf), lines.map(millisecondsOf), lines, lines.map(nanosecondsOf)];
+      return { 'query.json': JSON.stringify({ results: { A: { frames: [{ schema, data: { values } }] } } }) };
+    },
+  },
 ];
 
 const VICTORIA_LOGS: readonly Shape[] = [
@@ -287,6 +320,19 @@ const SEARCH: readonly Shape[] = [
             ({ verb, requestURI }) => `"Nov 24, 2026 @ 09:00:01.000",${String(verb)},"${String(requestURI)}"`,
           ),
       )}`,
+    }),
+    loses: 'all other fields',
+    names: [/\btable\b.*Inspect, Response/],
+  },
+  {
+    name: 'Kibana: chosen columns, saved as CSV with semicolons',
+    source: 'https://www.elastic.co/guide/en/kibana/current/advanced-options.html',
+    proof: 'derived',
+    files: (lines) => ({
+      'discover.csv': joinLines([
+        '@timestamp;user.username;verb',
+        ...lines.map((line) => `${timeOf(line)};jane;${String(parse(line).verb)}`),
+      ]),
     }),
     loses: 'all other fields',
     names: [/\btable\b.*Inspect, Response/],
