@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { hasCode } from './error-code.ts';
 
-const WHAT_TO_INSTALL = 'Install Go 1.26 or newer (https://go.dev/dl/) and put it on PATH.';
+const whatToInstall = (version = '1.26'): string =>
+  `Install Go ${version} or newer (https://go.dev/dl/) and put it on PATH.`;
 const PROGRESS_MS = 30_000;
 
 /** Reports that Go is missing or too old. The message says what to install. */
@@ -57,13 +58,14 @@ export async function goBuild({ packages, module, target, flags = [], log }: GoB
 /** Runs `go ARGS` and returns its stdout. Rejects with the end of its stderr; GoMissingError when there is no Go. */
 export async function go(args: string[], options: GoOptions = {}): Promise<string> {
   const { status, stdout, stderr } = await runGo(args, options);
-  if (status === 'missing') throw new GoMissingError(`go is not on PATH. ${WHAT_TO_INSTALL}`);
+  if (status === 'missing') throw new GoMissingError(`go is not on PATH. ${whatToInstall()}`);
   if (status === 0) return stdout;
   // Skips the names of packages, which -v prints between the errors.
   const lines = stderr.split('\n').filter((line) => /\s/.test(line));
   const said = lines.slice(-20).join('\n');
   if (/requires go >= |invalid go version|unknown directive: (toolchain|godebug)/.test(said)) {
-    throw new GoMissingError(`This Go is too old: ${said}\n${WHAT_TO_INSTALL}`);
+    const required = /requires go >= (\d+\.\d+)/.exec(said)?.[1];
+    throw new GoMissingError(`This Go is too old: ${said}\n${whatToInstall(required)}`);
   }
   throw new Error(`go ${args.join(' ')} failed (${String(status)}):\n${said}${stdoutOf(stdout)}`);
 }
