@@ -217,7 +217,7 @@ describe('webhook.enabled=false', () => {
     await eventually(() => dryRun(TYPO));
     await createPolicy('fine');
     await createPolicy('typo', TYPO);
-    const judge = async (name: string, status: string): Promise<void> => {
+    const setReady = async (name: string, status: string): Promise<void> => {
       const condition = {
         type: 'Ready',
         status,
@@ -227,8 +227,8 @@ describe('webhook.enabled=false', () => {
       };
       await api.patchStatus(auditPolicies(NAMESPACE, name), { conditions: [condition] });
     };
-    await judge('fine', 'True');
-    await judge('typo', 'False');
+    await setReady('fine', 'True');
+    await setReady('typo', 'False');
     await expect(release.upgrade(off)).rejects.toThrow(
       new RegExp(
         `ClusterAuditPolicy ${NAMESPACE}/typo: not accepted\\. .* Correct or delete the policy first`,
@@ -239,7 +239,7 @@ describe('webhook.enabled=false', () => {
     await release.upgrade(off);
     await eventually(() => expect(dryRun(TYPO)).rejects.toThrow(/unknown field/));
     // Nothing more can be lost after the strict CRD is installed, so a policy that is not accepted does not stop upgrades.
-    await judge('fine', 'False');
+    await setReady('fine', 'False');
     await release.upgrade({ ...off, replicaCount: 3 });
     await release.upgrade();
   });

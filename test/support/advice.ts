@@ -29,11 +29,11 @@ export interface Sample {
   options: LintOptions;
 }
 
-const JUDGED = join(import.meta.dirname, '../corpus/lint/judged');
+const LABELLED = join(import.meta.dirname, '../corpus/lint/labelled');
 
 /** Paths of the policies of the whole corpus. */
 export function corpusFiles(): string[] {
-  return [...corpus(), ...readdirSync(JUDGED).map((name) => join(JUDGED, name))];
+  return [...corpus(), ...readdirSync(LABELLED).map((name) => join(LABELLED, name))];
 }
 
 /** The bad examples of the lint rules and the valid policies of the corpus, each under its own profile. */

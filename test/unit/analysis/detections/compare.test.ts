@@ -118,14 +118,14 @@ test('the comparison of detections agrees with evaluating requests one by one', 
       const changes = new Map(
         compareDetections(before, after, FALCO_DETECTIONS).map((one) => [one.detection, one]),
       );
-      const [judgedBefore, judgedAfter] = [before, after].map((one) =>
+      const [coverageBefore, coverageAfter] = [before, after].map((one) =>
         detectionCoverage(one, FALCO_DETECTIONS),
       );
       expect([...changes.values()].map((one) => one.before)).toEqual(
-        judgedBefore!.map(({ coverage }) => coverage),
+        coverageBefore!.map(({ coverage }) => coverage),
       );
       expect([...changes.values()].map((one) => one.after)).toEqual(
-        judgedAfter!.map(({ coverage }) => coverage),
+        coverageAfter!.map(({ coverage }) => coverage),
       );
       for (const [detection, requests] of tried) {
         const [isSeen, isSeenAfter] = [coveringRules(before, detection), coveringRules(after, detection)];

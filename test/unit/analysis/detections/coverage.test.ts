@@ -27,14 +27,14 @@ const rules = (...list: Partial<PolicyRule>[]): AuditPolicy => ({
 });
 const named = (name: string) => FALCO_DETECTIONS.filter((one) => one.name === name);
 const unseenBy = (policy: AuditPolicy, name: string): string => {
-  const [judged] = detectionCoverage(policy, named(name));
-  return `${judged!.coverage}${judged!.unseen === undefined ? '' : ` ${describeWitness(judged!.unseen)}`}`;
+  const [result] = detectionCoverage(policy, named(name));
+  return `${result!.coverage}${result!.unseen === undefined ? '' : ` ${describeWitness(result!.unseen)}`}`;
 };
 const ofLevel = (level: string) =>
   FALCO_DETECTIONS.filter((one) => one.level === level).map(({ name }) => name);
 const namesBy = (policy: AuditPolicy, coverage: Coverage): string[] =>
   detectionCoverage(policy, FALCO_DETECTIONS)
-    .filter((judged) => judged.coverage === coverage)
+    .filter((result) => result.coverage === coverage)
     .map(({ detection }) => detection.name);
 
 describe('published policies', () => {
@@ -259,13 +259,13 @@ test('the coverage of detections agrees with evaluating requests one by one', ()
     fc.property(smallPolicy, (policy) => {
       const decide = compilePolicy(policy);
       const decided = new Map(all.map((one) => [one, decide(one).rule]));
-      const judged = new Map(detectionCoverage(policy, FALCO_DETECTIONS).map((one) => [one.detection, one]));
+      const result = new Map(detectionCoverage(policy, FALCO_DETECTIONS).map((one) => [one.detection, one]));
       const expected = tried.map(([detection, requests]) => {
         const isCovered = coveringRules(policy, detection);
         const seen = requests.filter((one) => isCovered(decided.get(one)!, one.user === null)).length;
         return [detection.name, seen === requests.length ? 'sees' : seen === 0 ? 'blind' : 'partly'];
       });
-      expect(tried.map(([detection]) => [detection.name, judged.get(detection)?.coverage])).toEqual(expected);
+      expect(tried.map(([detection]) => [detection.name, result.get(detection)?.coverage])).toEqual(expected);
     }),
     { numRuns: 60 },
   );

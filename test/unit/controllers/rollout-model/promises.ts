@@ -34,7 +34,7 @@ export function isException(found: string): found is Exception {
   return (EXCEPTIONS as readonly string[]).includes(found);
 }
 
-/** Watches a history, and collects the promises that were broken in it. It judges by the simulated truth, not by the operator's code. */
+/** Watches a history, and collects the promises that were broken in it. It relies on the simulated world, not on the operator's code. */
 export class Promises {
   readonly found = new Set<Breach | Exception>();
   /** The minute at which the present operator started. */

@@ -6,7 +6,7 @@ import {
 import type { Expectation } from '../../../../src/analysis/policy-tests/test-file.ts';
 import { toRequest, type RequestSpec } from '../../../../src/analysis/request-parsing/request-spec.ts';
 
-const JUDGED: CommentedPolicy = {
+const TESTED: CommentedPolicy = {
   policy: {
     omitStages: ['RequestReceived'],
     rules: [
@@ -20,7 +20,7 @@ const SECRET: RequestSpec = { verb: 'get', resource: 'secrets', namespace: 'a', 
 const POD: RequestSpec = { verb: 'get', resource: 'pods', namespace: 'a', name: 'x' };
 
 const failures = (spec: RequestSpec, expected: Expectation): readonly string[] =>
-  checkExpectation(JUDGED, toRequest(spec).request, expected).failures;
+  checkExpectation(TESTED, toRequest(spec).request, expected).failures;
 
 test.each<[RequestSpec, Expectation]>([
   [SECRET, { level: 'Metadata' }],

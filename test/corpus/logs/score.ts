@@ -13,7 +13,7 @@ const RECORDER = join(EXAMPLES, 'recording/bodies.yaml');
 
 type Verdict = 'read' | 'named' | 'refused' | 'wrong';
 
-export interface Judged {
+export interface Scored {
   verdict: Verdict;
   isRight: boolean;
   /** What is missing. Empty if the verdict is right. */
@@ -77,19 +77,19 @@ const FILTER: Command = {
   count: ({ lines }) => (lines as unknown[]).length,
 };
 
-/** Judges `filter` over the files of a shape. */
-export function judgeFilter(shape: Shape): Promise<Judged> {
-  return judge(FILTER, shape);
+/** Scores `filter` over the files of a shape. */
+export function scoreFilter(shape: Shape): Promise<Scored> {
+  return score(FILTER, shape);
 }
 
-/** Judges `simulate` over the files of a shape. */
-export function judgeSimulate(shape: Shape): Promise<Judged> {
-  return judge(SIMULATE, shape);
+/** Scores `simulate` over the files of a shape. */
+export function scoreSimulate(shape: Shape): Promise<Scored> {
+  return score(SIMULATE, shape);
 }
 
-/** Judges `explain --event` over the file of a shape. */
-export function judgeExplain(shape: Shape): Promise<Judged> {
-  return judge(EXPLAIN, shape);
+/** Scores `explain --event` over the file of a shape. */
+export function scoreExplain(shape: Shape): Promise<Scored> {
+  return score(EXPLAIN, shape);
 }
 
 /** Whether the shape is one file. `explain` reads no folder. */
@@ -97,7 +97,7 @@ export function isOneFile(shape: Shape): boolean {
   return Object.keys(shape.files(LINES)).length === 1;
 }
 
-async function judge(command: Command, shape: Shape): Promise<Judged> {
+async function score(command: Command, shape: Shape): Promise<Scored> {
   const folder = new TestFolder();
   try {
     const files = Object.entries(shape.files(LINES));
@@ -122,7 +122,7 @@ interface Evidence {
   ended: Ended;
 }
 
-function verdictOf(command: Command, shape: Shape, { found, wanted, said, ended }: Evidence): Judged {
+function verdictOf(command: Command, shape: Shape, { found, wanted, said, ended }: Evidence): Scored {
   const differences = wanted.map((one) =>
     found === undefined ? ['nothing found'] : differencesOf(found, one),
   );
@@ -209,14 +209,14 @@ async function findPlain(command: Command, shape: Shape, text: string): Promise<
 
 async function main(words: readonly string[]): Promise<void> {
   const shapes = SHAPES.filter(({ name }) => words.every((word) => name.includes(word)));
-  for (const [title, judgeOne, some] of [
-    ['simulate', judgeSimulate, shapes],
-    ['filter', judgeFilter, shapes],
-    ['explain --event', judgeExplain, shapes.filter(isOneFile)],
+  for (const [title, scoreOne, some] of [
+    ['simulate', scoreSimulate, shapes],
+    ['filter', scoreFilter, shapes],
+    ['explain --event', scoreExplain, shapes.filter(isOneFile)],
   ] as const) {
     const counts: Record<Verdict, number> = { read: 0, named: 0, refused: 0, wrong: 0 };
     for (const shape of some) {
-      const { verdict, isRight, why } = await judgeOne(shape);
+      const { verdict, isRight, why } = await scoreOne(shape);
       counts[verdict]++;
       if (!isRight) console.log(`${verdict.padEnd(7)} ${shape.name}: ${why.slice(0, 300)}`);
     }

@@ -7,11 +7,11 @@ import { lintInput } from '../../../src/cli/input/linted-policy.ts';
 import { checkInput } from '../../../src/cli/input/policies.ts';
 import { NEWEST_TESTED } from '../../../src/policy/kubernetes-version.ts';
 
-/** Compares what lint finds in the judged policies with their labels, which are model-labelled. README.md explains the comments. */
-const FOLDER = join(import.meta.dirname, 'judged');
+/** Compares what lint finds in these policies with their labels, which are model-labelled. README.md explains the comments. */
+const FOLDER = join(import.meta.dirname, 'labelled');
 
 /** A label: findings in these lines that match the pattern. */
-interface Judgement {
+interface Label {
   kind: string;
   pattern: string;
   from: number;
@@ -20,37 +20,37 @@ interface Judgement {
 
 type Verdict = 'useful' | 'noise' | 'false' | 'missed';
 
-export interface Judged {
+export interface Scored {
   verdict: Verdict;
   /** `file:line`, and the finding, or the pattern that no finding matches. */
   text: string;
 }
 
-/** Returns the names of the judged policies. */
-export function judgedPolicies(): string[] {
+/** Returns the names of the labelled policies. */
+export function labelledPolicies(): string[] {
   return readdirSync(FOLDER).sort();
 }
 
-/** Judges the findings in one of these policies. */
-export function judge(name: string): Judged[] {
-  return judgeText(name, readFileSync(join(FOLDER, name), 'utf8'));
+/** Scores the findings in one of these policies. */
+export function score(name: string): Scored[] {
+  return scoreText(name, readFileSync(join(FOLDER, name), 'utf8'));
 }
 
-export function judgeText(name: string, text: string): Judged[] {
+export function scoreText(name: string, text: string): Scored[] {
   const [, profile = 'baseline'] = /^# profile: (\S+)$/m.exec(text) ?? [];
   const policies = checkInput({ name, text, isNamed: true }, { version: NEWEST_TESTED, isChosen: false });
   const findings = lintInput(policies, { profiles: [profile as Profile] }).flatMap((one) => one.findings);
-  const judgements = judgementsOf(text);
-  const met = new Set<Judgement>();
-  const judged = findings.map((finding) => {
-    const matching = judgements.filter((judgement) => isMet(judgement, finding));
+  const labels = labelsOf(text);
+  const met = new Set<Label>();
+  const scored = findings.map((finding) => {
+    const matching = labels.filter((label) => isMet(label, finding));
     const verdict = verdictOf(matching, met);
-    for (const judgement of matching) met.add(judgement);
+    for (const label of matching) met.add(label);
     return { verdict, text: `${name}:${finding.position?.line ?? 1}: ${finding.id} ${textOf(finding)}` };
   });
-  const missed = judgements.filter((judgement) => judgement.kind === 'want' && !met.has(judgement));
+  const missed = labels.filter((label) => label.kind === 'want' && !met.has(label));
   return [
-    ...judged,
+    ...scored,
     ...missed.map(({ from, pattern }) => ({
       verdict: 'missed' as const,
       text: `${name}:${from}: ${pattern}`,
@@ -59,18 +59,18 @@ export function judgeText(name: string, text: string): Judged[] {
 }
 
 /** A finding that repeats another one is noise. */
-function verdictOf(matching: readonly Judgement[], met: ReadonlySet<Judgement>): Verdict {
+function verdictOf(matching: readonly Label[], met: ReadonlySet<Label>): Verdict {
   if (matching.length === 0) return 'false';
   return matching.some((one) => one.kind !== 'noise' && !met.has(one)) ? 'useful' : 'noise';
 }
 
 /** Counts the verdicts. */
-export function countVerdicts(judged: readonly Judged[]): Record<Verdict, number> {
-  const count = (verdict: Verdict) => judged.filter((one) => one.verdict === verdict).length;
+export function countVerdicts(scored: readonly Scored[]): Record<Verdict, number> {
+  const count = (verdict: Verdict) => scored.filter((one) => one.verdict === verdict).length;
   return { useful: count('useful'), noise: count('noise'), false: count('false'), missed: count('missed') };
 }
 
-function isMet({ pattern, from, to }: Judgement, finding: Finding): boolean {
+function isMet({ pattern, from, to }: Label, finding: Finding): boolean {
   const line = finding.position?.line ?? 1;
   return from <= line && line <= to && new RegExp(pattern, 'i').test(textOf(finding));
 }
@@ -81,8 +81,8 @@ function textOf({ severity, message, hint, commandHint = '', witness }: Finding)
   );
 }
 
-/** A judgement applies to the item below it: one field, one rule, or the whole file above `apiVersion`. */
-function judgementsOf(text: string): Judgement[] {
+/** A label applies to the item below it: one field, one rule, or the whole file above `apiVersion`. */
+function labelsOf(text: string): Label[] {
   const lines = text.split('\n');
   return lines.flatMap((line, index) => {
     const [, kind, pattern] = /^ *# (want|may|noise): (.+)$/.exec(line) ?? [];
@@ -102,9 +102,9 @@ if (process.argv[1] === import.meta.filename) {
   const words = process.argv.slice(2);
   const isEach = words.includes('--each');
   const parts = words.filter((word) => word !== '--each');
-  const names = judgedPolicies().filter((name) => parts.every((part) => name.includes(part)));
-  const judged = names.flatMap(judge);
-  if (isEach) for (const { verdict, text } of judged) console.log(`${verdict.padEnd(6)} ${text}`);
-  const counts = Object.entries(countVerdicts(judged)).map(([verdict, count]) => `${count} ${verdict}`);
+  const names = labelledPolicies().filter((name) => parts.every((part) => name.includes(part)));
+  const scored = names.flatMap(score);
+  if (isEach) for (const { verdict, text } of scored) console.log(`${verdict.padEnd(6)} ${text}`);
+  const counts = Object.entries(countVerdicts(scored)).map(([verdict, count]) => `${count} ${verdict}`);
   console.log(`${names.length} policies: ${counts.join(', ')}`);
 }
