@@ -8,17 +8,12 @@ import type { AuditPolicy } from '../policy/types.ts';
 import { html, type Html } from '../report/html.ts';
 import { table } from '../report/parts.ts';
 import type { NoisePolicy, Simulate } from '../simulate/against-log.ts';
+import { changesAgainstNoise } from '../simulate/against-policy.ts';
 import { activityText, namesIn } from '../simulate/groups.ts';
 import { totalBytes } from '../simulate/reliability.ts';
 import type { LogSummary, PolicyResult } from '../simulate/result.ts';
 import { LOSS, refusedText, savedAgainst, savedText } from '../simulate/suggestion-text.ts';
-import {
-  suggestRules,
-  trialPolicy,
-  type TriedSuggestion,
-  triedSuggestions,
-  withoutReceived,
-} from '../simulate/suggestions.ts';
+import type { TriedSuggestion } from '../simulate/suggestions.ts';
 import { printableLine } from '../text/escape.ts';
 import { bytesText, count, shareText } from '../text/format.ts';
 import { editButton } from './findings.ts';
@@ -75,20 +70,15 @@ export function suggestionsFor(
   text: string,
   simulate: Simulate,
 ): Html {
-  const once = withoutReceived(given);
-  const { log, policies } = simulate({ policies: once ? [given, once] : [given] });
-  const [result, lean] = policies;
-  if (result === undefined) throw new Error('a policy has no result');
-  const saves = lean && savedAgainst(result, lean);
-  const [policy, base] = once && lean && saves !== undefined ? [once, lean] : [given, result];
-  const suggestions = suggestRules(policy, base);
-  const [trial = base] = simulate({ policies: [trialPolicy(policy, suggestions)] }).policies;
-  const rows: Row[] = triedSuggestions(suggestions, trial).map((tried) => {
+  const { log, policies } = simulate({ policies: [given] });
+  if (policies[0] === undefined) throw new Error('a policy has no result');
+  const { once, trial, rules } = changesAgainstNoise(given, policies[0], simulate);
+  const rows: Row[] = rules.map((tried) => {
     const row = ruleRow(tried, trial, log);
     const { rule, recordedBy } = tried.suggestion;
     return { ...row, edit: newLines(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]) };
   });
-  return suggestionList(saves === undefined ? rows : [onceRow(content, text, saves), ...rows]);
+  return suggestionList(once ? [onceRow(content, text, once.saves), ...rows] : rows);
 }
 
 /** Offers to record each request once: many policies record it when it arrives, and again when it is answered. */

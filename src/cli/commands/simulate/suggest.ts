@@ -6,6 +6,7 @@ import { POLICY_API_VERSION, POLICY_KIND } from '../../../policy/decode/policy.t
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { policyAgainstNoise, type Simulate } from '../../../simulate/against-log.ts';
+import { changesAgainstNoise } from '../../../simulate/against-policy.ts';
 import { activityText, type Names, namesIn } from '../../../simulate/groups.ts';
 import { totalBytes } from '../../../simulate/reliability.ts';
 import type { LogSummary, PolicyResult, Simulation } from '../../../simulate/result.ts';
@@ -16,14 +17,7 @@ import {
   savedAgainst,
   savedText,
 } from '../../../simulate/suggestion-text.ts';
-import {
-  keptActivities,
-  suggestRules,
-  trialPolicy,
-  triedSuggestions,
-  type TriedSuggestion,
-  withoutReceived,
-} from '../../../simulate/suggestions.ts';
+import { keptActivities, type TriedSuggestion } from '../../../simulate/suggestions.ts';
 import { ruleText, shareText } from '../../../text/format.ts';
 import { commentedYaml, writtenOut } from '../../output/policy-yaml.ts';
 import { printableLine } from '../../output/terminal.ts';
@@ -58,19 +52,17 @@ export function suggestedRules(
   version?: KubernetesVersion,
 ): string {
   if (given === undefined) return '';
-  const lean = withoutCopies(present, given, simulate);
-  const { policy, result, advice } = lean ?? { policy: present.accepted.policy, result: given, advice: '' };
-  const suggestions = suggestRules(policy, result, version);
-  const [trial] = simulate({ policies: [trialPolicy(policy, suggestions)] }).policies;
-  const tried = trial === undefined ? [] : triedSuggestions(suggestions, trial);
+  const found = changesAgainstNoise(present.accepted.policy, given, simulate, version);
+  const { once, result, trial, rules: tried } = found;
+  const advice = once ? onceText(present, once.policy, once.saves) : '';
   const names = namesIn(log);
   const kept = keptText(result, tried, names);
-  if (trial === undefined || tried.length === 0)
-    return `${advice}# No ${lean ? 'other ' : ''}suggestion: ${NOTHING_LARGE}.\n${kept}`;
+  if (tried.length === 0)
+    return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NOTHING_LARGE}.\n${kept}`;
   const comments = commentsOf(tried, trial, names);
   const all = togetherText(tried, trial);
   // From the end of the file, so that its line numbers stay right while the user pastes.
-  const order = lean
+  const order = once
     ? '# Paste these rules before you do that, so that their line numbers stay right.\n'
     : '';
   return [...Map.groupBy(comments, ({ recordedBy }) => recordedBy)]
@@ -99,16 +91,8 @@ function togetherText(tried: readonly TriedSuggestion[], whole: PolicyResult): s
   return `Together, these rules save ${savedText(saved, whole)}.\n${LOSS}${hasRefused ? '' : '\nThis log has no refused ones among them.'}`;
 }
 
-/** Checks what it saves to record each request once. */
-function withoutCopies(
-  { accepted, title, locate }: Simulated,
-  before: PolicyResult,
-  simulate: Simulate,
-): { policy: AuditPolicy; result: PolicyResult; advice: string } | undefined {
-  const policy = withoutReceived(accepted.policy);
-  const [result] = policy === undefined ? [] : simulate({ policies: [policy] }).policies;
-  const saved = result && savedAgainst(before, result);
-  if (policy === undefined || result === undefined || saved === undefined) return undefined;
+/** Says how to record each request once. */
+function onceText({ title, locate }: Simulated, policy: AuditPolicy, saved: string): string {
   const line = locate?.([policy.omitStages?.length === 1 ? 'rules' : 'omitStages'], 'key')?.line;
   const place = line === undefined ? '' : `, at line ${line}`;
   const advice = [
@@ -116,7 +100,7 @@ function withoutCopies(
     `It saves ${saved}: each request is recorded when it arrives, and again when it is answered.`,
     ...lostGrants(policy),
   ];
-  return { policy, result, advice: `${advice.map((text) => `# ${text}`).join('\n')}\n` };
+  return advice.map((text) => `# ${text}\n`).join('');
 }
 
 /** Says what else the policy loses on older clusters. */
