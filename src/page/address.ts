@@ -1,3 +1,4 @@
+import { shareable } from './asked-event.ts';
 import { element } from './elements.ts';
 import { LINK_PREFIX, pack, type PageState, stateOf, unpack } from './link.ts';
 
@@ -44,7 +45,7 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
   button.hidden = !['http:', 'https:'].includes(location.protocol);
   button.onclick = async () => {
     const state = read();
-    const fragment = await pack(state);
+    const fragment = await pack({ ...state, request: shareable(state.request) });
     if (fragment === undefined) {
       status.textContent = 'The policy is too long for a link. Send it as a file.';
       return;

@@ -5,12 +5,12 @@ import { filesOf, kubectlRequests } from '../analysis/request-parsing/kubectl.ts
 import { shellWords } from '../analysis/request-parsing/kubectl-line.ts';
 import { noteText, UnclearRequest, userOf } from '../analysis/request-parsing/request-spec.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
-import { EventFinder } from '../audit-log/find-events.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
 import { html, type Html } from '../report/html.ts';
 import { moreText, table } from '../report/parts.ts';
 import { questionsPart } from '../report/questions.ts';
+import { eventIn, isEvent } from './asked-event.ts';
 import { lineLink, sentence } from './findings.ts';
 
 /** A request in the words of a visitor. */
@@ -104,11 +104,13 @@ function requestsOf(asked: Asked): { requests: Sent[]; notes: string[]; args: st
   const { request } = asked;
   const user = asked.user.trim();
   const groups = asked.groups.split(/[\s,]+/).filter(Boolean);
-  // The options of a command can have braces, too.
-  if (/auditID|^\W*\{/.test(request)) {
+  if (isEvent(request)) {
+    const event = eventIn(request);
+    if (event === undefined)
+      throw new UnclearRequest('this is no whole audit event. Paste one line of the log');
     const isNamed = user !== '' || groups.length > 0;
     return {
-      requests: [{ request: requestInLog(request) }],
+      requests: [{ request: requestOfEvent(event).request }],
       notes: isNamed ? ['user and groups are those of the event, not those above'] : [],
       args: ['--event', 'event.json'],
     };
@@ -133,21 +135,6 @@ function requestsOf(asked: Asked): { requests: Sent[]; notes: string[]; args: st
       ...words,
     ],
   };
-}
-
-function requestInLog(text: string): RequestAttributes {
-  const found: RequestAttributes[] = [];
-  const finder = new EventFinder<number>({
-    event: ({ event }) => void found.push(requestOfEvent(event).request),
-    damaged: () => undefined,
-    other: () => undefined,
-  });
-  for (const [index, line] of text.split('\n').entries()) finder.read([line, 'utf8'], index);
-  finder.end();
-  const [first] = found;
-  if (first === undefined)
-    throw new UnclearRequest('this is no whole audit event. Paste one line of the log');
-  return first;
 }
 
 function isRecorded({ decision, stages }: Explanation): boolean {

@@ -45,6 +45,30 @@ test('a link carries policy and question as text, and the server sees neither', 
   );
 });
 
+test('a link has the request of a pasted event, without its bodies and addresses', async () => {
+  const page = await visit();
+  const event = {
+    kind: 'Event',
+    level: 'Request',
+    auditID: '1',
+    stage: 'ResponseComplete',
+    requestURI: '/api/v1/namespaces/shop/secrets',
+    verb: 'create',
+    user: { username: 'jane', groups: ['dev'], extra: { credential: ['private'] } },
+    sourceIPs: ['private'],
+    requestObject: { data: { password: 'private' } },
+  };
+  await page.fill('#request', JSON.stringify(event));
+  await answered(page);
+  await page.click('#copy-link');
+  expect(await statusOf(page)).toMatch(/^Link copied/);
+
+  const other = await visit(await page.evaluate(() => navigator.clipboard.readText()));
+  expect(await other.inputValue('#request')).not.toContain('private');
+  expect(await other.innerText('#decision')).toContain('user=jane');
+  expect(await other.innerText('#decision')).toBe(await page.innerText('#decision'));
+});
+
 test('an edit outlives a reload and Back, without storage, and takes the old link out of the address', async () => {
   const page = await visit(linkTo({ ...QUESTION, text: '# sent' }));
   await write(page, TYPO);
