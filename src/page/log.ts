@@ -73,9 +73,12 @@ export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer)
   const result = resultOf(log, { policies: [policy], titles: [YOURS], ruleLines: [ruleLines], pricePerGb });
   // Losses count against the log: the policy before the edits may have dropped the same requests.
   const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };
+  // The saving comes first, because the suggestions take as long again.
+  const { headline, report } = answerOf(simulation, [{ text, ruleLines, findings: [] }], html``);
+  tell({ status: '', headline, report });
   const suggestions = html`${old && editsText(simulate({ policies: [old, policy] }))}
   ${suggestionsFor(policy, content, text, simulate)}`;
-  tell(answerOf(simulation, [{ text, ruleLines, findings: [] }], suggestions));
+  tell({ status: '', headline, suggestions: suggestions.toString() });
 }
 
 /** Says what the second policy saves against the first. */
@@ -86,7 +89,12 @@ function editsText({ policies, comparisons: [comparison] }: Simulation): Html | 
 }
 
 /** Returns the report with lower headings, since the page has its own. */
-function answerOf(simulation: Simulation, texts: PolicyText[], suggestions: Html, lead?: Html): LogAnswer {
+function answerOf(
+  simulation: Simulation,
+  texts: PolicyText[],
+  suggestions: Html,
+  lead?: Html,
+): Required<LogAnswer> {
   const { header, sections } = reportParts(simulation, texts, { hasOptions: false, lead });
   const lower = (part: Html): string =>
     part
