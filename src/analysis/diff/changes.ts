@@ -53,7 +53,7 @@ const SORTS_WITH_USER = SORTS.filter(({ sort }) => sort !== 'unauthenticated');
 export function requestChanges(before: AuditPolicy, after: AuditPolicy, bounds: Bounds = {}): RequestChanges {
   const [old, now] = [rulesOf(before), rulesOf(after)];
   const pair = new PolicyPair(before, after, bounds);
-  const credentials = credentialKindsOf(after);
+  const credentials = credentialKindsOf({ rules: [...(before.rules ?? []), ...(after.rules ?? [])] });
   // Most pairs of rules have no request in common, so one search for each pair comes before those for each sort.
   const ofUsers = pair.overlaps({
     isRelevant: (a, b) => old(a).key !== now(b).key,
@@ -96,6 +96,12 @@ export function requestChanges(before: AuditPolicy, after: AuditPolicy, bounds: 
       ...(b === undefined ? {} : { after: b }),
     })),
   };
+}
+
+/** Whether the second policy may record any request in less detail than the first. */
+export function recordsLess(before: AuditPolicy, after: AuditPolicy): boolean {
+  const { changes, undecided } = requestChanges(before, after);
+  return undecided.length > 0 || changes.some(({ kind }) => kind !== 'gained' && kind !== 'more');
 }
 
 /** Two rules, and a search among the requests that move from the one to the other. */

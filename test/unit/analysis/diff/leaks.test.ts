@@ -24,6 +24,12 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
     ['get secrets', 'create serviceaccounts/token', 'create tokenreviews.authentication.k8s.io'],
   ],
   [
+    'the removal of the only rule that names OpenShift',
+    [at('Metadata', { resources: [{ group: 'oauth.openshift.io' }] }), at('RequestResponse', {})],
+    [at('RequestResponse', {})],
+    ['get oauthclients.oauth.openshift.io'],
+  ],
+  [
     'one secret by its name',
     [],
     [at('Request', { resources: [{ resources: ['secrets'], resourceNames: ['db'] }] })],
