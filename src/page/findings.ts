@@ -2,7 +2,7 @@ import { type Edit, edited } from '../analysis/edit/edit-text.ts';
 import { applySuppressions } from '../analysis/lint/ignore.ts';
 import { byWeight, type Finding, lintPolicy } from '../analysis/lint/lint.ts';
 import { SEVERITIES, type Severity } from '../analysis/lint/rule.ts';
-import { readMinimum } from '../analysis/minimum/minimum.ts';
+import { readMinimumFile } from '../analysis/minimum/config-map.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import { refusalText } from '../policy/problem.ts';
@@ -35,8 +35,8 @@ export function findingsOf(
   minimumText?: string,
   hasLog = false,
 ): { findings: string; count: string; notes: Note[]; minimum: string } {
-  const { minimum, problems = [] } = minimumText === undefined ? {} : readMinimum(minimumText);
-  const minimums = minimum ? [minimum] : [];
+  const { minimums = [], problems = [] } = minimumText === undefined ? {} : readMinimumFile(minimumText);
+  const hasMinimum = minimums.length > 0;
   const { findings, checked } = lintPolicy(content, { minimums });
   // AP035 guesses the noise from a typical cluster. A log shows the real noise, and the two can disagree.
   const left = applySuppressions(text, findings, checked)
@@ -45,7 +45,7 @@ export function findingsOf(
   // Lint has tried its fixes for leaks, but not against a minimum.
   const errorsOf = (policy: PolicyContent): number => {
     const all =
-      minimum && content.accepted
+      hasMinimum && content.accepted
         ? lintPolicy(policy, { minimums, isQuick: true }).findings
         : policy.problems;
     return all.filter(({ severity }) => severity === 'error').length;
@@ -69,8 +69,8 @@ export function findingsOf(
       </ul>`.toString(),
     count: found.length === 0 ? 'No findings' : listText(found),
     notes,
-    minimum: html`${minimum && 'The findings include it.'}${
-      minimumText !== undefined && !minimum && `That file is no valid minimum: ${refusalText(problems)}`
+    minimum: html`${hasMinimum && 'The findings include it.'}${
+      minimumText !== undefined && !hasMinimum && `That file is no valid minimum: ${refusalText(problems)}`
     }`.toString(),
   };
 }

@@ -1,5 +1,5 @@
 import { type PolicyContent, readPolicyFile, ruleLinesOf } from '../../policy/content.ts';
-import type { Problem } from '../../policy/problem.ts';
+import { type Problem, problemText } from '../../policy/problem.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { cutText, printableLine } from '../../text/escape.ts';
 
@@ -37,4 +37,20 @@ export function minimumOf(content: PolicyContent, text: string): Minimum | undef
       : printableLine(cutText(reason, MAX_REASON_LENGTH));
   });
   return { policy: content.accepted.policy, reasons };
+}
+
+/** The keys of the ConfigMap with the platform's minimum. */
+export const MINIMUM_KEYS = ['refuse', 'warn'] as const;
+/** A larger minimum would leave the webhook's search too little work for the policy. */
+const MAX_RULES = 100;
+const MAX_BYTES = 64 * 1024;
+
+/** Reads a key of that ConfigMap as the webhook does. Returns the minimum, or the reason why the key is ignored. */
+export function readMinimumKey(key: string, text: string): Minimum | string {
+  if (!MINIMUM_KEYS.some((known) => known === key)) return 'only the keys "warn" and "refuse" are read';
+  if (Buffer.byteLength(text) > MAX_BYTES) return `it is larger than ${MAX_BYTES / 1024} KiB`;
+  const { minimum, problems } = readMinimum(text);
+  const error = problems.find(({ severity }) => severity === 'error');
+  if (minimum === undefined) return error === undefined ? 'it is not a policy' : problemText(error);
+  return minimum.reasons.length > MAX_RULES ? `it has more than ${MAX_RULES} rules` : minimum;
 }
