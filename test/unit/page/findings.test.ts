@@ -1,3 +1,5 @@
+import { stringify } from 'yaml';
+import { edited } from '../../../src/analysis/edit/edit-text.ts';
 import { findingsOf } from '../../../src/page/findings.ts';
 import { readPolicy } from '../../../src/page/read-policy.ts';
 
@@ -29,6 +31,29 @@ test('the findings include a minimum, and an invalid one is named', () => {
     'The minimum demands Metadata',
   );
   expect(withMinimum('- level: Loud\n').minimum).toContain('no valid minimum');
+});
+
+test('the minimum can be the manifest of its ConfigMap', () => {
+  const text = `${HEAD}- level: None\n  users: [robot]\n- level: Metadata\n`;
+  const withKey = (key: string) => {
+    const data = { [key]: `${HEAD}# Everything.\n- level: Metadata\n` };
+    const manifest = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'audit-policy-minimum' },
+      data,
+    };
+    return findingsOf(text, readPolicy(text), stringify(manifest));
+  };
+  expect(withKey('refuse').findings).toMatch(/>error<.*The minimum demands Metadata/);
+  expect(withKey('warn').findings).toMatch(/>warning<.*The minimum demands Metadata/);
+  expect(withKey('minimum.yaml').minimum).toContain('the webhook would ignore this minimum');
+});
+
+test('one button corrects a field that is misspelt and no list', () => {
+  const text = `${HEAD}- level: None\n  user: jane\n- level: Metadata\n`;
+  const [first] = findingsOf(text, readPolicy(text)).notes;
+  expect(edited(text, first!.edit!)).toBe(text.replace('user: jane', 'users: [jane]'));
 });
 
 test.each([
