@@ -6,7 +6,8 @@ import type { Input } from './files.ts';
 
 const TERRAFORM = /\.(?:tf|tfvars|hcl)$/i;
 const SHELL = /\.sh$/i;
-const TEMPLATE = /\.(?:j2|tpl|tftpl|tmpl)$/i;
+/** By its ending, or as a file of a Helm chart. */
+const TEMPLATE = /\.(?:j2|tpl|tftpl|tmpl)$|(?:^|[/\\])templates[/\\]/i;
 /** A policy in the language of Terraform. */
 const HCL_POLICY = /apiVersion"?\s*=\s*"audit\.k8s\.io/;
 /** Begins a placeholder, a variable or a command substitution, outside of a comment. */
@@ -26,7 +27,9 @@ export function buildsPolicy({ name, text }: Input, hasHereDocument: boolean): b
 /** Whether a policy in a folder is refused only for the parts that a program fills in. A file that the user names gets the errors. */
 export function isIncomplete(policy: PolicyContent & { source: Input; path?: string }): boolean {
   const { source, path = '', accepted, problems } = policy;
-  if (source.isNamed || accepted !== undefined) return false;
+  if (source.isNamed) return false;
+  // A variable without braces is valid YAML.
+  if (accepted !== undefined) return path.includes(HERE_DOCUMENT) && /\$[\w(]/.test(accepted.yaml);
   if (!TEMPLATE.test(source.name) && !path.includes(HERE_DOCUMENT)) return false;
   const lines = linesOf(source);
   const isFilledIn = ({ code, position }: Problem): boolean => {

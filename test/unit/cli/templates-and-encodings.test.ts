@@ -40,6 +40,7 @@ describe('folders', () => {
 
   test.each([
     ['loop.j2', `${HEAD}{% for rule in rules %}\n- {{ rule }}\n{% endfor %}\n`],
+    ['name.sh', `cat <<EOF\n${GOOD}  users: [$BOT]\nEOF\n`],
     ['value.j2', `${HEAD}- level: {{ level }}\n`],
     ['rules.j2', `${HEAD}  {{ rules | to_nice_yaml | indent(2) }}\n`],
     ['branches.j2', `${HEAD}  {% if a %}\n  - level: None\n  {% endif %}\n`],
@@ -52,6 +53,13 @@ describe('folders', () => {
   ])('%s is named as skipped', async (name, text) => {
     const { code, err } = await besideGood(name, text);
     expect(err).toMatch(new RegExp(`^skipped .*/${name}.*: a program completes this audit policy`));
+    expect(code).toBe(0);
+  });
+
+  test('a template of a Helm chart is named as skipped', async () => {
+    folder.write('chart/templates/policy.yaml', `${HEAD}- level: {{ .Values.level }}\n`);
+    const { code, err } = await run(['validate', dirname(folder.write('chart/good.yaml', GOOD))]);
+    expect(err).toMatch(/^skipped .*templates\/policy\.yaml: a program completes this audit policy/);
     expect(code).toBe(0);
   });
 
