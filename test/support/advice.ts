@@ -193,6 +193,12 @@ export function faultsOf(
     const own = JSON.stringify(after.rules?.[one.ruleIndex ?? -1]);
     return REVIVING.test(one.id) && policy.rules!.some((old) => JSON.stringify(old) === own);
   };
+  const isLoss = ({ id: other, witness: example, severity, fix: next }: Finding): boolean =>
+    other === 'AP050' &&
+    severity !== 'info' &&
+    next?.needsDecision === true &&
+    example !== undefined &&
+    evaluate(policy, example.request).level !== 'None';
   const added = now
     .filter((one) => !findings.some((old) => old.id === one.id))
     .filter((one) => (REVIVING.test(id) ? one.id === 'AP021' || one.id < 'AP008' : !isRevealed(one)));
@@ -200,6 +206,7 @@ export function faultsOf(
   const isLeft = witness && isUnchanged(witness) && !findings.some((one) => one.id === id && one !== finding);
   return [
     ...added.map((one) => `leads to ${one.id}: ${one.message}`),
+    ...(fix.needsDecision ? [] : now.filter(isLoss)).map((one) => `is automatic, but then ${one.message}`),
     ...(isLeft ? ['its example is recorded as before'] : []),
     ...(wordiness(after) > wordiness(policy) && REVIVING.test(id)
       ? ['repeats a word, or lists all verbs']

@@ -1,8 +1,10 @@
 import { withChanges } from '../../policy/change.ts';
 import { listText } from '../../text/format.ts';
+import { recordsLess } from '../diff/changes.ts';
 import { policyFacts, reachOf, writesBodies } from './decisions.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { credentialsFinding, leaksOf } from './rules/ap021-credentials.ts';
+import { lossesSince } from './rules/ap050-not-recorded.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /**
@@ -44,5 +46,34 @@ export function withoutLeaks(context: LintContext, finding: RawFinding): RawFind
     ...finding,
     hint: `${hint}, but first record ${names} at Metadata, or their content is written to the log`,
     fix: { ...fix, changes: [...fix.changes, ...guards] },
+  };
+}
+
+/** Whether the correction of a finding can take requests from a rule that records them, by making another one match. */
+export function mayLose({ explains }: LintRule, { problem }: RawFinding): boolean {
+  return explains !== undefined || problem !== undefined;
+}
+
+/**
+ * Leaves a correction to the author if the log would lose by it. A misspelt rule at level None, for example, can begin to drop access to
+ * secrets. A correction for the minimum must lose nothing at all.
+ */
+export function withDecision(context: LintContext, rule: LintRule, finding: RawFinding): RawFinding {
+  const { fix, hint } = finding;
+  if (fix === undefined || fix.needsDecision || !mayLose(rule, finding)) return finding;
+  const corrected = withChanges(context.policy, fix.changes);
+  const undecided = { ...finding, fix: { ...fix, needsDecision: true } };
+  if (rule.isMandatory) return recordsLess(context.policy, corrected) ? undecided : finding;
+  const mayDrop = fix.changes.some(
+    ({ at }) => at.length === 2 || context.rules[Number(at[1])]?.level === 'None',
+  );
+  if (!mayDrop) return finding;
+  if (context.rules.length > MAX_TRIED_RULES) return undecided;
+  const after = { ...context, ...policyFacts(corrected), undecided: () => undefined };
+  const [loss, ...more] = lossesSince(after, ({ request }) => context.ask(request).level !== 'None');
+  if (loss === undefined) return finding;
+  return {
+    ...undecided,
+    hint: `${hint}. The policy then drops ${loss}${more.length > 0 ? ', and more' : ''}`,
   };
 }

@@ -5,7 +5,7 @@ import { common, conditionOf, intersect, type RequestPattern, type Target } from
 
 /**
  * Returns the conditions of a rule for the requests that match both patterns; undefined if there are none. A rule cannot ask for two
- * groups at once, so the groups of `wanted` count if both have some.
+ * groups at once. If both have some and neither list is within the other, those of `wanted` count, so the result matches more.
  */
 export function narrowed(outer: RequestPattern, wanted: RequestPattern): RequestPattern | undefined {
   const [one, other] = [conditionOf(outer), conditionOf(wanted)];
@@ -14,12 +14,9 @@ export function narrowed(outer: RequestPattern, wanted: RequestPattern): Request
     other.targets.flatMap((each) => intersect(target, each) ?? []),
   );
   const hasResources = [outer, wanted].some(({ resources = [] }) => resources.length > 0);
-  const groups = [wanted.userGroups, outer.userGroups].filter(
-    (list) => list !== undefined && list.length > 0,
-  );
   const lists = {
     users: common([wanted.users, outer.users]),
-    userGroups: groups.find((list) => !list?.includes(AUTHENTICATED)) ?? groups[0],
+    userGroups: narrowerGroups(wanted.userGroups, outer.userGroups),
     verbs: common([wanted.verbs, outer.verbs]),
     namespaces: common([wanted.namespaces, outer.namespaces]),
     resources: hasResources ? entriesOf(targets) : undefined,
@@ -29,6 +26,17 @@ export function narrowed(outer: RequestPattern, wanted: RequestPattern): Request
     list ? [[field, [...list]] as const] : [],
   );
   return fields.some(([, list]) => list.length === 0) ? undefined : Object.fromEntries(fields);
+}
+
+function narrowerGroups(
+  wanted: readonly string[] = [],
+  outer: readonly string[] = [],
+): readonly string[] | undefined {
+  if (wanted.length === 0 || outer.length === 0) return common([wanted, outer]);
+  const isWithin = wanted.includes(AUTHENTICATED)
+    ? !outer.includes(AUTHENTICATED)
+    : outer.every((group) => wanted.includes(group));
+  return isWithin ? outer : wanted;
 }
 
 function entriesOf(targets: readonly Target[]): GroupResources[] {

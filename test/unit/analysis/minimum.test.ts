@@ -27,7 +27,7 @@ const words = (...choices: string[]) => fc.constantFrom(...choices);
 const policy = policyOf({
   ...plainVocabulary,
   user: words('jane', 'joe'),
-  userGroup: words('dev', 'system:authenticated'),
+  userGroup: words('dev', 'ops', 'system:authenticated'),
   verb: words('get', 'create', 'watch'),
   namespace: words('', 'shop'),
   group: words('', '', 'apps'),
@@ -115,6 +115,7 @@ test.each<[string, PolicyRule, PolicyRule[]]>([
     { ...REST, verbs: ['create'], ...of('pods') },
     [{ level: 'None', resources: [{ resources: ['pods'], resourceNames: ['a'] }] }, REST],
   ],
+  ['a URL with a query', REST, [{ level: 'None', nonResourceURLs: ['/version?timeout=32s'] }, REST]],
   ['the body of a read', { level: 'Request', verbs: ['get'] }, [REST]],
 ])('%s does not break a minimum', (_, demand, rules) => {
   expect(below(demand, { rules })).toEqual([]);
@@ -154,28 +155,55 @@ test.each([...STANDARD_MINIMUMS])(
   },
 );
 
-test('the corrections bring every policy of the corpus up to the minimum, and lose nothing', () => {
-  const minimum = readMinimum(readFileSync('examples/minimum.yaml', 'utf8')).minimum!;
+/** Follows the hints of AP056 until none is left. */
+function repaired(minimum: Minimum, before: AuditPolicy): AuditPolicy {
+  let after = before;
+  for (let step = 0; step < 60; step++) {
+    const { findings } = lintPolicy(readPolicySpec({ policy: after }), {
+      minimums: [minimum],
+      profiles: ['allow-list'],
+      isQuick: true,
+    });
+    const fix = findings.find((finding) => finding.id === 'AP056' && finding.fix?.changes.length)?.fix;
+    if (fix === undefined) break;
+    after = withChanges(after, fix.changes);
+  }
+  return after;
+}
+
+const lossesOf = (before: AuditPolicy, after: AuditPolicy) =>
+  requestChanges(before, after).changes.filter(({ kind }) => !['gained', 'more'].includes(kind));
+
+test.each([
+  ['examples/minimum.yaml', readFileSync('examples/minimum.yaml', 'utf8')],
+  ['minimum-pci', STANDARD_MINIMUMS.get('minimum-pci')!],
+])('the corrections bring every policy of the corpus up to %s, and lose nothing', (_, text) => {
+  const minimum = readMinimum(text).minimum!;
   const broken = writtenSamples().filter(
     ({ name, policy: one }) => !name.startsWith('AP0') && belowMinimum(minimum, one).shortfalls.length > 0,
   );
   const faulty = broken.filter(({ policy: before }) => {
-    let after = before;
-    for (let step = 0; step < 20; step++) {
-      const { findings } = lintPolicy(readPolicySpec({ policy: after }), {
-        minimums: [minimum],
-        profiles: ['allow-list'],
-        isQuick: true,
-      });
-      const fix = findings.find((finding) => finding.id === 'AP056' && finding.fix)?.fix;
-      if (fix === undefined) break;
-      after = withChanges(after, fix.changes);
-    }
-    const hasLoss = requestChanges(before, after).changes.some(
-      ({ kind }) => !['gained', 'more'].includes(kind),
-    );
-    return hasLoss || belowMinimum(minimum, after).shortfalls.length > 0;
+    const after = repaired(minimum, before);
+    return lossesOf(before, after).length > 0 || belowMinimum(minimum, after).shortfalls.length > 0;
   });
   expect(broken.length).toBeGreaterThan(35);
   expect(faulty.map(({ name }) => name)).toEqual([]);
+});
+
+test('the corrections for any minimum lose nothing', () => {
+  fc.assert(
+    fc.property(policy, policy, (demands, before) => {
+      expect(lossesOf(before, repaired({ policy: demands, reasons: [] }, before))).toEqual([]);
+    }),
+    { numRuns: 200 },
+  );
+});
+
+test.each([
+  ['the demand', REST, ['admins']],
+  ['the breaking rule if a later rule records more', { level: 'Request' }, ['robots']],
+])('if demand and breaking rule name different groups, the new rule gets those of %s', (_, last, groups) => {
+  const before = { rules: [{ level: 'None', userGroups: ['robots'] }, last] };
+  const after = repaired(minimumOf({ ...REST, userGroups: ['admins'], ...of('pods') }), before);
+  expect(after.rules).toEqual([expect.objectContaining({ ...REST, userGroups: groups }), ...before.rules]);
 });

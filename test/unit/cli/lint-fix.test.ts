@@ -1,4 +1,6 @@
+import { execFileSync } from 'node:child_process';
 import { chmodSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { commentsIn } from '../../../src/analysis/edit/layout.ts';
 import { rewrite } from '../../../src/cli/output/files.ts';
@@ -82,6 +84,72 @@ test('a rule that begins to match does not write secrets into the log', async ()
   expect(code).toBe(0);
   expect(out).toMatch(/- level: Metadata\n[^]*\[secrets\]\n- level: Request\n.*\[secrets, services\]/);
   expect(err).not.toContain('leak');
+});
+
+const REST = '- level: Metadata\n';
+const DROPS_SECRETS = '- level: None\n  resources: [{resources: [secrets]}]\n';
+const IGNORED = '# lint-ignore: AP011 switched off\n- level: None\n  users: [bob]\n';
+
+test.each([
+  ['an unreachable rule drops secrets', REST + DROPS_SECRETS, 'The policy then drops access to secrets'],
+  ['another one is ignored', REST + IGNORED + DROPS_SECRETS, 'The policy then drops access to secrets'],
+  [
+    'a misspelt rule drops secrets',
+    DROPS_SECRETS.replace('secrets', 'secret') + REST,
+    'The policy then drops access to secrets',
+  ],
+  [
+    'a group stands among the users',
+    `- level: None\n  users: [system:masters]\n${REST}`,
+    'The policy then drops kubectl exec',
+  ],
+  [
+    'a name has curly quotes',
+    `- level: None\n  users: [“bob”]\n${REST}`,
+    'The policy then drops kubectl exec',
+  ],
+  [
+    'two rules are for the rest',
+    `${REST}- level: Request\n  resources: [{group: apps}]\n- level: None\n`,
+    'move this rule to the end, and remove rule 3',
+  ],
+  [
+    'a verb means few of all updates',
+    `- level: None\n  verbs: [approve]\n${REST}`,
+    'a separate rule with verbs: [update] that names the resources',
+  ],
+])('a correction that would lose evidence is left: %s', async (_, rules, hint) => {
+  const text = `${HEAD}omitStages: [RequestReceived]\nrules:\n${rules}`;
+  const { out, err } = await run(['lint', '--fix', '-'], { stdin: text });
+  expect(out).toBe(text);
+  expect(err).toContain(hint);
+});
+
+test('an unreachable rule that a comment ignores stays unreachable', async () => {
+  const events = DROPS_SECRETS.replace('secrets', 'events');
+  const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], {
+    stdin: `${HEAD}rules:\n${REST}${IGNORED}${events}`,
+  });
+  expect(out).toBe(`${HEAD}rules:\n${events}${REST}${IGNORED}`);
+});
+
+test('a variable of a script is not corrected', async () => {
+  const text = `cat <<EOF\n${HEAD}rules:\n${REST}  resources: [{resources: [$secrets]}]\nEOF\n`;
+  const file = folder.write('variable.sh', text);
+  await run(['lint', '--fix', ...ALLOW_LIST, file]);
+  expect(read(file)).toBe(text);
+});
+
+test('a file that cannot be written does not stop the others', async () => {
+  const pipe = join(folder.path, 'pipe.yaml');
+  execFileSync('mkfifo', [pipe]);
+  const file = folder.write('after-pipe.yaml', WRONG);
+  const [{ code, err }] = await Promise.all([
+    run(['lint', '--fix', ...ALLOW_LIST, pipe, file]),
+    writeFile(pipe, WRONG),
+  ]);
+  expect({ code, text: read(file) }).toEqual({ code: 2, text: RIGHT });
+  expect(err).toContain('pipe.yaml: is no regular file');
 });
 
 test('a correction that would add an error is left', async () => {

@@ -1,5 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readPolicyFile } from '../../../src/policy/content.ts';
+import { evaluate } from '../../../src/policy/evaluate.ts';
+import { targetOf } from '../../../src/policy/request-path.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -47,6 +50,16 @@ test('the ConfigMap is validated and not linted, and its key warn gives warnings
   });
 });
 
+test.each([
+  ['another key', configMap('minimum.yaml', SHELLS), 'only the keys "warn" and "refuse" are read'],
+  ['101 rules', configMap('refuse', SHELLS + '- level: None\n'.repeat(100)), 'it has more than 100 rules'],
+])('a ConfigMap with %s is refused, because the webhook would ignore it', async (_, stdin, why) => {
+  const said = expect.stringContaining(`the webhook would ignore this minimum: ${why}`) as string;
+  for (const command of ['validate', 'lint'])
+    expect(await run([command, '-'], { stdin })).toMatchObject({ code: 1, out: said });
+  expect(await lint(folder.write('ignored.yaml', stdin), ['-'], TEAM)).toMatchObject({ code: 2, err: said });
+});
+
 test('an invalid minimum is an error of usage', async () => {
   const { code, err } = await lint(
     folder.write('wrong.yaml', SHELLS.replace('Metadata', 'Loud')),
@@ -66,6 +79,31 @@ test('a minimum that demands the bodies of secrets is not corrected into a leak'
   );
   const text = `${HEAD}rules:\n- level: Metadata\n`;
   expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text });
+});
+
+test('a correction does not lower the level of a request', async () => {
+  const minimum = folder.write(
+    'responses.yaml',
+    `${HEAD}rules: [{level: RequestResponse, resources: [{resources: [configmaps, secrets]}]}]\n`,
+  );
+  const text = `${HEAD}rules:\n- level: Request\n`;
+  expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text });
+});
+
+test('a correction records no bodies where an earlier rule of the minimum demands none', async () => {
+  const minimum = folder.write(
+    'exceptions.yaml',
+    `${HEAD}rules:\n- {level: Metadata, resources: [{resources: [configmaps]}]}\n- {level: Request, verbs: [update], resources: [{resources: [configmaps, services]}]}\n`,
+  );
+  const { code, out } = await lint(minimum, ['--fix', '-'], `${HEAD}rules:\n- level: Metadata\n`);
+  const { accepted } = readPolicyFile(out);
+  const levelOf = (resource: string) =>
+    evaluate(accepted!.policy, {
+      ...targetOf('put', `/api/v1/namespaces/a/${resource}/b`),
+      user: 'jane',
+      groups: [],
+    }).level;
+  expect([code, levelOf('configmaps'), levelOf('services')]).toEqual([0, 'Metadata', 'Request']);
 });
 
 test('a reason stays text in a script', async () => {

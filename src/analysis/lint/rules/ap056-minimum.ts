@@ -1,5 +1,9 @@
+import { type Change, withChanges } from '../../../policy/change.ts';
+import { levelRank, type PolicyRule } from '../../../policy/types.ts';
+import { recordsLess } from '../../diff/changes.ts';
 import { belowMinimum, inventedText, type Shortfall } from '../../minimum/search.ts';
 import type { Minimum } from '../../minimum/minimum.ts';
+import { narrowed } from '../../request-space/narrow.ts';
 import { type Fix, removeFrom, ruleBefore } from '../fix.ts';
 import { ALL_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
@@ -79,23 +83,57 @@ function findingOf(context: LintContext, minimum: Minimum, shortfall: Shortfall)
   };
 }
 
-/** The new rule takes only requests of the rule that breaks the minimum, so no other one records less than before. */
-function fixOf(
-  { policy, rules }: LintContext,
-  minimum: Minimum,
-  { demand, rule: index, reason }: Shortfall,
-): Fix {
-  const { level, users, userGroups, verbs, namespaces, resources, nonResourceURLs } = minimum.policy.rules?.[
-    demand
-  ] ?? { level: 'None' };
-  const conditions = Object.entries({ users, userGroups, verbs, namespaces, resources, nonResourceURLs });
+/**
+ * Inserts a rule for the requests that the demand and the breaking rule have in common. A rule cannot ask for two groups at once. It gets
+ * those of the demand, unless it would then take requests from a later rule that records more.
+ */
+function fixOf(context: LintContext, minimum: Minimum, { demand, rule: index, reason }: Shortfall): Fix {
+  const { policy, rules } = context;
+  const demands = minimum.policy.rules ?? [];
+  const { level, ...wanted } = demands[demand] ?? { level: 'None' };
+  const { userGroups: ownGroups = [], omitStages = [] } = rules[index] ?? {};
   const added = {
     level,
-    ...Object.fromEntries(conditions.filter(([, list]) => list !== undefined)),
-    ...(rules[index]?.omitStages?.includes('RequestReceived') && { omitStages: ['RequestReceived'] }),
+    ...narrowed(wanted, {}),
+    ...(omitStages.includes('RequestReceived') && { omitStages: ['RequestReceived'] }),
     ...(recordsBodies(level) && policy.omitManagedFields === undefined && { omitManagedFields: true }),
   };
   // A script or a template would run or replace these characters, even in a comment.
   const comment = `Minimum: ${reason.replaceAll(/[$`\\{}%]/g, '')}.`;
-  return { changes: ruleBefore(rules, index, added, comment) };
+  const changesFor = (one: PolicyRule): Change[] => [
+    ...ruleBefore(rules, index, one, comment),
+    ...exceptionsOf(context, index, one, demands.slice(0, demand)),
+  ];
+  const changes = changesFor(added);
+  const mayLose = added.userGroups !== undefined && ownGroups.length > 0;
+  return mayLose && recordsLess(policy, withChanges(policy, changes))
+    ? { changes: changesFor({ ...added, userGroups: ownGroups }) }
+    : { changes };
+}
+
+/** Keeps bodies out of the log where an earlier rule of the minimum demands less. Each rule lands above the one before it. */
+function exceptionsOf(
+  { rules, space }: LintContext,
+  index: number,
+  added: PolicyRule,
+  earlier: readonly PolicyRule[],
+): Change[] {
+  if (!recordsBodies(added.level)) return [];
+  const { level: ownLevel = 'None', omitStages, omitManagedFields } = rules[index] ?? {};
+  return earlier.toReversed().flatMap((exception) => {
+    const pattern = narrowed(added, exception);
+    const level = levelRank(exception.level) > levelRank(ownLevel) ? exception.level : ownLevel;
+    if (pattern === undefined || levelRank(level) >= levelRank(added.level)) return [];
+    if (space.decidedBy(index, pattern) === undefined) return [];
+    const settings = {
+      ...(omitStages && { omitStages }),
+      ...(omitManagedFields !== undefined && { omitManagedFields }),
+    };
+    return ruleBefore(
+      rules,
+      index,
+      { level, ...pattern, ...settings },
+      'The minimum demands less for these.',
+    );
+  });
 }

@@ -15,6 +15,9 @@ function found(id: string, policy: object, options: LintOptions = {}): Finding[]
   return findings.filter((finding) => finding.id === id);
 }
 
+/** Leaves out what lint adds to a hint about leaks and losses. */
+const OWN_HINT = { isQuick: true };
+
 type Case = [id: string, why: string, rules: object[], paths: string[]];
 
 test.each<Case>([
@@ -483,7 +486,7 @@ test.each<Advice>([
     [['none of the users is in one of the groups, so this rule matches no request', 'leave userGroups out']],
   ],
 ])('AP015 about %j: the hint suggests the right name or field', (rule, expected) => {
-  const findings = found('AP015', { rules: [{ level: 'None', ...rule }, REST] });
+  const findings = found('AP015', { rules: [{ level: 'None', ...rule }, REST] }, OWN_HINT);
   expect(findings.map(({ message, hint }) => [message, hint])).toEqual(expected);
 });
 
@@ -585,7 +588,11 @@ test.each<[group: string, resources: string[], hints: string[]]>([
   ['policy', ['podsecuritypolicies', 'poddisruptionbudgets'], ['remove the name']],
   ['cert-manager.io', ['Certificate'], ['write the lower-case plural, as kubectl api-resources does']],
 ])('AP010 in group "%s", about %j: the hint says what to write', (group, resources, hints) => {
-  const findings = found('AP010', { rules: [{ level: 'None', resources: [{ group, resources }] }, REST] });
+  const findings = found(
+    'AP010',
+    { rules: [{ level: 'None', resources: [{ group, resources }] }, REST] },
+    OWN_HINT,
+  );
   expect(findings.map(({ hint }) => hint)).toEqual(hints);
 });
 
