@@ -181,7 +181,7 @@ export function withSuggestions(policy: AuditPolicy, suggestions: readonly Sugge
 function warningsOf(policy: AuditPolicy, version?: KubernetesVersion): Map<string, number> | undefined {
   const content = readPolicySpec({ policy });
   if (content.accepted === undefined) return undefined;
-  const { findings } = lintPolicy(content, version && { version });
+  const { findings } = lintPolicy(content, { isQuick: true, ...(version && { version }) });
   const ids = findings.flatMap(({ id, severity }) => (severity === 'info' ? [] : [id]));
   return new Map([...Map.groupBy(ids, (id) => id)].map(([id, some]) => [id, some.length]));
 }
