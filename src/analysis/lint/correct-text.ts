@@ -1,8 +1,10 @@
 import type { Change } from '../../policy/change.ts';
 import type { PolicyContent } from '../../policy/content.ts';
+import { recordsLess } from '../diff/changes.ts';
 import { editBetween, editText } from '../edit/edit-text.ts';
 import { applySuppressions } from './ignore.ts';
 import { type Finding, isCorrected, lintPolicy, type LintOptions } from './lint.ts';
+import { lostEvidence } from './lost-evidence.ts';
 
 /** A finding whose hint was followed. */
 export interface Correction {
@@ -65,6 +67,7 @@ export function correctText(
       const after = editText(from.text, from.content, fix.changes);
       const corrected = after === undefined || seen.has(after) ? undefined : read(after);
       if (after === undefined || corrected === undefined) continue;
+      if (isLoss(finding, from.content, corrected)) continue;
       const findings = findingsOf(after, corrected, options);
       // The correction of an invalid policy can reveal an error, which the next one may correct.
       if (from.content.accepted && addsErrors(from.findings, findings)) continue;
@@ -84,6 +87,13 @@ export function correctText(
     if (!addsErrors(oldErrors, state.findings)) best = state;
   }
   return { text: best.text, corrections: best.corrections };
+}
+
+/** Checks what `withDecision` does, but for all corrections: lint tries only the first ones, and none of an invalid policy. */
+function isLoss({ id }: Finding, ...contents: readonly PolicyContent[]): boolean {
+  const [before, after] = contents.map(({ accepted, running }) => accepted?.policy ?? running);
+  if (before === undefined || after === undefined) return false;
+  return id === 'AP056' ? recordsLess(before, after) : lostEvidence(before, after).length > 0;
 }
 
 function shiftsItems(change: Change): boolean {

@@ -1,10 +1,12 @@
 import { withChanges } from '../../policy/change.ts';
+import { evaluate } from '../../policy/evaluate.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
 import { listText } from '../../text/format.ts';
 import { recordsLess } from '../diff/changes.ts';
 import { policyFacts, reachOf, writesBodies } from './decisions.ts';
+import { lostEvidence } from './lost-evidence.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { credentialsFinding, leaksOf } from './rules/ap021-credentials.ts';
-import { lossesSince } from './rules/ap050-not-recorded.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /**
@@ -23,17 +25,18 @@ export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFind
 const MAX_TRIED_RULES = 100;
 
 /** Extends a correction that would write credentials into the log, for example because a misspelt `secret` begins to match. */
-export function withoutLeaks(context: LintContext, finding: RawFinding): RawFinding {
-  const { fix, hint } = finding;
+export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawFinding): RawFinding {
+  const { fix, ...unfixed } = finding;
+  const { hint, witness } = finding;
   const { policy, rules, profiles } = context;
   if (fix === undefined || profiles.has('stig') || rules.length > MAX_TRIED_RULES) return finding;
   const corrected = withChanges(policy, fix.changes);
   if (!corrected.rules?.some(({ level }) => recordsBodies(level))) return finding;
   const after = { ...context, ...policyFacts(corrected), undecided: () => undefined };
   const added = [...after.rules.keys()].flatMap((index) => {
-    const [first, ...others] = leaksOf(after, index).filter(({ witness }) => {
-      const before = context.ask(witness.request);
-      return before.level !== witness.level || !writesBodies(context, before.rule);
+    const [first, ...others] = leaksOf(after, index).filter(({ witness: leak }) => {
+      const before = context.ask(leak.request);
+      return before.level !== leak.level || !writesBodies(context, before.rule);
     });
     return first === undefined ? [] : [{ index, leaks: [first, ...others] as const }];
   });
@@ -42,6 +45,13 @@ export function withoutLeaks(context: LintContext, finding: RawFinding): RawFind
   const guards = added
     .toReversed()
     .flatMap(({ index, leaks }) => credentialsFinding(after, index, leaks).fix?.changes ?? []);
+  const levelIn = (one: AuditPolicy) => witness && evaluate(one, witness.request).level;
+  // The guards would break the minimum again.
+  if (rule.isMandatory && levelIn(withChanges(corrected, guards)) !== levelIn(corrected))
+    return {
+      ...unfixed,
+      hint: `this would write ${names} into the log. Let an earlier rule of the minimum demand only Metadata for them`,
+    };
   return {
     ...finding,
     hint: `${hint}, but first record ${names} at Metadata, or their content is written to the log`,
@@ -49,28 +59,21 @@ export function withoutLeaks(context: LintContext, finding: RawFinding): RawFind
   };
 }
 
-/** Whether the correction of a finding can take requests from a rule that records them, by making another one match. */
-export function mayLose({ explains }: LintRule, { problem }: RawFinding): boolean {
-  return explains !== undefined || problem !== undefined;
-}
-
 /**
- * Leaves a correction to the author if the log would lose by it. A misspelt rule at level None, for example, can begin to drop access to
- * secrets. A correction for the minimum must lose nothing at all.
+ * Leaves a correction to the author if the log would lose by it, and says so. A misspelt rule at level None, for example, can begin to
+ * drop access to secrets.
  */
-export function withDecision(context: LintContext, rule: LintRule, finding: RawFinding): RawFinding {
+export function withDecision(
+  { policy, rules }: LintContext,
+  rule: LintRule,
+  finding: RawFinding,
+): RawFinding {
   const { fix, hint } = finding;
-  if (fix === undefined || fix.needsDecision || !mayLose(rule, finding)) return finding;
-  const corrected = withChanges(context.policy, fix.changes);
+  if (fix === undefined || fix.needsDecision || rules.length > MAX_TRIED_RULES) return finding;
+  const corrected = withChanges(policy, fix.changes);
   const undecided = { ...finding, fix: { ...fix, needsDecision: true } };
-  if (rule.isMandatory) return recordsLess(context.policy, corrected) ? undecided : finding;
-  const mayDrop = fix.changes.some(
-    ({ at }) => at.length === 2 || context.rules[Number(at[1])]?.level === 'None',
-  );
-  if (!mayDrop) return finding;
-  if (context.rules.length > MAX_TRIED_RULES) return undecided;
-  const after = { ...context, ...policyFacts(corrected), undecided: () => undefined };
-  const [loss, ...more] = lossesSince(after, ({ request }) => context.ask(request).level !== 'None');
+  if (rule.isMandatory) return recordsLess(policy, corrected) ? undecided : finding;
+  const [loss, ...more] = lostEvidence(policy, corrected);
   if (loss === undefined) return finding;
   return {
     ...undecided,

@@ -18,7 +18,7 @@ import {
 } from './rule.ts';
 import { policyFacts } from './decisions.ts';
 import type { Fix } from './fix.ts';
-import { isRelevant, mayLose, withDecision, withoutLeaks } from './gate.ts';
+import { isRelevant, withDecision, withoutLeaks } from './gate.ts';
 import { LINT_RULES } from './registry.ts';
 
 export interface Finding {
@@ -92,8 +92,9 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
   const isRefused = (errors.length > 0 && !isOld) || options.isOnlyValidated === true;
   const isToSay = (rule: LintRule, find: RawFinding): boolean =>
     find.problem !== undefined || rule.id === 'AP006w' || (!isRefused && isRelevant(context, rule, find));
-  const triesFixes = !isRefused && options.isQuick !== true;
-  let triesLeft = MAX_TRIED_FIXES;
+  let triesLeft = isRefused || options.isQuick === true ? 0 : MAX_TRIED_FIXES;
+  // With a minimum, `--fix` makes no other correction, so other findings must not use up its tries.
+  let triesForMinimum = triesLeft;
   const withAdvice = (rule: LintRule, find: RawFinding): RawFinding => {
     const { problem: { changes } = {}, without } = find;
     const adviseRest = (rest?: RawFinding) => rest && withAdvice(rule, rest);
@@ -103,10 +104,8 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
       hint: find.hint || firstSentence(rule.docs.fix),
       ...(changes && { fix: { changes } }),
     };
-    if (advised.fix === undefined || !triesFixes) return advised;
-    if (triesLeft-- > 0) return withDecision(context, rule, withoutLeaks(context, advised));
-    // `--fix` comes to this correction after the earlier ones, when it has been tried.
-    return mayLose(rule, find) ? { ...advised, fix: { ...advised.fix, needsDecision: true } } : advised;
+    const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
+    return isTried ? withDecision(context, rule, withoutLeaks(context, rule, advised)) : advised;
   };
   // AP053 says more about these names than other rules. Only AP008 says what to do about "*". AP009 and AP010 report
   // capital letters, unless the caller reports the problems of validation itself.

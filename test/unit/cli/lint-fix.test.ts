@@ -125,6 +125,33 @@ test.each([
   expect(err).toContain(hint);
 });
 
+const WRITES = `${REST}  verbs: [create, update, patch, delete, deletecollection]\n`;
+
+test.each([
+  [
+    'of an invalid policy',
+    `${DROPS_SECRETS.replace('{', '{group: core, ')}${REST}  omitStage: [Panic]\n`,
+    'core',
+  ],
+  ['that records only changes', DROPS_SECRETS.replace('secrets', 'secret') + WRITES, '[secret]'],
+  [
+    'that names the secrets',
+    `- level: None\n  verbs: [GET]\n${DROPS_SECRETS.replace('None', 'Metadata')}`,
+    'GET',
+  ],
+  ['for all ServiceAccounts', `- level: None\n  userGroups: [system:serviceaccount]\n${REST}`, 'account]'],
+])('a misspelt rule at level None takes no secrets from a rule %s', async (_, rules, typo) => {
+  const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: `${HEAD}rules:\n${rules}` });
+  expect(out).toContain(typo);
+});
+
+test.each([21, 101])('%i rules that need a decision do not hold up a harmless correction', async (length) => {
+  const robots = Array.from({ length }, (_, i) => `- level: None\n  users: [“robot-${i}”]\n`).join('');
+  const text = `${HEAD}rules:\n${robots}${DROPS_SECRETS.replace('secrets', 'configmap')}${REST}`;
+  const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin: text });
+  expect(out).toBe(text.replace('configmap', 'configmaps'));
+});
+
 test('an unreachable rule that a comment ignores stays unreachable', async () => {
   const events = DROPS_SECRETS.replace('secrets', 'events');
   const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], {

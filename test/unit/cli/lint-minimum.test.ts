@@ -78,7 +78,15 @@ test('a minimum that demands the bodies of secrets is not corrected into a leak'
     `${HEAD}rules: [{level: Request, resources: [{resources: [secrets]}]}]\n`,
   );
   const text = `${HEAD}rules:\n- level: Metadata\n`;
-  expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text });
+  const err = expect.stringContaining('hint: this would write secrets into the log') as string;
+  expect(await lint(minimum, ['--fix', '-'], text)).toMatchObject({ code: 1, out: text, err });
+});
+
+test('many other findings do not hold up the corrections for the minimum', async () => {
+  const robots = Array.from({ length: 22 }, (_, i) => `- level: None\n  users: [robot-${i}]\n`).join('');
+  const stdin = `${HEAD}rules:\n${robots}- level: Metadata\n`;
+  const { code, err } = await run(['lint', '--fix', '--minimum', MINIMUM, '-'], { stdin });
+  expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining(': 22 corrections') as string });
 });
 
 test('a correction does not lower the level of a request', async () => {

@@ -541,7 +541,9 @@ test('AP051 is not about approvals of certificates, which kubectl sends as an up
 test('AP008 does not advise to drop everything', () => {
   const hints = (rule: object) => found('AP008', { rules: [rule, REST] }).map(({ hint }) => hint);
   const everything = 'remove the field to match everything';
-  expect(hints({ level: 'None', users: ['*'], verbs: ['get'] })).toEqual([everything]);
+  expect(hints({ level: 'None', users: ['*'], verbs: ['get'] })).toEqual([
+    `${everything}. The policy then drops kubectl exec, and more`,
+  ]);
   expect(hints({ level: 'Metadata', users: ['*'] })).toEqual([everything]);
   expect(hints({ level: 'None', users: ['*'] })).toEqual([
     'remove the rule, because without this field it drops every request',
