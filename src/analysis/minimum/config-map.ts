@@ -1,9 +1,10 @@
-import { stringAt } from '../../api/json.ts';
+import { at, isObject, stringAt } from '../../api/json.ts';
 import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
-import { refusedFor } from '../../policy/content.ts';
+import { type PolicyContent, readPolicyFile, refusedFor } from '../../policy/content.ts';
+import { formatPath } from '../../policy/decode/path.ts';
 import { documentProblem, type Problem } from '../../policy/problem.ts';
-import { readObjects } from '../embedded/objects.ts';
-import { type EmbeddedPolicy, embeddedPolicies } from '../embedded/policies.ts';
+import { readObjects, type TextObject } from '../embedded/objects.ts';
+import { type EmbeddedPolicy, placeOfText } from '../embedded/policies.ts';
 import { type Minimum, MINIMUM_KEYS, readMinimum, readMinimumKey } from './minimum.ts';
 
 export function isMinimumObject(value: unknown): boolean {
@@ -12,26 +13,43 @@ export function isMinimumObject(value: unknown): boolean {
   );
 }
 
-/** Refuses a valid policy in the manifest of the minimum's ConfigMap if the webhook would ignore it. */
-export function asMinimumKey(embedded: EmbeddedPolicy): EmbeddedPolicy {
-  const { path, text = '', content } = embedded;
-  const key = MINIMUM_KEYS.find((known) => path === `data.${known}`);
-  const result = content.accepted && readMinimumKey(key ?? '', text);
-  if (typeof result !== 'string') return embedded;
-  const problem = documentProblem(content.locate?.([], 'value')?.line ?? 1, {
-    code: key === undefined ? 'UnknownField' : 'TooLarge',
-    message: `the webhook would ignore this minimum: ${result}`,
-    advice: key === undefined ? 'rename the key to warn or refuse' : 'merge or remove demands',
+/**
+ * Reads each key in the manifest of the minimum's ConfigMap as a policy, and refuses those that the webhook would ignore.
+ * @param lines of the file
+ */
+export function minimumKeys(object: TextObject, lines: readonly string[]): EmbeddedPolicy[] {
+  return ['data', 'binaryData'].flatMap((field) => {
+    const data = at(object.value, field);
+    return Object.keys(isObject(data) ? data : {}).map((key) => {
+      const written = stringAt(data, key) ?? '';
+      const isDerived = field === 'binaryData';
+      const text = isDerived ? Buffer.from(written, 'base64').toString() : written;
+      const start = object.positionOf([field, key], 'value');
+      const content = readPolicyFile(text, placeOfText(text, isDerived ? [] : lines, start));
+      const path = formatPath('', [field, key]);
+      return { path, text, isDerived, content: asKey(key, text, content, start?.line) };
+    });
   });
-  const problems = [problem, ...content.problems];
-  return { ...embedded, content: { ...refusedFor([problem], content), problems } };
+}
+
+function asKey(key: string, text: string, content: PolicyContent, line = 1): PolicyContent {
+  const isKnown = MINIMUM_KEYS.some((known) => known === key);
+  const result = readMinimumKey(key, text);
+  // An invalid policy has problems of its own.
+  if (typeof result !== 'string' || (isKnown && content.accepted === undefined)) return content;
+  const problem = documentProblem(line, {
+    code: isKnown ? 'TooLarge' : 'UnknownField',
+    message: `the webhook would ignore this minimum: ${result}`,
+    advice: isKnown ? 'merge or remove demands' : 'rename the key to warn or refuse',
+  });
+  return { ...refusedFor([problem], content), problems: [problem, ...content.problems] };
 }
 
 /** Reads a policy file as a minimum, or the manifest of the ConfigMap as one for each key. */
 export function readMinimumFile(text: string): { minimums: Minimum[]; problems: readonly Problem[] } {
   const keys = readObjects(text)
     .filter(({ value }) => isMinimumObject(value))
-    .flatMap((object) => embeddedPolicies(object, text.split('\n')).map(asMinimumKey));
+    .flatMap((object) => minimumKeys(object, text.split('\n')));
   if (keys.length === 0) {
     const { minimum, problems } = readMinimum(text);
     return { minimums: minimum ? [minimum] : [], problems };

@@ -60,6 +60,18 @@ test.each([
   expect(await lint(folder.write('ignored.yaml', stdin), ['-'], TEAM)).toMatchObject({ code: 2, err: said });
 });
 
+test.each([
+  ['empty', '  warn: ""\n'],
+  ['no policy', '  warn: garbage\n'],
+  ['only a list of rules', '  warn: |\n    - level: Metadata\n'],
+  ['in UTF-16', `binaryData:\n  warn: ${Buffer.from(`\ufeff${SHELLS}`, 'utf16le').toString('base64')}\n`],
+])('a key that is %s is refused beside a valid one', async (_, more) => {
+  const stdin = configMap('refuse', SHELLS) + more;
+  const out = expect.stringContaining('2 policies checked, 1 refused') as string;
+  expect(await run(['validate', '-'], { stdin })).toMatchObject({ code: 1, out });
+  expect((await lint(folder.write('keys.yaml', stdin), ['-'], TEAM)).code).toBe(2);
+});
+
 test('an invalid minimum is an error of usage', async () => {
   const { code, err } = await lint(
     folder.write('wrong.yaml', SHELLS.replace('Metadata', 'Loud')),
