@@ -7,7 +7,7 @@ import { type About, page } from './report.ts';
 export interface MinimumTable {
   headline: string;
   demands: readonly { result: string; kept: string; since: string; reason: string; findings: string[] }[];
-  /** Clusters without a policy, and those whose policy is not known. */
+  /** Clusters without a policy or a log, those whose policy is not known, and those that will get another one. */
   notes: readonly string[];
   clusters: readonly { name: string; policy: string; since: string; note: string }[];
 }
@@ -53,7 +53,7 @@ export function renderMinimum(content: MinimumTable, subject: string, about: Abo
     </main>
     <footer class="note">
       Made ${timeText(about.atMs)} by ${about.program}, from the objects of the management cluster. It shows
-      what the policies record, not that the logs are written or stored.
+      what the policies record, not that the logs are stored.
     </footer>`;
   return page('Audit policy minimum', body);
 }

@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { objectPath } from '../../src/kube/resources.ts';
+import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { parsed, runOn } from '../support/cli.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
@@ -88,6 +90,11 @@ test('the exit code is 0 only if every selected cluster keeps every demand', asy
   expect(ended.map(({ code }) => code)).toEqual([0, 1, 1]);
 });
 
+test('a name that is not found counts as unknown', async () => {
+  const { out } = await status('edge', 'typo');
+  expect(out).toMatch(/^UNKNOWN: 1 of 2 clusters .*\/typo: it was not found\n$/s);
+});
+
 test('a repaired policy counts only when all nodes run it', async () => {
   const expectSummary = async (result: string, findings: object[]) =>
     expect(parsed(await status('shop', '-o', 'json'))).toMatchObject({
@@ -108,4 +115,30 @@ test('after its policy is deleted, a cluster counts by the revision in its Confi
     summary: { result: 'kept' },
     clusters: [{ note: expect.stringContaining('NotFound') as unknown, revisions: [{ policy: 'baseline' }] }],
   });
+});
+
+test('later changes of a control plane count, although its rollout has finished', async () => {
+  const expectCluster = async (result: string, note: string) =>
+    expect(parsed(await status('edge', '-o', 'json'))).toMatchObject({
+      summary: { result },
+      clusters: [{ note }],
+    });
+  await planes.render('edge', KIND, undefined);
+  await planes.rolled('edge', KIND, true);
+  await planes.render('edge', KIND, await deliveredHash('edge'));
+  await planes.rolled('edge', KIND, false);
+  await expectCluster('unknown', 'not all its nodes have the present spec of the control plane');
+  await planes.rolled('edge', KIND, true);
+  await s.api.mergePatch(
+    objectPath(controlPlaneVersions(KIND)[0], { namespace: s.namespace, name: 'edge' }),
+    {
+      spec: { k0sConfigSpec: { k0s: { spec: { api: { extraArgs: { 'audit-log-path': null } } } } } },
+    },
+  );
+  await expectCluster('broken', 'its API servers have neither a log file nor an audit webhook');
+});
+
+test('a cluster that only Cluster API knows is unknown', async () => {
+  await planes.create('by-hand', KIND);
+  expect((await status()).out).toContain(`unknown: ${s.namespace}/by-hand: it has no ClusterDeployment`);
 });

@@ -26,7 +26,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
   status:
     '{clusters, summary: {clusters, inPlace, others: {STATE: count}}, rollouts: [{namespace, policy, hash, clusters, done, wave, lastWave, heldUpBy: [{cluster, state}]}]}',
   'status --minimum':
-    '{summary: {result: kept|unconfirmed|unknown|noPolicy|broken, clusters, kept, broken, noPolicy, unknown, unconfirmed}, demands: [{rule, reason, isWarning, result, kept, since, findings: [{result, clusters, message, cause: {policy, hash, rule, example}}]}], clusters: [{namespace, name, evidence: confirmed|unconfirmed|unknown|none, since, note, revisions: [{policy, hash}]}]}',
+    '{summary: {result: kept|unconfirmed|unknown|noPolicy|broken, clusters, kept, broken, noPolicy, unknown, unconfirmed}, demands: [{rule, reason, isWarning, result, kept, since, findings: [{result, clusters, message, cause: {policy, hash, rule, example}}]}], clusters: [{namespace, name, evidence: confirmed|unconfirmed|unknown|none|noLog, since, note, revisions: [{policy, hash}]}]}',
   verify:
     '{clusters: [{namespace, name, result: enforced|not enforced|unknown, reason, policy, hash, text, writtenAt, checkedAt, kubeconfig, server, method: flagz|pods, live, apiServers: [{startTime, auditPolicyFile, auditLogPath, auditWebhookConfigFile, result, reason}]}]}',
   'adopt --check':

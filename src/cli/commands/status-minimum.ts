@@ -1,11 +1,12 @@
+import { idleDemands } from '../../analysis/minimum/idle-demands.ts';
 import { CAPI_CLUSTER_VERSIONS } from '../../api/kinds.ts';
 import { renderMinimum } from '../../report/minimum.ts';
 import { tableOf, tableText } from '../fleet/compliance-table.ts';
 import { demandsOf, summaryOf } from '../fleet/compliance.ts';
 import type { ClusterState } from '../fleet/cluster-state.ts';
 import type { Fleet } from '../fleet/read-fleet.ts';
-import { readRunning } from '../fleet/running-policy.ts';
-import type { Selection, ShowOptions } from '../fleet/show.ts';
+import { readRunning, type RunningCluster } from '../fleet/running-policy.ts';
+import { missingNames, type Selection, type ShowOptions } from '../fleet/show.ts';
 import { readMinimums } from '../input/minimum.ts';
 import { type Io, UsageError, VERSION } from '../io.ts';
 import { requireTarget, writeWhole } from '../output/files.ts';
@@ -33,8 +34,11 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<S
   const minimums = await readMinimums(path, io);
   if (minimums.flatMap((minimum) => demandsOf(minimum, [])).length === 0)
     throw new UsageError(`--minimum ${printableLine(path)}: demands nothing. Add a rule above level None.`);
+  const [idle] = minimums.flatMap(idleDemands);
+  // The table would call such a demand kept, whatever the clusters record.
+  if (idle !== undefined) throw new UsageError(`--minimum ${printableLine(path)}: ${idle}.`);
   return async (fleet, states, selection) => {
-    const running = await readRunning(fleet, states);
+    const running = [...(await readRunning(fleet, states)), ...unlisted(fleet, states, selection)];
     const demands = minimums.flatMap((minimum) => demandsOf(minimum, running));
     const summary = summaryOf(demands, running.length);
     const table = tableOf(demands, running, scopeText(fleet, selection));
@@ -52,6 +56,27 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<S
     // As in `status`, a policy that Flux has applied passes where the nodes cannot be seen.
     return summary.result === 'kept' || summary.result === 'unconfirmed';
   };
+}
+
+/** Returns the clusters that only Cluster API knows, and the named ones that were not found. */
+function unlisted(
+  { cache }: Fleet,
+  states: readonly ClusterState[],
+  { namespace = '*', selector, names }: Selection,
+): RunningCluster[] {
+  const keys = new Set(states.map((state) => `${state.namespace}/${state.name}`));
+  const isWhole = selector === undefined && names.length === 0;
+  const others = isWhole
+    ? cache.clusters.list().filter(({ key, deploymentKey }) => !keys.has(key) && !keys.has(deploymentKey))
+    : [];
+  return [
+    ...others.map((one) => ({
+      namespace: one.namespace,
+      name: one.name,
+      note: 'it has no ClusterDeployment',
+    })),
+    ...missingNames(names, states).map((name) => ({ namespace, name, note: 'it was not found' })),
+  ].map((cluster) => ({ ...cluster, evidence: 'unknown', since: null, revisions: [] }));
 }
 
 /** Says which clusters were read, so that a part is not taken for the fleet. */

@@ -134,8 +134,7 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
         });
         if (showMinimum) {
           const all = await itemsOf(fleet);
-          const isKept = await showMinimum(fleet, all, { ...options, namespace, names });
-          return found(all, isKept && missingNames(names, all).length === 0);
+          return found(all, await showMinimum(fleet, all, { ...options, namespace, names }));
         }
         if (output !== undefined || watch || !headers) {
           const view = { ...VIEW, columns };

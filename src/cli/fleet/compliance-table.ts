@@ -30,6 +30,10 @@ export function tableOf(
   const share = `${kept} of ${count(clusters.length, 'cluster')} known to keep every demand${scope}`;
   // These findings would be repeated under every demand.
   const isGeneral = ({ cause }: Finding) => cause === null;
+  const findings = demands.flatMap((demand) => demand.findings);
+  const notKept = new Set(findings.flatMap((finding) => finding.clusters));
+  const keyOf = ({ namespace, name }: RunningCluster): string => `${namespace}/${name}`;
+  const keptWithNotes = clusters.filter((cluster) => cluster.note !== '' && !notKept.has(keyOf(cluster)));
   return {
     headline: `${WORDS[result].toUpperCase()}: ${share}${others.length > 0 ? `; ${others.join(', ')}` : ''}.`,
     demands: demands.map((demand) => ({
@@ -39,9 +43,14 @@ export function tableOf(
       reason: `${demand.reason}${demand.isWarning ? ' (warn)' : ''}`,
       findings: demand.findings.flatMap(causeLines),
     })),
-    notes: merged(demands.flatMap(({ findings }) => findings.filter(isGeneral))).map(
-      (each) => `${WORDS[each.result]}: ${each.clusters.join(', ')}${each.message && `: ${each.message}`}`,
-    ),
+    notes: [
+      ...merged(findings.filter(isGeneral)).map(
+        (each) => `${WORDS[each.result]}: ${each.clusters.join(', ')}${each.message && `: ${each.message}`}`,
+      ),
+      ...[...Map.groupBy(keptWithNotes, ({ note }) => note)].map(
+        ([note, some]) => `kept for now: ${some.map(keyOf).join(', ')}: ${note}`,
+      ),
+    ],
     clusters: clusters.map(({ namespace, name, evidence, revisions, since, note }) => ({
       name: `${namespace}/${name}`,
       policy: revisions.map(revisionText).join(', ') || (evidence === 'none' ? 'none' : 'unknown'),

@@ -72,6 +72,7 @@ function findingsOf(
     const rule = shortfall.rule < 0 ? null : shortfall.rule + 1;
     return finding('broken', note, { policy, hash, rule, example: exampleText(shortfall) });
   });
+  if (evidence === 'noLog') return finding('broken', note);
   if (broken.length > 0) return broken;
   if (evidence === 'none') return finding('noPolicy', note);
   if (evidence === 'unknown') return finding('unknown', note);

@@ -2,7 +2,9 @@ import { stringAt } from '../../api/json.ts';
 import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../api/kinds.ts';
 import { POLICY_KEY } from '../../api/names.ts';
 import { isKubeError } from '../../kube/errors.ts';
+import { missingBackend, nodesOf, readingOf, VISIBILITY, visibilityOf } from '../../plan/evidence.ts';
 import { isFinished, NO_POLICY, type RecordEntry } from '../../plan/observed/changes.ts';
+import type { Observed } from '../../plan/types.ts';
 import { readPolicyFile } from '../../policy/content.ts';
 import { sha256Hex } from '../../policy/hash.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
@@ -16,8 +18,9 @@ export interface Running {
    * - `unconfirmed`: Flux has applied them, but the nodes cannot be seen
    * - `unknown`: a node may run another policy, or none
    * - `none`: the cluster has been given no policy
+   * - `noLog`: it reads a policy, but its API servers write the events nowhere
    */
-  evidence: 'confirmed' | 'unconfirmed' | 'unknown' | 'none';
+  evidence: 'confirmed' | 'unconfirmed' | 'unknown' | 'none' | 'noLog';
   /** The newest first. During a rollout there are several. */
   hashes: string[];
   /** When the operator saw the newest on all nodes (RFC 3339). */
@@ -26,11 +29,28 @@ export interface Running {
   note: string;
 }
 
+/** The control plane as this user sees it now. The rollout record does not follow later changes by others. */
+export interface Sight {
+  nodes: 'current' | 'outdated' | 'unseen';
+  hasLog: boolean;
+  /** Whether it reads the file of a revision. */
+  reads: (hash: string) => boolean;
+}
+
+function sightOf(observed: Observed | undefined): Sight {
+  const nodes = observed && visibilityOf(observed) === VISIBILITY.policy ? nodesOf(observed) : undefined;
+  return {
+    nodes: nodes === undefined ? 'unseen' : nodes.hasOutdated ? 'outdated' : 'current',
+    hasLog: observed === undefined || missingBackend(observed) === undefined,
+    reads: (hash) => observed !== undefined && readingOf(observed, hash) === 'reads',
+  };
+}
+
 /**
  * Decides which revisions a cluster runs. Pure.
  * @param recorded the newest entry of the rollout record, as it is stored
  */
-export function runningOf(cluster: ClusterState, recorded?: RecordEntry): Running {
+export function runningOf(cluster: ClusterState, sight: Sight, recorded?: RecordEntry): Running {
   const { changes, configMap, consumed, delivered, helmRelease, mode, policy, rolledOut, state } = cluster;
   const running = (evidence: Running['evidence'], note: string, hashes: string[] = []): Running => ({
     evidence,
@@ -43,7 +63,12 @@ export function runningOf(cluster: ClusterState, recorded?: RecordEntry): Runnin
   if (hash === null)
     return running('none', policy === null ? '' : `policy ${policy.name} is not delivered (${state})`);
   if (consumed === null) return running('unknown', 'its policy does not come from a ClusterAuditPolicy');
-  if (consumed === 'no') return running('unknown', 'its control plane does not read the delivered policy');
+  // Until Flux has applied the values, the control plane reads the previous revision.
+  const isBehind = changes[0]?.state === 'rolling' && sight.reads(changes[1]?.hash ?? NO_POLICY);
+  if (consumed === 'no' && !isBehind)
+    return running('unknown', 'its control plane does not read the delivered policy');
+  if (!sight.hasLog || state === 'NothingRecorded')
+    return running('noLog', 'its API servers have neither a log file nor an audit webhook', [hash]);
   if (configMap?.hash !== hash || changes[0]?.hash !== hash)
     return running('unknown', 'its ConfigMap and its HelmRelease values disagree');
   if (policy === null) return running('none', `its policy is being removed (${state})`);
@@ -53,9 +78,11 @@ export function runningOf(cluster: ClusterState, recorded?: RecordEntry): Runnin
   const policies = hashes.filter((each) => each !== NO_POLICY);
   if (last < 0 || policies.length < hashes.length)
     return running('unknown', `not all nodes are known to have a policy yet (${state})`, policies);
-  if (consumed !== 'yes' || changes[last]?.state !== 'done')
+  if (consumed === 'unknown' || sight.nodes === 'unseen' || changes[last]?.state !== 'done')
     return running('unconfirmed', 'the policy on its nodes cannot be seen (run verify)', hashes);
   if (rolledOut !== 'yes') return running('confirmed', `its rollout has not finished (${state})`, hashes);
+  if (sight.nodes === 'outdated')
+    return running('unknown', 'not all its nodes have the present spec of the control plane', hashes);
   // Beside KCM the operator records no rollouts, so an entry may be that of an earlier one.
   const isRecorded = mode === 'writer' && recorded?.hash === hash && recorded.state === 'done';
   const note = delivered === true ? '' : `it does not have the present policy ${policy.name} (${state})`;
@@ -103,10 +130,14 @@ export async function readRunning(fleet: Fleet, states: readonly ClusterState[])
     return policy;
   };
   const clusters: RunningCluster[] = [];
-  for (const state of states) {
+  const seen = await Promise.all(
+    states.map((one) => fleet.observeControlPlane(`${one.namespace}/${one.name}`, true)),
+  );
+  for (const [index, state] of states.entries()) {
     const { namespace, name } = state;
-    const configMap = fleet.observe(`${namespace}/${name}`)?.configMap;
-    const { hashes, ...running } = runningOf(state, configMap?.changes[0]);
+    const observed = seen[index];
+    const configMap = observed?.configMap;
+    const { hashes, ...running } = runningOf(state, sightOf(observed), configMap?.changes[0]);
     const revisions: Revision[] = [];
     for (const hash of hashes) {
       const isNewest = hash === state.configMap?.hash;

@@ -2,7 +2,7 @@ import { belowMinimum } from '../../../src/analysis/minimum/search.ts';
 import { clusterState, type ClusterState } from '../../../src/cli/fleet/cluster-state.ts';
 import { tableOf } from '../../../src/cli/fleet/compliance-table.ts';
 import { demandsOf, summaryOf } from '../../../src/cli/fleet/compliance.ts';
-import { runningOf, type RunningCluster } from '../../../src/cli/fleet/running-policy.ts';
+import { runningOf, type RunningCluster, type Sight } from '../../../src/cli/fleet/running-policy.ts';
 import type { Phase } from '../../../src/plan/observed/changes.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { edited, metadata, observed, request, settings, steady } from '../plan/fixtures.ts';
@@ -15,6 +15,7 @@ describe('the revisions that a cluster runs', () => {
   const changes = (...entries: [string, Phase][]) => ({
     changes: entries.map(([each, state]) => ({ hash: each, state, since: JUNE })),
   });
+  const seen: Sight = { nodes: 'current', hasLog: true, reads: (each) => each === hash };
   const applied = clusterState(steady, settings, false);
   const done: ClusterState = { ...applied, consumed: 'yes', rolledOut: 'yes', ...changes([hash, 'done']) };
   const rolling = (...earlier: [string, Phase][]): ClusterState => ({
@@ -47,14 +48,31 @@ describe('the revisions that a cluster runs', () => {
     ['the HelmRelease is missing', { ...done, helmRelease: null }, 'unknown', []],
     ['the policy was never delivered', clusterState(observed(), settings, false), 'none', []],
     ['the policy is being removed', { ...done, policy: null }, 'none', []],
-  ])('%s', (_, cluster, evidence, hashes) => expect(runningOf(cluster)).toMatchObject({ evidence, hashes }));
+  ])('%s', (_, cluster, evidence, hashes) =>
+    expect(runningOf(cluster, seen)).toMatchObject({ evidence, hashes }),
+  );
+
+  test.each<[string, Partial<Sight>, string]>([
+    ['the user cannot see the nodes', { nodes: 'unseen' }, 'unconfirmed'],
+    ['the provider has outdated nodes', { nodes: 'outdated' }, 'unknown'],
+    ['the API servers write no log', { hasLog: false }, 'noLog'],
+  ])('a finished rollout is not enough if %s', (_, sight, evidence) =>
+    expect(runningOf(done, { ...seen, ...sight })).toMatchObject({ evidence, since: null }),
+  );
+
+  test('before Flux has applied an edit, the cluster counts by both revisions', () => {
+    const cluster: ClusterState = { ...rolling(['a', 'done']), consumed: 'no' };
+    const behind = { ...seen, reads: (each: string) => each === 'a' };
+    expect(runningOf(cluster, behind)).toMatchObject({ evidence: 'confirmed', hashes: [hash, 'a'] });
+    expect(runningOf(cluster, { ...seen, reads: () => false }).evidence).toBe('unknown');
+  });
 
   test('the time is known only if the operator has recorded the end of this rollout', () => {
     const recorded = { hash, state: 'done', sinceMs: Date.parse(MAY) } as const;
-    expect(runningOf(done, recorded).since).toBe(MAY);
-    expect(runningOf(done, { ...recorded, state: 'rolling' }).since).toBeNull();
-    expect(runningOf({ ...done, mode: 'observer' }, recorded).since).toBeNull();
-    expect(runningOf(applied, recorded).since).toBeNull();
+    expect(runningOf(done, seen, recorded).since).toBe(MAY);
+    expect(runningOf(done, seen, { ...recorded, state: 'rolling' }).since).toBeNull();
+    expect(runningOf({ ...done, mode: 'observer' }, seen, recorded).since).toBeNull();
+    expect(runningOf(applied, seen, recorded).since).toBeNull();
   });
 });
 
@@ -106,6 +124,7 @@ describe('the demands', () => {
   test.each<[Partial<RunningCluster>, string]>([
     [{}, 'KEPT: 2 of 2 clusters known to keep every demand.'],
     [{ revisions: [bad] }, 'BROKEN: 1 of 2 clusters known to keep every demand; 1 broken.'],
+    [{ evidence: 'noLog' }, 'BROKEN: 1 of 2 clusters known to keep every demand; 1 broken.'],
     [{ evidence: 'none' }, 'NO POLICY: 1 of 2 clusters known to keep every demand; 1 without a policy.'],
     [{ evidence: 'unknown' }, 'UNKNOWN: 1 of 2 clusters known to keep every demand; 1 unknown.'],
     [{ evidence: 'unconfirmed' }, 'UNCONFIRMED: 1 of 2 clusters known to keep every demand; 1 unconfirmed.'],
@@ -116,6 +135,13 @@ describe('the demands', () => {
   ])('the first line has the worst result: %j', (parts, line) =>
     expect(headline(cluster('a'), cluster('b', parts))).toBe(line),
   );
+
+  test('a cluster that keeps the minimum but is about to change has a note', () => {
+    const clusters = [cluster('a'), cluster('b', { note: 'its rollout has not finished' })];
+    expect(tableOf(demandsOf(minimum, clusters), clusters, '').notes).toEqual([
+      'kept for now: ns/b: its rollout has not finished',
+    ]);
+  });
 
   test('an empty fleet proves nothing', () => expect(headline()).toMatch(/^UNKNOWN: 0 of 0 /));
 });
@@ -130,4 +156,20 @@ test.each([
   const { code, err } = await run(['status', ...args], { stdin });
   expect(code).toBe(2);
   expect(err).toContain(message);
+});
+
+test.each([
+  [
+    '- level: Metadata\n- {level: Request, verbs: [update]}',
+    'rule 2 ("rule 2 of the minimum") demands nothing, because rule 1 comes first',
+  ],
+  [
+    '# Everybody\n- {level: Request, users: ["*"]}',
+    'rule 1 ("Everybody") demands nothing, because it matches no request',
+  ],
+])('a demand that every policy would keep is refused: %j', async (rules, message) => {
+  const stdin = `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n${rules}`;
+  const err = expect.stringContaining(message) as string;
+  expect(await run(['status', '--minimum', '-'], { stdin })).toMatchObject({ code: 2, err });
+  expect(await run(['lint', '--minimum', '-', 'examples/minimum.yaml'], { stdin })).toMatchObject({ err });
 });

@@ -1,0 +1,20 @@
+import { levelRank } from '../../policy/types.ts';
+import { ruleText } from '../../text/format.ts';
+import { matchable } from '../lint/matchable.ts';
+import { RequestSpace } from '../request-space/space.ts';
+import type { Minimum } from './minimum.ts';
+
+/** Describes the demands that every policy keeps by mistake: no request matches them, or an earlier rule demands less of all. */
+export function idleDemands({ policy, reasons }: Minimum): string[] {
+  const { rules = [] } = policy;
+  const space = new RequestSpace(policy, undefined, matchable);
+  return rules.flatMap(({ level }, index) => {
+    if (level === 'None') return [];
+    const reach = space.reach(index);
+    const subject = `${ruleText(index)} ("${reasons[index] ?? ''}") demands nothing`;
+    if (reach.state === 'empty') return `${subject}, because it matches no request. Correct its names`;
+    if (reach.state !== 'unreachable') return [];
+    const lower = reach.coveredBy.find((by) => levelRank(rules[by]?.level ?? 'None') < levelRank(level));
+    return lower === undefined ? [] : `${subject}, because ${ruleText(lower)} comes first. Move it up`;
+  });
+}
