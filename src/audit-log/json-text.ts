@@ -95,12 +95,12 @@ function endOfCsvField(text: string, start: number): number {
 }
 
 /** Decodes all fields of a row of CSV. */
-export function csvCells(row: string): string[] {
+export function csvCells(row: string, separator: string): string[] {
   const cells: string[] = [];
   for (let start = 0; start <= row.length;) {
     const isQuoted = row[start] === '"';
-    const comma = row.indexOf(',', isQuoted ? endOfCsvField(row, start + 1) : start);
-    const end = comma < 0 ? row.length : comma;
+    const next = row.indexOf(separator, isQuoted ? endOfCsvField(row, start + 1) : start);
+    const end = next < 0 ? row.length : next;
     cells.push(isQuoted ? csvField(row, start + 1) : row.slice(start, end));
     start = end + 1;
   }

@@ -15,7 +15,7 @@ const NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Stands for a user whose fields have names like `user_username`. Such copies lose lists, so the groups are unknown. */
-const FLATTENED = 'flattened';
+const FLATTENED = Symbol('flattened');
 
 /**
  * Returns the fields of an event among those of a log collector; undefined if the record is no event. Some collectors

@@ -9,7 +9,7 @@ export interface Source {
   damaged: (message: string, text: Decoded) => void;
   other: (text: string) => void;
   /** The state that all lines of the file share. */
-  file: { pieces: Pieces; isTable: boolean; lineColumn?: number };
+  file: { pieces: Pieces; isTable: boolean; lineColumn?: { index: number; separator: string } };
   /** Tells apart the lines of several programs in one file. */
   stream: string;
   depth: number;

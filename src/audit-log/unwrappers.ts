@@ -96,16 +96,23 @@ function unwrapValue(value: unknown, source: Source): boolean {
   return isObject(value) && unwrap(RECORD_UNWRAPPERS, value, source);
 }
 
-/** Reads a row of a CSV file from Grafana by its column `Line`. After `| json`, other columns have copies of its fields. */
+/** Reads a row of a CSV file from Grafana by its column of lines. After `| json`, other columns have copies of their fields. */
 function grafanaRow(text: string, source: Source): boolean | undefined {
   const { file, depth } = source;
   if (depth > 1) return undefined;
-  if (/^[\w",]+\r?$/.test(text) && text.includes('Line')) {
-    const names = csvCells(text.trimEnd());
-    if (names.includes('Time') && names.includes('Line')) file.lineColumn = names.indexOf('Line');
+  if (file.lineColumn === undefined && /^[\w" .,;\t\r-]+$/.test(text)) {
+    const separator = /[,;\t]/.exec(text)?.[0] ?? ',';
+    const names = csvCells(text.trimEnd(), separator);
+    const index = names.findIndex(isLineColumn);
+    if (index >= 0 && names.some((name) => name === 'Time' || name === 'labels'))
+      file.lineColumn = { index, separator };
   }
-  const line = file.lineColumn === undefined ? undefined : csvCells(text)[file.lineColumn];
+  const line = file.lineColumn && csvCells(text, file.lineColumn.separator)[file.lineColumn.index];
   return (line !== undefined && unwrapText(line.trim(), source)) || undefined;
+}
+
+function isLineColumn(name: string | undefined): boolean {
+  return name === 'Line' || name === 'body';
 }
 
 /** Reads a line of containerd or CRI-O: time, stream, and P for a piece or F for the end of a line. */
@@ -200,8 +207,9 @@ function lokiStream(record: JsonObject, source: Source): true | undefined {
 
 /** Reads the column of lines in a data frame of Grafana. The column of labels has copies of their fields. */
 function grafanaFrame(record: JsonObject, source: Source): true | undefined {
-  const names = listAt(record, 'schema', 'fields').map((field) => stringAt(field, 'name'));
-  const lines = listAt(record, 'data', 'values')[names.findIndex((one) => one === 'Line' || one === 'body')];
+  const fields = listAt(record.schema ?? record, 'fields');
+  const index = fields.findIndex((field) => isLineColumn(stringAt(field, 'name')));
+  const lines = listAt(record, 'data', 'values')[index] ?? listAt(fields[index], 'values');
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
 }
 
@@ -222,18 +230,26 @@ function eventFields(record: JsonObject, source: Source): true | undefined {
   return event && restore(event, source);
 }
 
+/** Reads the first field with events, and later ones of the same shape, such as the results of other queries. Others hold copies. */
 function anyField(record: JsonObject, source: Source): boolean {
-  return Object.entries(record).some(
-    ([field, value]) =>
-      // OpenTelemetry keeps the name of a field in `key`.
-      !FROM_CLIENT.test(field === 'value' ? String(record.key) : field) &&
-      unwrapValue(fromOpenTelemetry(value), field === 'items' ? source : { ...source, wrapper: field }),
-  );
+  const shapeOf = (value: unknown) =>
+    isObject(value) ? Object.keys(value).sort().join() : Array.isArray(value);
+  let found: ReturnType<typeof shapeOf> | undefined;
+  for (const [field, value] of Object.entries(record)) {
+    // OpenTelemetry keeps the name of a field in `key`.
+    if (FROM_CLIENT.test(field === 'value' ? String(record.key) : field)) continue;
+    if (found === false || (found !== undefined && shapeOf(value) !== found)) continue;
+    if (unwrapValue(fromOpenTelemetry(value), field === 'items' ? source : { ...source, wrapper: field }))
+      found = shapeOf(value);
+  }
+  return found !== undefined;
 }
 
 function listItems(values: readonly unknown[], source: Source): boolean {
   const missed = values.filter((value) => !unwrapValue(value, source));
   if (missed.length === values.length) return false;
+  for (const line of missed)
+    if (typeof line === 'string' && AUDIT_ID.test(line)) source.damaged(DAMAGED, [line, 'utf8']);
   // Only the names of the fields tell whether it is a damaged event. The values can be those of a client.
   for (const record of missed.filter(isObject))
     readLeftover([`${Object.keys(record).join('":')}":`, 'utf8'], source, jsonOf(record));

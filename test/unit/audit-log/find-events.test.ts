@@ -372,3 +372,10 @@ test('nesting of 100,000 levels throws no error', () => {
   expect(find(`{"event": ${outer}}`).events).toMatchObject([{ isBodySkipped: true }]);
   expect(managedFieldsIn(body)).toBe(0);
 });
+
+test('a line that is cut off among whole ones is reported', () => {
+  const line = JSON.stringify(event());
+  const answer = { stream: {}, values: [line, line.slice(0, -20)].map((one) => ['1', one]) };
+  const { events, damaged } = find(`${JSON.stringify(answer)}\n`);
+  expect([events.length, damaged]).toEqual([1, [[1, 'the audit event is damaged or cut off']]]);
+});

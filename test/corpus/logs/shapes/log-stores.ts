@@ -200,6 +200,35 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
       return { 'query.json': JSON.stringify({ results: { A: { frames: [{ schema, data: { values } }] } } }) };
     },
   },
+  {
+    name: 'Grafana: the data frames of two queries, with the values in their fields',
+    source: 'https://grafana.com/developers/dataplane/logs',
+    proof: 'derived',
+    files: (lines) => {
+      const resultOf = (some: Lines) => ({
+        frames: [
+          {
+            fields: [
+              { name: 'labels', values: some.map(labelsOf) },
+              { name: 'body', values: some },
+            ],
+          },
+        ],
+      });
+      const results = { A: resultOf(lines.slice(0, 2)), B: resultOf(lines.slice(2)) };
+      return { 'query.json': JSON.stringify({ results }) };
+    },
+  },
+  {
+    name: 'Grafana: a data frame as CSV with semicolons',
+    source: GRAFANA,
+    proof: 'derived',
+    files: (lines) => {
+      const cell = (text: string) => `"${text.replaceAll('"', '""')}"`;
+      const rows = lines.map((line) => [JSON.stringify(labelsOf(line)), 'api', line].map(cell).join(';'));
+      return { 'Explore-data.csv': joinLines(['labels;service.name;body', ...rows]) };
+    },
+  },
 ];
 
 const VICTORIA_LOGS: readonly Shape[] = [
