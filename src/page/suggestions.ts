@@ -71,10 +71,11 @@ export function suggestionsFor(
   simulate: Simulate,
 ): Html {
   const { log, policies } = simulate({ policies: [given] });
-  if (policies[0] === undefined) throw new Error('a policy has no result');
-  const { once, trial, rules } = changesAgainstNoise(given, policies[0], simulate);
+  const [written] = policies;
+  if (written === undefined) throw new Error('a policy has no result');
+  const { once, rules } = changesAgainstNoise(given, written, simulate);
   const rows: Row[] = rules.map((tried) => {
-    const row = ruleRow(tried, trial, log);
+    const row = ruleRow(tried, written, log);
     const { rule, recordedBy } = tried.suggestion;
     return { ...row, edit: newLines(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]) };
   });

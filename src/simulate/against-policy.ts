@@ -24,5 +24,5 @@ export function changesAgainstNoise(
   const [policy, result] = once ? [once.policy, left] : [given, written];
   const suggestions = suggestRules(policy, result, version);
   const [trial = result] = simulate({ policies: [trialPolicy(policy, suggestions)] }).policies;
-  return { once, result, trial, rules: triedSuggestions(suggestions, trial) };
+  return { once, result, rules: triedSuggestions(suggestions, trial) };
 }

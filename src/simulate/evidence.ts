@@ -71,6 +71,10 @@ export function isDeletion({ verb }: Pick<RequestAttributes, 'verb'>): boolean {
   return verb === 'delete' || verb === 'deletecollection';
 }
 
+export function isNewWorkload(request: RequestAttributes): boolean {
+  return request.verb === 'create' && changesWorkload(request);
+}
+
 /** Whether an investigation asks for an event, whatever was requested: it was refused, sent for somebody else, or a login. */
 export function isSuspicious({ status, impersonatedUser, person, request }: EventKind): boolean {
   const isLogin = person !== undefined && request.user === ANONYMOUS;
@@ -93,6 +97,7 @@ export function significanceOf(
 ): Significance {
   if (request.isResourceRequest && requester === 'person') return 'evidence';
   if (isOneOf(KNOWN_NOISE, request)) return 'noise';
+  if (!request.isResourceRequest && reachesHost(request)) return 'evidence';
   if (!request.isResourceRequest) return isScrape(request, requester) ? 'noise' : 'routine';
   if (requester === 'unauthenticated' || isSensitive(request)) return 'evidence';
   if (isRead(request) || isOneOf(REPEATED_WRITES, request)) return 'noise';
@@ -123,6 +128,11 @@ function isPartOfKubernetes(request: RequestAttributes, requester: Requester): b
   const { user } = request;
   if (user === null || user.startsWith('system:bootstrap:') || createsOwner(request)) return false;
   return requester === 'control-plane' || BUILT_IN_CONTROLLERS.includes(user);
+}
+
+/** `/logs` serves the files in /var/log of the API server's node, and `/debug/flags` changes its settings. */
+function reachesHost({ verb, path }: RequestAttributes): boolean {
+  return /^\/logs(?:\/|$)/.test(path) || (verb !== 'get' && /^\/debug(?:\/|$)/.test(path));
 }
 
 function isScrape({ verb, path }: RequestAttributes, requester: Requester): boolean {

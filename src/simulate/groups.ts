@@ -22,17 +22,16 @@ export function groupOf(activities: readonly Activity[]): Group {
 /** More sessions of one account that do the same get one row. */
 const MAX_SESSIONS = 10;
 
+/** Returns the activities whose sessions are no people: a pipeline opens a new one for each run. */
+export function sessionsOfPrograms(activities: readonly Activity[]): Set<Activity> {
+  const alike = Map.groupBy(activities, ({ who, verb, resource }) => JSON.stringify([who, verb, resource]));
+  const sessionsIn = (some: readonly Activity[]) => new Set(some.flatMap(({ person }) => person ?? [])).size;
+  return new Set([...alike.values()].filter((some) => sessionsIn(some) > MAX_SESSIONS).flat());
+}
+
 /** Returns the largest groups first. */
 export function groupsOf(activities: readonly Activity[]): Group[] {
-  const bySession = Map.groupBy(activities, ({ who, verb, resource }) =>
-    JSON.stringify([who, verb, resource]),
-  );
-  // A pipeline opens a new session for each run.
-  const ofPrograms = new Set(
-    [...bySession.values()].flatMap((some) =>
-      some.filter(({ person }) => person).length > MAX_SESSIONS ? some : [],
-    ),
-  );
+  const ofPrograms = sessionsOfPrograms(activities);
   const alike = Map.groupBy(activities, (one) => {
     const { requester, verb, resource, rules } = one;
     const actor = ofPrograms.has(one)

@@ -1,4 +1,5 @@
 import { actorOf } from './actors.ts';
+import { sessionsOfPrograms } from './groups.ts';
 import { sumOf } from './outcome.ts';
 import type { Activity, LogSummary, Volume } from './result.ts';
 import { compareText } from './strings.ts';
@@ -47,8 +48,11 @@ export function growthOf(before: LogSummary, after: LogSummary): Growth {
 /** Returns a row for each activity of either log. */
 function accountsOf(before: LogSummary, after: LogSummary): GrowthRow[] {
   const rows = new Map<string, GrowthRow>();
+  const ofPrograms = sessionsOfPrograms([...before.activities, ...after.activities]);
   for (const [side, { activities }] of [['before', before] as const, ['after', after] as const])
-    for (const { who, impersonatedUser, person, requester, verb, resource, perDay = NOTHING } of activities) {
+    for (const activity of activities) {
+      const { who, impersonatedUser, requester, verb, resource, perDay = NOTHING } = activity;
+      const person = ofPrograms.has(activity) ? undefined : activity.person;
       const key = JSON.stringify([who, impersonatedUser, person, verb, resource]);
       const forWhom = {
         ...(impersonatedUser !== undefined && { impersonatedUser }),

@@ -97,10 +97,7 @@ function joinSuccessors(groups: readonly SourceFile[][], whole: Span): readonly 
   const servers: SourceFile[][] = [];
   for (const group of groups.toSorted((a, b) => spanOf(a).fromMs - spanOf(b).fromMs)) {
     const next = spanOf(group);
-    const before = servers.find((some) => {
-      const span = spanOf(some);
-      return span.toMs - next.fromMs < TOLERANCE * Math.min(lengthOf(span), lengthOf(next));
-    });
+    const before = servers.find((some) => !overlap(spanOf(some), next));
     if (before === undefined) servers.push([...group]);
     else before.push(...group);
   }
@@ -109,8 +106,10 @@ function joinSuccessors(groups: readonly SourceFile[][], whole: Span): readonly 
     : groups;
 }
 
+/** Whether two servers ran at the same time, for longer than a replacement takes. */
 export function overlap(a: Span, b: Span): boolean {
-  return a.fromMs <= b.toMs && b.fromMs <= a.toMs;
+  const sharedMs = Math.min(a.toMs, b.toMs) - Math.max(a.fromMs, b.fromMs);
+  return sharedMs >= TOLERANCE * Math.min(lengthOf(a), lengthOf(b));
 }
 
 function lengthOf({ fromMs, toMs }: Span): number {

@@ -16,13 +16,13 @@ export function refusedText({ activities }: Suggestion): string {
 }
 
 /** `1.05 GB a day, 76 %`, of what the policy writes without the rules. */
-export function savedText(rules: readonly RuleResult[], trial: PolicyResult): string {
+export function savedText(rules: readonly RuleResult[], whole: PolicyResult): string {
   const sum = (part: (rule: RuleResult) => number) => rules.reduce((all, rule) => all + part(rule), 0);
   const mark = precisionOf(false, sum(({ estimated }) => estimated.bytes) > 0);
   const saving = amountText(
     sum(totalBytes),
     sum(({ perDay }) => perDay?.bytes ?? 0),
-    totalBytes(trial),
+    totalBytes(whole),
   );
   return mark + saving;
 }

@@ -145,7 +145,7 @@ test('--suggest begins with the stage to omit, and reports refused requests that
     /^ *# First, set omitStages: \[RequestReceived\] in .*, at line 3\.\n *# It saves .* a day, 49 %/,
   );
   expect(out).toMatch(
-    /ci:bot get deployments: saves .* 100 %\. It also drops 1 refused request of this log\./,
+    /ci:bot get deployments: saves .* 51 %\. It also drops 1 refused request of this log\./,
   );
   expect(out).not.toContain('no refused ones');
 });

@@ -138,6 +138,31 @@ test('a shell that is still open at the end of the log is missed, and a closed o
   for (const log of [[start!], [start!, end!], [end!]])
     expect(missed(log)).toMatchObject([{ resource: 'pods/exec', requests: 1 }]);
   expect(missed([start!, end!], { ...CATCH_ALL, omitStages: ['ResponseStarted'] })).toEqual([]);
+  expect(missed([start!], { ...CATCH_ALL, omitStages: ['ResponseStarted'] })).toMatchObject([
+    { requests: 1 },
+  ]);
+});
+
+test('a request that was never answered is missed, and a refused one is missed once', () => {
+  const deletion = { verb: 'deletecollection', requestURI: api('secrets') };
+  const received = event({ ...deletion, stage: 'RequestReceived', responseStatus: undefined });
+  expect(missed([received])).toMatchObject([{ resource: 'secrets', requests: 1 }]);
+  expect(missed([received, event({ ...deletion, ...refused })])).toMatchObject([{ requests: 1 }]);
+});
+
+test("the files of an API server's node and its debug flags are missed", () => {
+  const log = [
+    urlEvent('/logs/auth.log', { user: machine('bot') }),
+    urlEvent('/debug/flags/v', { verb: 'put' }),
+    urlEvent('/debug/pprof/heap', { user: machine('profiler') }),
+  ];
+  expect(missed(log).map(({ example }) => example.path)).toEqual(['/debug/flags/v', '/logs/auth.log']);
+});
+
+test('a new workload comes before frequent changes by machines', () => {
+  const patch = () => event({ user: machine('bot'), verb: 'patch', requestURI: api('services/b') });
+  const log = [patch(), patch(), event({ user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS })];
+  expect(missed(log).map(({ resource }) => resource)).toEqual(['daemonsets.apps', 'services']);
 });
 
 test('changes by people come first, then the rarest deletion', () => {

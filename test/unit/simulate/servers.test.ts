@@ -1,3 +1,5 @@
+import { growthOf } from '../../../src/simulate/growth.ts';
+import { dayNotes } from '../../../src/simulate/log-notes.ts';
 import { sourceOf } from '../../../src/simulate/servers.ts';
 import { event, type Json, simulate } from './events.ts';
 
@@ -56,3 +58,20 @@ test.each<[string, Record<string, Json[]>, number, number]>([
     100,
   ],
 ])('%s', (_, files, servers, perHour) => expect(measured(files)).toEqual({ servers, perHour }));
+
+test('servers that only touch in time get a note if they cannot be joined', () => {
+  const { log } = simulate({ a: during(0, 3), b: during(3, 6), c: during(0, 5) });
+  expect(dayNotes(log)).toContainEqual(expect.stringContaining('If one server replaced another'));
+});
+
+test('the growth of a pipeline is one row, although each run has another session', () => {
+  const logOf = (month: string, perHour: number) =>
+    simulate(
+      during(0, 1, perHour).map((one, run) => ({
+        ...one,
+        user: { username: 'ci', extra: { sessionName: [`${month}-${run}`] } },
+      })),
+    ).log;
+  const { rows } = growthOf(logOf('october', 20), logOf('november', 60));
+  expect(rows.map(({ who, person }) => [who, person])).toEqual([['ci', undefined]]);
+});

@@ -50,7 +50,7 @@ function missedTable(missed: readonly Change[], mostRows: number): string {
     .map((change) => [
       numberText(change.requests),
       changeText(change),
-      `${sideText(change.before)} → ${sideText(change.after)}`,
+      `${sideText(change.before)} → ${sideText(change.kind === 'lost' ? { ...change.after, level: 'None' } : change.after)}`,
       describeRequest({ ...change.example, groups: [] }),
     ]);
   const table = new Table(['REQUESTS', 'OF', 'FROM → TO', 'SUCH AS']).indented(rows);

@@ -53,14 +53,14 @@ export function suggestedRules(
 ): string {
   if (given === undefined) return '';
   const found = changesAgainstNoise(present.accepted.policy, given, simulate, version);
-  const { once, result, trial, rules: tried } = found;
+  const { once, result, rules: tried } = found;
   const advice = once ? onceText(present, once.policy, once.saves) : '';
   const names = namesIn(log);
-  const kept = keptText(result, tried, names);
+  const kept = keptText(result, tried, names, given);
   if (tried.length === 0)
     return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NOTHING_LARGE}.\n${kept}`;
-  const comments = commentsOf(tried, trial, names);
-  const all = togetherText(tried, trial);
+  const comments = commentsOf(tried, given, names);
+  const all = togetherText(tried, given);
   // From the end of the file, so that its line numbers stay right while the user pastes.
   const order = once
     ? '# Paste these rules before you do that, so that their line numbers stay right.\n'
@@ -112,10 +112,15 @@ function lostGrants(policy: AuditPolicy): string[] {
 }
 
 /** Lists what looks like noise and is not dropped. */
-function keptText(result: PolicyResult, tried: readonly TriedSuggestion[], names: Names): string {
+function keptText(
+  result: PolicyResult,
+  tried: readonly TriedSuggestion[],
+  names: Names,
+  whole = result,
+): string {
   const dropped = tried.map(({ suggestion }) => suggestion);
   const lines = keptActivities(result, dropped).map(({ group: { activities, written }, reason }) => {
-    const share = shareText(written.bytes, totalBytes(result));
+    const share = shareText(written.bytes, totalBytes(whole));
     return `#   ${printableLine(`${activityText(names, activities)}, ${share}: ${reason}.`)}\n`;
   });
   return lines.length === 0 ? '' : `\n# No rule drops these:\n${lines.join('')}`;
