@@ -236,5 +236,10 @@ export function byWeight(a: Finding, b: Finding): number {
 
 /** Whether `--fix` follows the hint. With a minimum it inserts only what that demands, so that a team's policy loses nothing. */
 export function isCorrected({ id, fix }: Finding, { minimums = [] }: LintOptions): boolean {
-  return fix !== undefined && !fix.needsDecision && (minimums.length === 0 || id === 'AP056');
+  return (
+    fix !== undefined &&
+    fix.changes.length > 0 &&
+    !fix.needsDecision &&
+    (minimums.length === 0 || id === 'AP056')
+  );
 }

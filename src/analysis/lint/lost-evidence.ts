@@ -1,8 +1,10 @@
+import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { AUTHENTICATED } from '../request-space/accounts.ts';
 import { PolicyPair } from '../request-space/pair.ts';
 import { LOSSES } from './losses.ts';
 import { POWERLESS, WITHOUT_KUBECTL } from './sensitive.ts';
+import { INTRUDERS } from './strangers.ts';
 
 /**
  * Names the requests of an investigation that a correction hands to a rule at level None, because that rule begins to match or moves
@@ -22,11 +24,15 @@ export function lostEvidence(before: AuditPolicy, after: AuditPolicy): string[] 
   if (!now.some((_, b) => after.rules?.[b]?.level === 'None' && old.some((_text, a) => isLoss(a, b))))
     return [];
   const pair = new PolicyPair(before, after);
-  return LOSSES.flatMap(({ parts, isOfComponents }) => {
+  const ofUsers = LOSSES.flatMap(({ parts, isOfComponents }) => {
     const none = isOfComponents ? POWERLESS : WITHOUT_KUBECTL;
     const lost = Object.entries(parts).find(([, pattern]) =>
       pair.find({ any: [{ ...pattern, userGroups: [AUTHENTICATED] }], none }, isLoss),
     );
     return lost === undefined ? [] : [lost[0]];
   });
+  const ofIntruders = INTRUDERS.filter(({ request }) =>
+    isLoss(evaluate(before, request).rule, evaluate(after, request).rule),
+  );
+  return [...ofUsers, ...ofIntruders.map(({ name }) => name)];
 }

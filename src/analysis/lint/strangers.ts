@@ -13,6 +13,10 @@ export const FAILED_LOGIN: RequestAttributes = {
 };
 /** The user of requests without credentials. */
 export const NO_CREDENTIALS = { user: ANONYMOUS, groups: [UNAUTHENTICATED] };
+export const INTRUDERS = [
+  { name: 'failed logins (401)', request: FAILED_LOGIN },
+  { name: 'anonymous requests', request: { ...FAILED_LOGIN, ...NO_CREDENTIALS } },
+];
 const PROBE: RequestAttributes = { ...NO_CREDENTIALS, ...targetOf('get', '/readyz') };
 const LIMIT = `userGroups: [${AUTHENTICATED}]`;
 

@@ -109,6 +109,11 @@ test.each([
     'The policy then drops kubectl exec',
   ],
   [
+    'a rule is for every verb of anonymous users',
+    `- level: None\n  users: [system:anonymous]\n  verbs: ['*']\n${REST}`,
+    'The policy then drops anonymous requests',
+  ],
+  [
     'two rules are for the rest',
     `${REST}- level: Request\n  resources: [{group: apps}]\n- level: None\n`,
     'move this rule to the end, and remove rule 3',
