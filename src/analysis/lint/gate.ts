@@ -1,9 +1,10 @@
-import { withChanges } from '../../policy/change.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { replaceAt, withChanges } from '../../policy/change.ts';
 import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { listText } from '../../text/format.ts';
 import { recordsLess } from '../diff/changes.ts';
-import { policyFacts, reachOf, writesBodies } from './decisions.ts';
+import { isReached, policyFacts, reachOf, writesBodies } from './decisions.ts';
 import { lostEvidence } from './lost-evidence.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { credentialsFinding, leaksOf } from './rules/ap021-credentials.ts';
@@ -57,6 +58,35 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
     hint: `${hint}, but first record ${names} at Metadata, or their content is written to the log`,
     fix: { ...fix, changes: [...fix.changes, ...guards] },
   };
+}
+
+/**
+ * Removes the rules that no request reaches after a correction: new ones that are not needed, and old ones that new ones replace. The
+ * author decides whether an old one may go.
+ */
+export function withoutDeadRules(context: LintContext, finding: RawFinding): RawFinding {
+  const { fix, hint } = finding;
+  const added = fix?.changes.flatMap((one) =>
+    one.kind === 'insert' && one.at.length === 2 ? [one.value] : [],
+  );
+  if (!fix || !added?.length || context.rules.length > MAX_TRIED_RULES) return finding;
+  const after = policyFacts(withChanges(context.policy, fix.changes));
+  const dead = after.rules.flatMap((rule, index) => {
+    const isSame = (other: unknown) => isDeepStrictEqual(other, rule);
+    const old = context.rules.findIndex(isSame);
+    if (after.rules.filter(isSame).length > 1) return [];
+    const isUnreachable = reachOf(after, index).state === 'unreachable';
+    return isUnreachable && (old < 0 ? added.some(isSame) : isReached(context, old)) ? [{ index, old }] : [];
+  });
+  const changes = [...fix.changes, ...dead.toReversed().map(({ index }) => replaceAt(['rules', index]))];
+  const replaced = listText(dead.flatMap(({ old }) => (old < 0 ? [] : context.nameOf(old))));
+  return replaced === ''
+    ? { ...finding, fix: { ...fix, changes } }
+    : {
+        ...finding,
+        hint: `${hint}. Then remove ${replaced}, which no request reaches any more`,
+        fix: { changes, needsDecision: true },
+      };
 }
 
 /**

@@ -18,7 +18,7 @@ import {
 } from './rule.ts';
 import { policyFacts } from './decisions.ts';
 import type { Fix } from './fix.ts';
-import { isRelevant, withDecision, withoutLeaks } from './gate.ts';
+import { isRelevant, withDecision, withoutDeadRules, withoutLeaks } from './gate.ts';
 import { LINT_RULES } from './registry.ts';
 
 export interface Finding {
@@ -105,7 +105,10 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
       ...(changes && { fix: { changes } }),
     };
     const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
-    return isTried ? withDecision(context, rule, withoutLeaks(context, rule, advised)) : advised;
+    if (!isTried) return advised;
+    const safe = withDecision(context, rule, withoutLeaks(context, rule, advised));
+    // A repair for the minimum only inserts rules.
+    return rule.isMandatory ? safe : withoutDeadRules(context, safe);
   };
   // AP053 says more about these names than other rules. Only AP008 says what to do about "*". AP009 and AP010 report
   // capital letters, unless the caller reports the problems of validation itself.

@@ -44,6 +44,26 @@ test.each<[string, PolicyRule[]]>([
       { level: 'Metadata', resources: [{ resources: ['secrets', 'nodes/proxy'] }] },
     ],
   ],
+  [
+    'a new rule replaces an old one',
+    [
+      { level: 'Request', verbs: ['create', 'update'], resources: [{ resources: ['configmaps'] }] },
+      {
+        level: 'Request',
+        verbs: ['create', 'update'],
+        resources: [{ resources: ['pods/exec', 'configmaps'] }],
+      },
+      { level: 'None' },
+    ],
+  ],
+  [
+    'an earlier rule takes all requests of a new one',
+    [
+      { level: 'Metadata', verbs: ['get'] },
+      { level: 'None', verbs: READS, userGroups: ['system:serviceaccounts', 'system:unauthenticated'] },
+      { level: 'None', resources: [{ group: '' }] },
+    ],
+  ],
 ])('advice comes to an end if %s', (name, rules) => {
   expect(faultsOfAdvice({ name, policy: { rules }, options: {} }).faults).toEqual([]);
 });
