@@ -190,18 +190,19 @@ describe('the API server no longer has old resource versions', () => {
       fault: { do: 'answer', status: 410 },
       times: 9,
     });
-    const drop = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
+    // Bookmarks are dropped, too: one would confirm a list whose objects never arrived.
+    const drop = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents', event: () => true } });
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
     await quiet();
     drop();
     proxy.endWatches();
-    // A reflector that started again while the proxy dropped all events waits for its back-off first.
-    for (let minutes = 0; minutes < 5 && (await scenario.hash('c')) !== REQUEST; minutes += 1) {
-      await clock.pass(MINUTE_MS);
-      await quiet();
-    }
-    await scenario.waitForHash('c', REQUEST);
-    await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
+    // A back-off can begin at any time, so the clock runs on. It stops after 30 minutes, before the hourly relist.
+    await eventually(async () => {
+      await clock.pass(2000);
+      expect(await scenario.hash('c')).toBe(REQUEST);
+      const message = expect.stringContaining(REQUEST) as string;
+      expect(await scenario.condition('c')).toEqual({ status: 'True', reason: 'Succeeded', message });
+    });
     expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
     expect(chronicle.contents('c')).toEqual([undefined, METADATA, REQUEST]);
   });
