@@ -72,9 +72,9 @@ describe.each(['0.1.0', '0.2.0'])('release %s', (version) => {
     await where.waitFor(cluster, 'True', 'Succeeded', hash);
   }
 
-  async function install(where: Scenario, cluster: string, wave = 0): Promise<void> {
+  async function install(where: Scenario, cluster: string, wave = 0, auditPolicy = 'p'): Promise<void> {
     await where.fleet.createRelease(cluster);
-    await where.fleet.createDeployment(cluster, { auditPolicy: 'p' });
+    await where.fleet.createDeployment(cluster, { auditPolicy });
     await annotate(where, cluster, 'wave', String(wave));
     await where.waitForHash(cluster, METADATA);
     await new ControlPlanes(where.api, where.namespace).create(cluster, KIND, 3, METADATA);
@@ -105,13 +105,16 @@ describe.each(['0.1.0', '0.2.0'])('release %s', (version) => {
 
   test('after an upgrade, a cluster on which Flux has failed holds up the others until it recovers', async () => {
     await underRelease(async () => {
-      await Promise.all([install(s, 'canary'), install(s, 'next', 1)]);
+      // The second cluster names the edited policy only after the failure, so that the old release cannot hand it the edit.
+      await s.fleet.createPolicy('unedited');
+      await Promise.all([install(s, 'canary'), install(s, 'next', 1, 'unedited')]);
       await s.fleet.editPolicy('p', REQUEST_RULES);
       await s.waitForHash('canary', REQUEST);
       await s.flux.stall(s.namespace, 'canary');
       await s.waitFor('canary', 'False', 'RolloutFailed');
       // Only 0.1.0 halts a revision for this, and records no time with the halt.
       await eventually(async () => expect(await haltsIn(s)).toHaveLength(version === '0.1.0' ? 1 : 0));
+      await s.fleet.setReference('next', 'p');
     });
     await s.waitFor('canary', 'False', 'RolloutFailed', 'Stalled (RetriesExceeded): Helm upgrade failed');
     await s.waitFor('next', 'False', version === '0.1.0' ? 'ChangeHalted' : 'ChangeQueued');
