@@ -7,7 +7,7 @@ export function isEvent(request: string): boolean {
 }
 
 /** Returns the first audit event in a text, whatever wraps it. */
-export function eventIn(text: string): JsonObject | undefined {
+export function firstEventIn(text: string): JsonObject | undefined {
   const found: JsonObject[] = [];
   const finder = new EventFinder<number>({
     event: ({ event }) => void found.push(event),
@@ -22,7 +22,7 @@ export function eventIn(text: string): JsonObject | undefined {
 /** Returns a question for a link. Of an event it keeps only what rules look at: bodies can hold secrets. */
 export function shareable(request: string): string {
   if (!isEvent(request)) return request;
-  const event = eventIn(request);
+  const event = firstEventIn(request);
   if (event === undefined) return '';
   const { level, stage, verb, requestURI, objectRef } = event;
   const user = { username: at(event, 'user', 'username'), groups: at(event, 'user', 'groups') };

@@ -10,7 +10,7 @@ import type { RequestAttributes } from '../policy/evaluate.ts';
 import { html, type Html } from '../report/html.ts';
 import { moreText, table } from '../report/parts.ts';
 import { questionsPart } from '../report/questions.ts';
-import { eventIn, isEvent } from './asked-event.ts';
+import { firstEventIn, isEvent } from './asked-event.ts';
 import { lineLink, sentence } from './findings.ts';
 
 /** A request in the words of a visitor. */
@@ -105,7 +105,7 @@ function requestsOf(asked: Asked): { requests: Sent[]; notes: string[]; args: st
   const user = asked.user.trim();
   const groups = asked.groups.split(/[\s,]+/).filter(Boolean);
   if (isEvent(request)) {
-    const event = eventIn(request);
+    const event = firstEventIn(request);
     if (event === undefined)
       throw new UnclearRequest('this is no whole audit event. Paste one line of the log');
     const isNamed = user !== '' || groups.length > 0;
