@@ -13,11 +13,14 @@ export function isMinimumObject(value: unknown): boolean {
   );
 }
 
+/** A key of the ConfigMap. It has a minimum if the webhook can use it. */
+type MinimumKey = EmbeddedPolicy & { minimum?: Minimum };
+
 /**
  * Reads each key in the manifest of the minimum's ConfigMap as a policy, and refuses those that the webhook would ignore.
  * @param lines of the file
  */
-export function minimumKeys(object: TextObject, lines: readonly string[]): EmbeddedPolicy[] {
+export function minimumKeys(object: TextObject, lines: readonly string[]): MinimumKey[] {
   return ['data', 'binaryData'].flatMap((field) => {
     const data = at(object.value, field);
     return Object.keys(isObject(data) ? data : {}).map((key) => {
@@ -27,19 +30,21 @@ export function minimumKeys(object: TextObject, lines: readonly string[]): Embed
       const start = object.positionOf([field, key], 'value');
       const content = readPolicyFile(text, placeOfText(text, isDerived ? [] : lines, start));
       const path = formatPath('', [field, key]);
-      return { path, text, isDerived, content: asKey(key, text, content, start?.line) };
+      const result = readMinimumKey(key, text);
+      return typeof result === 'string'
+        ? { path, text, isDerived, content: ignored(key, result, content, start?.line) }
+        : { path, text, isDerived, content, minimum: { ...result, isWarning: key === 'warn' } };
     });
   });
 }
 
-function asKey(key: string, text: string, content: PolicyContent, line = 1): PolicyContent {
+function ignored(key: string, why: string, content: PolicyContent, line = 1): PolicyContent {
   const isKnown = MINIMUM_KEYS.some((known) => known === key);
-  const result = readMinimumKey(key, text);
   // An invalid policy has problems of its own.
-  if (typeof result !== 'string' || (isKnown && content.accepted === undefined)) return content;
+  if (isKnown && content.accepted === undefined) return content;
   const problem = documentProblem(line, {
     code: isKnown ? 'TooLarge' : 'UnknownField',
-    message: `the webhook would ignore this minimum: ${result}`,
+    message: `the webhook would ignore this minimum: ${why}`,
     advice: isKnown ? 'merge or remove demands' : 'rename the key to warn or refuse',
   });
   return { ...refusedFor([problem], content), problems: [problem, ...content.problems] };
@@ -56,9 +61,5 @@ export function readMinimumFile(text: string): { minimums: Minimum[]; problems: 
   }
   const refused = keys.find(({ content }) => content.accepted === undefined);
   if (refused !== undefined) return { minimums: [], problems: refused.content.problems };
-  const minimums = keys.flatMap(({ path, text: own = '' }) => {
-    const { minimum } = readMinimum(own);
-    return minimum ? [{ ...minimum, isWarning: path === 'data.warn' }] : [];
-  });
-  return { minimums, problems: [] };
+  return { minimums: keys.flatMap(({ minimum }) => minimum ?? []), problems: [] };
 }

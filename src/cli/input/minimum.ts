@@ -16,10 +16,11 @@ export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
     : found;
   return policies.map((policy) => {
     const { text, source, title, problems } = policy;
-    const minimum = text === undefined ? minimumOf(policy, source.text) : readMinimum(text).minimum;
+    const minimum =
+      policy.minimum ?? (text === undefined ? minimumOf(policy, source.text) : readMinimum(text).minimum);
     if (minimum === undefined || policy.accepted === undefined)
       throw new UsageError(`--minimum ${title}: ${printableLine(refusalText(problems))}`);
-    return { ...minimum, isWarning: policy.isMinimum === true && policy.path === 'data.warn' };
+    return minimum;
   });
 }
 

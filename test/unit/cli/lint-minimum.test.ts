@@ -72,6 +72,12 @@ test.each([
   expect((await lint(folder.write('keys.yaml', stdin), ['-'], TEAM)).code).toBe(2);
 });
 
+test('the key warn gives warnings also as binary data', async () => {
+  const manifest = `${configMap('refuse', `${HEAD}rules: [{level: None}]\n`)}binaryData:\n  warn: ${btoa(SHELLS)}\n`;
+  const out = expect.stringMatching(/warning: .*"Who opened a shell".*AP056/) as string;
+  expect(await lint(folder.write('binary.yaml', manifest), ['-'], TEAM)).toMatchObject({ code: 0, out });
+});
+
 test('an invalid minimum is an error of usage', async () => {
   const { code, err } = await lint(
     folder.write('wrong.yaml', SHELLS.replace('Metadata', 'Loud')),
