@@ -20,7 +20,7 @@ const REQUEST = '61d03756';
 const KIND = 'KubeadmControlPlane';
 const POLL_MS = 300;
 
-describe.each(['0.1.0', '0.2.0'])('release %s', (version) => {
+describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
   const time = new TimeLapse();
   let program: BuiltProgram;
   let s: Scenario;
