@@ -9,6 +9,7 @@ import { fingerprint, sha256Hex } from './hash.ts';
 import { NEWEST_TESTED, formatVersion, type KubernetesVersion } from './kubernetes-version.ts';
 import { firstProblems, type Problem } from './problem.ts';
 import { policyAsRead, renderPolicy } from './render/render.ts';
+import { findTemplateSyntax } from './template-syntax.ts';
 import type { AuditPolicy } from './types.ts';
 import {
   type ValidationError,
@@ -158,6 +159,8 @@ function validateDecoded(
       'a string holds U+0085 or half of a surrogate pair, which kube-apiserver reads differently: remove it.';
     return { problems: [...decoding, { code: 'CannotRender', severity: 'error', path: '', message }] };
   }
+  const templateSyntax = findTemplateSyntax(policy, rendered.yaml, locate);
+  if (templateSyntax) return { problems: [...decoding, templateSyntax] };
   const bytes = Buffer.byteLength(rendered.yaml);
   if (bytes > MAX_RENDERED_BYTES) {
     const message = `the rendered policy has ${bytes} bytes; a ConfigMap holds at most ${MAX_RENDERED_BYTES}: shorten it.`;

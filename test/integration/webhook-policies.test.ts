@@ -98,6 +98,14 @@ describe('a policy that every supported kube-apiserver refuses', () => {
     expect(messageOf(response)).toContain(`${REFUSED}rule 1, user: unknown field, did you mean "users"?`);
   });
 
+  test('with Jinja syntax is denied, and the message gives the reason', async () => {
+    const response = await createPolicy('jinja', [{ level: 'None', users: ['team{#1'] }]);
+    expect(response.status).toBe(422);
+    expect(messageOf(response)).toContain(
+      `${REFUSED}rule 1, users[0] contains "{#", which cloud-init would run`,
+    );
+  });
+
   test('is refused as an edit and as an apply, and the valid policy stays', async () => {
     await createPolicy('edited', METADATA_RULES);
     expect((await setRules('edited', BAD_RULES)).status).toBe(422);

@@ -55,6 +55,16 @@ export const refused = rowsOf({ group }, [
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
+    id: 'template-syntax',
+    given: 'Someone adds a user name that cloud-init would run as a template.',
+    arrange: (w) => w.delivered(),
+    act: (w) => w.editPolicy([{ level: 'Metadata', users: [`robot-{{ 6*7${'+0'.repeat(150)} }}`] }]),
+    condition: { status: 'False', reason: 'PolicyRefused' },
+    message:
+      'ClusterAuditPolicy "template-syntax-policy": refused. rule 1, users[0] contains "{{", which cloud-init would run as Jinja template code on control-plane nodes. Remove it. Hash <deployed> stays deployed.',
+    events: ['Warning ClusterAuditPolicyError'],
+  },
+  {
     id: 'too-large',
     given: 'The rendered policy is too large for a ConfigMap.',
     arrange: (w) => w.delivered(),
