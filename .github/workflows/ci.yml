@@ -31,6 +31,23 @@ jobs:
           cache-dependency-path: test/**/go.sum
       - run: .ci/run
 
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 15
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .nvmrc
+      - name: Install, and run the program
+        run: |
+          npm ci --no-progress
+          tools/run.sh validate examples/policies/k0rdent-minimal.yaml
+
   image:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
