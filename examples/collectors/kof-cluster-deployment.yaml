@@ -8,6 +8,8 @@ spec:
           collectors:
             daemon:
               config:
+                receivers:
+                  filelog/k8s_audit: { max_log_size: 128MiB } # By default, the Collector splits events above 1 MiB.
                 processors: {} # Put the two of the filter here.
                 service:
                   pipelines:

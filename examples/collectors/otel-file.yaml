@@ -6,7 +6,7 @@ receivers:
     include: [/var/log/kubernetes/audit/*.log]
     start_at: beginning
     storage: file_storage # Without it, each reload sends the file again.
-    max_log_size: 4MiB
+    max_log_size: 128MiB # The Collector splits a longer event, and the pieces pass the filter unchanged.
 exporters:
   otlp_http: { endpoint: https://logs.example }
 service:

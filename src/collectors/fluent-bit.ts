@@ -32,10 +32,8 @@ const HEAD = `-- An audit policy as a Lua filter for Fluent Bit:
 --     call: audit_policy
 --     time_as_table: true
 --     enable_flb_null: true
---     type_array_key: groups sourceIPs items rows
 -- The record, or one of its fields, must be one event: parsed, or as text. Other records pass unchanged.
--- Prefer text, and parse after the filter. If a parsed event is shortened, Fluent Bit rounds its numbers above 2^53,
--- and needs type_array_key to keep empty lists. That option also empties objects of these names, as in the schema of a CRD.`;
+-- Prefer text, and parse after the filter. If a parsed event is shortened, Fluent Bit rounds its numbers above 2^53.`;
 
 const APPLY = String.raw`local function field(owner, name)
   return type(owner) == "table" and owner[name] or nil

@@ -52,7 +52,7 @@ function parsed(line: string): object | undefined {
 function luaValue(value: unknown): string {
   if (typeof value === 'string')
     return `"${value.replaceAll(/["\\\p{Cc}]/gu, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`)}"`;
-  if (Array.isArray(value)) return `{${value.map(luaValue).join()}}`;
+  if (Array.isArray(value)) return `array{${value.map(luaValue).join()}}`;
   if (!isObject(value)) return value === null ? 'flb_null' : JSON.stringify(value);
   return `{${Object.entries(value)
     .map(([key, one]) => `[${luaValue(key)}]=${luaValue(one)}`)

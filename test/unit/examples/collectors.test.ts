@@ -40,3 +40,28 @@ test('the filter of Fluent Bit has the options that its script names', () => {
   const options = collectorText(POLICY, 'fluent-bit').match(/^-- {3}.*$/gm)!;
   expect(dig(read('fluent-bit'), 'pipeline', 'filters')).toEqual(parse(options.map((line) => line.slice(2)).join('\n')));
 });
+
+// kube-apiserver writes a whole list into one event. Seven large ConfigMaps gave a line of 6.5 MB.
+test.each([
+  ['fluent-bit', 'pipeline.inputs.0.buffer_max_size', '128M'],
+  ['otel-file', 'receivers.file_log.max_log_size', '128MiB'],
+  ['otel-daemonset-values', 'alternateConfig.receivers.file_log.max_log_size', '128MiB'],
+  ['vector', 'sources.audit.max_line_bytes', 128 * 2 ** 20],
+])('%s reads lines of up to 128 MiB', (name, path, limit) => {
+  expect(read(name)).toHaveProperty(path, limit);
+});
+
+test('kof reads lines of up to 128 MiB', () => {
+  const [values] = Object.values(dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object) as string[];
+  const receivers = dig(parse(values!), 'opentelemetry-kube-stack', 'collectors', 'daemon', 'config', 'receivers');
+  expect(receivers).toEqual({ 'filelog/k8s_audit': { max_log_size: '128MiB' } });
+});
+
+test('Fluent Bit continues after a longer line, and looks for a new file every 5 seconds', () => {
+  expect(dig(read('fluent-bit'), 'pipeline', 'inputs', 0)).toMatchObject({ skip_long_lines: true, refresh_interval: 5 });
+});
+
+test('neither the script nor the example sets type_array_key, which empties objects named source or group', () => {
+  expect(collectorText(POLICY, 'fluent-bit')).not.toContain('type_array_key');
+  expect(dig(read('fluent-bit'), 'pipeline', 'filters', 0)).not.toHaveProperty('type_array_key');
+});
