@@ -42,8 +42,6 @@ export interface Finding {
   position?: Position;
   /** Lines where a comment can suppress the finding; none for validation errors. */
   ignoreLines: readonly number[];
-  /** Returns what is left if comments for these lines silence their parts of the finding. */
-  without?: (lines: ReadonlySet<number>) => Finding | undefined;
   /** The whole finding, if this is what comments have left of it. */
   restOf?: Finding;
 }
@@ -96,11 +94,9 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
   // With a minimum, `--fix` makes no other correction, so other findings must not use up its tries.
   let triesForMinimum = triesLeft;
   const withAdvice = (rule: LintRule, find: RawFinding): RawFinding => {
-    const { problem: { changes } = {}, without } = find;
-    const adviseRest = (rest?: RawFinding) => rest && withAdvice(rule, rest);
+    const { problem: { changes } = {} } = find;
     const advised: RawFinding = {
       ...find,
-      ...(without && { without: (isMarked) => adviseRest(without(isMarked)) }),
       hint: find.hint || firstSentence(rule.docs.fix),
       ...(changes && { fix: { changes } }),
     };
@@ -171,7 +167,6 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
     severity = rule.severity,
     witness,
     fix,
-    without,
     problem,
   } = find;
   const { locate } = content;
@@ -186,10 +181,6 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
       .flatMap((place) => locate?.([...place], partOf(place))?.line ?? []);
   const owner = ruleIndex === undefined ? [] : [['rules', ruleIndex]];
   const lines = [...(position ? [position.line] : []), ...linesAt([...owner, ...alsoAt])];
-  const rest = (marked: ReadonlySet<number>): Finding | undefined => {
-    const left = without?.((index) => linesAt([['rules', index]]).some((line) => marked.has(line)));
-    return left && toFinding(rule, left, content);
-  };
   return {
     id: rule.id,
     severity,
@@ -203,7 +194,6 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
     ...(fix === undefined ? {} : { fix }),
     ...(position === undefined ? {} : { position }),
     ignoreLines: problem?.severity === 'error' || rule.isMandatory ? [] : [...new Set(lines)],
-    ...(without && { without: rest }),
   };
 }
 

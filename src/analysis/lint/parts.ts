@@ -2,11 +2,11 @@ import type { RawFinding } from './rule.ts';
 
 /** One thing that a finding says. */
 export interface Part {
-  /** The policy rules at which a `lint-ignore` comment silences it. */
+  /** The policy rules at which a `lint-ignore` comment silences the finding. */
   rules: readonly number[];
 }
 
-/** Builds one finding of several parts. A comment at a rule silences only the parts that name this rule. */
+/** Builds one finding of several parts. A comment at a rule of any part silences the whole finding. */
 export function joined<T extends Part>(
   parts: readonly T[],
   build: (parts: readonly [T, ...T[]]) => RawFinding,
@@ -15,15 +15,5 @@ export function joined<T extends Part>(
   if (first === undefined) return [];
   const finding = build([first, ...others]);
   const rules = new Set(parts.flatMap((part) => part.rules));
-  return [
-    {
-      ...finding,
-      alsoAt: [...(finding.alsoAt ?? []), ...[...rules].map((rule) => ['rules', rule])],
-      without(isMarked) {
-        const left = parts.filter((part) => !part.rules.some(isMarked));
-        // A comment elsewhere, such as above `rules`, is about the whole finding.
-        return left.length === parts.length ? undefined : joined(left, build)[0];
-      },
-    },
-  ];
+  return [{ ...finding, alsoAt: [...(finding.alsoAt ?? []), ...[...rules].map((rule) => ['rules', rule])] }];
 }

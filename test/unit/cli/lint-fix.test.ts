@@ -92,7 +92,6 @@ const IGNORED = '# lint-ignore: AP011 switched off\n- level: None\n  users: [bob
 
 test.each([
   ['an unreachable rule drops secrets', REST + DROPS_SECRETS, 'The policy then drops access to secrets'],
-  ['another one is ignored', REST + IGNORED + DROPS_SECRETS, 'The policy then drops access to secrets'],
   [
     'a misspelt rule drops secrets',
     DROPS_SECRETS.replace('secrets', 'secret') + REST,
@@ -157,13 +156,15 @@ test.each([21, 101])('%i rules that need a decision do not hold up a harmless co
   expect(out).toBe(text.replace('configmap', 'configmaps'));
 });
 
-test('an unreachable rule that a comment ignores stays unreachable', async () => {
-  const events = DROPS_SECRETS.replace('secrets', 'events');
-  const { out } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], {
-    stdin: `${HEAD}rules:\n${REST}${IGNORED}${events}`,
-  });
-  expect(out).toBe(`${HEAD}rules:\n${events}${REST}${IGNORED}`);
-});
+test.each(['events', 'secrets'])(
+  'an unreachable rule that a comment ignores stays unreachable, as does a later rule that drops %s',
+  async (resource) => {
+    const stdin = `${HEAD}rules:\n${REST}${IGNORED}${DROPS_SECRETS.replace('secrets', resource)}`;
+    const { out, err } = await run(['lint', '--fix', ...ALLOW_LIST, '-'], { stdin });
+    expect(out).toBe(stdin);
+    expect(err).toContain('1 ignored');
+  },
+);
 
 test('a variable of a script is not corrected', async () => {
   const text = `cat <<EOF\n${HEAD}rules:\n${REST}  resources: [{resources: [$secrets]}]\nEOF\n`;
