@@ -28,5 +28,7 @@ WORKDIR /app
 COPY LICENSE ./
 COPY --from=build /src/dist/audit-policy-operator.mjs /src/dist/THIRD_PARTY_LICENSES.txt ./
 USER 65532:65532
-ENTRYPOINT ["/nodejs/bin/node", "/app/audit-policy-operator.mjs"]
+# By default, V8 limits the heap to half of the container's memory limit. The option is in the image and not in the Deployment,
+# because it would remove the memory limit of the webhook's validator in an older image. See src/runtime/heap-limits.ts.
+ENTRYPOINT ["/nodejs/bin/node", "--max-old-space-size-percentage=75", "/app/audit-policy-operator.mjs"]
 CMD ["manager"]

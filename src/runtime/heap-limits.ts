@@ -11,10 +11,13 @@ const OLD_GENERATION_GROWTH_PERCENT = 25;
  * Keeps V8's heap small, for a process that allocates much, keeps little and runs for long.
  * On a large machine V8 lets the young generation grow to 128 MiB, all of it resident, to save some
  * collections. Its own limit, `--max-semi-space-size`, works only on the command line, which the program does
- * not control. These two flags work at run time.
+ * not control. These flags work at run time.
  */
 export function limitHeap(): void {
   setFlagsFromString(`--heap-growing-percent=${OLD_GENERATION_GROWTH_PERCENT}`);
+  // The image sets a heap limit on the command line, which would override the lower limit of each worker. The main heap keeps its limit.
+  // https://nodejs.org/api/worker_threads.html#new-workerfilename-options
+  setFlagsFromString('--max-old-space-size=0');
   let growth = 2;
   new PerformanceObserver(() => {
     // The young generation shrinks while the process is idle, and may then grow again.

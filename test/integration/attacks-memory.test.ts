@@ -15,8 +15,8 @@ import { buildProgram, OperatorProcess, type BuiltProgram } from '../support/ope
 
 const OBJECTS = 15;
 /**
- * Heap size that is enough for the operator, but less than the 54 MB that the test writes. Under the chart's memory limit it is 256 MiB,
- * for 200 objects.
+ * Heap size that is enough for the operator, but less than the 54 MB that the test writes. Under the chart's memory limit it is 384 MiB,
+ * for 300 objects.
  */
 const HEAP_MIB = 40;
 

@@ -58,11 +58,15 @@ afterAll(() => {
 function run(...command: string[]) {
   const [program, ...args] = wordsOf(image, 'ENTRYPOINT');
   expect(program).toBe('/nodejs/bin/node');
-  const child = spawn(node, [...args.map((path) => join(root, path)), ...command], {
-    cwd: join(root, 'app'),
-    env: { TMPDIR: join(root, 'tmp') },
-    ...(isRoot ? { uid: IMAGE_USER, gid: IMAGE_USER } : {}),
-  });
+  const child = spawn(
+    node,
+    [...args.map((arg) => (arg.startsWith('/') ? join(root, arg) : arg)), ...command],
+    {
+      cwd: join(root, 'app'),
+      env: { TMPDIR: join(root, 'tmp') },
+      ...(isRoot ? { uid: IMAGE_USER, gid: IMAGE_USER } : {}),
+    },
+  );
   const seen = { out: '', err: '' };
   child.stdout.on('data', (chunk: Buffer) => (seen.out += chunk.toString()));
   child.stderr.on('data', (chunk: Buffer) => (seen.err += chunk.toString()));

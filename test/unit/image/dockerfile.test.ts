@@ -39,7 +39,11 @@ test('the image contains one program file and the licences', () => {
     { source: 'dist/audit-policy-operator.mjs', target: '/app/audit-policy-operator.mjs' },
     { source: 'dist/THIRD_PARTY_LICENSES.txt', target: '/app/THIRD_PARTY_LICENSES.txt' },
   ]);
-  expect(wordsOf(image, 'ENTRYPOINT')).toEqual(['/nodejs/bin/node', '/app/audit-policy-operator.mjs']);
+  expect(wordsOf(image, 'ENTRYPOINT')).toEqual([
+    '/nodejs/bin/node',
+    '--max-old-space-size-percentage=75',
+    '/app/audit-policy-operator.mjs',
+  ]);
 });
 
 test('each copied file exists, and .dockerignore lets only these files through', () => {
