@@ -1,10 +1,17 @@
-import { ApiError, sharedApi, type Api } from '../support/api.ts';
+import { ApiError, sharedApi, sharedKubeconfig, type Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
-import { policyManifest } from '../support/fleet.ts';
-import { configObjects } from '../support/install-rbac.ts';
+import { deploymentManifest, policyManifest } from '../support/fleet.ts';
+import { configObjects, installConfig, installObjects } from '../support/install-rbac.ts';
 import { asRecord, dig } from '../support/json.ts';
-import { auditPolicies, auditReports, clusterDeployments, roleBindings } from '../support/kinds.ts';
+import {
+  auditPolicies,
+  auditReports,
+  clusterDeployments,
+  helmReleases,
+  roleBindings,
+} from '../support/kinds.ts';
 import { createNamespace, createServiceAccount, serviceAccountToken } from '../support/namespace.ts';
+import { run } from '../unit/cli/run.ts';
 
 /** Tests the roles that ship for users, with one ServiceAccount for each role. */
 const RBAC = 'rbac.authorization.k8s.io';
@@ -15,8 +22,9 @@ let namespace: string;
 const people = new Map<string, Api>();
 
 /** Returns the shipped roles that a label adds to another role. */
-async function rolesIn(label: string): Promise<string[]> {
-  return (await configObjects('rbac'))
+async function rolesIn(label: string, folders = ['rbac']): Promise<string[]> {
+  return (await Promise.all(folders.map(configObjects)))
+    .flat()
     .filter(({ metadata }) => dig(metadata, 'labels', label) === 'true')
     .map(({ metadata }) => String(dig(metadata, 'name')));
 }
@@ -123,4 +131,73 @@ test('the same roles have the labels that add them to admin, edit and view of Ku
       `aggregate-to-${kubernetes ?? ''}`,
     );
   }
+});
+
+describe('without KCM', () => {
+  /** Returns a user with the roles that aggregation would add to a role of Kubernetes. No controller manager runs here to do that. */
+  async function createUser(role: 'admin' | 'edit' | 'view'): Promise<Api> {
+    const name = `kubernetes-${role}`;
+    await createServiceAccount(api, namespace, name);
+    const shipped = await rolesIn(`${RBAC}/aggregate-to-${role}`, ['rbac', 'rbac-standalone']);
+    for (const bound of [...shipped, 'system:aggregate-to-view', FLUX_VIEW]) {
+      await api.create(roleBindings(namespace), {
+        apiVersion: `${RBAC}/v1`,
+        kind: 'RoleBinding',
+        metadata: { generateName: `${name}-` },
+        roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: bound },
+        subjects: [{ kind: 'ServiceAccount', name, namespace }],
+      });
+    }
+    const user = api.as(await serviceAccountToken(api, namespace, name));
+    people.set(name, user);
+    // The API server applies new permissions with a delay. The last binding grants this request.
+    await eventually(() => user.list(helmReleases(namespace)));
+    return user;
+  }
+
+  /** Stands in for flux-view, the role that Flux aggregates to admin, edit and view. */
+  const FLUX_VIEW = 'user-roles-flux-view';
+
+  beforeAll(async () => {
+    await installConfig(api, 'rbac-standalone');
+    await installObjects(api, [
+      {
+        apiVersion: `${RBAC}/v1`,
+        kind: 'ClusterRole',
+        metadata: { name: FLUX_VIEW },
+        rules: [{ apiGroups: ['helm.toolkit.fluxcd.io'], resources: ['helmreleases'], verbs: ['list'] }],
+      },
+    ]);
+    await api.create(clusterDeployments(namespace), deploymentManifest('edge'));
+  });
+
+  test('admin references a policy and runs status, but cannot write the status of a cluster', async () => {
+    const user = await createUser('admin');
+    const path = clusterDeployments(namespace, 'mine');
+    await user.create(clusterDeployments(namespace), deploymentManifest('mine'));
+    await user.mergePatch(path, { spec: { auditPolicy: 'p' } });
+    const connection = [
+      '--kubeconfig',
+      sharedKubeconfig(),
+      '--as',
+      `system:serviceaccount:${namespace}:kubernetes-admin`,
+    ];
+    const { code, out } = await run(['status', '-n', namespace, ...connection]);
+    // No operator has delivered the policy, which is exit code 1. A missing permission is exit code 2.
+    expect({ code, out }).toEqual({
+      code: 1,
+      out: expect.stringMatching(/^mine .* HelmReleaseNotFound$/m) as unknown,
+    });
+    await expectForbidden(user.patchStatus(path, { conditions: [] }));
+    await user.delete(path);
+  });
+
+  test.each(['edit', 'view'] as const)('%s reads clusters, but cannot change their policy', async (role) => {
+    const user = await createUser(role);
+    const path = clusterDeployments(namespace, 'edge');
+    await user.get(path);
+    await expectForbidden(user.mergePatch(path, { spec: { auditPolicy: 'p' } }));
+    await expectForbidden(user.create(clusterDeployments(namespace), deploymentManifest('other')));
+    await expectForbidden(user.delete(path));
+  });
 });
