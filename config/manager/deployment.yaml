@@ -40,7 +40,6 @@ spec:
             - --workers=32
             - --max-in-flight=32
             - --roll-deadline=30m
-            - --single-control-plane=consent
             - --configmap-retention=1h
             - --revision-history-limit=10
             - --leader-elect=true
@@ -54,13 +53,17 @@ spec:
             - --webhook-secret=audit-policy-operator-webhook-tls
             - --webhook-service=audit-policy-operator-webhook
             - --webhook-configuration=audit-policy-operator
-            - --webhook-minimum-dir=/minimum
             - --webhook-lint=true
           env:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # Newer options are variables: a pinned older image ignores an unknown variable, but exits on an unknown flag.
+            - name: AUDIT_POLICY_SINGLE_CONTROL_PLANE
+              value: consent
+            - name: AUDIT_POLICY_WEBHOOK_MINIMUM_DIR
+              value: /minimum
           ports:
             - name: health
               containerPort: 8081

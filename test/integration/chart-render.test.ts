@@ -4,6 +4,7 @@ import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { readEnvironment } from '../../src/cli/commands/manager/manager.ts';
 import { addManagerOptions } from '../../src/cli/commands/manager/options.ts';
 import { PROFILES } from '../../src/analysis/lint/rule.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
@@ -13,6 +14,7 @@ import {
   idOf,
   kustomizeBuild,
   type Manifest,
+  manifests,
   NAMESPACE,
   only,
   RELEASE,
@@ -20,6 +22,7 @@ import {
   template,
 } from '../support/chart.ts';
 import { asArray, asRecord, asString, dig, isRecord } from '../support/json.ts';
+import { Program, releasedProgram } from '../support/operator-process.ts';
 import { runHelm } from '../support/run-helm.ts';
 import { run } from '../unit/cli/run.ts';
 
@@ -189,6 +192,79 @@ test.each(readdirSync(RELEASED))(
   },
 );
 
+describe.each(readdirSync(join(RELEASED, '../program')))('with image.tag=%s', (version) => {
+  const pinned = [...SERVED, ...set({ 'image.tag': version })];
+
+  test('the released program accepts the arguments and variables of the Deployment and the Job', async () => {
+    const changed = set({
+      'manager.canary': false,
+      'manager.rolloutScope': 'namespace',
+      'manager.singleControlPlane': 'warn',
+      'manager.maxConcurrentChanges': 3,
+      'manager.assumeKubernetesVersion': 'v1.35',
+      'webhook.lint.profiles[0]': 'cis',
+    });
+    const program = releasedProgram(version);
+    try {
+      for (const args of [pinned, [...pinned, ...EVERYTHING, ...changed]]) {
+        const all = await template(args);
+        for (const workload of [only(all, 'Deployment'), only(all, 'Job')]) {
+          const started = new Program(
+            program,
+            [...readArgs(workload), '--kubeconfig=missing'],
+            readEnv(workload),
+          );
+          await started.ended;
+          // The program reads the kubeconfig only after it has accepted all options.
+          expect(started.err).toMatch(/kubeconfig missing: /);
+        }
+      }
+    } finally {
+      program.remove();
+    }
+  });
+
+  // Otherwise the check Job of that image fails, and with it the Helm upgrade.
+  test('the operator has all permissions of that release', async () => {
+    const role = await readFile(join(RELEASED, '../program', version, 'role.yaml'), 'utf8');
+    const granted = listPermissions(await template(pinned));
+    expect(listPermissions(manifests(role)).filter((needed) => !granted.includes(needed))).toEqual([]);
+  });
+});
+
+test('only an image before 0.3.0 may read the Clusters of k0smotron', async () => {
+  for (const tag of ['', '0.3.0', '0.10.0'])
+    expect(listPermissions(await template(set({ 'image.tag': tag })))).not.toContain(
+      'get clusters.k0smotron.io',
+    );
+});
+
+/** Returns each permission of the operator's roles as `verb resource.group`. Skips the roles of users and of the check Job. */
+function listPermissions(all: readonly Manifest[]): string[] {
+  const names = [RELEASE, `${RELEASE}-cluster`];
+  return all
+    .filter((each) => names.includes(String(dig(each, 'metadata', 'name'))))
+    .flatMap((each) => asArray(each.rules ?? [], 'rules'))
+    .flatMap((rule) => {
+      const list = (key: string) => asArray(dig(rule, key), key).map(String);
+      const kinds = list('apiGroups').flatMap((group) => list('resources').map((name) => `${name}.${group}`));
+      return list('verbs').flatMap((verb) => kinds.map((kind) => `${verb} ${kind}`));
+    });
+}
+
+test('only the standalone ClusterDeployment CRD brings user roles, and config/rbac-standalone equals them', async () => {
+  const userRoles = async (args: string[]) =>
+    (await template(args)).filter(
+      (each) =>
+        JSON.stringify(each.metadata).includes('/aggregate-to-') &&
+        JSON.stringify(each.rules).includes('clusterdeployments'),
+    );
+  expect(await userRoles(SERVED)).toEqual([]);
+  const chart = await userRoles(set({ 'crds.standaloneClusterDeployment': true }));
+  const config = await kustomizeBuild('config/rbac-standalone');
+  expect(byId(config.map(plain))).toEqual(byId(chart.map(plain)));
+});
+
 /**
  * Returns the paths of all properties of a schema.
  * @throws Error when an object with properties allows others, too
@@ -269,11 +345,14 @@ function byId(manifests: readonly Manifest[]): Record<string, Manifest> {
 }
 
 describe('values of the chart', () => {
-  test('the manager command parses every rendered flag as intended', async () => {
+  test('the manager command parses every rendered flag and variable as intended', async () => {
     const optionsOf = async (args: string[]): Promise<unknown> => {
-      const [command, ...flags] = asArray(await managerArgs(args), 'args').map(String);
+      const deployment = only(await template(args), 'Deployment');
+      const [command, ...flags] = readArgs(deployment);
       expect(command).toBe('manager');
-      return addManagerOptions(new Command().exitOverride()).parse(flags, { from: 'user' }).opts();
+      const manager = addManagerOptions(new Command().exitOverride()).parse(flags, { from: 'user' });
+      readEnvironment(manager, readEnv(deployment));
+      return manager.opts();
     };
     expect(await optionsOf([])).toMatchObject({
       leaderElect: true,
@@ -292,9 +371,13 @@ describe('values of the chart', () => {
       'manager.assumeKubernetesVersion': 'v1.35',
       'manager.dryRun': true,
       'manager.rolloutScope': 'namespace',
+      'manager.canary': false,
+      'manager.singleControlPlane': 'warn',
     };
     expect(await optionsOf(set(values))).toMatchObject({
       rolloutScope: 'namespace',
+      canary: false,
+      singleControlPlane: 'warn',
       dryRun: true,
       assumeKubernetesVersion: { minor: 35 },
     });
@@ -467,6 +550,18 @@ describe('values of the chart', () => {
 
 function containersOf(workload: Manifest): unknown[] {
   return asArray(dig(workload, 'spec', 'template', 'spec', 'containers'), 'containers');
+}
+
+function readArgs(workload: Manifest): string[] {
+  return asArray(dig(containersOf(workload)[0], 'args'), 'args').map(String);
+}
+
+/** Returns the variables of the container. The only variable without a literal value is the namespace of the Pod. */
+function readEnv(workload: Manifest): Record<string, string> {
+  const variables = asArray(dig(containersOf(workload)[0], 'env') ?? [], 'env');
+  return Object.fromEntries(
+    variables.map((each) => [String(dig(each, 'name')), asString(dig(each, 'value') ?? NAMESPACE, 'value')]),
+  );
 }
 
 async function managerArgs(args: string[] = []): Promise<unknown> {
