@@ -6,12 +6,18 @@ import { parse } from 'yaml';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type Api, sharedApi, sharedKubeconfig } from '../support/api.ts';
+import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
 import { type Manifest, manifests, only } from '../support/chart.ts';
+import { readDocumentedSettings } from '../support/cluster-chart.ts';
+import { clusterNode, createWebhookSecret } from '../support/cluster-node.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { startEventReceiver } from '../support/event-receiver.ts';
+import { expectAsExplained } from '../support/expect-explained.ts';
 import { installCrdFiles } from '../support/install-crds.ts';
 import { asArray, asRecord, dig } from '../support/json.ts';
 import { capiClusters, configMaps } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
+import { startNode } from '../support/node-layout.ts';
 import { runHelm } from '../support/run-helm.ts';
 
 interface Patch {
@@ -32,6 +38,7 @@ kind: Policy
 rules:
   - { level: Metadata, users: ['zoë "$x": #1 {{ .builtin }}'] }
 `;
+const PLAIN_POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n  - level: Metadata\n';
 const LARGE_POLICY = '#'.repeat(7681);
 const policyRef = (key: string, content: string) => ({
   name: 'policies',
@@ -94,7 +101,7 @@ beforeAll(async () => {
   await installCrdFiles(api, await upstreamCrds(join(REPO_ROOT, 'test/crds-cluster-class.lock')));
   namespace = await createNamespace(api, 'clusters');
   classNamespace = await createNamespace(api, 'classes');
-  const data = { small: POLICY, large: LARGE_POLICY };
+  const data = { small: POLICY, plain: PLAIN_POLICY, large: LARGE_POLICY };
   await api.create(configMaps(namespace), { metadata: { name: 'policies' }, data });
   for (const [name, { spec, patches }] of Object.entries(CLASSES)) {
     await api.create(templates(), { ...TEMPLATE, metadata: { name }, spec: { template: { spec } } }, STRICT);
@@ -211,6 +218,36 @@ test('a log file and a webhook get their flags, volume and file', async () => {
   expect(config).toMatchObject({
     files: [POLICY_FILE, { contentFrom: { secret } }],
     clusterConfiguration: { apiServer },
+  });
+});
+
+test('kube-apiserver starts with the documented settings, and writes events to the file and the webhook', async () => {
+  const audit = { ...readDocumentedSettings(), policyRef: policyRef('plain', PLAIN_POLICY) };
+  const spec = asRecord(await patched('bare', await render('bare', { audit })), 'spec');
+  const receiver = await startEventReceiver();
+  try {
+    await createWebhookSecret(api, namespace, audit.webhook, receiver.url);
+    const layout = await clusterNode(api, { kind: 'KubeadmControlPlane', metadata: { namespace }, spec });
+    expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
+    const node = await startNode(layout);
+    await expectAsExplained(node, PLAIN_POLICY).finally(() => node.stop());
+    expect(receiver.events()).not.toEqual([]);
+  } finally {
+    await receiver.close();
+  }
+});
+
+test('the variable is the one that chart 0.3.0 rendered, so an upgrade replaces no Machine', async () => {
+  const audit = { ...AUDIT, logPath: '/var/log/audit/a.log', logMaxAge: 30, webhook: WEBHOOK };
+  expect(dig(await render('bare', { audit }), 'spec', 'topology', 'variables', 0, 'value')).toEqual({
+    enabled: true,
+    policy: {
+      path: `/etc/kubernetes/audit/9f987637/policy-${AUDIT.policyRef.hash}.yaml`,
+      content: POLICY_FILE.content,
+    },
+    logPath: audit.logPath,
+    logRotation: { maxAge: '30', maxBackup: '7', maxSize: '50' },
+    webhook: { ...WEBHOOK, path: '/etc/kubernetes/audit/webhook-9f987637/kubeconfig.yaml' },
   });
 });
 

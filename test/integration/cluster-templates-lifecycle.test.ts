@@ -1,9 +1,14 @@
 import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import type { KubeObject } from '../support/api.ts';
+import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
 import { type Manifest, only } from '../support/chart.ts';
-import { type ChartBench, startChartBench } from '../support/cluster-chart.ts';
+import { type ChartBench, readDocumentedSettings, startChartBench } from '../support/cluster-chart.ts';
+import { clusterNode, createWebhookSecret } from '../support/cluster-node.ts';
+import { type EventReceiver, startEventReceiver } from '../support/event-receiver.ts';
+import { expectAsExplained } from '../support/expect-explained.ts';
 import { dig } from '../support/json.ts';
+import { type NodeLayout, startNode } from '../support/node-layout.ts';
 import { readDocuments } from '../support/read-documents.ts';
 
 /** The values of a cluster, and the objects that a released chart rendered from them. */
@@ -15,18 +20,29 @@ interface Recording {
   objects: Manifest[];
 }
 
-const RECORDINGS = (await readDocuments(
-  join(REPO_ROOT, 'test/fixtures/cluster-templates/0.2.0.yaml'),
-)) as unknown as Recording[];
+const readRecordings = async (release: string) =>
+  (await readDocuments(
+    join(REPO_ROOT, `test/fixtures/cluster-templates/${release}.yaml`),
+  )) as unknown as Recording[];
+
+const RECORDINGS = [...(await readRecordings('0.2.0')), ...(await readRecordings('0.3.0'))];
+const SPINNING = 'k0s-spinning-0-3-0';
+const DOCUMENTED = readDocumentedSettings();
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n  - level: Metadata\n';
 const INFRASTRUCTURE = { apiVersion: 'infrastructure.cluster.x-k8s.io/v1beta2', kind: 'Infra', name: 'i' };
 const REQUIRED = { infrastructureRef: INFRASTRUCTURE, machineTemplateRef: INFRASTRUCTURE };
 
 let bench: ChartBench;
+let receiver: EventReceiver;
 beforeAll(async () => {
   bench = await startChartBench();
+  receiver = await startEventReceiver();
+  await createWebhookSecret(bench.api, 'default', DOCUMENTED.webhook, receiver.url);
 });
-afterAll(() => bench.stop());
+afterAll(async () => {
+  await bench.stop();
+  await receiver.close();
+});
 
 const render = (chart: string, name: string, values: object = {}): Promise<Manifest[]> => {
   const version = chart === 'rke2' ? 'v1.36.3+rke2r1' : 'v1.36.3';
@@ -45,14 +61,19 @@ async function deploy(chart: string, name: string, values: object = {}): Promise
   return controlPlane;
 }
 
-const withPolicy = async (name: string, policy = POLICY) => ({
-  audit: { policyRef: await bench.deliver(name, policy) },
+const withPolicy = async (name: string, policy = POLICY, settings: object = {}) => ({
+  audit: { ...settings, policyRef: await bench.deliver(name, policy) },
 });
 const own = (spec: object) => ({ controlPlane: { spec } });
 
-describe('an upgrade from chart 0.2.0', () => {
+/** Installs a cluster with audit settings, and returns the files and flags of its API servers. */
+async function deployNode(chart: string, name: string, settings: object): Promise<NodeLayout> {
+  return clusterNode(bench.api, await deploy(chart, name, await withPolicy(name, POLICY, settings)));
+}
+
+describe('an upgrade from a released chart', () => {
   // The API server raises the generation at every change of a spec.
-  test.each(RECORDINGS.filter(({ name }) => name !== 'k0s-none'))(
+  test.each(RECORDINGS.filter(({ name }) => name !== 'k0s-none' && name !== SPINNING))(
     'changes no spec of $name',
     async ({ chart, name, policy, values, objects }) => {
       if (policy !== undefined) await bench.deliver(name, policy);
@@ -72,6 +93,123 @@ describe('an upgrade from chart 0.2.0', () => {
     const api = ['spec', 'k0sConfigSpec', 'k0s', 'spec', 'api'];
     expect(dig((await bench.apply(objects))[1], ...api)).toBeNull();
     expect(dig(await deploy('k0s', 'k0s-none', values), ...api)).toEqual({ port: 6443 });
+  });
+
+  test('stops a spinning batch timer, and renames the policy file because k0smotron does not compare flags', async () => {
+    const { objects = [], values } = RECORDINGS.find(({ name }) => name === SPINNING) ?? {};
+    await bench.deliver(SPINNING, POLICY);
+    const [, released] = await bench.apply(objects);
+    if (released === undefined) throw new Error(`the recording ${SPINNING} has no control plane`);
+    const before = await clusterNode(bench.api, released);
+    const upgraded = await deploy('k0s', SPINNING, values);
+    const after = await clusterNode(bench.api, upgraded);
+    expect([before, after].map(({ flags }) => hasSpinningBatchTimer(flags))).toEqual([true, false]);
+    expect(Object.keys(after.files)).not.toEqual(Object.keys(before.files));
+
+    const explicit = await withPolicy(SPINNING, POLICY, {
+      logMode: 'batch',
+      logBatch: { maxSize: 5, maxWait: '1s' },
+    });
+    expect((await deploy('k0s', SPINNING, { ...values, ...explicit })).spec).toEqual(upgraded.spec);
+  });
+});
+
+test.each<[string, string, string, object]>([
+  ['kubeadm', 'log', 'no wait', { logMode: 'batch', logBatch: { maxSize: 2 } }],
+  ['rke2', 'log', 'a wait of 0', { logMode: 'batch', logBatch: { maxSize: 5, maxWait: '0m0s' } }],
+  ['k0smotron', 'webhook', 'a wait of 0', { webhook: { ...DOCUMENTED.webhook, batch: { maxWait: '0s' } } }],
+])('the %s chart supplies a batch wait for a %s with %s', async (chart, backend, _, settings) => {
+  const { flags } = await deployNode(chart, `${chart}-wait`, settings);
+  expect(flags).toContain(`--audit-${backend}-batch-max-wait=1s`);
+  expect(hasSpinningBatchTimer(flags)).toBe(false);
+});
+
+test('kube-apiserver starts with the documented settings, and writes events to the file and the webhook', async () => {
+  const layout = await deployNode('kubeadm', 'kubeadm-documented', DOCUMENTED);
+  // The other charts for machines render the same flags and files, so one API server covers all three.
+  for (const chart of ['k0s', 'rke2']) {
+    const { flags, files } = await deployNode(chart, `${chart}-documented`, DOCUMENTED);
+    expect([flags.toSorted(), files]).toEqual([layout.flags.toSorted(), layout.files]);
+  }
+  expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
+  const node = await startNode(layout);
+  try {
+    await expectAsExplained(node, POLICY);
+    expect(receiver.events()).not.toEqual([]);
+  } finally {
+    await node.stop();
+  }
+});
+
+describe.each([
+  { chart: 'k0s', opener: '{%', spec: (file: object) => ({ k0sConfigSpec: { files: [file] } }) },
+  { chart: 'kubeadm', opener: '{{', spec: (file: object) => ({ kubeadmConfigSpec: { files: [file] } }) },
+  { chart: 'rke2', opener: '{#', spec: (file: object) => ({ files: [file] }) },
+])('Jinja in the $chart chart', ({ chart, opener, spec }) => {
+  const name = `${chart}-jinja`;
+
+  test('is rejected in the policy', async () => {
+    const values = await withPolicy(name, `${POLICY}    users: ['team${opener}1']\n`);
+    await expect(render(chart, name, values)).rejects.toThrow(
+      `contains "${opener}", which cloud-init would evaluate`,
+    );
+  });
+
+  test('is passed through in controlPlane.spec, next to a policy in JSON', async () => {
+    const content = '{{ ds.meta_data.local_hostname }}';
+    const policy =
+      '{"apiVersion":"audit.k8s.io/v1","kind":"Policy","rules":[{"level":"None"}],"metadata":{}}';
+    const values = { ...own(spec({ path: '/etc/name', content })), ...(await withPolicy(name, policy)) };
+    const { files } = await clusterNode(bench.api, await deploy(chart, name, values));
+    expect(Object.values(files)).toEqual([policy, content]);
+  });
+});
+
+describe.each(['k0s', 'rke2'])('the policy file of the %s chart', (chart) => {
+  const EDITED = POLICY.replace('Metadata', 'Request');
+
+  /** Deploys a policy, then edits only the ConfigMap. Returns the policy that a new Machine would get. */
+  async function readAfterUnappliedEdit(
+    name: string,
+    values: object = {},
+    policy = POLICY,
+  ): Promise<unknown> {
+    const controlPlane = await deploy(chart, name, { ...values, ...(await withPolicy(name, policy)) });
+    await bench.deliver(name, EDITED);
+    return Object.values((await clusterNode(bench.api, controlPlane)).files)[0];
+  }
+
+  test('keeps its bytes when Helm has not applied an edit of the ConfigMap', async () => {
+    expect(await readAfterUnappliedEdit(`${chart}-inline`)).toBe(POLICY);
+  });
+
+  test('stays a reference in an existing cluster until the policy changes', async () => {
+    const name = `${chart}-next`;
+    const next = `${POLICY}  - level: None\n`;
+    await readAfterUnappliedEdit(name, { inlinePolicy: false });
+    expect(await readAfterUnappliedEdit(name)).toBe(EDITED);
+    expect(await readAfterUnappliedEdit(name, {}, next)).toBe(next);
+  });
+
+  test('is a reference again when that change is reverted, so that the old Machines are up to date', async () => {
+    const name = `${chart}-reverted`;
+    const before = await deploy(chart, name, { inlinePolicy: false, ...(await withPolicy(name)) });
+    for (const policy of [EDITED, `${EDITED}  - level: None\n`])
+      await deploy(chart, name, await withPolicy(name, policy));
+    expect((await deploy(chart, name, await withPolicy(name))).spec).toEqual(before.spec);
+  });
+
+  test('becomes inline immediately with inlinePolicy, and stays inline without the value', async () => {
+    const name = `${chart}-now`;
+    expect(await readAfterUnappliedEdit(name, { inlinePolicy: false })).toBe(EDITED);
+    expect(await readAfterUnappliedEdit(name, { inlinePolicy: true })).toBe(POLICY);
+    expect(await readAfterUnappliedEdit(name)).toBe(POLICY);
+  });
+
+  test('is inline up to 128 KiB of JSON, and a reference above', async () => {
+    const largest = '#'.repeat(128 * 1024 - '""'.length);
+    expect(await readAfterUnappliedEdit(`${chart}-large`, {}, largest)).toBe(largest);
+    expect(await readAfterUnappliedEdit(`${chart}-large`, {}, `${largest}#`)).toBe(EDITED);
   });
 });
 
@@ -154,8 +292,21 @@ describe('kubeadm', () => {
     });
   });
 
+  test('one replica gets no MachineHealthCheck, because deleting a Machine can cost etcd its quorum', async () => {
+    const objects = await render('kubeadm', 'single', { replicas: 1, machineHealthCheck: { enabled: true } });
+    expect(objects.map(({ kind }) => kind)).toEqual(['Cluster', 'KubeadmControlPlane']);
+  });
+
+  test('a policy above the limit of the CRD fails with its size', async () => {
+    const values = await withPolicy('large', '#'.repeat(10241));
+    await expect(render('kubeadm', 'large', values)).rejects.toThrow(
+      'the policy has 10241 characters, and a KubeadmControlPlane accepts at most 10240',
+    );
+  });
+
   test.each([
-    ['quotes and templates', `${POLICY}    users: ["{{ .Values }}", 'a: "b" # é']  \n\n`],
+    ['quotes and braces', `${POLICY}    users: ["{ .Values }}", 'a: "b" # é']  \n\n`],
+    ['10240 characters in more bytes', `${POLICY}#`.padEnd(10240, 'é')],
     ['a document separator and CRLF', `---\r\n${POLICY.replaceAll('\n', '\r\n')}`],
     ['text that Helm deletes from its output', `${POLICY}    users: [<no value>]\n`],
   ])('a policy with %s keeps its bytes', async (_, policy) => {

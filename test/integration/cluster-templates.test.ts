@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
 import { objectPath } from '../../src/kube/resources.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
+import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
 import { manifests } from '../support/chart.ts';
-import { clusterNode } from '../support/cluster-node.ts';
+import { clusterNode, createWebhookSecret } from '../support/cluster-node.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { startEventReceiver, type EventReceiver } from '../support/event-receiver.ts';
 import { expectAsExplained } from '../support/expect-explained.ts';
@@ -12,7 +13,7 @@ import { METADATA_RULES } from '../support/fleet.ts';
 import { serveChart } from '../support/flux-charts.ts';
 import { eventuallyRolled, startFluxWorld, type FluxWorld } from '../support/flux-world.ts';
 import { dig } from '../support/json.ts';
-import { capiClusters, secrets } from '../support/kinds.ts';
+import { capiClusters } from '../support/kinds.ts';
 import type { KubeObject } from '../support/kube-object.ts';
 import { startNode } from '../support/node-layout.ts';
 import { rolledOut } from '../support/rolled-out.ts';
@@ -81,8 +82,7 @@ const CHARTS = [
       logMode: 'batch',
       logBatch: {
         bufferSize: 1000,
-        maxSize: 5,
-        maxWait: '1s',
+        maxSize: 5, // The chart supplies maxWait.
         throttleEnable: true,
         throttleQps: 100.5,
         throttleBurst: 100,
@@ -100,18 +100,7 @@ beforeAll(async () => {
   await installControlPlaneCrds(world.api);
   s = await world.scenario('templates', { pollIntervalMs: 300 });
   receiver = await startEventReceiver();
-  const kubeconfig = `apiVersion: v1
-kind: Config
-clusters: [{name: collector, cluster: {server: "${receiver.url.href}"}}]
-contexts: [{name: collector, context: {cluster: collector, user: ""}}]
-current-context: collector
-`;
-  await s.api.create(secrets(s.namespace), {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: WEBHOOK.secretName },
-    stringData: { [WEBHOOK.secretKey]: kubeconfig },
-  });
+  await createWebhookSecret(s.api, s.namespace, WEBHOOK, receiver.url);
 });
 afterAll(async () => {
   await s.stop();
@@ -120,8 +109,8 @@ afterAll(async () => {
 });
 
 /** Renders a chart without a server. */
-function render(audit: object, chart: string): Promise<string> {
-  const values = { ...INFRASTRUCTURE, version: 'v1.36.3', audit: { policyRef: POLICY_REF, ...audit } };
+function render(audit: object, chart: string, version = 'v1.36.3'): Promise<string> {
+  const values = { ...INFRASTRUCTURE, version, audit: { policyRef: POLICY_REF, ...audit } };
   const flags = Object.entries(values).flatMap(([key, value]) => [
     '--set-json',
     `${key}=${JSON.stringify(value)}`,
@@ -188,7 +177,9 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
   });
 
   test('kube-apiserver starts with the rendered configuration, and records events as explain predicts', async () => {
-    const node = await startNode(await clusterNode(s.api, await controlPlane()));
+    const layout = await clusterNode(s.api, await controlPlane());
+    expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
+    const node = await startNode(layout);
     try {
       const policy = (await s.configMap(chart))?.data?.policy ?? '';
       await expectAsExplained(node, policy, 'webhook' in audit ? () => receiver.events() : undefined);
@@ -223,5 +214,28 @@ describe('invalid or conflicting values are refused with an explanation', () => 
     ['a policy that is not there', 'kubeadm', {}, 'has no policy with the hash 12345678'],
   ])('%s', async (_, chart, audit, message) => {
     await expect(render(audit, chart)).rejects.toThrow(message);
+  });
+});
+
+test.each(['k0s', 'rke2'])('without a server, the %s chart references the ConfigMap', async (chart) => {
+  expect(await render({}, chart)).toContain(`name: ${POLICY_REF.name}`);
+});
+
+describe('Jinja cannot reach user data', () => {
+  test.each<[string, object]>([
+    ['logPath', { logPath: '/var/log/{{6}}/a.log' }],
+    ['logFormat', { logFormat: '{{6}}' }],
+    ['logMode', { logMode: '{%' }],
+    ['maxWait', { logMode: 'batch', logBatch: { maxWait: '1s{#' } }],
+    ['initialBackoff', { webhook: { ...WEBHOOK, initialBackoff: '1s\n{{6}}' } }],
+    ['secretName', { webhook: { ...WEBHOOK, secretName: 'a{{6}}' } }],
+    ['secretKey', { webhook: { ...WEBHOOK, secretKey: 'a{{6}}' } }],
+    ['hash', { policyRef: { ...POLICY_REF, hash: '12345678{#' } }],
+  ])('through %s', async (name, audit) => {
+    await expect(render(audit, 'rke2')).rejects.toThrow(`/${name}': `);
+  });
+
+  test('through version', async () => {
+    await expect(render({}, 'rke2', 'v1.36.3+rke2r1{{6}}')).rejects.toThrow("/version': ");
   });
 });

@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane } from '../control-plane/start.ts';
@@ -59,4 +61,12 @@ export async function startChartBench(): Promise<ChartBench> {
       await server.stop();
     },
   };
+}
+
+/** Returns the example for the value `audit` from docs/control-planes.md. */
+export function readDocumentedSettings(): { webhook: { secretName: string; secretKey: string } } {
+  const page = readFileSync(join(REPO_ROOT, 'docs/control-planes.md'), 'utf8');
+  const [, example] = /```yaml\naudit:\n(.*?)```/s.exec(page) ?? [];
+  if (example === undefined) throw new Error('docs/control-planes.md has no example for audit');
+  return parse(example) as ReturnType<typeof readDocumentedSettings>;
 }

@@ -13,6 +13,7 @@ interface Key {
 interface File {
   path: string;
   content?: string;
+  encoding?: 'base64';
   contentFrom?: { configMapRef?: Key; configMap?: Key; secretRef?: Key; secret?: Key };
 }
 
@@ -48,7 +49,10 @@ interface Specs {
  * Simulates a provider of Cluster API: converts a control-plane object to the files, mounts and flags of one of its API
  * servers.
  */
-export async function clusterNode(api: Api, controlPlane: KubeObject): Promise<NodeLayout> {
+export async function clusterNode(
+  api: Api,
+  controlPlane: Pick<KubeObject, 'kind' | 'spec'> & { metadata: { namespace?: string } },
+): Promise<NodeLayout> {
   const namespace = asString(controlPlane.metadata.namespace, 'metadata.namespace');
   const fromConfigMap = async ({ name, key }: Key): Promise<string> =>
     asString(dig(await api.get(configMaps(namespace, name)), 'data', key), `${name}: ${key}`);
@@ -60,10 +64,10 @@ export async function clusterNode(api: Api, controlPlane: KubeObject): Promise<N
 
   async function written(files: readonly File[]): Promise<Record<string, string>> {
     const contents: Record<string, string> = {};
-    for (const { path, content, contentFrom = {} } of files) {
+    for (const { path, content, encoding, contentFrom = {} } of files) {
       const configMap = contentFrom.configMapRef ?? contentFrom.configMap;
       const secret = contentFrom.secretRef ?? contentFrom.secret;
-      if (content !== undefined) contents[path] = content;
+      if (content !== undefined) contents[path] = Buffer.from(content, encoding).toString();
       else if (configMap !== undefined) contents[path] = await fromConfigMap(configMap);
       else if (secret !== undefined) contents[path] = await fromSecret(secret);
     }
@@ -118,4 +122,23 @@ export async function clusterNode(api: Api, controlPlane: KubeObject): Promise<N
 
 function k0sFlags({ spec }: K0sConfig): string[] {
   return Object.entries(spec.api.extraArgs).map(([name, value]) => `--${name}=${value}`);
+}
+
+/** Creates the Secret of `audit.webhook`, with a kubeconfig that sends the events to `url`. */
+export async function createWebhookSecret(
+  api: Api,
+  namespace: string,
+  { secretName, secretKey }: { secretName: string; secretKey: string },
+  url: URL,
+): Promise<void> {
+  const kubeconfig = `apiVersion: v1
+kind: Config
+clusters: [{name: collector, cluster: {server: "${url.href}"}}]
+contexts: [{name: collector, context: {cluster: collector, user: ""}}]
+current-context: collector
+`;
+  await api.create(secrets(namespace), {
+    metadata: { name: secretName },
+    stringData: { [secretKey]: kubeconfig },
+  });
 }

@@ -22,6 +22,10 @@ controlPlane: {}
 # If this is not set, a new cluster gets true, and an existing cluster stays as it is.
 # enableWorker: true
 
+# Whether the control plane holds the policy itself, instead of a reference to the ConfigMap. A change replaces the Machines.
+# If this is not set, a new cluster gets true, and an existing cluster switches with its next change of the policy or of audit.
+# inlinePolicy: true
+
 audit:
   # "-" is the standard output of kube-apiserver, a path is a file on the node, and '' is no log (then a webhook is needed).
   # values.schema.json describes the other settings. The operator adds policyRef.

@@ -21,6 +21,7 @@ controlPlane: {}
 
 # Replaces a control-plane Machine that gets no Node in time, such as one whose API server refuses its policy.
 # Without this, the provider waits for that Machine for ever, and a corrected policy does not arrive.
+# The chart creates no MachineHealthCheck for one replica, because deleting the Machine can cost etcd its quorum.
 machineHealthCheck:
   enabled: false
   # Longer than your slowest machine needs to start and join.

@@ -9,11 +9,30 @@ Turns the values under `audit` into flags of kube-apiserver. Copy this file into
 {{- end }}
 
 {{/*
+The values under `audit` without policyRef, as JSON. Adds a maxWait to each backend whose batch timer would otherwise spin and
+use a whole core: one with batches of more than one event and a wait of 0. The log defaults to one event and no wait, and the
+webhook to 400 events and 30s. See processIncomingEvents in
+https://github.com/kubernetes/apiserver/blob/v0.36.3/plugin/pkg/audit/buffered/buffered.go
+*/}}
+{{- define "audit.settings" -}}
+{{- $audit := omit .Values.audit "policyRef" | deepCopy }}
+{{- $backends := list (list ($audit.webhook).batch 400 "30s") }}
+{{- if include "audit.logPath" . }}{{ $backends = append $backends (list $audit.logBatch 1 "0s") }}{{ end }}
+{{- range $backends }}
+{{- $batch := first . | default dict }}
+{{- $maxSize := $batch.maxSize | default (index . 1) | int64 }}
+{{- $maxWait := $batch.maxWait | default (index . 2) }}
+{{- if and (gt $maxSize 1) (not (regexMatch "[1-9]" $maxWait)) }}{{ $_ := set $batch "maxWait" "1s" }}{{ end }}
+{{- end }}
+{{- toJson $audit }}
+{{- end }}
+
+{{/*
 kube-apiserver reads its files once, when it starts. A change of any setting changes this hash, and with it the paths below. That
 makes every provider replace its API servers, also those that do not compare flags.
 */}}
 {{- define "audit.settingsHash" -}}
-{{- omit .Values.audit "policyRef" | toJson | sha256sum | trunc 8 }}
+{{- include "audit.settings" . | sha256sum | trunc 8 }}
 {{- end }}
 
 {{- define "audit.dir" -}}
@@ -27,6 +46,10 @@ makes every provider replace its API servers, also those that do not compare fla
 {{/* The operator finds the policy by this name. */}}
 {{- define "audit.policyFile" -}}
 policy-{{ .Values.audit.policyRef.hash }}.yaml
+{{- end }}
+
+{{- define "audit.policyPath" -}}
+{{ include "audit.policyDir" . }}/{{ include "audit.policyFile" . }}
 {{- end }}
 
 {{- define "audit.webhookDir" -}}
@@ -49,8 +72,8 @@ kubeconfig.yaml
 
 {{/* The flags of kube-apiserver, as a map of strings. */}}
 {{- define "audit.flags" -}}
-{{- $audit := .Values.audit -}}
-audit-policy-file: {{ include "audit.policyDir" . }}/{{ include "audit.policyFile" . }}
+{{- $audit := include "audit.settings" . | fromJson -}}
+audit-policy-file: {{ include "audit.policyPath" . }}
 {{- with include "audit.logPath" . }}
 audit-log-path: {{ . | quote }}
 {{- end }}
@@ -97,14 +120,26 @@ audit-{{ $.name }}-truncate-max-batch-size: {{ int64 $sizes.maxBatchSize | quote
 {{- end }}
 
 {{/*
-The policy itself, for providers that take no ConfigMap. A wrong or empty file would keep kube-apiserver from starting, so the
-content must have the hash that the operator announced.
+The policy from the ConfigMap. A wrong or empty file would keep kube-apiserver from starting, so the content must have the hash
+that the operator announced.
 */}}
-{{- define "audit.policyContent" -}}
+{{- define "audit.policyBytes" -}}
 {{- $ref := .Values.audit.policyRef }}
 {{- $content := dig "data" $ref.key "" (lookup "v1" "ConfigMap" .Release.Namespace $ref.name) }}
 {{- if not (hasPrefix $ref.hash (sha256sum $content)) }}
 {{- fail (printf "audit.policyRef: key %s of ConfigMap %s/%s has no policy with the hash %s. Wait for the operator to write it; on your machine, use `helm template --dry-run=server`." $ref.key .Release.Namespace $ref.name $ref.hash) }}
+{{- end }}
+{{- $content }}
+{{- end }}
+
+{{/*
+The policy for a file that is not encoded. The providers copy such a file into user data, which cloud-init evaluates as a Jinja
+template. The operator rejects these policies too, but an older operator or KCM may have written the ConfigMap.
+*/}}
+{{- define "audit.policyContent" -}}
+{{- $content := include "audit.policyBytes" . }}
+{{- with regexFind `\{[{%#]` $content }}
+{{- fail (printf "audit.policyRef: the policy contains %q, which cloud-init would evaluate as Jinja on the control-plane nodes. Remove it from the policy." .) }}
 {{- end }}
 {{- $content }}
 {{- end }}

@@ -6,7 +6,8 @@
 {{- with keys $unsupported | sortAlpha }}
 {{- fail (printf "audit: the patches of the ClusterClass cannot set %s. Remove these settings from the values, and set the flags in the class." (join ", " .)) }}
 {{- end }}
-{{- $content := include "audit.policyContent" . }}
+{{- /* cloud-init decodes base64 only after it has evaluated Jinja, so any policy is safe here. */}}
+{{- $content := include "audit.policyBytes" . }}
 {{- /* KubeadmControlPlane takes 10240 characters for a file, which are 7680 bytes in base64. */}}
 {{- if gt (len $content) 7680 }}
 {{- fail (printf "audit.policyRef: the policy has %d bytes, and the variable takes at most 7680. Shorten the policy." (len $content)) }}

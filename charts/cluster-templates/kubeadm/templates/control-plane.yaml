@@ -15,11 +15,17 @@ spec:
         name: {{ .name | quote }}
         {{- end }}
   {{- if include "audit.enabled" . }}
+  {{- $policy := include "audit.policyContent" . }}
+  {{- /* The CRD counts characters, while len of a string counts bytes. */}}
+  {{- $length := splitList "" $policy | len }}
+  {{- if gt $length 10240 }}
+  {{- fail (printf "audit.policyRef: the policy has %d characters, and a KubeadmControlPlane accepts at most 10240 in a file. Shorten the policy." $length) }}
+  {{- end }}
   kubeadmConfigSpec:
     files:
-      - path: {{ include "audit.policyDir" . }}/{{ include "audit.policyFile" . }}
+      - path: {{ include "audit.policyPath" . }}
         permissions: "0600"
-        content: {{ include "audit.policyContent" . | toJson }}
+        content: {{ toJson $policy }}
       {{- with .Values.audit.webhook }}
       - path: {{ include "audit.webhookDir" $ }}/{{ include "audit.webhookFile" $ }}
         permissions: "0600"

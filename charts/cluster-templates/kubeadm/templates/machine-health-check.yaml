@@ -1,4 +1,5 @@
-{{- if (.Values.machineHealthCheck).enabled }}
+{{- /* A Machine without a Node may already be an etcd member. Deleting it would cost a single node its quorum. */}}
+{{- if and (.Values.machineHealthCheck).enabled (gt (int .Values.replicas) 1) }}
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: MachineHealthCheck
 metadata:

@@ -3,6 +3,7 @@ apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: RKE2ControlPlane
 metadata:
   name: {{ .Release.Name | quote }}
+  {{- include "live.annotations" . }}
 spec:
   replicas: {{ .Values.replicas }}
   version: {{ .Values.version | quote }}
@@ -20,12 +21,16 @@ spec:
         {{- end }}
   {{- if include "audit.enabled" . }}
   files:
-    - path: {{ include "audit.policyDir" . }}/{{ include "audit.policyFile" . }}
+    - path: {{ include "audit.policyPath" . }}
       permissions: "0600"
+      {{- if include "live.isPolicyInline" . }}
+      content: {{ include "audit.policyContent" . | toJson }}
+      {{- else }}
       contentFrom:
         configMap:
           name: {{ .Values.audit.policyRef.name | quote }}
           key: {{ .Values.audit.policyRef.key | quote }}
+      {{- end }}
     {{- with .Values.audit.webhook }}
     - path: {{ include "audit.webhookDir" $ }}/{{ include "audit.webhookFile" $ }}
       permissions: "0600"
