@@ -42,8 +42,6 @@ export interface Finding {
   position?: Position;
   /** Lines where a comment can suppress the finding; none for validation errors. */
   ignoreLines: readonly number[];
-  /** The whole finding, if this is what comments have left of it. */
-  restOf?: Finding;
 }
 
 export interface LintResult {

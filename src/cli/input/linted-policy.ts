@@ -25,9 +25,9 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
     [...(first?.checked ?? [])].filter((id) => results.every((one) => one.checked.has(id))),
   );
   const suppressed = applySuppressions(policies[0]?.source.text ?? '', all, checked);
-  const left = new Map(suppressed.findings.map((finding) => [finding.restOf ?? finding, finding]));
+  const left = new Set(suppressed.findings);
   const known = new Set(all);
-  const ofComments = [...left.keys()].filter((finding) => !known.has(finding));
+  const ofComments = suppressed.findings.filter((finding) => !known.has(finding));
   // The result of a patch has the lines of its base, and mostly the same findings.
   const said = new Set<string>();
   const isNew = ({ patchedBy }: CheckedPolicy, { id, position, message }: Finding): boolean => {
@@ -38,10 +38,7 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
   };
   return policies.map((policy, index) => {
     const { findings = [], undecided = [] } = results[index] ?? {};
-    const own = [
-      ...findings.flatMap((finding) => left.get(finding) ?? []),
-      ...(index === 0 ? ofComments : []),
-    ];
+    const own = [...findings.filter((finding) => left.has(finding)), ...(index === 0 ? ofComments : [])];
     const mine = new Set(findings);
     const ignored = suppressed.ignored.filter(({ finding }) => mine.has(finding));
     return {

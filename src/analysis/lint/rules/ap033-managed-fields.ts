@@ -1,7 +1,6 @@
 import { replaceAt } from '../../../policy/change.ts';
 import { compareVersions } from '../../../policy/kubernetes-version.ts';
 import type { RequestPattern } from '../../request-space/request-condition.ts';
-import { listText } from '../../../text/format.ts';
 import { isReached, witnessWithBody, writesBodies } from '../decisions.ts';
 import { joined } from '../parts.ts';
 import { LEAN_LOG_PROFILES, type LintRule } from '../rule.ts';
@@ -41,17 +40,13 @@ rules:
         writesBodies(context, index) && witnessWithBody(context, index, pattern, WITHOUT_MANAGED_FIELDS);
       return typeof witness === 'object' ? [{ index, rules: [index] }] : [];
     });
-    return joined(parts, (left) => {
-      const isAll = left.length === parts.length;
-      const places = isAll ? [[]] : left.map(({ index }) => ['rules', index]);
-      return {
-        at: ['rules', left[0].index, 'level'],
-        alsoAt: recording.map((index) => ['rules', index]),
-        message: 'bodies are recorded with metadata.managedFields, which only make them larger',
-        hint: `add omitManagedFields: true to ${isAll ? 'the policy' : listText(left.map(({ index }) => context.nameOf(index)))}`,
-        fix: { changes: places.map((at) => replaceAt([...at, 'omitManagedFields'], true)) },
-      };
-    });
+    return joined(parts, ([first]) => ({
+      at: ['rules', first.index, 'level'],
+      alsoAt: recording.map((index) => ['rules', index]),
+      message: 'bodies are recorded with metadata.managedFields, which only make them larger',
+      hint: 'add omitManagedFields: true to the policy',
+      fix: { changes: [replaceAt(['omitManagedFields'], true)] },
+    }));
   },
 };
 
