@@ -106,6 +106,17 @@ test('without /flagz: the flags are read from the pods of kubeadm and RKE2', asy
   expect(await inspect()).toEqual({ method: 'pods', live: 2, apiServers: [expected, expected] });
 });
 
+test.each([
+  ['has no container status', { phase: 'Pending' }],
+  ['has a waiting container', { containerStatuses: [{ name: 'kube-apiserver', state: { waiting: {} } }] }],
+])('after a restart, the advice is to try again while the only pod %s', async (_, status) => {
+  delete answers['/flagz'];
+  answers[PODS] = { items: [{ spec: { containers: [{ name: 'kube-apiserver' }] }, status }] };
+  await expect(inspect()).rejects.toThrow(
+    'the pod of kube-apiserver does not report a running container yet, which is normal after a restart. Try again in a minute',
+  );
+});
+
 const LONG = 'x'.repeat(2 ** 20);
 const closing = (response: ServerResponse) =>
   sendJson(response, 200, status('2026-12-17T16:59:00Z'), { connection: 'close' });

@@ -53,6 +53,11 @@ export async function inspectApiServers(
     const pods = await list(get, PODS, 'component=kube-apiserver');
     const apiServers = pods.items.flatMap((pod) => readPod(pod, now() - pods.dateMs));
     if (apiServers.length > 0) return { method: 'pods', live, apiServers };
+    // After a restart, the kubelet can take 45 seconds to update the status of the new mirror pod.
+    if (pods.items.length > 0)
+      throw invalid(
+        'the pod of kube-apiserver does not report a running container yet, which is normal after a restart. Try again in a minute',
+      );
     throw invalid(
       'cannot read the flags of kube-apiserver. This needs Kubernetes 1.36, or 1.35 with the feature gates ComponentFlagz and ComponentStatusz',
     );
