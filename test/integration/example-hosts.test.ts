@@ -1,11 +1,14 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { parse } from 'yaml';
+import { parse, stringify } from 'yaml';
+import { readScript } from '../long/node/readme.ts';
+import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
 import { expectAsExplained } from '../support/expect-explained.ts';
 import { type Mount, type NodeLayout, startNode } from '../support/node-layout.ts';
+import { ensureTools } from '../tools/build.ts';
 
 /** A mount of a pod's host path. */
 interface HostPath extends Mount {
@@ -89,6 +92,67 @@ describe('kubeadm', () => {
     const configuration = await readConfiguration(`${EXAMPLE}/cluster-configuration.yaml`);
     expect(configuration).toEqual(await readPatch(`${EXAMPLE}/kube-apiserver.patch.yaml`));
   });
+
+  describe('the commands for an existing cluster', () => {
+    const MANIFEST = 'etc/kubernetes/manifests/kube-apiserver.yaml';
+
+    /** Pastes the commands into a shell, which continues after an error. Returns the manifest before and after. */
+    async function patchManifest(flags: string[], name: string, path: string): Promise<string[]> {
+      const container = { command: ['kube-apiserver', ...flags], volumeMounts: [{ name, mountPath: path }] };
+      const spec = { containers: [container], volumes: [{ name, hostPath: { path } }] };
+      const before = stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'kube-apiserver' }, spec });
+      await mkdir(dirname(join(root, MANIFEST)), { recursive: true });
+      await writeFile(join(root, MANIFEST), before);
+      const script = readScript('Copy the manifest', 'Patch the manifest').replaceAll(
+        ' /etc/',
+        ` ${root}/etc/`,
+      );
+      const env = { HOME: root, PATH: `${dirname((await ensureTools()).kubectl)}:${process.env.PATH ?? ''}` };
+      await promisify(execFile)('sh', ['-c', `${script}\ntrue`], { cwd: EXAMPLE, env });
+      return [before, await readFile(join(root, MANIFEST), 'utf8')];
+    }
+
+    test.each([
+      ['no audit settings', [], 'k8s-certs', '/etc/kubernetes/pki'],
+      [
+        'only an audit webhook',
+        ['--audit-webhook-config-file=/etc/falco/config'],
+        'audit-webhook',
+        '/etc/falco',
+      ],
+    ])('patch a manifest with %s', async (_, flags, name, path) => {
+      const [, after] = await patchManifest(flags, name, path);
+      expect(after).toContain('--audit-policy-file=/etc/kubernetes/audit/policy-1.yaml');
+    });
+
+    test.each([
+      ['a policy', ['--audit-policy-file=/etc/policies/all.yaml'], 'policies', '/etc/policies'],
+      ['a volume of the same name', [], 'audit-log', '/var/log/apiserver'],
+      ['a mount of the policy folder', [], 'audit', '/etc/kubernetes/audit'],
+      ['a mount of the log folder', [], 'logs', '/var/log/kubernetes/audit/'],
+    ])('do not change a manifest that already has %s', async (_, flags, name, path) => {
+      const [before, after] = await patchManifest(flags, name, path);
+      expect(after).toBe(before);
+    });
+  });
+});
+
+describe('the check for a spinning batch timer', () => {
+  const LOG = ['--audit-log-path=-', '--audit-log-mode=batch'];
+  const WEBHOOK = ['--audit-webhook-config-file=/webhook.yaml'];
+
+  test.each([
+    [true, [...LOG, '--audit-log-batch-max-size=5']],
+    [true, [...LOG, '--audit-log-batch-max-size=5', '--audit-log-batch-max-wait=-1s']],
+    [true, [...WEBHOOK, '--audit-webhook-batch-max-wait=0s']],
+    [false, [...LOG, '--audit-log-batch-max-size=5', '--audit-log-batch-max-wait=1s']],
+    [false, [...LOG, '--audit-log-batch-max-size=5', '--audit-log-mode=blocking']],
+    [false, LOG],
+    [false, [...WEBHOOK, '--audit-webhook-batch-max-size=5']],
+    [false, ['--audit-webhook-batch-max-wait=0s']],
+  ])('returns %s for %j', (isSpinning, flags) => {
+    expect(hasSpinningBatchTimer(flags)).toBe(isSpinning);
+  });
 });
 
 /**
@@ -112,8 +176,9 @@ async function install(example: string, owner?: string): Promise<Record<string, 
   ) as Record<string, string>;
 }
 
-/** Starts kube-apiserver, and expects the log to be at this path of the host. */
+/** Starts kube-apiserver, and expects events in the log at this path of the host. The flags must not keep a core busy. */
 async function expectLogAt(log: string, layout: NodeLayout, policy: string): Promise<void> {
+  expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
   const node = await startNode(layout);
   try {
     await expectAsExplained(node, await readFile(policy, 'utf8'));

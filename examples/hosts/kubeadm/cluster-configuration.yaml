@@ -10,8 +10,6 @@ apiServer:
     - { name: audit-log-maxage, value: "30" }
     - { name: audit-log-maxbackup, value: "100" }
     - { name: audit-log-maxsize, value: "50" }
-    - { name: audit-log-mode, value: batch }
-    - { name: audit-log-batch-max-size, value: "5" }
     - { name: audit-log-truncate-enabled, value: "true" }
     - { name: audit-log-truncate-max-batch-size, value: "10485760" }
     - { name: audit-log-truncate-max-event-size, value: "102400" }

@@ -6,8 +6,6 @@
 - { op: add, path: /spec/containers/0/command/-, value: --audit-log-maxage=30 }
 - { op: add, path: /spec/containers/0/command/-, value: --audit-log-maxbackup=100 }
 - { op: add, path: /spec/containers/0/command/-, value: --audit-log-maxsize=50 }
-- { op: add, path: /spec/containers/0/command/-, value: --audit-log-mode=batch }
-- { op: add, path: /spec/containers/0/command/-, value: --audit-log-batch-max-size=5 }
 - { op: add, path: /spec/containers/0/command/-, value: --audit-log-truncate-enabled=true }
 - { op: add, path: /spec/containers/0/command/-, value: --audit-log-truncate-max-batch-size=10485760 }
 - { op: add, path: /spec/containers/0/command/-, value: --audit-log-truncate-max-event-size=102400 }
