@@ -15,6 +15,11 @@ export interface ControlPlaneKind {
    * consent (ADR 14). Only failures of k0s are known.
    */
   canLoseEtcd: boolean;
+  /**
+   * Whether the etcd member of a Machine without a Node outlives that Machine. etcd then rejects the next member as long as the dead one
+   * is listed.
+   */
+  leavesEtcdMember?: true;
   /** How to read its audit policy; absent when the operator reads no such object. */
   audit?: AuditLayout;
 }
@@ -88,6 +93,8 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
   RKE2ControlPlane: {
     runs: 'machines',
     canLoseEtcd: false,
+    // https://github.com/rancher/cluster-api-provider-rke2/blob/c8a3286ad22366f17faaab9c8fefb7eb80c52221/pkg/rke2/workload_cluster_etcd.go#L40
+    leavesEtcdMember: true,
     audit: {
       versions: ['v1beta2', 'v1beta1', 'v1alpha1'],
       flags: ['serverConfig', 'kubeAPIServer', 'extraArgs'],

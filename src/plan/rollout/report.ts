@@ -8,6 +8,7 @@ import {
   healthProblem,
   isHosted,
   isInstalled,
+  kindOf,
   nodesOf,
   pausedObject,
   readingOf,
@@ -275,5 +276,21 @@ export function nodeSentence(
       state === 'old' ? wakeAdvice(cluster) : undefined,
     );
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;
-  return `${node} has an earlier revision and has not started, and the provider waits for it. Delete it with "${command}".`;
+  const action =
+    kind === 'Machine' && needsEtcdMemberRemoval(cluster)
+      ? `${REMOVE_ETCD_MEMBER} Then delete it`
+      : 'Delete it';
+  return `${node} has an earlier revision and has not started, and the provider waits for it. ${action} with "${command}".`;
+}
+
+const REMOVE_ETCD_MEMBER =
+  'First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts".';
+
+/**
+ * A node joins etcd before its API server starts, and the providers delete a Machine without a Node without removing its member first.
+ * Beside a single node, that member is one of two, and etcd needs both for a quorum.
+ */
+function needsEtcdMemberRemoval(cluster: Assessment): boolean {
+  const replicas = cluster.evidence?.controlPlane?.nodes ?? 1;
+  return replicas === 1 || kindOf(cluster)?.leavesEtcdMember === true;
 }

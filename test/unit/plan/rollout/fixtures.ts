@@ -59,7 +59,8 @@ export const broken = (kind?: ControlPlaneKind, replicas?: number): Plane =>
 export const down = (kind?: ControlPlaneKind, replicas?: number): Plane =>
   unreachable(broken(kind, replicas));
 /** The provider has seen the correction, and still waits for the node that the edit broke. */
-export const corrected = (kind?: ControlPlaneKind): Plane => atRest(naming(broken(kind), FIX), NEW);
+export const corrected = (kind?: ControlPlaneKind, replicas?: number): Plane =>
+  atRest(naming(broken(kind, replicas), FIX), NEW);
 
 export function controlPlaneOf(plane: Plane): Json {
   const annotations = plane.pause === 'control-plane-annotation' ? { 'cluster.x-k8s.io/paused': '' } : {};

@@ -8,6 +8,7 @@ import {
   KUBEADM,
   NEW,
   OLD,
+  RKE2,
   atRest,
   broken,
   cluster,
@@ -174,6 +175,31 @@ test.each([
 ])('no node is to be deleted before %s has seen the correction', (_, plane) =>
   expect(messageOf(cluster(plane, correction))).not.toContain('kubectl delete'),
 );
+
+describe('the advice for a Machine that has not started', () => {
+  const adviceFor = (...plane: Parameters<typeof corrected>) =>
+    messageOf(cluster(corrected(...plane), correction));
+
+  test.each([
+    [RKE2, 3],
+    [RKE2, 1],
+    [KUBEADM, 1],
+    [K0S, 1],
+  ] as const)('starts with removing the etcd member for a %s with %i replicas', (kind, replicas) =>
+    expect(adviceFor(kind, replicas)).toContain(
+      'waits for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
+        `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
+    ),
+  );
+
+  test.each([
+    [KUBEADM, 3],
+    [K0S, 3],
+    [HOSTED, 1],
+  ] as const)('is only to delete the node for a %s with %i replicas', (kind, replicas) =>
+    expect(adviceFor(kind, replicas)).toMatch(/waits for it\. Delete it with "kubectl delete [^"]+"\.$/),
+  );
+});
 
 test('a ready pod is never to be deleted, at whichever step a good revision is superseded', () => {
   const planes = stepsToRest(naming(healthy(HOSTED))).flatMap((plane) => stepsToRest(naming(plane, FIX)));
