@@ -39,5 +39,7 @@ annotations:
           rules:
             - level: Metadata
   artifacthub.io/changes: |
+    - kind: security
+      description: Policies that cloud-init would run as template code are rejected
     - kind: fixed
-      description: helm upgrade --reuse-values works after an installation of 0.1.0
+      description: The chart starts a pinned older image
