@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { CHECKS, type Check } from './checks.ts';
+import { CHECKS, type Check, SKIPPED_EXIT_STATUS } from './checks.ts';
 import { runNode } from './child.ts';
 
 /** Runs the checks that take too long for every commit, one after the other: `npm run test:long`. */
@@ -20,14 +20,17 @@ async function run(check: Check, seed: number): Promise<Outcome> {
   return { check, status, seconds: (performance.now() - started) / 1000 };
 }
 
+function describeStatus(status: Outcome['status']): string {
+  if (status === SKIPPED_EXIT_STATUS) return 'skipped';
+  return status === 0 ? 'passed' : `FAILED (${String(status)})`;
+}
+
 function summary(outcomes: readonly Outcome[], seed: number): string {
   const width = Math.max(...outcomes.map(({ check }) => check.name.length));
   const rows = outcomes.map(({ check, status, seconds }) =>
-    [
-      check.name.padEnd(width),
-      (status === 0 ? 'passed' : `FAILED (${String(status)})`).padEnd(12),
-      `${seconds.toFixed(0)} s`.padStart(7),
-    ].join('  '),
+    [check.name.padEnd(width), describeStatus(status).padEnd(12), `${seconds.toFixed(0)} s`.padStart(7)].join(
+      '  ',
+    ),
   );
   return [`\n== ${new Date().toISOString().slice(0, 10)}, seed ${seed}`, '', ...rows, ''].join('\n');
 }
@@ -58,7 +61,9 @@ const { only, seed = Math.trunc(Math.random() * 2 ** 31) } = program.opts<{ only
 
 const outcomes: Outcome[] = [];
 for (const check of only.length > 0 ? only : CHECKS) outcomes.push(await run(check, seed));
-const failed = outcomes.filter(({ status }) => status !== 0).length;
+const passed = outcomes.filter(({ status }) => status === 0).length;
+const skipped = outcomes.filter(({ status }) => status === SKIPPED_EXIT_STATUS).length;
+const failed = outcomes.length - passed - skipped;
 console.log(summary(outcomes, seed));
-console.log(`${outcomes.length - failed} passed, ${failed} failed`);
+console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
 process.exitCode = failed > 0 ? 1 : 0;

@@ -1,0 +1,106 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, readFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { stringify } from 'yaml';
+import { type Cgroup, createCgroup, readOwnCgroups, removeCgroup } from './cgroups.ts';
+import { execute, interruption, UNSHARE, until } from './processes.ts';
+import type { Workspace } from './workspace.ts';
+
+const NAMESPACES = ['--net', '--uts', '--ipc', '--cgroup'];
+
+/** Prints the end of each log that can explain a failure. */
+const SHOW_LOGS = `kubectl get pods --all-namespaces --request-timeout=10s
+tail -n 10 /var/log/{containerd,kubelet}.log /var/log/pods/{kube-system_kube-apiserver,audit-policy}-*/*/*.log | cut -c -300`;
+
+/** A machine with containerd and a kubelet, in its own namespaces. */
+export class Node {
+  readonly workspace: Workspace;
+  /** The process ID of `unshare`, which holds the namespaces. */
+  readonly #pid: number;
+
+  constructor(workspace: Workspace, pid: number) {
+    this.workspace = workspace;
+    this.#pid = pid;
+  }
+
+  /** Runs shell commands as root in the workspace, and returns their standard output. Rejects if a command fails. */
+  run(script: string, input?: string): Promise<string> {
+    const { dir } = this.workspace;
+    const target = [`--target=${this.#pid}`, `--pid=/proc/${this.#pid}/ns/pid_for_children`, '--mount'];
+    const shell = [...cleanEnvironment(dir), 'bash', '-e', '-c', script];
+    return execute(['nsenter', ...target, ...NAMESPACES, `--wdns=${dir}`, ...shell], input);
+  }
+
+  /** Writes a file that only root can read, and creates its folder. */
+  async writeFile(path: string, content: string): Promise<void> {
+    // Standard input is a socket, which install cannot open. cat turns it into a pipe.
+    await this.run(`cat | install -D -m 0600 /dev/stdin ${path}`, content);
+  }
+
+  /** Runs a command of kubeadm, such as `init`, with this `apiServer` in the ClusterConfiguration. */
+  async runKubeadm(command: string, apiServer: unknown): Promise<void> {
+    const base = await readFile(join(import.meta.dirname, 'kubeadm.yaml'), 'utf8');
+    const config = base + stringify({ kubernetesVersion: this.workspace.kubernetesVersion, apiServer });
+    await this.writeFile('~/kubeadm.yaml', config);
+    await this.run(`kubeadm ${command} --config ~/kubeadm.yaml`);
+  }
+
+  /** Waits until kube-apiserver is ready and runs with this policy file, or without a policy. Returns its flags. */
+  waitForApiServer(policyFile: string | undefined): Promise<string[]> {
+    return until(async () => {
+      const flags = (await this.run('cat /proc/$(pgrep -x kube-apiserver)/cmdline')).split('\0');
+      const current = flags.findLast((flag) => flag.startsWith('--audit-policy-file='))?.split('=')[1];
+      if (flags[0] !== 'kube-apiserver' || current !== policyFile)
+        throw new Error(`kube-apiserver does not run with the policy ${policyFile ?? '(none)'}`);
+      await this.run('kubectl get --raw /readyz');
+      return flags;
+    });
+  }
+}
+
+/** Boots a node and calls `use`. Afterwards, no process, mount or cgroup of the node remains. */
+export async function withNode(workspace: Workspace, use: (node: Node) => Promise<void>): Promise<void> {
+  const folder = await mkdtemp(join(workspace.dir, 'audit-policy-node-'));
+  // The cgroups are children of those of this process, so that its limits also apply to the node.
+  const cgroups = readOwnCgroups().map((own) => ({ ...own, path: join(own.path, basename(folder)) }));
+  let init: ReturnType<typeof boot> | undefined;
+  try {
+    cgroups.forEach(createCgroup);
+    init = boot(workspace, folder, cgroups);
+    // boot.sh prints one line when it is ready. If it fails, the stream ends without that line.
+    await once(init.stdout, 'readable', { signal: interruption.signal });
+    if (init.stdout.read() === null) throw new Error('the node did not boot');
+    const node = new Node(workspace, init.pid!);
+    await use(node).catch(async (error: unknown) => {
+      if (!interruption.signal.aborted) console.log(await node.run(`set +e; exec 2>&1; ${SHOW_LOGS}`));
+      throw error;
+    });
+  } finally {
+    init?.kill('SIGKILL');
+    await Promise.all(cgroups.map(removeCgroup));
+  }
+}
+
+function boot({ dir, pauseImage }: Workspace, folder: string, cgroups: readonly Cgroup[]) {
+  // The process joins the cgroups first, so that they become the root of its cgroup namespace.
+  const joinCgroups = 'while [ "$1" != -- ]; do echo $$ >"$1/cgroup.procs"; shift; done; shift; exec "$@"';
+  const script = [join(import.meta.dirname, 'boot.sh'), dir, folder, pauseImage];
+  const command = [...cleanEnvironment(dir), ...UNSHARE, ...NAMESPACES, ...script];
+  const paths = cgroups.map(({ path }) => path);
+  const hierarchies = cgroups.map(({ hierarchy }) => hierarchy);
+  return spawn('sh', ['-e', '-c', joinCgroups, 'sh', ...paths, '--', ...command, ...hierarchies], {
+    // Ctrl+C must reach only the test, which then stops the node.
+    detached: true,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+}
+
+/** Returns the start of a command line that hides the environment of the host, such as its kubeconfig and proxies. */
+function cleanEnvironment(dir: string): string[] {
+  return [
+    ...['env', '-i', `PATH=${dir}/bin:${process.env.PATH ?? ''}`, 'KUBECONFIG=/etc/kubernetes/admin.conf'],
+    // The root is read-only. Without XDG_RUNTIME_DIR, containerd cannot serve "kubectl exec".
+    ...['HOME=/var/home', 'TMPDIR=/run', 'XDG_RUNTIME_DIR=/run'],
+  ];
+}
