@@ -148,9 +148,10 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
         await edit(REQUEST_RULES, REQUEST);
         await s.fleet.editPolicy('p', METADATA_RULES);
         await s.waitForHash('c', METADATA);
-        // The provider is idle, so its old conditions stay True. The release takes that for the end.
+        // The provider is idle, so its old conditions stay True. Releases before 0.3.0 take that for the end.
         await apply(s, 'c', METADATA);
-        await waitForRecord(s, 'c', 'done', METADATA);
+        if (version === '0.3.0') await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not begun');
+        else await waitForRecord(s, 'c', 'done', METADATA);
       });
       await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not begun');
       await new ControlPlanes(s.api, s.namespace).step('c');
