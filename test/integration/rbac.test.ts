@@ -226,7 +226,7 @@ test('no request is forbidden, and no permission is unused, except for permissio
   const permissions = grantedTo(OPERATOR_NAME, await configObjects('rbac'));
   const made = await requests();
   expect(made.length).toBeGreaterThan(50);
-  // evidence.test.ts and states-4.test.ts use the permissions for control planes, their nodes and halts, with the same roles.
+  // control-plane-consumption.test.ts and states-rollouts.test.ts use the permissions for control planes, their nodes and halts, with the same roles.
   const elsewhere = /controlplanes|list machines|get statefulsets|patch controllerrevisions/;
   expect(unused(permissions, made).filter((right) => !elsewhere.test(right))).toEqual([]);
   expect(

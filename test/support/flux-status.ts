@@ -10,7 +10,7 @@ type Conditions = Map<string, Record<string, unknown>>;
 
 /**
  * Returns the next status that helm-controller v1.6 would write, as a merge patch. Does not change the object.
- * `flux-agrees.test.ts` compares the fields that the operator reads with those of a real helm-controller.
+ * `flux-stand-in-fidelity.test.ts` compares the fields that the operator reads with those of a real helm-controller.
  *
  * A suspended release gets only `observedGeneration`, as from helm-controller itself. The config digest uses another
  * encoding of spec.values than Flux: it only shows whether values differ, and ignores `valuesFrom`.
