@@ -1,5 +1,5 @@
 import { sharedApi, sharedOperatorKubeconfig } from '../support/api.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { ControlPlanes } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { clusterDeployments, controllerRevisions } from '../support/kinds.ts';
@@ -33,7 +33,6 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
   afterAll(() => program.remove());
   beforeEach(async () => {
     const api = await sharedApi();
-    await installControlPlaneCrds(api);
     other = Scenario.adopt(api, await createNamespace(api, 'turns-other'));
     await other.operator.stop();
     s = await Scenario.startWithoutFlux('turns', {
@@ -72,9 +71,9 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     await where.waitFor(cluster, 'True', 'Succeeded', hash);
   }
 
-  async function install(where: Scenario, cluster: string, wave = 0, auditPolicy = 'p'): Promise<void> {
+  async function install(where: Scenario, cluster: string, wave = 0): Promise<void> {
     await where.fleet.createRelease(cluster);
-    await where.fleet.createDeployment(cluster, { auditPolicy });
+    await where.fleet.createDeployment(cluster, { auditPolicy: 'p' });
     await annotate(where, cluster, 'wave', String(wave));
     await where.waitForHash(cluster, METADATA);
     await new ControlPlanes(where.api, where.namespace).create(cluster, KIND, 3, METADATA);
@@ -105,16 +104,17 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
 
   test('after an upgrade, a cluster on which Flux has failed holds up the others until it recovers', async () => {
     await underRelease(async () => {
-      // The second cluster names the edited policy only after the failure, so that the old release cannot hand it the edit.
-      await s.fleet.createPolicy('unedited');
-      await Promise.all([install(s, 'canary'), install(s, 'next', 1, 'unedited')]);
+      await Promise.all([install(s, 'canary'), install(s, 'next', 1)]);
+      // Release 0.1.0 books a result under the wrong revision if an edit arrives while it writes the condition.
+      await Promise.all(
+        ['canary', 'next'].map((cluster) => s.waitFor(cluster, 'True', 'Succeeded', METADATA)),
+      );
       await s.fleet.editPolicy('p', REQUEST_RULES);
       await s.waitForHash('canary', REQUEST);
       await s.flux.stall(s.namespace, 'canary');
       await s.waitFor('canary', 'False', 'RolloutFailed');
       // Only 0.1.0 halts a revision for this, and records no time with the halt.
       await eventually(async () => expect(await haltsIn(s)).toHaveLength(version === '0.1.0' ? 1 : 0));
-      await s.fleet.setReference('next', 'p');
     });
     await s.waitFor('canary', 'False', 'RolloutFailed', 'Stalled (RetriesExceeded): Helm upgrade failed');
     await s.waitFor('next', 'False', version === '0.1.0' ? 'ChangeHalted' : 'ChangeQueued');

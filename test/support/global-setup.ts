@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { startControlPlane } from '../control-plane/start.ts';
 import { prepareIntegration } from '../prepare.ts';
 import { apiFromKubeconfig } from './api.ts';
+import { installControlPlaneCrds } from './control-planes.ts';
+import { GO_SETTINGS } from './go-settings.ts';
 import { installCrds } from './install-crds.ts';
 import { installAdmissionPolicy, installRbac, operatorKubeconfig } from './install-rbac.ts';
 import { shared } from './shared.ts';
@@ -14,6 +16,8 @@ import { shared } from './shared.ts';
  */
 export default async function globalSetup(): Promise<void> {
   await prepareIntegration();
+  // After the compilation: these settings are only for the servers, several of which share the cores.
+  Object.assign(process.env, GO_SETTINGS);
   let kubeconfig = process.env.AUDIT_POLICY_TEST_KUBECONFIG;
   if (kubeconfig === undefined || kubeconfig === '') {
     shared.controlPlane = await startControlPlane();
@@ -23,6 +27,7 @@ export default async function globalSetup(): Promise<void> {
   try {
     const api = await apiFromKubeconfig(kubeconfig);
     await installCrds(api);
+    await installControlPlaneCrds(api);
     await installRbac(api);
     await installAdmissionPolicy(api);
     shared.folder = await mkdtemp(join(tmpdir(), 'audit-policy-test-'));
