@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBundle } from '../tools/demo/bundle.ts';
@@ -34,6 +35,11 @@ export async function prepareIntegration(): Promise<void> {
   await ensureTools(log);
 }
 
+function requireJq(): void {
+  if (spawnSync('jq', ['--version']).status !== 0)
+    throw new Error('jq is not installed. Install it: the tests run the jq examples of the docs.');
+}
+
 /** Runs a step, and logs its name if it takes long enough to be noticed. */
 async function step(what: string, make: () => Promise<unknown>): Promise<void> {
   const timer = setTimeout(log, 500, what);
@@ -50,6 +56,7 @@ function log(line: string): void {
 
 async function prepareAll(): Promise<void> {
   try {
+    requireJq();
     await prepareBrowser();
     await prepareIntegration();
     log('all tools are ready');

@@ -10,9 +10,6 @@ import { run, TestFolder } from './run.ts';
  */
 const PAGES = ['docs/policies.md', 'docs/minimum.md', 'README.md'];
 
-/** Whether jq is installed, which CONTRIBUTING.md does not ask for. */
-const HAS_JQ = spawnSync('jq', ['--version']).status === 0;
-
 const PROGRAM = `"${process.execPath}" "${resolve('bin/audit-policy-operator.mjs')}"`;
 const SHELL = `
 kubectl() { shift; ${PROGRAM} "$@"; }
@@ -25,9 +22,7 @@ function prepare(page: string, folder: TestFolder): ShownCommand[] {
     .slice(-1);
   for (const [, content = '', name = ''] of text.matchAll(/```yaml\n(# (\S+\.yaml)\n.*?)```/gs))
     folder.write(name, content);
-  return commandsIn(text).filter(
-    ({ command }) => !command.includes('audit.log') && (HAS_JQ || !command.startsWith('jq ')),
-  );
+  return commandsIn(text).filter(({ command }) => !command.includes('audit.log'));
 }
 
 describe.each(PAGES)('%s', (page) => {

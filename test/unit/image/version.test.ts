@@ -3,9 +3,10 @@ import { digestOf, readDigests } from '../../fixtures/released/record.ts';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
 
-test('a released version stays as it was released: a change needs a new version in package.json', () => {
-  const present = digestOf('.');
-  expect([version, readDigests()[version] ?? present]).toEqual([version, present]);
+test('package.json has a newer version than the last release if, and only if, the sources differ from that release', () => {
+  const [released = '', digest] = Object.entries(readDigests()).at(-1) ?? [];
+  const order = version.localeCompare(released, 'en', { numeric: true });
+  expect(order).toBe(digestOf('.') === digest ? 0 : 1);
 });
 
 test('docs/install.md names the image version of package.json', () => {

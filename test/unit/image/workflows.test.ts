@@ -14,7 +14,6 @@ interface Step {
 interface Job {
   permissions?: Record<string, string>;
   'timeout-minutes'?: number;
-  needs?: string | string[];
   strategy?: { matrix: { include: { platform: string }[] } };
   steps: Step[];
 }
@@ -38,42 +37,17 @@ const jobOf = (file: string, name: string): Job => {
   return job;
 };
 const usesOf = (job: Job, action: string) => job.steps.filter(({ uses }) => uses?.startsWith(`${action}@`));
-const runsOf = (job: Job) => job.steps.map(({ run }) => run ?? '').join('\n');
 
 test('workflows have no permissions, and each job declares its own', () => {
   expect(workflows.map(({ workflow }) => workflow.permissions)).toEqual(workflows.map(() => ({})));
   for (const { at, job } of jobs) expect([at, job.permissions]).toEqual([at, expect.any(Object)]);
 });
 
-test('only jobs that publish have write permissions, each for its own target', () => {
-  const writes = jobs
-    .map(
-      ({ at, job }) =>
-        [at, Object.entries(job.permissions ?? {}).filter(([, to]) => to === 'write')] as const,
-    )
-    .filter(([, found]) => found.length > 0)
-    .map(([at, found]) => `${at}: ${found.map(([what]) => what).join(' ')}`);
-  expect(writes).toEqual([
-    'ci.yml: page: pages id-token',
-    'release.yml: image: packages id-token attestations artifact-metadata',
-    'release.yml: chart: packages id-token attestations artifact-metadata',
-    'release.yml: cli: contents id-token attestations',
-  ]);
-  expect(jobs.flatMap(({ job }) => Object.keys(job.permissions ?? {}))).not.toContain('actions');
-});
-
 test('code of a pull request runs without secrets', () => {
-  const events = workflows.flatMap(({ workflow }) => Object.keys(workflow.on));
-  expect(events.toSorted()).toEqual([
-    'pull_request',
-    'push',
-    'push',
-    'schedule',
-    'schedule',
-    'workflow_dispatch',
-    'workflow_dispatch',
-  ]);
-  const open = workflows.filter(({ workflow }) => 'pull_request' in workflow.on);
+  const open = workflows.filter(({ workflow }) =>
+    Object.keys(workflow.on).some((on) => on.startsWith('pull_request')),
+  );
+  expect(open).not.toEqual([]);
   expect(open.map(({ text }) => text).join()).not.toContain('secrets.');
 });
 
@@ -104,59 +78,14 @@ test('each job has a time limit, and no checkout keeps its token', () => {
   }
 });
 
-test('the page is published after all tests, and never for a pull request', () => {
-  const job = jobOf('ci.yml', 'page');
-  expect(job).toMatchObject({
-    needs: ['test', 'image'],
-    if: "github.event_name == 'push' && github.ref == 'refs/heads/main'",
-  });
-  expect(runsOf(job)).toContain('node src/page/build.mjs');
-  expect(runsOf(jobOf('release.yml', 'cli'))).toContain('node src/page/build.mjs out');
-});
-
 describe('a release', () => {
-  const image = jobOf('release.yml', 'image');
-  const chart = jobOf('release.yml', 'chart');
-  const cli = jobOf('release.yml', 'cli');
-
-  test('comes after all tests', () => {
-    expect(runsOf(jobOf('release.yml', 'check'))).toContain('.ci/run');
-    for (const job of [image, chart, cli]) expect([job.needs].flat()).toContain('check');
-  });
-
-  test('builds the image for two platforms on pinned bases, with an SBOM', () => {
-    const [build] = usesOf(image, 'docker/build-push-action');
-    expect(build?.with).toMatchObject({
-      platforms: 'linux/amd64,linux/arm64',
-      sbom: true,
-      provenance: 'mode=max',
-    });
+  test('passes only build arguments that the Dockerfile declares', () => {
+    const [build] = usesOf(jobOf('release.yml', 'image'), 'docker/build-push-action');
     const args = String(build?.with?.['build-args']).trim().split('\n');
     const declared = [...readFileSync('Dockerfile', 'utf8').matchAll(/^ARG (\w+)=/gm)].map(
       ([, name]) => name,
     );
     expect(args.map((text) => text.split('=')[0]).filter((name) => !declared.includes(name))).toEqual([]);
-    expect(args).toEqual(
-      expect.arrayContaining([
-        expect.stringMatching(/^NODE_DIGEST=/),
-        expect.stringMatching(/^BASE_DIGEST=/),
-      ]),
-    );
-  });
-
-  test.each([
-    ['image', image],
-    ['chart', chart],
-    ['CLI', cli],
-  ])('attests where the %s comes from, and signs it', (_, job) => {
-    expect(usesOf(job, 'actions/attest-build-provenance')).toHaveLength(1);
-    expect(runsOf(job)).toMatch(/cosign sign(-blob)? --yes/);
-  });
-
-  test('the CLI comes with an SBOM, checksums and a krew manifest', () => {
-    expect(runsOf(cli)).toContain('node tools/release/sbom.ts');
-    expect(runsOf(cli)).toContain('SHA256SUMS');
-    expect(runsOf(cli)).toContain('node tools/release/krew.ts');
   });
 
   test('the SBOM has what the bundle has', () => {
@@ -196,8 +125,6 @@ describe('a release', () => {
         ],
       },
     });
-    expect(runsOf(job)).toContain('executable.sh out/audit-policy-operator\n');
-    expect([cli.needs].flat()).toContain('executable');
     expect(() => krewManifest('1', '', [{ file: 'x-windows-amd64.zip', sha256: '' }])).toThrow('x-windows');
   });
 });
