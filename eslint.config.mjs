@@ -112,7 +112,7 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-non-null-assertion': 'off' },
   },
   {
-    files: ['test/**/*.test.ts'],
+    files: ['test/**/*.test.ts', 'test/integration/webhook/*.ts'],
     extends: [jest.configs['flat/recommended']],
     rules: {
       'jest/expect-expect': [
@@ -121,5 +121,6 @@ export default tseslint.config(
       ],
     },
   },
+  { files: ['test/integration/webhook/*.ts'], rules: { 'jest/no-export': 'off' } },
   ...layers.map(zone),
 );

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
-import type { KubeObject } from '../support/api.ts';
+import { type KubeObject, sharedKubeconfig } from '../support/api.ts';
 import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
 import { type Manifest, only } from '../support/chart.ts';
 import { type ChartBench, readDocumentedSettings, startChartBench } from '../support/cluster-chart.ts';
@@ -35,12 +35,12 @@ const REQUIRED = { infrastructureRef: INFRASTRUCTURE, machineTemplateRef: INFRAS
 let bench: ChartBench;
 let receiver: EventReceiver;
 beforeAll(async () => {
-  bench = await startChartBench();
+  bench = await startChartBench(sharedKubeconfig());
   receiver = await startEventReceiver();
-  await createWebhookSecret(bench.api, 'default', DOCUMENTED.webhook, receiver.url);
+  await createWebhookSecret(bench.api, bench.namespace, DOCUMENTED.webhook, receiver.url);
 });
 afterAll(async () => {
-  await bench.stop();
+  bench.stop();
   await receiver.close();
 });
 

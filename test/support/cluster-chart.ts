@@ -4,62 +4,57 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
-import { startControlPlane } from '../control-plane/start.ts';
-import { type Api, apiFromKubeconfig, type KubeObject } from './api.ts';
+import { type Api, type KubeObject, apiFromKubeconfig } from './api.ts';
 import { type Manifest, manifests, pathOf } from './chart.ts';
-import { installControlPlaneCrds } from './control-planes.ts';
 import { installCrdFiles } from './install-crds.ts';
 import { asRecord } from './json.ts';
 import { configMaps } from './kinds.ts';
+import { createNamespace } from './namespace.ts';
 import { runHelm } from './run-helm.ts';
 
-/** An API server with the providers' CRDs, on which the cluster charts are rendered and applied. No controller runs. */
+/** A namespace of an API server with the CRDs of Cluster API and its providers, in which the cluster charts are rendered and applied. No controller runs. */
 export interface ChartBench {
   readonly api: Api;
+  readonly namespace: string;
   /** Writes the ConfigMap of a cluster as the operator does, and returns `audit.policyRef`. */
   deliver(name: string, policy: string): Promise<object>;
   /** Renders a chart with access to the server, so that `lookup` works as it does under Flux. */
   render(folder: string, name: string, values: object): Promise<Manifest[]>;
   /** Applies objects server-side like Flux, and refuses unknown fields. Returns them as stored. */
   apply(objects: readonly Manifest[]): Promise<KubeObject[]>;
-  stop(): Promise<void>;
+  stop(): void;
 }
 
-const NAMESPACE = 'default';
-
-export async function startChartBench(): Promise<ChartBench> {
-  const server = await startControlPlane();
-  const api = await apiFromKubeconfig(server.kubeconfig);
+export async function startChartBench(kubeconfig: string): Promise<ChartBench> {
+  const api = await apiFromKubeconfig(kubeconfig);
+  const namespace = await createNamespace(api, 'charts');
   const healthChecks = await upstreamCrds(join(REPO_ROOT, 'test/crds-cluster-templates.lock'));
-  await installCrdFiles(api, [...(await upstreamCrds()), ...healthChecks]);
-  await installControlPlaneCrds(api);
+  await installCrdFiles(api, healthChecks);
   const options = { fieldManager: 'helm-controller', force: true, fieldValidation: 'Strict' } as const;
   return {
     api,
+    namespace,
     async deliver(cluster, policy) {
       const name = `${cluster}-audit-policy`;
       const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { policy } };
-      await api.apply(configMaps(NAMESPACE, name), configMap, options);
+      await api.apply(configMaps(namespace, name), configMap, options);
       return { name, key: 'policy', hash: createHash('sha256').update(policy).digest('hex').slice(0, 8) };
     },
     async render(folder, name, values) {
       const flags = Object.entries(values).map(
         ([key, value]) => `--set-json=${key}=${JSON.stringify(value)}`,
       );
-      const args = ['template', name, folder, '--namespace', NAMESPACE, '--dry-run=server', ...flags];
-      return manifests(await runHelm(args, server.kubeconfig));
+      const args = ['template', name, folder, '--namespace', namespace, '--dry-run=server', ...flags];
+      return manifests(await runHelm(args, kubeconfig));
     },
     apply: (objects) =>
       Promise.all(
         objects.map((object) => {
-          const metadata = { ...asRecord(object.metadata, 'metadata'), namespace: NAMESPACE };
+          const metadata = { ...asRecord(object.metadata, 'metadata'), namespace };
           return api.apply(pathOf({ ...object, metadata }), object, options);
         }),
       ),
-    async stop() {
-      api.close();
-      await server.stop();
-    },
+    stop: () => api.close(),
   };
 }
 

@@ -1,0 +1,28 @@
+import { secrets } from '../support/kinds.ts';
+import { NAMESPACE, SECRET, WebhookStage } from '../support/webhook.ts';
+import { describeCertificates } from './webhook/certificates.ts';
+import { describeCheckCommand } from './webhook/check-command.ts';
+import { describeFailures } from './webhook/failures.ts';
+import { describeLintWarnings } from './webhook/lint-warnings.ts';
+import { describeValidation } from './webhook/validation.ts';
+
+/** A webhook configuration affects a whole API server, so these suites take turns on a server of their own. */
+let stage: WebhookStage;
+beforeAll(async () => {
+  stage = await WebhookStage.start();
+});
+afterAll(() => stage.stop());
+
+describe.each([
+  ['validation', describeValidation],
+  ['lint warnings', describeLintWarnings],
+  ['the check command', describeCheckCommand],
+  ['failures', describeFailures],
+  ['certificates', describeCertificates],
+])('%s', (_, describeSuite) => {
+  describeSuite(() => stage);
+  afterAll(async () => {
+    await stage.removeWebhooks();
+    await stage.api.delete(secrets(NAMESPACE, SECRET));
+  });
+});

@@ -1,0 +1,73 @@
+import { join } from 'node:path';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { runOn } from '../../support/cli.ts';
+import { eventually } from '../../support/eventually.ts';
+import { auditPolicies } from '../../support/kinds.ts';
+import { writeKubeconfig } from '../../support/kubeconfig.ts';
+import { untilTrusted, type WebhookStage, type Replica } from '../../support/webhook.ts';
+import type { Ended } from '../../unit/cli/run.ts';
+
+export function describeCheckCommand(getStage: () => WebhookStage): void {
+  /** Tests `check` with the project's own webhook. cli-check.test.ts tests faulty webhooks. */
+  let stage: WebhookStage;
+  let replica: Replica;
+  let folder: string;
+  let administrator: string;
+
+  beforeAll(async () => {
+    stage = getStage();
+    folder = await mkdtemp(join(tmpdir(), 'audit-policy-check-'));
+    const { server, ca } = stage.api;
+    administrator = await writeKubeconfig(join(folder, 'kubeconfig'), { server, ca, token: stage.token });
+    await stage.installWebhooks();
+    replica = stage.startReplica();
+    await untilTrusted(stage, replica);
+  });
+
+  afterAll(async () => {
+    await replica.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  const check = (...args: string[]): Promise<Ended> =>
+    runOn(administrator, ['check', '--require-webhook', ...args]);
+
+  async function untilSaid(part: string, ...args: string[]): Promise<Ended> {
+    return await eventually(
+      async () => {
+        const ended = await check(...args);
+        expect(ended.out).toContain(part);
+        return ended;
+      },
+      { intervalMs: 200 },
+    );
+  }
+
+  test('a running webhook passes the check, which creates no policy', async () => {
+    const ended = await untilSaid(
+      '✔ webhook policies.auditpolicy.dev: refuses a bad policy and accepts a good one\n',
+    );
+    expect(ended.code).toBe(0);
+    expect(await stage.api.list(auditPolicies('default'))).toEqual([]);
+  });
+
+  test('the check fails for the namespace of the operator, where the webhook is not called', async () => {
+    const ended = await untilSaid(
+      'but namespace "audit-policy-system" accepted a bad policy',
+      '--webhook-namespace',
+      'audit-policy-system',
+    );
+    expect(ended.code).toBe(1);
+  });
+
+  test('a stopped webhook fails the check with the reason; --wait succeeds once the webhook runs again', async () => {
+    await replica.stop();
+    const ended = await untilSaid('✗ webhook policies.auditpolicy.dev: the API server cannot call it. ');
+    expect(ended.code).toBe(1);
+    expect(ended.out).toContain('connection refused');
+    const waiting = check('--wait', '5m', '--interval', '200ms');
+    replica = stage.startReplica();
+    expect((await waiting).code).toBe(0);
+  });
+}

@@ -1,0 +1,340 @@
+import { checkWebhook } from '../../../src/cli/commands/check/operator.ts';
+import { MAX_PROBLEMS } from '../../../src/policy/problem.ts';
+import type { RawOptions, RawResponse } from '../../support/api.ts';
+import { eventually } from '../../support/eventually.ts';
+import { deploymentManifest, METADATA_RULES, policyManifest } from '../../support/fleet.ts';
+import { auditPolicies, clusterDeployments, namespaces } from '../../support/kinds.ts';
+import { createTestClient } from '../../support/kube-client.ts';
+import { createNamespace } from '../../support/namespace.ts';
+import { rulesOfSize } from '../../support/sized-policy.ts';
+import { untilTrusted, type WebhookStage, type Replica, type Webhook } from '../../support/webhook.ts';
+
+export function describeValidation(getStage: () => WebhookStage): void {
+  const REFUSED = 'the ClusterAuditPolicy is invalid: invalid audit policy provided: ';
+  const BAD_RULES = [{ level: 'Metdata' }];
+  const FROM_1_36 = [{ level: 'Metadata', resources: [{ group: '*' }] }];
+  const MIB = 1024 * 1024;
+
+  /** Sets the longest timeout that the API server allows, because some tests send a megabyte. */
+  const patient = (webhook: Webhook): Webhook => ({ ...webhook, timeoutSeconds: 30 });
+
+  let stage: WebhookStage;
+  let replica: Replica;
+  let namespace: string;
+
+  beforeAll(async () => {
+    stage = getStage();
+    namespace = await createNamespace(stage.api, 'policies');
+    // This policy is older than the webhook.
+    await createPolicy('bad-already', BAD_RULES);
+    // Without `matchConditions`, the API server sends the webhook every object. The webhook must not rely on this filter.
+    await stage.installWebhooks(stage.port, (webhook) => ({ ...patient(webhook), matchConditions: [] }));
+    replica = stage.startReplica();
+    await untilTrusted(stage, replica);
+    await untilAsked();
+  });
+
+  afterAll(async () => {
+    await replica.stop();
+  });
+
+  /** Waits until the API server calls the webhook, because it applies a new webhook configuration with a delay. */
+  function untilAsked(): Promise<void> {
+    return eventually(async () => {
+      const { status } = await createPolicy('probe', BAD_RULES, { query: { dryRun: 'All' } });
+      expect(status).toBe(422);
+    });
+  }
+
+  const createPolicy = (name: string, rules: unknown, options: RawOptions = {}, where = namespace) =>
+    stage.api.raw('POST', auditPolicies(where), { body: policyManifest(name, rules), ...options });
+
+  const createCluster = (name: string, spec: Record<string, unknown>, where = namespace, annotations = {}) =>
+    stage.api.raw('POST', clusterDeployments(where), { body: deploymentManifest(name, spec, annotations) });
+
+  const patch = (path: string, body: object) =>
+    stage.api.raw('PATCH', path, { body, contentType: 'application/merge-patch+json' });
+
+  const setRules = (name: string, rules: unknown) =>
+    patch(auditPolicies(namespace, name), { spec: { policy: { rules } } });
+
+  const remove = (path: string) => stage.api.raw('DELETE', path);
+
+  /**
+   * Waits until the webhook protects a policy, and returns its refusal. Uses dry runs, because a real deletion succeeds
+   * as long as the webhook's watch has not seen the clusters.
+   */
+  function untilProtected(path: string, clusters: string): Promise<RawResponse> {
+    return eventually(async () => {
+      const response = await stage.api.raw('DELETE', path, { query: { dryRun: 'All' } });
+      expect(response.status).toBe(403);
+      expect(messageOf(response)).toContain(`ClusterDeployments: ${clusters}`);
+      return response;
+    });
+  }
+
+  function messageOf({ body }: RawResponse): unknown {
+    return typeof body === 'object' && body !== null && 'message' in body ? body.message : body;
+  }
+
+  function warningsOf({ headers }: RawResponse): string[] {
+    return [...(headers.warning ?? '').matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)].map(([, text = '']) =>
+      text.replaceAll(/\\(.)/g, '$1'),
+    );
+  }
+
+  describe('a policy that every supported kube-apiserver refuses', () => {
+    test("is refused on creation, with k0rdent's wording and a suggestion", async () => {
+      const response = await createPolicy('typo', BAD_RULES);
+      expect(response.status).toBe(422);
+      expect(messageOf(response)).toBe(
+        `admission webhook "policies.auditpolicy.dev" denied the request: ${REFUSED}rules[0].level: Unsupported value: "Metdata": supported values: "None", "Metadata", "Request", "RequestResponse"; rules[0].level: did you mean "Metadata"?`,
+      );
+      expect(await stage.api.find(auditPolicies(namespace, 'typo'))).toBeUndefined();
+    });
+
+    test('with a misspelt field is refused, and the message suggests the right field', async () => {
+      const response = await createPolicy('field', [{ level: 'None', user: ['x'] }]);
+      expect(messageOf(response)).toContain(`${REFUSED}rule 1, user: unknown field, did you mean "users"?`);
+    });
+
+    test('with Jinja syntax is denied, and the message gives the reason', async () => {
+      const response = await createPolicy('jinja', [{ level: 'None', users: ['team{#1'] }]);
+      expect(response.status).toBe(422);
+      expect(messageOf(response)).toContain(
+        `${REFUSED}rule 1, users[0] contains "{#", which cloud-init would run`,
+      );
+    });
+
+    test('is refused as an edit and as an apply, and the valid policy stays', async () => {
+      await createPolicy('edited', METADATA_RULES);
+      expect((await setRules('edited', BAD_RULES)).status).toBe(422);
+      const applied = await stage.api.raw('PATCH', auditPolicies(namespace, 'edited'), {
+        body: policyManifest('edited', BAD_RULES),
+        contentType: 'application/apply-patch+yaml',
+        query: { fieldManager: 'git', force: true },
+      });
+      expect(applied.status).toBe(422);
+      expect(await stage.api.get(auditPolicies(namespace, 'edited'))).toMatchObject({
+        spec: { policy: { rules: METADATA_RULES } },
+      });
+    });
+
+    test('can be labelled, corrected and deleted if it is older than the webhook', async () => {
+      const path = auditPolicies(namespace, 'bad-already');
+      expect((await patch(path, { metadata: { labels: { a: 'b' } } })).status).toBe(200);
+      expect((await setRules('bad-already', [{ level: 'Metdt' }])).status).toBe(422);
+      expect((await setRules('bad-already', METADATA_RULES)).status).toBe(200);
+      expect((await remove(path)).status).toBe(200);
+    });
+
+    test('may be written to an object that is being deleted', async () => {
+      const path = auditPolicies(namespace, 'going');
+      const manifest = { ...policyManifest('going', METADATA_RULES) };
+      await stage.api.create(auditPolicies(namespace), {
+        ...manifest,
+        metadata: { name: 'going', finalizers: ['example.com/slow'] },
+      });
+      await remove(path);
+      expect((await setRules('going', BAD_RULES)).status).toBe(200);
+      expect((await patch(path, { metadata: { finalizers: null } })).status).toBe(200);
+      expect(await stage.api.find(path)).toBeUndefined();
+    });
+  });
+
+  test('a dry run is validated like a real request, and stores nothing', async () => {
+    const query = { dryRun: 'All' };
+    expect((await createPolicy('dry-run', METADATA_RULES, { query })).status).toBe(201);
+    expect((await createPolicy('dry-run', BAD_RULES, { query })).status).toBe(422);
+    expect(await stage.api.find(auditPolicies(namespace, 'dry-run'))).toBeUndefined();
+  });
+
+  test('the status of a valid policy can be written', async () => {
+    await createPolicy('with-status', METADATA_RULES);
+    const path = `${auditPolicies(namespace, 'with-status')}/status`;
+    expect((await patch(path, { status: { rules: 1 } })).status).toBe(200);
+  });
+
+  test('a policy of 40,000 rules is refused, and the message names the limit', async () => {
+    const response = await createPolicy('huge', Array(40_000).fill({ level: 'None' }));
+    expect(response.status).toBe(422);
+    expect(messageOf(response)).toContain('more than 20000 fields and list entries');
+  });
+
+  test('a policy with more mistakes than are reported is refused, and the message names the first', async () => {
+    // Thousands would need seconds, and the API server has a timeout. test/unit/webhook/policy.test.ts sends them.
+    const fields = Array.from({ length: MAX_PROBLEMS + 1 }, (_, i) => [`user-${i}`, 1]);
+    const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
+    const response = await createPolicy('mistaken', rules, { query: { dryRun: 'All' } });
+    expect(response.status).toBe(422);
+    expect(messageOf(response)).toMatch(
+      /rule 1, user-0: unknown field, did you mean "users"\?.*; and more\./,
+    );
+  });
+
+  test('a policy too large for a ConfigMap is refused, and the message names the limit', async () => {
+    const response = await createPolicy('too-large', rulesOfSize(MIB + 1));
+    expect(messageOf(response)).toContain(`has ${MIB + 1} bytes; a ConfigMap holds at most ${MIB}`);
+    expect((await createPolicy('just-fits', rulesOfSize(MIB))).status).toBe(201);
+    expect((await setRules('just-fits', rulesOfSize(MIB - 1))).status).toBe(200);
+  });
+
+  describe('clusters whose Kubernetes version does not support a policy', () => {
+    test('are named in a warning, and the policy is accepted', async () => {
+      await createCluster('too-old', { auditPolicy: 'newest' });
+      await createCluster('new-enough', { auditPolicy: 'newest' }, namespace, {
+        'auditpolicy.dev/kubernetes-version': 'v1.36',
+      });
+      await eventually(async () => {
+        const response = await createPolicy('newest', FROM_1_36, { query: { dryRun: 'All' } });
+        expect(response.status).toBe(201);
+        expect(warningsOf(response)).toEqual([
+          expect.stringContaining(
+            'ClusterAuditPolicy "newest": not delivered to 1 of 2 clusters (too-old). kube-apiserver 1.34 would refuse it: rules[0].resources[0].group: Invalid value: "*"',
+          ),
+        ]);
+      });
+      expect((await createPolicy('newest', FROM_1_36)).status).toBe(201);
+    });
+  });
+
+  describe('the deletion of a policy', () => {
+    test('is refused while clusters name the policy, and the message lists them', async () => {
+      await createPolicy('used', METADATA_RULES);
+      await createCluster('user-b', { auditPolicy: 'used' });
+      await createCluster('user-a', { auditPolicy: 'used' });
+      const path = auditPolicies(namespace, 'used');
+      expect(messageOf(await untilProtected(path, 'user-a, user-b'))).toBe(
+        `admission webhook "policy-deletions.auditpolicy.dev" denied the request: cannot delete ClusterAuditPolicy ${namespace}/used: it is still referenced by one or more ClusterDeployments: user-a, user-b`,
+      );
+      expect((await remove(path)).status).toBe(403);
+      const all = await stage.api.raw('DELETE', auditPolicies(namespace), {
+        query: { fieldSelector: 'metadata.name=used' },
+      });
+      expect(all.status).toBe(403);
+      expect(await stage.api.find(path)).toBeDefined();
+    });
+
+    test('is accepted once each cluster is being deleted or no longer names the policy', async () => {
+      await createPolicy('released', METADATA_RULES);
+      await createCluster('other', { auditPolicy: 'released' });
+      await stage.api.create(clusterDeployments(namespace), {
+        ...deploymentManifest('slow', { auditPolicy: 'released' }),
+        metadata: { name: 'slow', finalizers: ['example.com/slow'] },
+      });
+      const path = auditPolicies(namespace, 'released');
+      await untilProtected(path, 'other, slow');
+      expect((await remove(path)).status).toBe(403);
+      await remove(clusterDeployments(namespace, 'slow'));
+      expect((await remove(path)).status).toBe(403);
+      await patch(clusterDeployments(namespace, 'other'), { spec: { auditPolicy: null } });
+      await eventually(async () => expect((await remove(path)).status).toBe(200));
+    });
+
+    test('a namespace with policies in use can be deleted, and its deletion finishes', async () => {
+      const doomed = await createNamespace(stage.api, 'doomed');
+      await createPolicy('used', METADATA_RULES, {}, doomed);
+      await createCluster('user', { auditPolicy: 'used' }, doomed);
+      const path = auditPolicies(doomed, 'used');
+      await untilProtected(path, 'user');
+      expect((await remove(path)).status).toBe(403);
+      await remove(namespaces(doomed));
+      // The namespace controller does the same, with the policies first.
+      expect((await stage.api.raw('DELETE', auditPolicies(doomed))).status).toBe(200);
+      expect((await stage.api.raw('DELETE', clusterDeployments(doomed))).status).toBe(200);
+      const { spec, ...rest } = await stage.api.get(namespaces(doomed));
+      await stage.api.replace(`${namespaces(doomed)}/finalize`, {
+        ...rest,
+        spec: { ...spec, finalizers: [] },
+      });
+      expect(await stage.api.find(namespaces(doomed))).toBeUndefined();
+    });
+  });
+
+  describe('a ClusterDeployment is never refused', () => {
+    test('when its policy does not exist yet: a warning names the policy', async () => {
+      const response = await createCluster('early', { auditPolicy: 'late' });
+      expect(response.status).toBe(201);
+      expect(warningsOf(response)).toEqual([
+        `ClusterAuditPolicy "late": does not exist in namespace "${namespace}" yet. It will be delivered automatically once it does.`,
+      ]);
+      expect((await createPolicy('late', METADATA_RULES)).status).toBe(201);
+      await eventually(async () => {
+        await createCluster('after', { auditPolicy: 'late' });
+        const again = await patch(clusterDeployments(namespace, 'after'), { spec: { auditPolicy: null } });
+        expect(again.status).toBe(200);
+        const named = await patch(clusterDeployments(namespace, 'after'), { spec: { auditPolicy: 'late' } });
+        expect(warningsOf(named)).toEqual([]);
+      });
+    });
+
+    test('with an unsupported policy and a single node: a warning names each problem', async () => {
+      await createPolicy('for-1-36', FROM_1_36);
+      await eventually(async () => {
+        const response = await stage.api.raw('POST', clusterDeployments(namespace), {
+          body: deploymentManifest('unfit', { auditPolicy: 'for-1-36', config: { controlPlaneNumber: 1 } }),
+          query: { dryRun: 'All' },
+        });
+        expect(response.status).toBe(201);
+        expect(warningsOf(response)).toEqual([
+          expect.stringContaining('ClusterAuditPolicy "for-1-36": not supported by kube-apiserver'),
+          expect.stringContaining('The control plane has 1 node'),
+        ]);
+      });
+    });
+
+    test('with a misspelled reference: the warning names the field', async () => {
+      expect(warningsOf(await createCluster('typo', { 'audit-policy': 'baseline' }))).toEqual([
+        'ClusterDeployment "typo": spec has a field "audit-policy", which names no policy. Write spec.auditPolicy.',
+      ]);
+    });
+
+    test('and gets no warning while its reference stays the same', async () => {
+      await createCluster('quiet', { auditPolicy: 'nowhere', config: { controlPlaneNumber: 1 } });
+      const response = await patch(clusterDeployments(namespace, 'quiet'), {
+        metadata: { labels: { a: 'b' } },
+        spec: { template: 'template-2' },
+      });
+      expect(response.status).toBe(200);
+      expect(warningsOf(response)).toEqual([]);
+    });
+  });
+
+  describe('the shipped webhook configuration, with its match conditions', () => {
+    beforeAll(async () => {
+      await stage.removeWebhooks();
+      await stage.installWebhooks(stage.port, patient);
+      await untilTrusted(stage, replica);
+      await untilAsked();
+    });
+
+    test.each([
+      ['of the largest size', rulesOfSize(MIB), rulesOfSize(MIB - 1)],
+      ['of very many entries', manyRules(4_000), manyRules(3_999)],
+    ])('a policy %s can be made and edited', async (size, rules, edited) => {
+      const name = size.replaceAll(' ', '-');
+      expect((await createPolicy(name, rules)).status).toBe(201);
+      expect((await setRules(name, edited)).status).toBe(200);
+      expect((await setRules(name, BAD_RULES)).status).toBe(422);
+    });
+  });
+
+  test('the webhook check succeeds: the webhook refuses a bad policy and accepts a good one', async () => {
+    const own = createTestClient(stage.kubeconfig);
+    try {
+      expect(await checkWebhook(own.client, { namespace, requireWebhook: true })).toEqual([
+        {
+          check: 'webhook',
+          status: 'ok',
+          message: 'webhook policies.auditpolicy.dev: refuses a bad policy and accepts a good one',
+        },
+      ]);
+    } finally {
+      own.close();
+    }
+  });
+
+  function manyRules(count: number) {
+    return Array.from({ length: count }, (_, i) => ({ level: 'None', users: [`user-${i}`] }));
+  }
+}
