@@ -1,10 +1,13 @@
 import { sharedApi, sharedOperatorKubeconfig, type Api } from '../support/api.ts';
 import { EDITED_WHILE_DOWN, SCENARIOS, scenarioNamed } from '../support/crash-sweep/scenarios.ts';
-import { killAfterEach, openLabs, sweep } from '../support/crash-sweep/sweep.ts';
+import { killAfterEach, openLabs, runUndisturbed } from '../support/crash-sweep/sweep.ts';
 import { run, type Lab } from '../support/crash-sweep/run.ts';
-import { buildProgram, type BuiltProgram } from '../support/operator-process.ts';
+import { buildProgram, Program, type BuiltProgram } from '../support/operator-process.ts';
 
-/** One cluster keeps this test short. `npm run test:long -- --only crash-sweep` uses six, and also kills the operator twice in a row. */
+/**
+ * This file kills the operator after every second write, with one cluster. `npm run test:long -- --only crash-sweep` kills it after every
+ * write, with six clusters, and also twice in a row.
+ */
 const CLUSTERS = 1;
 const SIDE_BY_SIDE = 3;
 
@@ -15,6 +18,8 @@ let close: () => Promise<void>;
 
 beforeAll(async () => {
   program = buildProgram();
+  // A killed process does not write the compile cache, so fill it first.
+  await new Program(program, ['--version']).ended;
   api = await sharedApi();
   ({ labs, close } = await openLabs(api, program, sharedOperatorKubeconfig(), SIDE_BY_SIDE));
 });
@@ -25,15 +30,20 @@ afterAll(async () => {
   program.remove();
 });
 
-test.each(SCENARIOS)(
-  '$name: an operator killed after any write still reaches the same final state',
+test.each(SCENARIOS.map((scenario, index) => ({ ...scenario, parity: index % 2 })))(
+  '$name: an operator that is killed after a write still reaches the same final state',
   async (scenario) => {
-    const { undisturbed, disturbed } = await sweep(labs, scenario, CLUSTERS);
-    // The operator was killed after every write of the undisturbed run. One write may be missing, because the operator updates the cluster
-    // counts of a policy only from time to time.
-    expect(disturbed.length).toBeGreaterThanOrEqual(undisturbed.writes - 1);
-    expect(undisturbed.writes).toBeGreaterThanOrEqual(CLUSTERS * 2);
-    expect(disturbed.flatMap(({ warnings }) => warnings)).toEqual([]);
+    const { state, writes } = await runUndisturbed(labs, scenario, CLUSTERS);
+    expect(writes).toBeGreaterThanOrEqual(CLUSTERS * 2);
+    const kills = Array.from({ length: writes }, (_, index) => index + 1).filter(
+      (k) => k % 2 === scenario.parity,
+    );
+    const runs = await killAfterEach(labs, scenario, CLUSTERS, kills, state);
+    // The last write may be missing, because the operator updates the cluster counts of a policy only from time to time.
+    expect(runs.filter(({ killedAfter }) => killedAfter.length === 0).length).toBeLessThanOrEqual(
+      kills.includes(writes) ? 1 : 0,
+    );
+    expect(runs.flatMap(({ warnings }) => warnings)).toEqual([]);
   },
 );
 
@@ -41,8 +51,8 @@ test.each(EDITED_WHILE_DOWN)(
   '$name while the operator is down: no half-written change remains',
   async (scenario) => {
     // These kills reach from the first ConfigMap to the first values. `npm run test:long` kills after more writes.
-    const killed = await killAfterEach(labs, scenario, CLUSTERS, [3, 4, 5]);
-    expect(killed).toBe(3);
+    const runs = await killAfterEach(labs, scenario, CLUSTERS, [3, 4, 5]);
+    expect(runs.flatMap(({ killedAfter }) => killedAfter)).toHaveLength(3);
   },
 );
 

@@ -70,7 +70,8 @@ async function check(labs: readonly Lab[], scenario: CrashScenario): Promise<str
     // The kills follow the status of the policy, the revision, and two of the three writes of each cluster. So there is always something
     // left to do.
     const ks = Array.from({ length: 2 + 2 * clusters }, (_, index) => index + 1);
-    return `killed after each of ${await killAfterEach(labs, scenario, clusters, ks)}`;
+    const runs = await killAfterEach(labs, scenario, clusters, ks);
+    return `killed after each of ${runs.flatMap(({ killedAfter }) => killedAfter).length}`;
   }
   const { undisturbed, disturbed } = await sweep(labs, scenario, clusters);
   const more = Math.max(0, ...disturbed.map(({ writes }) => writes - undisturbed.writes));

@@ -57,7 +57,7 @@ class EtcdCluster {
     const { status, stdout, stderr } = spawnSync('bash', ['-c', `${exports}\n${command}`], {
       cwd: this.#dir,
       encoding: 'utf8',
-      env: { PATH: process.env['PATH'], PKI: this.#dir, CA: 'ca', CLIENT: 'client', ...env },
+      env: { PATH: process.env.PATH, PKI: this.#dir, CA: 'ca', CLIENT: 'client', ...env },
     });
     return { isOk: status === 0, output: stdout + stderr };
   }

@@ -9,6 +9,12 @@ let status = 0;
 for (let round = 0; round < Number(values.rounds); round += 1) {
   const seed = String(Number(values.seed) + round);
   console.log(`seed ${seed}`);
-  status = Math.max(status, await runJest(['--selectProjects', 'unit'], { AUDIT_POLICY_TEST_SEED: seed }));
+  status = Math.max(
+    status,
+    await runJest(['--selectProjects', 'unit'], {
+      AUDIT_POLICY_TEST_SEED: seed,
+      AUDIT_POLICY_TEST_FULL: '1',
+    }),
+  );
 }
 process.exitCode = status;

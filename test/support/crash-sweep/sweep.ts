@@ -51,8 +51,8 @@ export async function sweep(labs: readonly Lab[], scenario: CrashScenario, clust
 }
 
 /**
- * Kills the operator after each of these writes, each in a separate run. Only the scenario checks the end state.
- * @returns the number of kills
+ * Kills the operator after each of these writes, each in a separate run.
+ * @param expected the end state; without it, only the scenario checks the end
  * @throws Error with the differences of each run that ended otherwise
  */
 export async function killAfterEach(
@@ -60,17 +60,17 @@ export async function killAfterEach(
   scenario: CrashScenario,
   clusters: number,
   ks: readonly number[],
-): Promise<number> {
+  expected?: Run['state'],
+): Promise<Run[]> {
   const waiting = [...ks];
-  let killed = 0;
+  const runs: Run[] = [];
   await sideBySide(labs, async (lab) => {
     const k = waiting.shift();
     if (k === undefined) return false;
-    const { killedAfter } = await run(lab, scenario, { clusters, kills: [k] });
-    killed += killedAfter.length;
+    runs.push(await run(lab, scenario, { clusters, kills: [k], ...(expected && { expected }) }));
     return true;
   });
-  return killed;
+  return runs;
 }
 
 /** Runs the scenario without a kill, for comparison. */

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { anyCharacter } from '../../support/any-character.ts';
 import { cluster, policy, run } from './run.ts';
+import { sampleOrFull } from '../../support/sample-size.ts';
 
 const SAFE = /^[^\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]*$/u;
 const MANIFESTS = [
@@ -78,7 +79,7 @@ describe.each(COMMANDS.map((args) => ({ name: args.join(' '), args })))('$name',
         expect((out + err).replaceAll(/[\n\t]/g, '')).toMatch(SAFE);
         expect(code !== 0 && out + err === '').toBe(false);
       }),
-      { numRuns: 300 },
+      { numRuns: sampleOrFull(150, 300) },
     );
   });
 });

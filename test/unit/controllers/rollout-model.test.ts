@@ -1,8 +1,9 @@
 import { playHistory } from './rollout-model/history.ts';
 import { isException } from './rollout-model/promises.ts';
+import { sampleOrFull } from '../../support/sample-size.ts';
 
 /** `npm run test:long -- --only rollout-model` plays many more, and can print one. */
-const COUNT = 100;
+const COUNT = sampleOrFull(40, 100);
 /** Seeds of histories that have found faults. */
 const FOUND_FAULTS = [1328, 1764, 5035, 6635, 8248, 9934, 13482, 14986];
 

@@ -16,6 +16,7 @@ import {
   KCM,
   GITOPS,
 } from './fixtures.ts';
+import { sampleOrFull } from '../../support/sample-size.ts';
 
 const contents = [
   accepted(policy([{ level: 'Metadata' }])),
@@ -123,7 +124,7 @@ const anyObserved: fc.Arbitrary<Observed> = fc
     ...(cluster ? { capiCluster: cluster } : {}),
   }));
 
-const RUNS = { numRuns: 2000 };
+const RUNS = { numRuns: sampleOrFull(1000, 2000) };
 
 /** Returns the state after the writes of one plan. */
 function after(observed: Observed): Observed {

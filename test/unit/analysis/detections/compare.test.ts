@@ -11,6 +11,7 @@ import { compilePolicy } from '../../../../src/policy/evaluate.ts';
 import { describeRequest } from '../../../../src/analysis/request-space/describe.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
 import { everyRequest, smallPolicy } from './every-request.ts';
+import { sampleOrFull } from '../../../support/sample-size.ts';
 
 const rules = (...list: Partial<PolicyRule>[]): AuditPolicy => ({
   rules: list.map((rule) => ({ level: 'Metadata', ...rule })),
@@ -155,6 +156,6 @@ test('the comparison of detections agrees with evaluating requests one by one', 
         }
       }
     }),
-    { numRuns: 40 },
+    { numRuns: sampleOrFull(20, 40) },
   );
 });
