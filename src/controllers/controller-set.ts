@@ -171,6 +171,13 @@ export class ControllerSet {
     return Object.fromEntries(Object.entries(this.#queues).map(([name, queue]) => [name, queue.length]));
   }
 
+  /** Whether no key is queued, no reconcile is running and no Event is waiting. Delayed keys do not count. */
+  get isIdle(): boolean {
+    return (
+      this.#recorder.isIdle && this.#controllers.every(({ active, queue }) => active + queue.length === 0)
+    );
+  }
+
   /**
    * Works until `stop` is aborted, and then finishes the present reconciles.
    * @param lost aborts these, too: another process may lead

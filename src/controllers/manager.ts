@@ -26,6 +26,8 @@ export interface ManagerOptions extends WorkOptions {
   >;
   /** Gets the conditions for `/readyz`. */
   readiness?: Readiness;
+  /** Called when the controllers start. Tests use it to wait until the operator is idle. */
+  onStarted?: (controllers: ControllerSet, cache: ClusterStore) => void;
 }
 
 /** A server, for example, that runs on every replica beside the controllers, whether it leads or not. */
@@ -80,6 +82,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
     if (leadership !== undefined) reflectors.takeOver(leadership.resourceVersion);
     const limits = leadership === undefined ? {} : ELECTED;
     controllers = new ControllerSet({ ...options, ...limits, client: writer, cache, isCacheReady });
+    options.onStarted?.(controllers, cache);
     await controllers.run(stop, leadership?.lost).finally(() => (controllers = undefined));
   };
 

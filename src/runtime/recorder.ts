@@ -96,6 +96,11 @@ export class EventRecorder {
     return this.#pending.size;
   }
 
+  /** Whether the recorder has sent all events, and waits for the next one. */
+  get isIdle(): boolean {
+    return this.#wake !== undefined;
+  }
+
   /**
    * Queues an event. Never throws and never waits.
    * @param reason one word in UpperCamelCase, for machines

@@ -25,7 +25,7 @@ test('a paused cluster whose ConfigMap was changed no longer counts as deployed'
     });
   await pause('true');
   await s.waitFor('counted', 'True', 'Paused');
-  await s.settledWrites(2_500);
+  await s.writesAfterQuiet(2_500);
   await s.api.mergePatch(configMaps(s.namespace, 'counted-audit-policy'), { data: { policy: 'x' } });
   await inPlace(0);
   await pause(null);

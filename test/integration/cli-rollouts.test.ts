@@ -1,7 +1,7 @@
 import { systemClock } from '../../src/runtime/clock.ts';
 import { sharedApi, sharedKubeconfig, type Api } from '../support/api.ts';
 import { parsed, runOn } from '../support/cli.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { ControlPlanes } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, type Fleet } from '../support/fleet.ts';
 import { fluxStandIn } from '../support/flux-stand-in.ts';
@@ -18,7 +18,6 @@ let skippedMs = 0;
 
 beforeAll(async () => {
   api = await sharedApi();
-  await installControlPlaneCrds(api);
 });
 afterEach(() => operator?.stop());
 afterAll(() => api.close());

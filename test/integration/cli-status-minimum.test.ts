@@ -3,7 +3,7 @@ import { objectPath } from '../../src/kube/resources.ts';
 import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { parsed, runOn } from '../support/cli.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { ControlPlanes } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES } from '../support/fleet.ts';
 import { auditPolicies } from '../support/kinds.ts';
@@ -49,7 +49,6 @@ async function cluster(name: string, auditPolicy: string): Promise<string> {
 
 beforeAll(async () => {
   s = await Scenario.start('minimum', { settings: { pollIntervalMs: 300 } });
-  await installControlPlaneCrds(s.api);
   planes = new ControlPlanes(s.api, s.namespace);
   await s.fleet.createPolicy('baseline', METADATA_RULES);
   await s.fleet.createPolicy('quiet', QUIET_RULES);

@@ -1,5 +1,5 @@
 import { systemClock } from '../../src/runtime/clock.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { ControlPlanes } from '../support/control-planes.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { parsed, runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
@@ -48,7 +48,6 @@ beforeAll(async () => {
   let skippedMs = 0;
   const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs };
   s = await Scenario.start('status', { clock, settings: { pollIntervalMs: 300 } });
-  await installControlPlaneCrds(s.api);
   planes = new ControlPlanes(s.api, s.namespace);
   await s.fleet.createPolicy('baseline', METADATA_RULES);
   await Promise.all(

@@ -48,7 +48,7 @@ describe.each([
   test('writes a correct release time, and the ConfigMap is removed after a failover', async () => {
     await s.fleet.setReference('c', null);
     await s.waitForNoCondition('c');
-    await s.settledWrites(1_000);
+    await s.settledWrites();
     const { annotations, managedFields = [] } = (await s.configMap('c'))?.metadata ?? {};
     const stampedMs = Math.max(...managedFields.map(({ time = '' }) => Date.parse(time)));
     const releasedMs = Date.parse(annotations?.['auditpolicy.dev/released-at'] ?? '');
@@ -61,7 +61,7 @@ describe.each([
   test('a settled fleet gets no writes after a failover to a machine with another clock', async () => {
     await s.deliver('d', 'metadata');
     await s.restartOperator({ clock: skewed(-skewMs) });
-    await s.settledWrites(1_000);
+    await s.settledWrites();
     expect(s.writesSince(0)).toEqual([]);
   });
 });

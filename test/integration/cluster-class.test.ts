@@ -10,7 +10,7 @@ import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
 import { type Manifest, manifests, only } from '../support/chart.ts';
 import { readDocumentedSettings } from '../support/cluster-chart.ts';
 import { clusterNode, createWebhookSecret } from '../support/cluster-node.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { ControlPlanes } from '../support/control-planes.ts';
 import { startEventReceiver } from '../support/event-receiver.ts';
 import { expectAsExplained } from '../support/expect-explained.ts';
 import { installCrdFiles } from '../support/install-crds.ts';
@@ -97,7 +97,6 @@ const templates = () => `/apis/${CONTROL_PLANE}/namespaces/${classNamespace}/kub
 
 beforeAll(async () => {
   api = await sharedApi();
-  await installControlPlaneCrds(api);
   await installCrdFiles(api, await upstreamCrds(join(REPO_ROOT, 'test/crds-cluster-class.lock')));
   namespace = await createNamespace(api, 'clusters');
   classNamespace = await createNamespace(api, 'classes');

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
 import { objectPath } from '../../src/kube/resources.ts';
-import { ControlPlanes, installControlPlaneCrds, type ControlPlaneKind } from '../support/control-planes.ts';
+import { ControlPlanes, type ControlPlaneKind } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { dig } from '../support/json.ts';
@@ -24,7 +24,6 @@ const time = new TimeLapse();
 
 async function start(prefix: string): Promise<void> {
   s = await Scenario.start(prefix, { clock: time.clock, settings: { pollIntervalMs: 300 } });
-  await installControlPlaneCrds(s.api);
   planes = new ControlPlanes(s.api, s.namespace);
   await s.fleet.createPolicy('p', METADATA_RULES);
 }

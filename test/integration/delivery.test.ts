@@ -26,7 +26,7 @@ describe('delivery on a real API server', () => {
     await s.fleet.setReference('rolled', 'metadata');
     await s.waitFor('rolled', 'True', 'Succeeded');
     await s.waitUntilSettled('rolled');
-    await s.settledWrites(1000);
+    await s.settledWrites();
     expect(s.writesSince(from)).toEqual([
       'create ConfigMap/rolled-audit-policy',
       'apply HelmRelease/rolled',
@@ -54,7 +54,7 @@ describe('delivery on a real API server', () => {
       await short.pauseFlux();
       await short.fleet.setReference('gone', null);
       await short.waitForNoCondition('gone');
-      await short.settledWrites(1000);
+      await short.writesAfterQuiet(1000);
       expect(await short.configMap('gone')).toBeDefined();
       await short.flux.settle(short.namespace, 'gone');
       await short.waitForEvents('gone', [

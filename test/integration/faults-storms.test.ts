@@ -78,7 +78,7 @@ describe('watches and lists fail for five minutes', () => {
       // Requests that failed together are now retried at different times.
       const lasts = gaps.map((all) => Math.round((all.at(-2) ?? 0) / 100));
       expect(new Set(lasts).size).toBeGreaterThan(3);
-      expect(await scenario.settledWrites(100)).toBe(writes);
+      expect(await scenario.writesAfterQuiet(100)).toBe(writes);
 
       removeFault();
       await scenario.fleet.editPolicy('p', REQUEST_RULES);

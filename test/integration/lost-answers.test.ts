@@ -30,7 +30,7 @@ test('lost answers do not make an edit exceed the limit of concurrent changes', 
   const clusters = ['a', 'b', 'c', 'd'];
   for (const name of clusters) await scenario.deliver(name, 'p');
   // The operator must have seen that all clusters are settled. Otherwise the edit waits for them forever.
-  await scenario.settledWrites(5_000);
+  await scenario.writesAfterQuiet(5_000);
   await scenario.pauseFlux();
   const faultRemovers = [
     proxy.add({ match: valuesWrite, fault: { do: 'reset', when: 'after' } }),

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
 import { metaOf } from '../../src/runtime/object-identity.ts';
 import { sharedKubeconfig } from '../support/api.ts';
-import { installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES } from '../support/fleet.ts';
 import { dig } from '../support/json.ts';
@@ -38,7 +37,6 @@ test('40 clusters of five kinds get one policy: each reports its result, and the
   });
   const direct = createTestClient(sharedKubeconfig(), 'witness');
   try {
-    await installControlPlaneCrds(s.api);
     const shapeOf = (name: string) => shapes.get(name) ?? { kind: KINDS[0], nodes: 3 };
     const providers = new Providers(s.api, s.namespace, shapeOf);
     startReflector({

@@ -36,7 +36,7 @@ test('KCM 1.10 or newer manages the HelmRelease: the operator writes nothing', a
   );
   await s.fleet.createDeployment('managed', { auditPolicy: 'p' });
   await s.fleet.createDeployment('not-yet-released', { auditPolicy: 'p' });
-  await s.settledWrites(1500);
+  await s.settledWrites();
   expect(s.operator.writes).toEqual([]);
 });
 
@@ -46,9 +46,9 @@ test('the operator neither repairs nor clears values in a HelmRelease that KCM m
       values: { audit: { policyRef: { name: 'managed-audit-policy', key: 'policy', hash: 'da099788' } } },
     },
   });
-  await s.settledWrites(800);
+  await s.settledWrites();
   await s.fleet.setReference('managed', null);
-  await s.settledWrites(800);
+  await s.settledWrites();
   expect(s.operator.writes).toEqual([]);
 });
 
@@ -150,7 +150,7 @@ test('KCM without its label keeps removing our condition: the operator soon stop
     await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
     await own.waitForHash('c', 'da099788');
     await own.waitUntilSettled('c');
-    await own.settledWrites(1000);
+    await own.writesAfterQuiet(1000);
     const words = own.writesSince(0).filter((write) => write.endsWith('ClusterDeployment/c status'));
     expect(words.length).toBeGreaterThan(1);
     expect(words.length).toBeLessThanOrEqual(9);

@@ -237,7 +237,7 @@ describe('the order of creation does not change the final state', () => {
   const orders = permutations(Object.keys(create) as Kind[]);
 
   test.each([
-    ['the operator looking on after each', 'slow', () => s.settledWrites(600)],
+    ['the operator looking on after each', 'slow', () => s.settledWrites()],
     ['one right after the other', 'fast', () => Promise.resolve(0)],
   ] as const)('all 24 orders, %s', async (_, prefix, look) => {
     expect(orders).toHaveLength(24);

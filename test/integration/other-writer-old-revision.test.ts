@@ -41,7 +41,7 @@ test('Argo CD restores old values: the operator rewrites them twice at most, eve
   try {
     await s.fleet.editPolicy('p', REQUEST_RULES);
     await eventually(() => expect(puts).toBeGreaterThan(0));
-    await s.settledWrites(2500);
+    await s.writesAfterQuiet(2500);
     expect(puts).toBeLessThanOrEqual(3);
     // These are the edit and two rewrites. Only successful writes count, because a busy writer can make the API server refuse a write, which
     // the operator then repeats.
@@ -52,7 +52,7 @@ test('Argo CD restores old values: the operator rewrites them twice at most, eve
     // A node that starts now must find the revision that the values name.
     await s.waitForContent('c', 'level: Metadata\n');
     await s.restartOperator();
-    await s.settledWrites(1000);
+    await s.settledWrites();
     expect(valuesWrites(0)).toEqual([]);
   } finally {
     stop.abort();

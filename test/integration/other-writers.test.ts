@@ -88,7 +88,7 @@ describe('KCM does not label its HelmReleases', () => {
 
       for (const failOver of [1, 2]) {
         await own.restartOperator();
-        await own.settledWrites(1000);
+        await own.settledWrites();
         expect({ failOver, writes: valuesWrites(own) }).toEqual({ failOver, writes: [] });
       }
       expect((await own.condition('c'))?.reason).toBe('Reverted');
@@ -100,7 +100,7 @@ describe('KCM does not label its HelmReleases', () => {
     await withKcm({}, async (own, kcm) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
       await own.waitForHash('c', METADATA);
-      await own.settledWrites(1000);
+      await own.writesAfterQuiet(1000);
       const before = await generation('c', own);
       expect(valuesWrites(own).length).toBeLessThanOrEqual(1);
       expect(mostRepeated(own)).toBe(3);
@@ -114,7 +114,7 @@ describe('KCM does not label its HelmReleases', () => {
       const statusPuts = kcm.statusPuts('c');
       await own.fleet.setReference('c', 'request');
       await own.waitForContent('c', 'level: Request\n');
-      await own.settledWrites(1000);
+      await own.writesAfterQuiet(1000);
       expect(mostRepeated(own, from)).toBe(3);
       expect(conditionWrites(own, from).length).toBeLessThanOrEqual(9);
       expect(kcm.statusPuts('c') - statusPuts).toBeLessThan(20);
@@ -123,7 +123,7 @@ describe('KCM does not label its HelmReleases', () => {
 
       // After a failover, the new process does not know that, but it gives up as soon.
       await own.restartOperator();
-      await own.settledWrites(1000);
+      await own.writesAfterQuiet(1000);
       expect(mostRepeated(own)).toBeLessThanOrEqual(3);
       expect(valuesWrites(own)).toEqual([]);
       expect(await requestsDuring(1000, own)).toEqual([]);
@@ -136,7 +136,7 @@ describe('KCM does not label its HelmReleases', () => {
     await withKcm({ render: otherBytes }, async (own) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
       await eventually(async () => expect(await own.hash('c')).toEqual(expect.any(String)));
-      await own.settledWrites(1000);
+      await own.writesAfterQuiet(1000);
       expect(valuesWrites(own).length).toBeLessThanOrEqual(3);
       expect(await requestsDuring(1500, own)).toEqual([]);
     });
@@ -148,7 +148,7 @@ describe('KCM does not label its HelmReleases', () => {
     await own.deliver('c', 'metadata');
     const kcm = startKcm(own.api, { namespace: own.namespace, labels: false, render: otherBytes });
     try {
-      await own.settledWrites(2500);
+      await own.writesAfterQuiet(2500);
       expect(valuesWrites(own).length).toBeLessThanOrEqual(3);
       const before = await generation('c', own);
       expect(await requestsDuring(1500, own)).toEqual([]);

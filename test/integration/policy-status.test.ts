@@ -85,7 +85,7 @@ describe('the clusters of a policy', () => {
       await eventually(async () => expect(await policy()).toMatchObject({ clusters: 7, clustersInPlace: 6 }));
       await own.fleet.setReference('c-0', null);
       await eventually(async () => expect(await policy()).toMatchObject({ clusters: 6, clustersInPlace: 5 }));
-      await own.settledWrites(3_500);
+      await own.writesAfterQuiet(3_500);
       const sent = own.operator.exchanges.filter(
         ({ method, path }) => method === 'PATCH' && path.endsWith('/clusterauditpolicies/p/status'),
       );

@@ -1,5 +1,5 @@
 import { sharedApi, type Api } from '../support/api.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
+import { ControlPlanes } from '../support/control-planes.ts';
 import { asArray, dig } from '../support/json.ts';
 import { capiClusters, machines, statefulSets } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
@@ -11,7 +11,6 @@ let namespace: string;
 let planes: ControlPlanes;
 beforeAll(async () => {
   api = await sharedApi();
-  await installControlPlaneCrds(api);
   namespace = await createNamespace(api, 'provider');
   planes = new ControlPlanes(api, namespace);
 });

@@ -196,7 +196,7 @@ async function runTogether(scripts: readonly Script[], from: number): Promise<st
         await wish(cluster);
         await eventually(isAsExpected, { intervalMs: 250 });
         // The state must also last.
-        await s.settledWrites(1000);
+        await s.writesAfterQuiet(1000);
         await isAsExpected();
       } catch (error) {
         failures.push(`${cluster} ${JSON.stringify(steps)}\n${String(error)}`);

@@ -182,7 +182,7 @@ describe('damage by another writer', () => {
     await s.api.mergePatch(controllerRevisions(s.namespace, `audit-policy-${found}`), {
       metadata: { labels: null },
     });
-    await s.settledWrites(800);
+    await s.settledWrites();
     const from = s.operator.writes.length;
     for (const poke of ['1', '2', '3']) {
       await s.api.mergePatch(clusterDeployments(s.namespace, 'odd'), { metadata: { annotations: { poke } } });

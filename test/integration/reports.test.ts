@@ -81,7 +81,7 @@ const reads = (from = 0) =>
     .slice(from)
     .filter(({ method, isStream, path: at }) => method === 'GET' && !isStream && at.includes('/configmaps/'))
     .map(({ path: at }) => at.split('/').at(-1));
-const quiet = () => s.settledWrites(600);
+const quiet = () => s.writesAfterQuiet(600);
 
 test('without the CRD of reports: KCM delivers the policy, and the operator writes nothing', async () => {
   await s.fleet.createDeployment('c', { auditPolicy: 'metadata' });

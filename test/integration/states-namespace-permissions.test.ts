@@ -20,7 +20,6 @@ let folder: string;
 
 describeStage(
   'whole',
-  'side by side',
   async () => {
     controlPlane = await startControlPlane();
     folder = await mkdtemp(join(tmpdir(), 'audit-policy-test-'));

@@ -84,7 +84,7 @@ test.each(RELEASES)(
       await eventually(() => {
         expect(new Set(s.operator.outcomes.map(({ key }) => key)).size).toBe(clusters);
       });
-      await s.settledWrites(1_000);
+      await s.settledWrites();
       const writes = s.writesSince(0);
       expect(
         writes.filter((write) => !/^apply Cluster(Deployment|AuditPolicy)\/\S+ status$/.test(write)),

@@ -19,7 +19,7 @@ test('admission drops the values: the operator reports WriteRefused and does not
   await s.waitFor('dropped', 'False', 'WriteRefused', 'does not keep spec.values.audit.policyRef');
   await s.settledWrites();
   await s.restartOperator();
-  await s.settledWrites(1000);
+  await s.settledWrites();
   // A new process has to find this out again. It writes the values once, and the condition stays the same.
   expect(s.writesSince(0)).toEqual(['apply HelmRelease/dropped']);
   expect(await s.hash('dropped')).toBeUndefined();

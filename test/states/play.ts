@@ -30,12 +30,6 @@ function isJustBelow(ms: number, limitMs: number): boolean {
  * Then checks that a second reconcile of the same state changes nothing.
  */
 export async function play(row: StateRow, stage: Stage): Promise<void> {
-  if (row.hasOwnOperator !== true) return playOn(row, stage);
-  const own = await stage.another();
-  await playOn(row, own).finally(() => own.stop());
-}
-
-async function playOn(row: StateRow, stage: Stage): Promise<void> {
   const world = new World(stage, row, await stage.namespace(row.id));
   try {
     await row.arrange(world);

@@ -59,15 +59,10 @@ export interface StateRow {
   group: Group;
   /** The situation, in plain words. */
   given: string;
-  /** The stage. By default, the row is played beside other rows on the shared server. */
+  /** The stage. By default, the row gets its own operator, clock and namespace on the shared server. */
   stage?: StageName;
   /** The cluster's name, if it is not the id. */
   cluster?: string;
-  /**
-   * Gives the row its own operator, clock and namespace on the shared server. A row needs them if it affects other
-   * clusters: it lets time pass, restarts the operator, or occupies its slots.
-   */
-  hasOwnOperator?: boolean;
   /** Creates the state before the change. */
   arrange: (world: World) => Promise<unknown>;
   /** The change that leads to the state. */

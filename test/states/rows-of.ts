@@ -7,7 +7,7 @@ type ShortRow = Omit<StateRow, Outcome | 'group'> & Partial<Pick<StateRow, Outco
 
 /** Completes rows. By default, the operator changes nothing, and a new condition is one write. */
 export function rowsOf(
-  shared: Pick<StateRow, 'group' | 'stage' | 'hasOwnOperator'>,
+  shared: Pick<StateRow, 'group' | 'stage'>,
   rows: readonly ShortRow[],
 ): readonly StateRow[] {
   return rows.map((row) => ({

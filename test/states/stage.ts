@@ -1,6 +1,5 @@
 import { DEFAULT_SETTINGS } from '../../src/plan/defaults.ts';
 import type { Api } from '../support/api.ts';
-import type { RunningStandIn } from '../support/flux-stand-in.ts';
 import { createNamespace } from '../support/namespace.ts';
 import type { OperatorOptions } from '../support/operator.ts';
 import { Scenario } from '../support/scenario.ts';
@@ -29,7 +28,6 @@ export class Stage {
   readonly skippedByFlux = new Set<string>();
   readonly isWithoutPolicyStatus: boolean;
   readonly rollDeadlineMs: number;
-  readonly #flux: RunningStandIn | undefined;
   readonly #options: StageOptions;
 
   private constructor(s: Scenario, clock: ShiftedClock, options: StageOptions) {
@@ -39,14 +37,11 @@ export class Stage {
     this.s = s;
     this.clock = clock;
     this.#options = options;
-    this.#flux =
-      isWithoutFlux === true
-        ? undefined
-        : s.flux.run({
-            ...(prepareNamespace ? {} : { namespace: s.namespace }),
-            intervalMs: 50,
-            skip: ({ metadata }) => this.skippedByFlux.has(metadata.name),
-          });
+    if (isWithoutFlux !== true)
+      s.resumeFlux({
+        ...(prepareNamespace ? {} : { namespace: s.namespace }),
+        skip: ({ metadata }) => this.skippedByFlux.has(metadata.name),
+      });
   }
 
   static async start(prefix: string, options: StageOptions = {}): Promise<Stage> {
@@ -68,11 +63,6 @@ export class Stage {
     return new Stage(s, clock, options);
   }
 
-  /** Starts a stage with the same settings in another namespace of the shared server. */
-  another(): Promise<Stage> {
-    return Stage.start('own', this.#options);
-  }
-
   /** Returns the namespace for a row: a new one, or the same for all rows. */
   async namespace(prefix: string): Promise<string> {
     const { prepareNamespace } = this.#options;
@@ -82,8 +72,7 @@ export class Stage {
     return namespace;
   }
 
-  async stop(): Promise<void> {
-    await this.#flux?.stop();
-    await this.s.stop();
+  stop(): Promise<void> {
+    return this.s.stop();
   }
 }

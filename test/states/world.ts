@@ -14,7 +14,6 @@ import {
   coreEvents,
   helmReleases,
 } from '../support/kinds.ts';
-import { untilQuiet } from '../support/quiet.ts';
 import type { Scenario } from '../support/scenario.ts';
 import { Journal } from './journal.ts';
 import type { StateRow } from './row.ts';
@@ -145,7 +144,7 @@ export class World {
   }
 
   /**
-   * Lets time pass for the operator, so that its timers fire. Only for a row that has its own operator. That measures
+   * Lets time pass for the operator, so that its timers fire. Only for a row on the shared server. The operator measures
    * each duration from the moment when it saw a state, so it first gets to see the present state of this cluster.
    */
   async later(minutes: number): Promise<void> {
@@ -380,10 +379,10 @@ export class World {
     return true;
   }
 
-  /** Resolves when the operator has done nothing about the cluster for `quietMs`. */
-  async idle(quietMs = 250): Promise<void> {
+  /** Resolves when the operator has nothing left to do about the cluster. */
+  async idle(): Promise<void> {
     const journal = new Journal(this);
-    await untilQuiet(this.api, quietMs, () => journal.writes().length + journal.outcomes().length);
+    await this.s.settledWrites(() => journal.writes().length + journal.outcomes().length);
   }
 }
 

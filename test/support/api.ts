@@ -69,6 +69,8 @@ export interface Api {
   patchStatus(path: string, status: Body, options?: WriteOptions): Promise<KubeObject>;
   /** Removes an object, or all objects of a collection. Ignores missing ones. */
   delete(path: string, query?: Query): Promise<void>;
+  /** Watches a collection, and calls `onChange` for its current objects and for each change. Resolves when the watch ends for any reason. */
+  watch(path: string, onChange: () => void, signal: AbortSignal): Promise<void>;
   /** Sends any request, and returns any status. `body` is parsed JSON, or else text. */
   raw(method: string, path: string, options?: RawOptions): Promise<RawResponse>;
   close(): void;
@@ -194,6 +196,12 @@ export function createApi(server: string, ca: string, token: string): Api {
       const { status, body } = await raw('DELETE', path, { query });
       if (status >= 400 && status !== 404) throw new ApiError(`DELETE ${path}`, status, body);
     },
+    watch: (path, onChange, signal) =>
+      http.stream(
+        { path: `${path}?watch=true`, headers: { authorization: `Bearer ${token}` } },
+        onChange,
+        signal,
+      ),
     raw,
     close() {
       http.close();

@@ -42,6 +42,8 @@ export interface RunOptions {
 }
 
 export interface RunningStandIn {
+  /** Polls immediately, and resolves when that poll has settled its HelmReleases. */
+  poll(): Promise<void>;
   /** Resolves when the last write is done. Rejects if the run has failed. */
   stop(): Promise<void>;
 }
@@ -91,20 +93,38 @@ function run(
     begun.delete(key);
     await upgraded?.(release);
   };
-  const loop = async (): Promise<void> => {
+  const path = namespace === undefined ? ALL_NAMESPACES : helmReleases(namespace);
+  const pause = () => sleep(intervalMs, undefined, { signal: abort.signal }).catch(() => undefined);
+  // A watch tells whether a poll could find anything, which saves the API server most of the lists.
+  let mayHaveWork = true;
+  const watch = async (): Promise<void> => {
     while (!abort.signal.aborted) {
-      for (const release of await api.list(
-        namespace === undefined ? ALL_NAMESPACES : helmReleases(namespace),
-      )) {
-        if (needsWork(release) && !skip(release)) await advance(release).catch(ignoreGone);
-      }
-      await sleep(intervalMs, undefined, { signal: abort.signal }).catch(() => undefined);
+      await api.watch(path, () => (mayHaveWork = true), abort.signal);
+      mayHaveWork = true;
+      await pause();
     }
   };
-  const done = loop();
+  let lastPoll = Promise.resolve();
+  const poll = (): Promise<void> =>
+    (lastPoll = lastPoll.then(async () => {
+      mayHaveWork = false;
+      for (const release of (await api.list(path)).filter(needsWork)) {
+        mayHaveWork = true;
+        if (!skip(release)) await advance(release).catch(ignoreGone);
+      }
+    }));
+  const loop = async (): Promise<void> => {
+    while (!abort.signal.aborted) {
+      if (mayHaveWork) await poll();
+      await pause();
+    }
+  };
+  void watch();
+  const done = loop().finally(() => abort.abort());
   // Until stop() is called, nothing awaits this promise. stop() reports the failure.
   done.catch(() => undefined);
   return {
+    poll,
     async stop() {
       abort.abort();
       await done;

@@ -1,5 +1,6 @@
 import { Agent, request } from 'node:https';
 import type { IncomingHttpHeaders } from 'node:http';
+import { createSecureContext } from 'node:tls';
 
 export interface HttpRequest {
   method: string;
@@ -18,6 +19,12 @@ export interface HttpResponse {
 export interface HttpClient {
   /** Resolves with any status. Rejects only when there is no answer. */
   send(request: HttpRequest): Promise<HttpResponse>;
+  /** Calls `onData` for each part of the answer to a GET request. Resolves when the stream ends for any reason. */
+  stream(
+    request: Pick<HttpRequest, 'path' | 'headers'>,
+    onData: () => void,
+    signal: AbortSignal,
+  ): Promise<void>;
   close(): void;
 }
 
@@ -25,7 +32,7 @@ const TIMEOUT_MS = 30_000;
 
 /** Returns an HTTPS client for one server, with kept-alive connections. */
 export function httpClient(server: string, ca: string | undefined): HttpClient {
-  const agent = new Agent({ keepAlive: true, maxSockets: 16, ...(ca === undefined ? {} : { ca }) });
+  const agent = new Agent({ keepAlive: true, maxSockets: 16, secureContext: createSecureContext({ ca }) });
   return {
     send: ({ method, path, headers = {}, body }) =>
       new Promise((resolve, reject) => {
@@ -45,6 +52,13 @@ export function httpClient(server: string, ca: string | undefined): HttpClient {
         );
         outgoing.on('error', reject);
         outgoing.end(body);
+      }),
+    stream: ({ path, headers }, onData, signal) =>
+      new Promise((resolve) => {
+        request(new URL(path, server), { agent, headers, signal }, (response) => response.on('data', onData))
+          .on('error', () => undefined)
+          .on('close', resolve)
+          .end();
       }),
     close() {
       agent.destroy();

@@ -9,6 +9,7 @@ import type { PlanSettings } from '../../src/plan/types.ts';
 import { type Clock, ServerClock, systemClock } from '../../src/runtime/clock.ts';
 import type { ReconcileOutcome } from '../../src/runtime/controller.ts';
 import { sharedOperatorKubeconfig } from './api.ts';
+import { IdleDetector } from './idle.ts';
 
 export interface OperatorOptions {
   namespace: string;
@@ -36,6 +37,7 @@ export interface RunningOperator {
   readonly exchanges: readonly ExchangeInfo[];
   /** The results of all reconciles of clusters. The key is `namespace/name`. */
   readonly outcomes: readonly ReconcileOutcome[];
+  readonly idle: IdleDetector;
   /** Resolves when the current work is done and all connections are closed. */
   stop(): Promise<void>;
 }
@@ -63,17 +65,20 @@ export function startOperator(options: OperatorOptions): RunningOperator {
     dryRun: options.dryRun === true ? 'client' : 'none',
     onWrite: (write) => writes.push(write),
   });
+  const namespaces = options.isEverywhere === true ? [] : [namespace, ...(options.alsoNamespaces ?? [])];
+  const idle = new IdleDetector(namespaces);
   const stop = new AbortController();
   const done = runManager(
     {
       client,
-      clock,
+      clock: idle.track(clock),
+      onStarted: idle.onStarted,
       random: Math.random,
       logger: options.logger ?? createLogger(process.env.AUDIT_POLICY_TEST_LOG ?? 'silent'),
       settings: { ...DEFAULT_SETTINGS, ...settings },
       workers: 8,
       revisionHistoryLimit: options.revisionHistoryLimit ?? 10,
-      namespaces: options.isEverywhere === true ? [] : [namespace, ...(options.alsoNamespaces ?? [])],
+      namespaces,
       instance: 'test',
       ...(options.metrics ? { metrics: options.metrics } : {}),
       countIntervalMs: options.countIntervalMs ?? 3_600_000,
@@ -87,6 +92,7 @@ export function startOperator(options: OperatorOptions): RunningOperator {
     writes,
     exchanges,
     outcomes,
+    idle,
     async stop() {
       stop.abort(new Error('the test is over'));
       await done;

@@ -1,7 +1,7 @@
 import { sharedApi, type Api, type KubeObject } from './api.ts';
 import { eventually } from './eventually.ts';
 import { fleet, type Fleet } from './fleet.ts';
-import { fluxStandIn, type FluxStandIn, type RunningStandIn } from './flux-stand-in.ts';
+import { fluxStandIn, type FluxStandIn, type RunningStandIn, type RunOptions } from './flux-stand-in.ts';
 import { asArray, asRecord, dig } from './json.ts';
 import { configMaps, coreEvents, helmReleases } from './kinds.ts';
 import { createNamespace } from './namespace.ts';
@@ -61,8 +61,8 @@ export class Scenario {
     this.#standIn = undefined;
   }
 
-  resumeFlux(): void {
-    this.#standIn = this.flux.run({ namespace: this.namespace, intervalMs: 50 });
+  resumeFlux(options: RunOptions = { namespace: this.namespace }): void {
+    this.#standIn = this.flux.run({ intervalMs: 50, ...options });
   }
 
   async stop(): Promise<void> {
@@ -176,8 +176,22 @@ export class Scenario {
       );
   }
 
-  /** Resolves with the number of writes when the operator has sent none for `quietMs`. */
-  settledWrites(quietMs = 400): Promise<number> {
+  /**
+   * Resolves when the operator and the simulated Flux have reacted to everything, and the count has not changed meanwhile.
+   * @returns the count, which is the number of writes by default
+   */
+  async settledWrites(count = () => this.operator.writes.length): Promise<number> {
+    for (;;) {
+      const before = count();
+      await this.operator.idle.untilQueuesEmpty();
+      await this.#standIn?.poll();
+      await this.operator.idle.untilReconciled(this.api);
+      if (count() === before) return before;
+    }
+  }
+
+  /** Resolves with the number of writes when the operator has sent none for `quietMs`. Only for tests of back-offs and other delays. */
+  writesAfterQuiet(quietMs: number): Promise<number> {
     return untilQuiet(this.api, quietMs, () => this.operator.writes.length);
   }
 }

@@ -57,7 +57,6 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'retention-passed',
     given: 'Flux has finished without the reference, and the retention (1 hour) has passed.',
-    hasOwnOperator: true,
     arrange: (w) => cleared(w),
     act: (w) => w.later(RETENTION_PASSED_MINUTES),
     writes: ['delete ConfigMap'],
@@ -71,7 +70,6 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'retention-passed-edited',
     given: 'The same, but someone has changed the content of the ConfigMap during the retention.',
-    hasOwnOperator: true,
     arrange: async (w) => {
       await cleared(w);
       await w.patchConfigMap({ data: { policy: 'x' } });
@@ -86,7 +84,6 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'retention-unsettled',
     given: 'The retention has passed, but Flux has not finished, so a node may still mount the ConfigMap.',
-    hasOwnOperator: true,
     arrange: clearedUnsettled,
     act: (w) => w.later(RETENTION_PASSED_MINUTES),
     writes: ['patch ConfigMap', 'status'],

@@ -23,7 +23,7 @@ async function queued(w: World): Promise<World> {
 }
 
 /** Rows about the limit of clusters that change at the same time. They are played with a limit of one. */
-export const concurrency = rowsOf({ group, hasOwnOperator: true }, [
+export const concurrency = rowsOf({ group }, [
   {
     id: 'queued',
     given: 'Someone edits the policy while `--max-concurrent-changes` clusters are changing.',

@@ -65,7 +65,7 @@ async function paused(w: World): Promise<void> {
 const consentNeeded = (w: World) => running(w, K0S, 1);
 
 /** Rows with Cluster API, where the control plane itself shows whether it is healthy and reads its policy. */
-export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
+export const controlPlanes = rowsOf({ group }, [
   {
     id: 'rolling-out',
     given:
@@ -245,7 +245,6 @@ export const controlPlanes = rowsOf({ group, hasOwnOperator: true }, [
     id: 'no-permission',
     given: 'Someone edits the policy, but RBAC does not let the operator list Machines.',
     stage: 'whole',
-    hasOwnOperator: false,
     arrange: async (w) => {
       await rolledOut(w);
       await w.api.delete(roleBindings(w.namespace, 'writer'));

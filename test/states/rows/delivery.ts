@@ -93,7 +93,6 @@ export const delivery = rowsOf({ group }, [
   },
   {
     id: 'operator-restarted',
-    hasOwnOperator: true,
     given: 'The operator restarts, or another replica takes over.',
     arrange: (w) => w.delivered(),
     act: (w) => w.s.restartOperator(),

@@ -149,7 +149,6 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'never-rolled',
     given:
       'Flux has not tried an edit at the roll deadline (30 minutes). The operator reverts it, or it would start at a time that nobody chose.',
-    hasOwnOperator: true,
     arrange: rolling,
     act: (w) => w.later(31),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
@@ -160,7 +159,6 @@ export const helmReleaseRows = rowsOf({ group }, [
   {
     id: 'never-finished',
     given: 'Or Flux has begun, and does not finish. Nodes may be changing, so the operator reverts nothing.',
-    hasOwnOperator: true,
     arrange: async (w) => {
       await rolling(w);
       await w.s.flux.begin(w.namespace, w.name);

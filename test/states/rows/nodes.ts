@@ -58,7 +58,7 @@ async function installed(w: World): Promise<void> {
 }
 
 /** Rows about rollouts that Flux has applied, and that the provider does not finish. */
-export const nodes = rowsOf({ group, hasOwnOperator: true }, [
+export const nodes = rowsOf({ group }, [
   {
     id: 'new-node',
     given:

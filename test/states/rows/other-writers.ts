@@ -136,7 +136,6 @@ export const otherWriters = rowsOf({ group }, [
   },
   {
     id: 'reverted-fail-over',
-    hasOwnOperator: true,
     given: 'Then another replica takes over. The count survives.',
     arrange: givenUp,
     act: (w) => w.s.restartOperator(),
@@ -144,7 +143,6 @@ export const otherWriters = rowsOf({ group }, [
   },
   {
     id: 'reverted-once-then-fail-over',
-    hasOwnOperator: true,
     given: 'Another replica takes over after the first rewrite. It has one left.',
     arrange: async (w) => {
       await w.delivered();

@@ -62,9 +62,9 @@ export const serverRefuses = rowsOf({ group, stage }, [
       await w.setReference();
       await w.until('False', 'Forbidden');
       // Waits until the first reconcile has ended, so that the test does not mistake it for the next one.
-      await w.idle(1_000);
+      await w.idle();
       await w.api.delete(`${quotas(w)}/none-left`);
-      await w.idle(1_000);
+      await w.s.writesAfterQuiet(1_000);
     },
     act: (w) => w.touch(),
     ...CREATED,

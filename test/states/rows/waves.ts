@@ -86,7 +86,7 @@ async function waitsForCanary(w: World): Promise<void> {
  * Rows about changes in waves. A new revision goes to the canary first, and is halted when it breaks a cluster.
  * The number of concurrent changes has no limit here.
  */
-export const waves = rowsOf({ group, hasOwnOperator: true }, [
+export const waves = rowsOf({ group }, [
   {
     id: 'wave',
     given:
@@ -280,7 +280,6 @@ export const waves = rowsOf({ group, hasOwnOperator: true }, [
     given:
       'The same revision has failed on a cluster in another namespace. The operator copies the halt, but no name or text.',
     stage: 'whole',
-    hasOwnOperator: false,
     arrange: async (w) => {
       await w.delivered();
       const other = await w.neighbour('elsewhere');
