@@ -1,6 +1,7 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createAuthority } from '../support/certificates.ts';
 
 /** Name of the administrator in RBAC and in audit events. */
 export const ADMIN_USER = 'control-plane-admin';
@@ -11,7 +12,7 @@ export interface Credentials {
   /** Path of the private key that signs ServiceAccount tokens, PEM. */
   serviceAccountKeyFile: string;
   certDir: string;
-  /** Path of the certificate authority of the API server's own certificate. The file exists once the API server has started. */
+  /** Path of the API server's certificate, followed by its certificate authority. */
   caFile: string;
 }
 
@@ -23,8 +24,10 @@ export interface TokenUser {
 }
 
 /**
- * Writes the tokens of an administrator (group system:masters) and of further users, and a key that signs
- * ServiceAccount tokens. Existing files are kept.
+ * Writes the tokens of an administrator (group system:masters) and of further users, a key that signs
+ * ServiceAccount tokens, and a serving certificate. Existing files are kept.
+ *
+ * The keys are ECDSA. With the RSA key that kube-apiserver would generate, TLS handshakes take an eighth of its CPU time in the tests.
  */
 export async function writeCredentials(dir: string, users: readonly TokenUser[] = []): Promise<Credentials> {
   const tokenFile = join(dir, 'tokens.csv');
@@ -36,12 +39,17 @@ export async function writeCredentials(dir: string, users: readonly TokenUser[] 
   const oldToken = old.split(',')[0];
   if (oldToken !== undefined && oldToken !== '') return { token: oldToken, ...paths };
   const token = randomBytes(16).toString('hex');
-  const { privateKey } = generateKeyPairSync('rsa', {
-    modulusLength: 2048,
+  const { privateKey } = generateKeyPairSync('ec', {
+    namedCurve: 'P-256',
     publicKeyEncoding: { type: 'spki', format: 'pem' },
-    privateKeyEncoding: { type: 'pkcs1', format: 'pem' },
+    privateKeyEncoding: { type: 'sec1', format: 'pem' },
   });
   await writeFile(serviceAccountKeyFile, privateKey, { mode: 0o600 });
+  const authority = createAuthority('control-plane-ca');
+  const { cert, key } = authority.issue('kube-apiserver', ['localhost', '127.0.0.1']);
+  await mkdir(certDir, { recursive: true });
+  await writeFile(caFile, cert + authority.ca);
+  await writeFile(join(certDir, 'apiserver.key'), key, { mode: 0o600 });
   const lines = [{ token, name: ADMIN_USER, groups: ['system:masters'] }, ...users].map(
     ({ token, name, groups }) => `${token},${name},${name},"${groups.join(',')}"\n`,
   );

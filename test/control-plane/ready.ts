@@ -10,7 +10,6 @@ const LOG_LINES = 20;
 interface Readiness {
   url: string;
   token?: string;
-  /** Read again for each attempt, because the API server writes it when it starts. */
   caFile?: string;
   timeoutMs: number;
   log: string;

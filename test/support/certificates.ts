@@ -15,7 +15,7 @@ export interface Authority {
   issue(commonName: string, hosts?: readonly string[]): Issued;
 }
 
-/** Creates a certificate authority that is valid from a day ago until tomorrow. */
+/** Creates a certificate authority that is valid from a day ago, for a year. */
 export function createAuthority(commonName: string): Authority {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const ca = certificate({
@@ -68,13 +68,13 @@ function certificate({ hosts, isCa, issuer, publicKey, signer, subject }: Certif
     integer(Buffer.concat([Buffer.from([1]), randomBytes(8)])),
     ecdsaWithSha256,
     name(issuer),
-    sequence(time(Date.now() - day), time(Date.now() + day)),
+    sequence(time(Date.now() - day), time(Date.now() + 365 * day)),
     name(subject),
     publicKey.export({ type: 'spki', format: 'der' }),
     ...(extensions.length > 0 ? [der(0xa3, sequence(...extensions))] : []),
   );
   const signed = sequence(body, ecdsaWithSha256, bits(sign('sha256', body, signer)));
-  const base64 = signed.toString('base64').replace(/.{64}/g, '$&\n');
+  const base64 = signed.toString('base64').replace(/.{64}(?!$)/g, '$&\n');
   return `-----BEGIN CERTIFICATE-----\n${base64}\n-----END CERTIFICATE-----\n`;
 }
 

@@ -6,7 +6,7 @@ export interface EventuallyOptions {
    * Default 45,000: less than the minute after which the operator polls.
    */
   timeoutMs?: number;
-  /** Default 50. */
+  /** By default, the interval grows from 20 to 250 ms, so that a short wait ends early and a long wait costs little. */
   intervalMs?: number;
 }
 
@@ -15,13 +15,15 @@ export interface EventuallyOptions {
  * the time is up, rejects with the last error.
  */
 export async function eventually<T>(fn: () => Promise<T> | T, options: EventuallyOptions = {}): Promise<T> {
-  const { timeoutMs = 45_000, intervalMs = 50 } = options;
-  for (let left = timeoutMs / intervalMs; ; left -= 1) {
+  const { timeoutMs = 45_000 } = options;
+  for (let waitedMs = 0; ;) {
     try {
       return await fn();
     } catch (error) {
-      if (left < 1) throw error;
+      if (waitedMs >= timeoutMs) throw error;
     }
+    const { intervalMs = Math.min(250, 20 + waitedMs / 5) } = options;
+    waitedMs += intervalMs;
     await sleep(intervalMs);
   }
 }

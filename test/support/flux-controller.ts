@@ -4,6 +4,7 @@ import { freePorts } from '../control-plane/ports.ts';
 import { waitUntilReady } from '../control-plane/ready.ts';
 import type { ControlPlane } from '../control-plane/start.ts';
 import { ensureTools } from '../tools/build.ts';
+import { GO_SETTINGS } from './go-settings.ts';
 
 /** The real helm-controller of Flux. */
 export interface HelmController {
@@ -25,7 +26,7 @@ export async function startHelmController({ dir, kubeconfig }: ControlPlane): Pr
     '--min-retry-delay=200ms',
     '--graceful-shutdown-timeout=5s',
   ];
-  const env = { HOME: dir, TMPDIR: dir, KUBECONFIG: kubeconfig };
+  const env = { HOME: dir, TMPDIR: dir, KUBECONFIG: kubeconfig, ...GO_SETTINGS };
   const daemon = await startDaemon(NAME, helmController, args, dir, env);
   const log = logPath(dir, NAME);
   await waitUntilReady(daemon, NAME, {

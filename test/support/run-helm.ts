@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ensureTools } from '../tools/build.ts';
+import { GO_SETTINGS } from './go-settings.ts';
 
 const run = promisify(execFile);
 
@@ -15,7 +16,7 @@ export async function runHelm(args: readonly string[], kubeconfig = '/dev/null')
   const { helm } = await ensureTools();
   const home = await mkdtemp(join(tmpdir(), 'audit-policy-helm-'));
   try {
-    const { stdout } = await run(helm, args, { env: { HOME: home, KUBECONFIG: kubeconfig } });
+    const { stdout } = await run(helm, args, { env: { HOME: home, KUBECONFIG: kubeconfig, ...GO_SETTINGS } });
     return stdout;
   } finally {
     await rm(home, { recursive: true, force: true });
