@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
 import { objectPath } from '../../src/kube/resources.ts';
 import { ControlPlanes, type ControlPlaneKind } from '../support/control-planes.ts';
@@ -99,7 +98,8 @@ describe('a policy counts as deployed when the control plane reads it', () => {
     const before = await Promise.all(names.map((name) => s.condition(name)));
     await s.restartOperator();
     await s.settledWrites();
-    await sleep(700);
+    // The second wait covers another poll of each control plane.
+    await s.settledWrites();
     expect(await Promise.all(names.map((name) => s.condition(name)))).toEqual(before);
     expect(s.operator.writes).toEqual([]);
   });

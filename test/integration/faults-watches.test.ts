@@ -12,7 +12,7 @@ const NONE = '5321b167';
 const LAST = 'e7eefec5';
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
-/** Real milliseconds in which a test checks that nothing happens. */
+/** Time for an event to reach the proxy. These tests break the watches, so they cannot wait for the caches to catch up. */
 const QUIET_MS = 300;
 
 let faulty: FaultyScenario;
