@@ -1,6 +1,8 @@
 import { ClusterStore } from '../../../src/controllers/cluster-store.ts';
 import { readClusterAuditPolicy } from '../../../src/plan/observed/audit-policy.ts';
 import { readPolicyConfigMap } from '../../../src/plan/observed/config-map.ts';
+import { readClusterAuditReport } from '../../../src/plan/observed/audit-report.ts';
+import { readKeptRevision } from '../../../src/plan/observed/revision.ts';
 import { refusalText } from '../../../src/policy/problem.ts';
 
 const meta = (name: string, resourceVersion = '1') => ({ namespace: 'ns', name, uid: 'u', resourceVersion });
@@ -37,3 +39,14 @@ test('copies of a policy in many namespaces share its content', () => {
   expect(read('b', 'Metadata')).toBe(read('a', 'Metadata'));
   expect(read('c', 'Request')).not.toBe(read('a', 'Metadata'));
 });
+
+test('a ControllerRevision with the label but another name is not a stored revision', () => {
+  const cache = new ClusterStore();
+  const sha256 = 'ab'.repeat(32);
+  for (const name of [`audit-policy-${sha256}`, 'theirs'])
+    cache.revisions.upsert(readKeptRevision({ metadata: meta(name) }));
+  expect(cache.keptRevisions('ns')).toEqual([sha256]);
+});
+
+test('a report whose status is not written yet has an empty status', () =>
+  expect(readClusterAuditReport({ metadata: meta('c') }).status).toEqual({}));

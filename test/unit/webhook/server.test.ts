@@ -224,6 +224,23 @@ describe('clients that occupy all connections', () => {
     for (const socket of others) socket.destroy();
   });
 
+  test('cannot stop the server by closing the connection during a review', async () => {
+    const called = Promise.withResolvers<undefined>();
+    const release = Promise.withResolvers<undefined>();
+    reviewer = async () => {
+      called.resolve(undefined);
+      await release.promise;
+      return allow();
+    };
+    const socket = await occupy(`${HEAD}${LENGTH}${JSON.stringify(REVIEW)}`);
+    await called.promise;
+    await once(socket.end(), 'close');
+    reviewer = () => allow();
+    await expectAlive();
+    release.resolve(undefined);
+    await expectAlive();
+  });
+
   test('are not kept after a refusal', async () => {
     const agent = new Agent({ keepAlive: true });
     expect((await call({ agent, path: '/' })).headers.connection).toBe('close');
