@@ -194,8 +194,11 @@ function hasFailedBefore(raw: unknown): boolean {
   return ['failures', 'installFailures', 'upgradeFailures'].some((count) => numberAt(raw, 'status', count));
 }
 
-/** Helm's words when its wait ends. A webhook that does not answer has the same words, and another cause. */
-const TIMEOUT = /context deadline exceeded|timed out waiting|timeout waiting/;
+/**
+ * Helm's words when its wait ends. Its client's rate limiter can notice the deadline first. A webhook that does not answer has the same
+ * words, and another cause.
+ */
+const TIMEOUT = /context deadline exceeded|would exceed context deadline|timed out waiting|timeout waiting/;
 
 function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
   const isRetried = stringAt(condition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';

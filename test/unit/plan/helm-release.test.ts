@@ -107,3 +107,9 @@ test('a release without version and digest does not count as the last attempt', 
     digest: '',
     isAttempt: false,
   }));
+
+test("a deadline that Helm's rate limiter notices first is a timeout", () => {
+  const message = 'client rate limiter Wait returned an error: rate: Wait(n=1) would exceed context deadline';
+  const conditions = [{ type: 'Ready', status: 'False', reason: 'UpgradeFailed', message }];
+  expect(helmRelease({ status: { lastAttemptedGeneration: 1, conditions } }).isTimeout).toBe(true);
+});
