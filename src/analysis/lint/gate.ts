@@ -7,6 +7,7 @@ import { isReached, policyFacts, reachOf, writesBodies } from './decisions.ts';
 import { lostEvidence } from './lost-evidence.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { credentialsFinding, leaksOf } from './rules/ap021-credentials.ts';
+import { findSideEffect } from './safety.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /**
@@ -63,7 +64,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
  * Removes the rules that no request reaches after a fix: new rules that are not needed, and old rules that new ones replace.
  */
 export function withoutDeadRules(context: LintContext, finding: RawFinding): RawFinding {
-  const { fix, hint } = finding;
+  const { fix, witness, ...unfixed } = finding;
   const added = fix?.changes.flatMap((one) =>
     one.kind === 'insert' && one.at.length === 2 ? [one.value] : [],
   );
@@ -77,9 +78,14 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
     return isUnreachable && (old < 0 ? added.some(isSame) : isReached(context, old)) ? [{ index, old }] : [];
   });
   const changes = [...fix.changes, ...dead.toReversed().map(({ index }) => replaceAt(['rules', index]))];
+  // Anonymous requests can still reach a replaced rule. Only the author knows whether they need it.
+  const hasStrangers = dead.some(({ index, old }) => old >= 0 && reachOf(after, index).hasStrangers);
+  if (hasStrangers && findSideEffect(after.policy, withChanges(context.policy, changes)))
+    // Only the fix would hand the example of another rule to this rule.
+    return witness && witness.rule === finding.at[1] ? { ...unfixed, witness } : unfixed;
   const replaced = listText(dead.flatMap(({ old }) => (old < 0 ? [] : context.nameOf(old))));
   const removal = replaced && `. Then remove ${replaced}, which no request reaches any more`;
-  return { ...finding, hint: hint + removal, fix: { ...fix, changes } };
+  return { ...finding, hint: finding.hint + removal, fix: { ...fix, changes } };
 }
 
 /** Warns a user who follows a hint by hand. A misspelt rule at level None, for example, can begin to drop access to secrets. */

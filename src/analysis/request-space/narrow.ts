@@ -1,6 +1,6 @@
 import { prefixOf } from '../../policy/evaluate.ts';
 import type { GroupResources } from '../../policy/types.ts';
-import { AUTHENTICATED } from './accounts.ts';
+import { AUTHENTICATED, UNAUTHENTICATED } from './accounts.ts';
 import { common, conditionOf, intersect, type RequestPattern, type Target } from './request-condition.ts';
 
 /**
@@ -33,10 +33,9 @@ function narrowerGroups(
   outer: readonly string[] = [],
 ): readonly string[] | undefined {
   if (wanted.length === 0 || outer.length === 0) return common([wanted, outer]);
-  const isWithin = wanted.includes(AUTHENTICATED)
-    ? !outer.includes(AUTHENTICATED)
-    : outer.every((group) => wanted.includes(group));
-  return isWithin ? outer : wanted;
+  if (!wanted.includes(AUTHENTICATED)) return outer.every((group) => wanted.includes(group)) ? outer : wanted;
+  if (outer.includes(AUTHENTICATED)) return wanted;
+  return outer.filter((group) => group !== UNAUTHENTICATED || wanted.includes(group));
 }
 
 function entriesOf(targets: readonly Target[]): GroupResources[] {

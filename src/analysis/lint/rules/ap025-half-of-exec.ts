@@ -72,8 +72,9 @@ function adviceFor(
   { rule, lost, pattern, witness }: Half,
 ): Pick<RawFinding, 'hint' | 'fix'> {
   const one = rules[rule] ?? { level: 'None' };
-  const { verbs, omitStages } = one;
-  const { resources = [] } = matchable(one) ?? {};
+  const { verbs = [], omitStages } = one;
+  // An entry with resourceNames matches no create, but would match the added get.
+  const { resources = [] } = matchable({ ...one, verbs: [...verbs, lost] }) ?? {};
   const names = resources.flatMap((entry) => (entry.resources?.length ? entry.resources : ['*']));
   const isOnlyStreams = names.length > 0 && names.every((name) => STREAMS.includes(name));
   const isDroppedEarlier = witness.rule >= 0 && witness.rule < rule;

@@ -7,8 +7,13 @@ import { READS } from '../../../policy/kubernetes-api.ts';
 import { requestsFor } from '../sensitive.ts';
 
 const OBJECTS = { ...requestsFor([{ group: '*' }], ['list', 'get']), userGroups: [AUTHENTICATED] };
-/** Their bodies are an error of its own. */
-const SECRETS = { resources: [{ resources: ['secrets'] }] };
+/** The bodies of secrets are a separate error. These subresources cannot be listed, and AP039 advises recording them. */
+const IGNORED = {
+  resources: [
+    { resources: ['secrets'] },
+    { group: '*', resources: ['*/scale', '*/resize', '*/ephemeralcontainers'] },
+  ],
+};
 
 const WHY = 'The responses to reads hold whole lists of objects.';
 
@@ -35,7 +40,7 @@ export const rule: LintRule = {
   check: (context) =>
     context.rules.flatMap((one, index) => {
       if (one.level !== 'RequestResponse') return [];
-      const witness = witnessWithBody(context, index, OBJECTS, [SECRETS]);
+      const witness = witnessWithBody(context, index, OBJECTS, [IGNORED]);
       if (typeof witness !== 'object') return [];
       const at = ['rules', index, 'level'];
       const verbs = READS.filter((verb) => !one.verbs?.length || one.verbs.includes(verb));

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { type Finding, lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { LINT_RULES } from '../../../../src/analysis/lint/registry.ts';
@@ -13,6 +15,7 @@ import {
   faultsOfAdvice,
   faultsOfAutomaticFixes,
   generatedSample,
+  type Sample,
   writtenSamples,
 } from '../../../support/advice.ts';
 import { compareEvents } from '../../../support/fix-oracle.ts';
@@ -38,6 +41,17 @@ test('all advice for generated policies works', () => {
   );
   expect(followed).toBeGreaterThan(30);
 });
+
+const regressions = JSON.parse(
+  readFileSync(join(import.meta.dirname, '../../../corpus/lint/advice-regressions.json'), 'utf8'),
+) as Sample[];
+
+test.each(regressions.map((sample) => [sample.name, sample] as const))(
+  'hints have no side effect when %s',
+  (_, sample) => {
+    expect([...faultsOfAdvice(sample).faults, ...faultsOfAutomaticFixes(sample).faults]).toEqual([]);
+  },
+);
 
 const READS = ['get', 'list', 'watch'];
 const JANE = { level: 'RequestResponse', users: ['jane'] };
