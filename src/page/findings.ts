@@ -1,6 +1,7 @@
 import { type Edit, edited } from '../analysis/edit/edit-text.ts';
 import { applySuppressions } from '../analysis/lint/ignore.ts';
 import { byWeight, type Finding, lintPolicy } from '../analysis/lint/lint.ts';
+import { findRule } from '../analysis/lint/registry.ts';
 import { SEVERITIES, type Severity } from '../analysis/lint/rule.ts';
 import { findSideEffect } from '../analysis/lint/safety.ts';
 import { readMinimumFile } from '../analysis/minimum/config-map.ts';
@@ -41,9 +42,8 @@ export function findingsOf(
   const { minimums = [], problems = [] } = minimumText === undefined ? {} : readMinimumFile(minimumText);
   const hasMinimum = minimums.length > 0;
   const { findings, checked } = lintPolicy(content, { minimums });
-  // AP035 guesses the noise from a typical cluster. A log shows the real noise, and the two can disagree.
   const left = applySuppressions(text, findings, checked)
-    .findings.filter(({ id }) => !hasLog || id !== 'AP035')
+    .findings.filter((finding) => !hasLog || !findRule(finding)?.assumesTraffic)
     .sort(byWeight);
   // Lint has tried its fixes for leaks, but not against a minimum.
   const errorsOf = (policy: PolicyContent): number => {

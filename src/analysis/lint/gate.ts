@@ -3,12 +3,11 @@ import { replaceAt, withChanges } from '../../policy/change.ts';
 import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { listText } from '../../text/format.ts';
-import { isReached, policyFacts, reachOf, writesBodies } from './decisions.ts';
+import { isReached, policyFacts, reachOf } from './decisions.ts';
 import { lostEvidence } from './lost-evidence.ts';
+import { LINT_RULES } from './registry.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
-import { credentialsFinding, leaksOf } from './rules/ap021-credentials.ts';
 import { findSideEffect } from './safety.ts';
-import { recordsBodies } from './sensitive.ts';
 
 /**
  * Whether a finding is worth saying. A policy rule that decides no request gets the finding that says why, and none about what it
@@ -29,23 +28,12 @@ const MAX_TRIED_RULES = 100;
 export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawFinding): RawFinding {
   const { fix, ...unfixed } = finding;
   const { hint, witness } = finding;
-  const { policy, rules, profiles } = context;
-  if (fix === undefined || profiles.has('stig') || rules.length > MAX_TRIED_RULES) return finding;
+  const { policy, rules } = context;
+  if (fix === undefined || rules.length > MAX_TRIED_RULES) return finding;
   const corrected = withChanges(policy, fix.changes);
-  if (!corrected.rules?.some(({ level }) => recordsBodies(level))) return finding;
-  const after = { ...context, ...policyFacts(corrected), undecided: () => undefined };
-  const added = [...after.rules.keys()].flatMap((index) => {
-    const [first, ...others] = leaksOf(after, index).filter(({ witness: leak }) => {
-      const before = context.ask(leak.request);
-      return before.level !== leak.level || !writesBodies(context, before.rule);
-    });
-    return first === undefined ? [] : [{ index, leaks: [first, ...others] as const }];
-  });
-  if (added.length === 0) return finding;
-  const names = listText([...new Set(added.flatMap(({ leaks }) => leaks.map(({ kind }) => kind.name)))]);
-  const guards = added
-    .toReversed()
-    .flatMap(({ index, leaks }) => credentialsFinding(after, index, leaks).fix?.changes ?? []);
+  const [guard] = LINT_RULES.flatMap(({ guardFix }) => guardFix?.(context, corrected) ?? []);
+  if (guard === undefined) return finding;
+  const { names, guards } = guard;
   const levelIn = (one: AuditPolicy) => witness && evaluate(one, witness.request).level;
   // The guards would break the minimum again.
   if (rule.isMandatory && levelIn(withChanges(corrected, guards)) !== levelIn(corrected))

@@ -21,11 +21,11 @@ import {
 import { policyFacts } from './decisions.ts';
 import type { Fix } from './fix.ts';
 import { isRelevant, withLossWarning, withoutDeadRules, withoutLeaks } from './gate.ts';
-import { LINT_RULES } from './registry.ts';
+import { findRule, LINT_RULES } from './registry.ts';
 import { findSideEffect } from './safety.ts';
 
 export interface Finding {
-  /** The lint rule: `AP011`. */
+  /** The id of the lint rule. */
   id: string;
   severity: Severity;
   /** The policy rule, from 0. */
@@ -63,9 +63,9 @@ export interface LintOptions {
   profiles?: readonly Profile[];
   /** The oldest Kubernetes version that uses the policy. Default: the oldest tested version. */
   version?: KubernetesVersion;
-  /** More resources that hold credentials, for AP021. */
+  /** More resources that hold credentials. */
   credentials?: readonly GroupResources[];
-  /** The demands of the platform on every policy, for AP056. */
+  /** The demands of the platform on every policy. */
   minimums?: readonly Minimum[];
   /** Reports only the problems of validation: a minimum is a policy that no cluster runs. */
   isOnlyValidated?: boolean;
@@ -81,7 +81,7 @@ export interface LintOptions {
 const MAX_TRIED_FIXES = 20;
 
 /**
- * Lints a policy. An invalid policy gets only the AP00x findings, because the rest of it may be misread. An old apiVersion is the
+ * Lints a policy. An invalid policy gets only the findings about validation, because the rest of it may be misread. An old apiVersion is the
  * exception: its rules mean the same. Never throws; the work is limited.
  */
 export function lintPolicy(content: PolicyContent, options: LintOptions = {}): LintResult {
@@ -94,7 +94,9 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
   const isOld = content.running !== undefined && errors.every(({ code }) => code === 'WrongApiVersion');
   const isRefused = (errors.length > 0 && !isOld) || options.isOnlyValidated === true;
   const isToSay = (rule: LintRule, find: RawFinding): boolean =>
-    find.problem !== undefined || rule.id === 'AP006w' || (!isRefused && isRelevant(context, rule, find));
+    find.problem !== undefined ||
+    rule.checksInvalidPolicy === true ||
+    (!isRefused && isRelevant(context, rule, find));
   // Other findings must not use up the tries of the minimum.
   let triesForMinimum = isRefused || options.isQuick === true ? 0 : MAX_TRIED_FIXES;
   let triesLeft = options.triesOnlyMandatory ? 0 : triesForMinimum;
@@ -111,8 +113,8 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     // A repair for the minimum only inserts rules, and drops nothing.
     return rule.isMandatory ? safe : withoutDeadRules(context, withLossWarning(context, safe));
   };
-  // AP053 says more about these names than other rules. Only AP008 says what to do about "*". AP009 and AP010 report
-  // capital letters, unless the caller reports the problems of validation itself.
+  // Validation says more about an impossible name than a lint rule can. Lint rules report capital letters, unless the
+  // caller reports the problems of validation itself.
   const isCapitalMine = content.problems.some(({ code }) => code === 'CapitalLetter');
   const impossible = new Set(
     nameWarnings(context.policy)
@@ -127,13 +129,16 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     return rule
       .check(context)
       .filter((find) => isToSay(rule, find))
-      .filter((find) => rule.id === 'AP008' || !isNamed(find))
+      .filter((find) => rule.checksImpossibleNames === true || !isNamed(find))
       .map((find) => ({ ...toFinding(rule, withAdvice(rule, find), content), ...exemption }));
   });
+  const checked = isRefused
+    ? LINT_RULES.filter((rule) => rule.checksComments)
+    : rules.filter(({ id }) => !undecided.has(id));
   return {
     findings: findings.sort(byWeight),
     undecided: [...undecided],
-    checked: new Set(isRefused ? ['AP048'] : rules.map(({ id }) => id).filter((id) => !undecided.has(id))),
+    checked: new Set(checked.map(({ id }) => id)),
   };
 }
 
@@ -247,7 +252,7 @@ export function selectFixable(
       fix !== undefined &&
       fix.changes.length > 0 &&
       (accepted !== undefined || ignoreLines.length === 0) &&
-      (minimums.length === 0 || LINT_RULES.some((rule) => rule.id === id && rule.isMandatory)),
+      (minimums.length === 0 || findRule({ id })?.isMandatory),
   );
 }
 

@@ -6,6 +6,7 @@ export const rule: LintRule = {
   id: 'AP006w',
   severity: 'warning',
   profiles: ALL_PROFILES,
+  checksInvalidPolicy: true,
   docs: {
     title: 'a misspelt or repeated field was the only condition of a rule',
     why: 'Without the field the rule has no condition, so it matches every request. kube-apiserver drops the wrong field and starts all the same.',

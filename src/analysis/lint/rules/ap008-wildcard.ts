@@ -9,6 +9,7 @@ export const rule: LintRule = {
   severity: 'error',
   profiles: ALL_PROFILES,
   explains: 'empty',
+  checksImpossibleNames: true,
   docs: {
     title: 'a wildcard in a field without wildcards',
     why: 'In `verbs`, `users`, `userGroups`, `namespaces` and `resourceNames`, `*` is an ordinary character. No request has a verb or a namespace of that name, so the rule matches nothing.',

@@ -12,6 +12,7 @@ export const rule: LintRule = {
   id: 'AP035',
   severity: 'warning',
   profiles: LEAN_LOG_PROFILES,
+  assumesTraffic: true,
   docs: {
     title: 'routine traffic is logged',
     why: 'In a quiet cluster most requests are leases, events, endpoints, the status of nodes, health checks, and reviews by components. They do not show what people did.',

@@ -5,6 +5,7 @@ export const rule: LintRule = {
   id: 'AP048',
   severity: 'warning',
   profiles: ALL_PROFILES,
+  checksComments: true,
   docs: {
     title: 'a lint-ignore without a reason, or without effect',
     why: 'The next reader needs to know why a finding is suppressed. A comment that suppresses nothing now could hide a finding later.',

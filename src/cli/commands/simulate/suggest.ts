@@ -1,4 +1,5 @@
 import { lintPolicy } from '../../../analysis/lint/lint.ts';
+import { findRule } from '../../../analysis/lint/registry.ts';
 import { everythingElse } from '../../../analysis/presets/parts.ts';
 import type { CommentedRule } from '../../../analysis/presets/preset.ts';
 import { readPolicySpec } from '../../../policy/content.ts';
@@ -49,8 +50,9 @@ export function suggestedPolicy(log: LogSummary, simulate: Simulate, version?: K
 function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick<CommentedRule, 'why'> {
   const { why } = everythingElse();
   const { findings } = lintPolicy(readPolicySpec({ policy }), { isQuick: true, ...(version && { version }) });
-  return findings.some(({ id }) => id === 'AP035')
-    ? { why: `${why}\nlint-ignore: AP035 only routine traffic that was frequent in one log is dropped` }
+  const noise = findings.find((finding) => findRule(finding)?.assumesTraffic);
+  return noise
+    ? { why: `${why}\nlint-ignore: ${noise.id} only routine traffic that was frequent in one log is dropped` }
     : { why };
 }
 
