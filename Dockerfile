@@ -29,7 +29,7 @@ COPY LICENSE ./
 COPY --from=build /src/dist/audit-policy-operator.mjs /src/dist/THIRD_PARTY_LICENSES.txt ./
 USER 65532:65532
 # By default, V8 limits the heap to half of the container's memory limit. The option is in the image and not in the Deployment,
-# because it would remove the memory limit of the webhook's validator in an older image. See src/runtime/heap-limits.ts.
+# because it would remove the memory limit of the webhook's validator in an older image. See src/framework/runtime/heap-limits.ts.
 # Under a limit of 512 MiB, V8 would also shrink the semi-space to 1 MiB, and spend a third of the CPU time on garbage collection.
 ENTRYPOINT ["/nodejs/bin/node", "--max-old-space-size-percentage=75", "--max-semi-space-size=8", "/app/audit-policy-operator.mjs"]
 CMD ["manager"]

@@ -3,8 +3,8 @@ import { correctText } from '../src/analysis/lint/correct-text.ts';
 import { readMinimumFile } from '../src/analysis/minimum/config-map.ts';
 import { STANDARD_MINIMUMS } from '../src/analysis/minimum/standards.ts';
 import { readPolicyFile } from '../src/policy/content.ts';
-import { readMinimums } from '../src/webhook/minimum.ts';
-import { localValidator } from '../src/webhook/validator.ts';
+import { readMinimums } from '../src/operator/webhook/minimum.ts';
+import { localValidator } from '../src/operator/webhook/validator.ts';
 import { drop, EVERYTHING, exemptions, MINIMUM } from '../test/support/webhook-minimum.ts';
 
 const RULES = 300;

@@ -90,7 +90,7 @@ jobs:
       - name: Build
         run: |
           npm ci --ignore-scripts --no-progress
-          node src/page/build.mjs site
+          node tools/build-page.mjs site
           mv site/page.html site/index.html
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:

@@ -226,7 +226,7 @@ jobs:
           mkdir out
           tar --sort=name --mtime="@$(git log -1 --format=%ct)" --owner=0 --group=0 --numeric-owner \
             -c bin dist/audit-policy-operator.mjs dist/THIRD_PARTY_LICENSES.txt LICENSE | gzip -n > "out/audit-policy-operator-$VERSION.tar.gz"
-          node src/page/build.mjs out
+          node tools/build-page.mjs out
           mv out/page.html "out/audit-policy-page-$VERSION.html"
           node tools/release/sbom.ts "$VERSION" dist/THIRD_PARTY_LICENSES.txt > "out/audit-policy-operator-$VERSION.spdx.json"
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1

@@ -5,9 +5,9 @@ import {
   K0RDENT_API_VERSION,
   configMapName,
 } from '../../src/api/names.ts';
-import { configMapBody, policyRefApply } from '../../src/plan/manifests.ts';
-import { readClusterDeployment } from '../../src/plan/observed/cluster-deployment.ts';
-import { readHelmRelease } from '../../src/plan/observed/helm-release.ts';
+import { configMapBody, policyRefApply } from '../../src/operator/plan/manifests.ts';
+import { readClusterDeployment } from '../../src/operator/plan/objects/cluster-deployment.ts';
+import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import type { KubeObject } from '../../test/support/api.ts';
 import { clusterDeployments, configMaps, helmReleases } from '../../test/support/kinds.ts';
 import type { BenchPolicy } from '../fleet/policies.ts';

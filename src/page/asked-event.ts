@@ -1,5 +1,5 @@
 import { at, type JsonObject } from '../api/json.ts';
-import { EventFinder } from '../audit-log/find-events.ts';
+import { EventFinder } from '../logs/audit-log/find-events.ts';
 
 /** Whether a question is meant as an audit event. The options of a command can have braces, too. */
 export function isEvent(request: string): boolean {

@@ -7,9 +7,9 @@ import { noteText, UnclearRequest, userOf } from '../analysis/request-parsing/re
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
-import { html, type Html } from '../report/html.ts';
-import { moreText, table } from '../report/parts.ts';
-import { questionsPart } from '../report/questions.ts';
+import { html, type Html } from '../logs/report/html.ts';
+import { moreText, table } from '../logs/report/parts.ts';
+import { questionsPart } from '../logs/report/questions.ts';
 import { firstEventIn, isEvent } from './asked-event.ts';
 import { lineLink, sentence } from './findings.ts';
 

@@ -2,8 +2,8 @@ import type { Side } from '../analysis/diff/changes.ts';
 import { diffPolicies } from '../analysis/diff/diff.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import { refusalText } from '../policy/problem.ts';
-import { html } from '../report/html.ts';
-import { moreText, table } from '../report/parts.ts';
+import { html } from '../logs/report/html.ts';
+import { moreText, table } from '../logs/report/parts.ts';
 import { readPolicy } from './read-policy.ts';
 
 /** Two texts of policies. */

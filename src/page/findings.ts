@@ -8,7 +8,7 @@ import { readMinimumFile } from '../analysis/minimum/config-map.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import { pathBeforeMessage, refusalText } from '../policy/problem.ts';
-import { html, type Html } from '../report/html.ts';
+import { html, type Html } from '../logs/report/html.ts';
 import { count, listText } from '../text/format.ts';
 import { editOf, readPolicy } from './read-policy.ts';
 

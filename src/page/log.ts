@@ -1,11 +1,11 @@
 import { ruleLinesOf } from '../policy/content.ts';
-import { html, type Html } from '../report/html.ts';
-import { type PolicyText, reportParts } from '../report/report.ts';
-import { compareWithLog, policyAgainstNoise, simulatorOf } from '../simulate/against-log.ts';
-import type { RecordedLog } from '../simulate/log-reader.ts';
-import { resultOf } from '../simulate/result-of.ts';
-import type { Simulation } from '../simulate/result.ts';
-import { savingText } from '../simulate/saving-text.ts';
+import { html, type Html } from '../logs/report/html.ts';
+import { type PolicyText, reportParts } from '../logs/report/report.ts';
+import { compareWithLog, policyAgainstNoise, simulatorOf } from '../logs/simulate/suggest/against-log.ts';
+import type { RecordedLog } from '../logs/simulate/count/log-reader.ts';
+import { resultOf } from '../logs/simulate/evaluate/compute-result.ts';
+import type { Simulation } from '../logs/simulate/model/result.ts';
+import { savingText } from '../logs/simulate/evaluate/saving-text.ts';
 import { LoadedLog, UselessLog } from './read-log.ts';
 import { readPolicy } from './read-policy.ts';
 import { noiseHeadline, noiseOffer, suggestionsFor } from './suggestions.ts';

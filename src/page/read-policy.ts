@@ -5,7 +5,7 @@ import { at, stringAt } from '../api/json.ts';
 import type { Change } from '../policy/change.ts';
 import { readPolicyFile, readPolicySpec, ruleLinesOf, type PolicyContent } from '../policy/content.ts';
 import { documentProblem, type Problem } from '../policy/problem.ts';
-import { lastLineOf } from '../report/rule-source.ts';
+import { lastLineOf } from '../logs/report/rule-source.ts';
 
 /** Reads the text of the editor: a policy file, the first ClusterAuditPolicy, or the first policy in another object. */
 export function readPolicy(text: string): PolicyContent {

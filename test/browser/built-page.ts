@@ -12,7 +12,7 @@ export let browser: ReportBrowser;
 export let html: string;
 
 beforeAll(async () => {
-  const address = execFileSync(process.execPath, ['src/page/build.mjs', folder], { encoding: 'utf8' });
+  const address = execFileSync(process.execPath, ['tools/build-page.mjs', folder], { encoding: 'utf8' });
   html = readFileSync(fileURLToPath(address.trim()), 'utf8');
   browser = await ReportBrowser.start();
 });

@@ -6,7 +6,7 @@ import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { auditLog } from '../../bench/simulate/cluster/audit-log.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
-import type { Simulation } from '../../src/simulate/result.ts';
+import type { Simulation } from '../../src/logs/simulate/model/result.ts';
 import { bytesText } from '../../src/text/format.ts';
 import { answered, folder, open, TYPO, write } from './built-page.ts';
 import { lowContrasts, structuralFaults } from './probes.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Collector } from '../../src/collectors/collector-text.ts';
+import type { Collector } from '../../src/logs/collectors/collector-text.ts';
 import { findLua, luaQuestion } from './fluent-bit/lua.ts';
 import { go } from '../control-plane/go.ts';
 import { cacheRoot } from '../control-plane/paths.ts';

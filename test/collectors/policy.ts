@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Collector } from '../../src/collectors/collector-text.ts';
+import type { Collector } from '../../src/logs/collectors/collector-text.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
 
 /** Names that a configuration file or a program could take for something else. */

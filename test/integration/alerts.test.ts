@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { CLUSTER_STATES } from '../../src/controllers/cluster-states.ts';
+import { CLUSTER_STATES } from '../../src/operator/controllers/cluster-states.ts';
 import {
   ALERT_CASES,
   ALERTED_STATES,

@@ -1,5 +1,5 @@
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
-import { isKubeError } from '../../src/kube/errors.ts';
+import { isKubeError } from '../../src/framework/kube/errors.ts';
 import type { Api } from '../support/api.ts';
 import { sharedApi, sharedKubeconfig, sharedOperatorKubeconfig } from '../support/api.ts';
 import { deploymentManifest, releaseManifest } from '../support/fleet.ts';

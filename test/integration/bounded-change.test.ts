@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { PlanSettings } from '../../src/plan/types.ts';
+import type { PlanSettings } from '../../src/operator/plan/types.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
 import { fluxStandIn } from '../support/flux-stand-in.ts';
 import { dig } from '../support/json.ts';

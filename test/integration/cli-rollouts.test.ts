@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { systemClock } from '../../src/runtime/clock.ts';
+import { systemClock } from '../../src/framework/runtime/clock.ts';
 import { sharedApi, sharedKubeconfig, type Api } from '../support/api.ts';
 import { parsed, runOn } from '../support/cli.ts';
 import { ControlPlanes } from '../support/control-planes.ts';

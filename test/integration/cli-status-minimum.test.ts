@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { objectPath } from '../../src/kube/resources.ts';
-import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
+import { objectPath } from '../../src/framework/kube/resources.ts';
+import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { parsed, runOn } from '../support/cli.ts';
 import { ControlPlanes } from '../support/control-planes.ts';

@@ -1,4 +1,4 @@
-import { systemClock } from '../../src/runtime/clock.ts';
+import { systemClock } from '../../src/framework/runtime/clock.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { parsed, rowsOf, runOn } from '../support/cli.ts';

@@ -1,5 +1,5 @@
-import { readPolicyRefOwners } from '../../src/plan/observed/managed-fields.ts';
-import { type Clock, ServerClock, systemClock } from '../../src/runtime/clock.ts';
+import { readPolicyRefOwners } from '../../src/operator/plan/objects/managed-fields.ts';
+import { type Clock, ServerClock, systemClock } from '../../src/framework/runtime/clock.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { Scenario } from '../support/scenario.ts';

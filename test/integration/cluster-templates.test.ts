@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
-import { objectPath } from '../../src/kube/resources.ts';
+import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { objectPath } from '../../src/framework/kube/resources.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
 import { manifests } from '../support/chart.ts';

@@ -1,5 +1,5 @@
-import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
-import { objectPath } from '../../src/kube/resources.ts';
+import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { objectPath } from '../../src/framework/kube/resources.ts';
 import { ControlPlanes, type ControlPlaneKind } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';

@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
-import { objectPath } from '../../src/kube/resources.ts';
-import { readHelmRelease } from '../../src/plan/observed/helm-release.ts';
+import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { objectPath } from '../../src/framework/kube/resources.ts';
+import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import {

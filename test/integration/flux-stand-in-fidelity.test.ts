@@ -1,4 +1,4 @@
-import { readHelmRelease } from '../../src/plan/observed/helm-release.ts';
+import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import { releaseManifest } from '../support/fleet.ts';
 import { nextStatus, type Outcome } from '../support/flux-status.ts';
 import { eventuallyRolled, startFluxWorld, type FluxWorld } from '../support/flux-world.ts';

@@ -1,4 +1,4 @@
-import { readHelmRelease } from '../../src/plan/observed/helm-release.ts';
+import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import { type Api, type KubeObject, sharedApi } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { fluxStandIn, type FluxStandIn } from '../support/flux-stand-in.ts';

@@ -1,10 +1,10 @@
-import type { KubeClient } from '../../src/kube/client.ts';
-import type { KubeError } from '../../src/kube/errors.ts';
-import { HttpTransport } from '../../src/kube/http-transport.ts';
+import type { KubeClient } from '../../src/framework/kube/client.ts';
+import type { KubeError } from '../../src/framework/kube/errors.ts';
+import { HttpTransport } from '../../src/framework/kube/http-transport.ts';
 import { CONFIG_MAPS, EVENTS, HELM_RELEASES, type Resource } from '../../src/api/kinds.ts';
-import { systemClock } from '../../src/runtime/clock.ts';
-import { metaOf } from '../../src/runtime/object-identity.ts';
-import { EventRecorder } from '../../src/runtime/recorder.ts';
+import { systemClock } from '../../src/framework/runtime/clock.ts';
+import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { EventRecorder } from '../../src/framework/runtime/recorder.ts';
 import { type Api, sharedApi, sharedKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { dig } from '../support/json.ts';

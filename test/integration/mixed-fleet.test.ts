@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
-import { metaOf } from '../../src/runtime/object-identity.ts';
+import { metaOf } from '../../src/framework/runtime/object-identity.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES } from '../support/fleet.ts';

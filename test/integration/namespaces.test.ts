@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { createLogger } from '../../src/observability/logger.ts';
-import { Metrics } from '../../src/observability/metrics.ts';
+import { createLogger } from '../../src/framework/observability/logger.ts';
+import { Metrics } from '../../src/framework/observability/metrics.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { sharedApi, type Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';

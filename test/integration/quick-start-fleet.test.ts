@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseAllDocuments, stringify } from 'yaml';
-import { objectPath } from '../../src/kube/resources.ts';
-import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
+import { objectPath } from '../../src/framework/kube/resources.ts';
+import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { ADMIN_USER } from '../control-plane/credentials.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';

@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { REPORT_AFTER_MS } from '../../src/controllers/enqueue.ts';
-import { REFRESH_MS } from '../../src/controllers/report/reconcile.ts';
+import { REPORT_AFTER_MS } from '../../src/operator/controllers/enqueue.ts';
+import { REFRESH_MS } from '../../src/operator/controllers/report/reconcile.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api, type KubeObject } from '../support/api.ts';

@@ -1,11 +1,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadConnection } from '../../src/kube/kubeconfig.ts';
-import { HttpTransport } from '../../src/kube/http-transport.ts';
-import { createLeaseClient } from '../../src/kube/lease-client.ts';
-import { systemClock } from '../../src/runtime/clock.ts';
-import { LeaderElector } from '../../src/runtime/leader-election.ts';
+import { loadConnection } from '../../src/framework/kube/kubeconfig.ts';
+import { HttpTransport } from '../../src/framework/kube/http-transport.ts';
+import { createLeaseClient } from '../../src/framework/kube/lease-client.ts';
+import { systemClock } from '../../src/framework/runtime/clock.ts';
+import { LeaderElector } from '../../src/framework/runtime/leader-election.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';

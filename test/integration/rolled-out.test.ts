@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { Metrics } from '../../src/observability/metrics.ts';
+import { Metrics } from '../../src/framework/observability/metrics.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
 import { parsed, rowsOf, runOn } from '../support/cli.ts';

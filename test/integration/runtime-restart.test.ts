@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { ListWatcher } from '../../src/runtime/list-watcher.ts';
+import type { ListWatcher } from '../../src/framework/runtime/list-watcher.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { eventually } from '../support/eventually.ts';
 import { CONFIG_MAPS } from '../../src/api/kinds.ts';

@@ -1,6 +1,6 @@
 import { whyNoBody } from '../../src/analysis/recorded-bodies.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
-import type { RuleResult, Simulation, Unknown } from '../../src/simulate/result.ts';
+import type { RuleResult, Simulation, Unknown } from '../../src/logs/simulate/model/result.ts';
 import { differences } from '../support/audit-log/differences.ts';
 import { masked } from '../support/audit-log/mask.ts';
 import {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
-import { readClusterAuditPolicy } from '../../src/plan/observed/audit-policy.ts';
+import { readClusterAuditPolicy } from '../../src/operator/plan/objects/audit-policy.ts';
 import { problemText } from '../../src/policy/problem.ts';
 import { eventually } from '../support/eventually.ts';
 import { policyManifest, METADATA_RULES } from '../support/fleet.ts';

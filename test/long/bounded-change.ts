@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
-import { metaOf } from '../../src/runtime/object-identity.ts';
+import { metaOf } from '../../src/framework/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { parse } from 'yaml';
-import { collectorText } from '../../src/collectors/collector-text.ts';
+import { collectorText } from '../../src/logs/collectors/collector-text.ts';
 import { buildOtel } from '../collectors/ask.ts';
 import { EVERY_CONDITION } from '../collectors/policy.ts';
 

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { collectorText } from '../../src/collectors/collector-text.ts';
+import { collectorText } from '../../src/logs/collectors/collector-text.ts';
 import { askCollector } from '../collectors/ask.ts';
 import { compareFilter } from './filter/compare.ts';
 

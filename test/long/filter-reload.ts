@@ -4,7 +4,7 @@ import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { collectorText } from '../../src/collectors/collector-text.ts';
+import { collectorText } from '../../src/logs/collectors/collector-text.ts';
 import { buildOtel } from '../collectors/ask.ts';
 
 /**

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
 import { forEachLimit } from '../../src/cli/fleet/read-fleet.ts';
-import { metaOf } from '../../src/runtime/object-identity.ts';
+import { metaOf } from '../../src/framework/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';

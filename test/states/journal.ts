@@ -1,7 +1,7 @@
-import type { WriteRequest } from '../../src/kube/client.ts';
-import type { ExchangeInfo } from '../../src/kube/http-transport.ts';
-import { collectionPath, objectPath } from '../../src/kube/resources.ts';
-import type { ReconcileOutcome } from '../../src/runtime/controller.ts';
+import type { WriteRequest } from '../../src/framework/kube/client.ts';
+import type { ExchangeInfo } from '../../src/framework/kube/http-transport.ts';
+import { collectionPath, objectPath } from '../../src/framework/kube/resources.ts';
+import type { ReconcileOutcome } from '../../src/framework/runtime/controller.ts';
 import type { RunningOperator } from '../support/operator.ts';
 import type { Scenario } from '../support/scenario.ts';
 import type { World } from './world.ts';

@@ -1,5 +1,5 @@
 import { eventually } from '../support/eventually.ts';
-import type { ReconcileOutcome } from '../../src/runtime/controller.ts';
+import type { ReconcileOutcome } from '../../src/framework/runtime/controller.ts';
 import { Journal } from './journal.ts';
 import type { Requeue, StateRow } from './row.ts';
 import type { Stage } from './stage.ts';

@@ -1,4 +1,4 @@
-import { type Clock, sleepOn, systemClock, type Timer } from '../../src/runtime/clock.ts';
+import { type Clock, sleepOn, systemClock, type Timer } from '../../src/framework/runtime/clock.ts';
 
 /** The machine's clock, which a test can put forward instead of waiting for a deadline. */
 export class ShiftedClock implements Clock {

@@ -1,4 +1,4 @@
-import { DEFAULT_SETTINGS } from '../../src/plan/defaults.ts';
+import { DEFAULT_SETTINGS } from '../../src/operator/plan/defaults.ts';
 import type { Api } from '../support/api.ts';
 import { createNamespace } from '../support/namespace.ts';
 import type { OperatorOptions } from '../support/operator.ts';

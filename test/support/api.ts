@@ -43,7 +43,7 @@ export class ApiError extends Error {
 }
 
 /**
- * A plain client for tests. It shares no code with src/kube, so that it cannot hide a bug there. Paths are complete:
+ * A plain client for tests. It shares no code with src/framework/kube, so that it cannot hide a bug there. Paths are complete:
  * `/api/v1/namespaces/x/configmaps/y` (see kinds.ts). All methods but `raw` throw ApiError from status 400 on.
  */
 export interface Api {

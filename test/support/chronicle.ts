@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { CONFIG_MAPS, HELM_RELEASES, type Resource } from '../../src/api/kinds.ts';
-import { metaOf } from '../../src/runtime/object-identity.ts';
+import { metaOf } from '../../src/framework/runtime/object-identity.ts';
 import { sharedKubeconfig } from './api.ts';
 import { dig } from './json.ts';
 import { scaledClock } from './scaled-clock.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { collectionPath, objectPath } from '../../src/kube/resources.ts';
-import { controlPlaneVersions } from '../../src/plan/observed/control-plane-kinds.ts';
+import { collectionPath, objectPath } from '../../src/framework/kube/resources.ts';
+import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import type { Api, KubeObject } from './api.ts';

@@ -1,4 +1,4 @@
-import { type Clock, sleepOn, type Timer } from '../../src/runtime/clock.ts';
+import { type Clock, sleepOn, type Timer } from '../../src/framework/runtime/clock.ts';
 
 interface Pending {
   readonly dueAt: number;

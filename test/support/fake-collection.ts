@@ -1,4 +1,9 @@
-import type { ListPage, ListRequest, ListWatcher, WatchRequest } from '../../src/runtime/list-watcher.ts';
+import type {
+  ListPage,
+  ListRequest,
+  ListWatcher,
+  WatchRequest,
+} from '../../src/framework/runtime/list-watcher.ts';
 
 /** An object as the fake server sends it. */
 export interface FakeObject {

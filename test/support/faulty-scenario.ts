@@ -1,4 +1,4 @@
-import { createLogger } from '../../src/observability/logger.ts';
+import { createLogger } from '../../src/framework/observability/logger.ts';
 import { sharedOperatorKubeconfig, type Api } from './api.ts';
 import { Chronicle } from './chronicle.ts';
 import { FaultProxy } from './fault-proxy/index.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { PlanSettings } from '../../src/plan/types.ts';
+import type { PlanSettings } from '../../src/operator/plan/types.ts';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';

@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { CLUSTER_AUDIT_REPORTS } from '../../src/api/kinds.ts';
-import type { ClusterStore } from '../../src/controllers/cluster-store.ts';
-import type { ControllerSet } from '../../src/controllers/controller-set.ts';
-import { mapPlannedKinds, type Versions } from '../../src/controllers/watched-kinds.ts';
-import { collectionPath } from '../../src/kube/resources.ts';
-import type { Clock } from '../../src/runtime/clock.ts';
-import { isOlder } from '../../src/runtime/resource-version.ts';
-import type { Store, StoreItem } from '../../src/runtime/store.ts';
+import type { ClusterStore } from '../../src/operator/controllers/cluster-store.ts';
+import type { ControllerSet } from '../../src/operator/controllers/controller-set.ts';
+import { mapPlannedKinds, type Versions } from '../../src/operator/controllers/watched-kinds.ts';
+import { collectionPath } from '../../src/framework/kube/resources.ts';
+import type { Clock } from '../../src/framework/runtime/clock.ts';
+import { isOlder } from '../../src/framework/runtime/resource-version.ts';
+import type { Store, StoreItem } from '../../src/framework/runtime/store.ts';
 import { ApiError, type Api, type KubeObject } from './api.ts';
 import { eventually } from './eventually.ts';
 

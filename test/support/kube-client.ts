@@ -1,13 +1,13 @@
-import { KubeClient } from '../../src/kube/client.ts';
-import { KubeError } from '../../src/kube/errors.ts';
-import { type ExchangeInfo, HttpTransport } from '../../src/kube/http-transport.ts';
-import { loadConnection } from '../../src/kube/kubeconfig.ts';
-import { systemClock } from '../../src/runtime/clock.ts';
-import type { ListWatcher } from '../../src/runtime/list-watcher.ts';
-import { metaOf } from '../../src/runtime/object-identity.ts';
-import { Reflector, type ReflectorOptions } from '../../src/runtime/reflector.ts';
-import type { ReflectorFailure, SyncInfo } from '../../src/runtime/collection.ts';
-import { Store, type StoreItem } from '../../src/runtime/store.ts';
+import { KubeClient } from '../../src/framework/kube/client.ts';
+import { KubeError } from '../../src/framework/kube/errors.ts';
+import { type ExchangeInfo, HttpTransport } from '../../src/framework/kube/http-transport.ts';
+import { loadConnection } from '../../src/framework/kube/kubeconfig.ts';
+import { systemClock } from '../../src/framework/runtime/clock.ts';
+import type { ListWatcher } from '../../src/framework/runtime/list-watcher.ts';
+import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { Reflector, type ReflectorOptions } from '../../src/framework/runtime/reflector.ts';
+import type { ReflectorFailure, SyncInfo } from '../../src/framework/runtime/collection.ts';
+import { Store, type StoreItem } from '../../src/framework/runtime/store.ts';
 
 /** The project's own client for a kubeconfig, and all requests that it has sent. */
 export interface TestClient {

@@ -1,10 +1,10 @@
-import { abortReason, sleepOn, type Clock, type Timer } from '../../src/runtime/clock.ts';
+import { abortReason, sleepOn, type Clock, type Timer } from '../../src/framework/runtime/clock.ts';
 import {
   LeaderElector,
   type LeaderElectorOptions,
   type Leadership,
-} from '../../src/runtime/leader-election.ts';
-import type { LeaseClient, LeaseRecord, StoredLease } from '../../src/runtime/lease.ts';
+} from '../../src/framework/runtime/leader-election.ts';
+import type { LeaseClient, LeaseRecord, StoredLease } from '../../src/framework/runtime/lease.ts';
 import { settle } from './fake-clock.ts';
 
 export const LEASE_MS = 15_000;

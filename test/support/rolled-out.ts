@@ -1,4 +1,4 @@
-import { readHelmRelease } from '../../src/plan/observed/helm-release.ts';
+import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import type { Api } from './api.ts';
 import { asArray, asRecord, dig } from './json.ts';
 import { helmReleases, podTemplates, secrets } from './kinds.ts';

@@ -1,4 +1,4 @@
-import { type Clock, sleepOn, systemClock } from '../../src/runtime/clock.ts';
+import { type Clock, sleepOn, systemClock } from '../../src/framework/runtime/clock.ts';
 
 /** Returns a clock that runs `speed` times as fast as the machine's, so that waits are shorter. */
 export function scaledClock(speed: number): Clock {

@@ -1,9 +1,9 @@
 import { readPolicyFile } from '../../src/policy/content.ts';
 import { lintPolicy } from '../../src/analysis/lint/lint.ts';
 import { LEVELS, type Level } from '../../src/policy/types.ts';
-import type { PolicyText } from '../../src/report/report.ts';
-import { whoIs } from '../../src/simulate/actors.ts';
-import { sumOf } from '../../src/simulate/outcome.ts';
+import type { PolicyText } from '../../src/logs/report/report.ts';
+import { whoIs } from '../../src/logs/simulate/model/actors.ts';
+import { sumOf } from '../../src/logs/simulate/model/outcome.ts';
 import type {
   Activity,
   Cell,
@@ -14,7 +14,7 @@ import type {
   Simulation,
   Timeline,
   Volume,
-} from '../../src/simulate/result.ts';
+} from '../../src/logs/simulate/model/result.ts';
 
 /**
  * A simulation written by hand. It compares the policy that recorded a day of a medium-sized cluster with one that

@@ -1,5 +1,5 @@
-import type { Connection, Credentials } from '../../src/kube/connection.ts';
-import { type Clock, systemClock } from '../../src/runtime/clock.ts';
+import type { Connection, Credentials } from '../../src/framework/kube/connection.ts';
+import { type Clock, systemClock } from '../../src/framework/runtime/clock.ts';
 
 /** A connection whose credentials a test can change. */
 export class TestConnection implements Connection {

@@ -1,5 +1,5 @@
 import { ANNOTATION_REQUESTED_AT } from '../../src/api/names.ts';
-import { type Clock, systemClock } from '../../src/runtime/clock.ts';
+import { type Clock, systemClock } from '../../src/framework/runtime/clock.ts';
 import { eventually } from './eventually.ts';
 import { clusterDeployments } from './kinds.ts';
 import type { Scenario } from './scenario.ts';

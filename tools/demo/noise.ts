@@ -34,7 +34,7 @@ export async function findNoise(terminal: Terminal, signal: AbortSignal): Promis
   const [rules] = await Promise.all([
     run(command),
     run(`simulate -f ${POLICY} ${LOG} --report ${REPORT}`),
-    promisify(execFile)(process.execPath, ['src/page/build.mjs', FOLDER], { cwd: REPO_ROOT, signal }),
+    promisify(execFile)(process.execPath, ['tools/build-page.mjs', FOLDER], { cwd: REPO_ROOT, signal }),
   ]);
   terminal.output(
     rules

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { LONE_NODE_DOWN_MS } from '../../src/plan/defaults.ts';
+import { LONE_NODE_DOWN_MS } from '../../src/operator/plan/defaults.ts';
 import { asString, dig } from '../../test/support/json.ts';
 import { auditPolicies, clusterDeployments } from '../../test/support/kinds.ts';
 import { type Cluster, SECRET } from './cluster.ts';

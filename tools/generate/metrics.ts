@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { Metrics } from '../../src/observability/metrics.ts';
+import { Metrics } from '../../src/framework/observability/metrics.ts';
 import { code, page, table } from './markdown.ts';
 
 const ALERTS = 'charts/audit-policy-operator/files/alerts.yaml';
@@ -20,7 +20,7 @@ export function metricsPage(): string {
   const alerts = parse(readFileSync(ALERTS, 'utf8')) as Alert[];
   return page(
     'Metrics and alerts',
-    `src/observability/metrics.ts and ${ALERTS}`,
+    `src/framework/observability/metrics.ts and ${ALERTS}`,
     `The operator serves ${code('/metrics')} on port 8080, without login. ${code('networkPolicy.metricsFrom')} of the chart limits who may read it. No label names a cluster or a user. While a Pod is not ready, ${code('/readyz')} on port 8081 says why.`,
     '## Alerts',
     `The chart installs them with ${code('metrics.prometheusRule.enabled')}.`,

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
-import type { ClusterState } from '../fleet/cluster-state.ts';
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import { readFleet, requireKind, CLUSTERS_HINT, POLICIES_HINT } from '../fleet/read-fleet.ts';
 import { forecastSettings, scopeOf, withSession } from '../fleet/session.ts';
 import { selectPolicies, type PolicyState } from '../fleet/policy-state.ts';
 import { orDash, type View } from '../fleet/printer.ts';
 import { elsewhere, missingNames, selectClusters } from '../fleet/selection.ts';
-import { formatState } from '../fleet/state-names.ts';
+import { formatState } from '../../operator/plan/status/state-names.ts';
 import { addShowOptions, createFleetSource, show, type ShowOptions } from '../fleet/show.ts';
 import type { Named } from '../fleet/follow.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';

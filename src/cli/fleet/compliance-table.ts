@@ -1,4 +1,4 @@
-import type { MinimumTable } from '../../report/minimum.ts';
+import type { MinimumTable } from '../../logs/report/minimum.ts';
 import { count, timeText } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
 import { printableLine } from '../output/terminal.ts';

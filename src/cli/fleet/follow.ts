@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { Reflectors } from '../../controllers/reflectors.ts';
-import { mapObservedKinds } from '../../controllers/watched-kinds.ts';
-import { isKubeError } from '../../kube/errors.ts';
+import { Reflectors } from '../../operator/controllers/reflectors.ts';
+import { mapObservedKinds } from '../../operator/controllers/watched-kinds.ts';
+import { isKubeError } from '../../framework/kube/errors.ts';
 import type { Fleet } from './read-fleet.ts';
 
 /** Changes come in bursts: a rollout touches several objects of each cluster. */
@@ -36,7 +36,7 @@ export async function follow<T extends Named>(
   signal.addEventListener('abort', () => touched(), { once: true });
   mapObservedKinds(cache, (_, store) => store.subscribe(() => touched()));
   cache.crds.subscribe(() => touched());
-  const { createLogger } = await import('../../observability/logger.ts');
+  const { createLogger } = await import('../../framework/observability/logger.ts');
   const reflectors = new Reflectors(cache, {
     client: session.client,
     clock: session.clock,

@@ -1,10 +1,10 @@
 import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { ANNOTATION_BROKE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
-import { ELSEWHERE, type Halt, type KeptRevision } from '../../plan/observed/revision.ts';
-import { changeNowCommand } from '../../plan/rollout/commands.ts';
-import { isBrokenBy, recordOf } from '../../plan/rollout/record.ts';
-import { findHalt } from '../../plan/rollout/summary.ts';
-import type { ClusterState } from './cluster-state.ts';
+import { ELSEWHERE, type Halt, type KeptRevision } from '../../operator/plan/objects/revision.ts';
+import { changeNowCommand } from '../../operator/plan/rollout/commands.ts';
+import { isBrokenBy, recordOf } from '../../operator/plan/rollout/record.ts';
+import { findHalt } from '../../operator/plan/rollout/summary.ts';
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { Named } from './follow.ts';
 import type { Fleet } from './read-fleet.ts';
 

@@ -1,5 +1,5 @@
 import { isObjectName } from '../../api/names.ts';
-import { HIDDEN_CLUSTER } from '../../plan/observed/revision.ts';
+import { HIDDEN_CLUSTER } from '../../operator/plan/objects/revision.ts';
 import { timeText } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
 import type { Named } from './follow.ts';

@@ -2,8 +2,8 @@ import type { Reason } from '../../api/reasons.ts';
 import type { ReportReason } from '../../api/report-reasons.ts';
 import { count, listText } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
-import type { ClusterState } from './cluster-state.ts';
-import { FAILED_STATE, formatState } from './state-names.ts';
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import { FAILED_STATE, formatState } from '../../operator/plan/status/state-names.ts';
 
 /** Clusters with the same policy are usually in these states for the same cause, so the message of the first stands for all. */
 const SHARED_CAUSE: ReadonlySet<string> = new Set([

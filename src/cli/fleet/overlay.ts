@@ -1,7 +1,7 @@
 import { CLUSTER_AUDIT_POLICIES } from '../../api/kinds.ts';
-import type { ClusterStore } from '../../controllers/cluster-store.ts';
-import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../plan/observed/audit-policy.ts';
-import type { ClusterDeployment } from '../../plan/observed/cluster-deployment.ts';
+import type { ClusterStore } from '../../operator/controllers/cluster-store.ts';
+import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../operator/plan/objects/audit-policy.ts';
+import type { ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
 import type { AcceptedPolicy } from '../../policy/content.ts';
 import { NEWEST_TESTED } from '../../policy/kubernetes-version.ts';
 import type { Input } from '../input/files.ts';

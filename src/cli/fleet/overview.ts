@@ -2,13 +2,13 @@ import { count, listText } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
 import { displayWidth } from '../output/terminal.ts';
 import { MAX_COLUMNS, wrap } from '../output/wrap.ts';
-import type { ClusterState } from './cluster-state.ts';
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { HaltState } from './halt-state.ts';
 import { formatHalts } from './halt-text.ts';
 import { formatNotes, qualifyName } from './notes.ts';
 import type { Column } from './printer.ts';
 import { formatRollout, groupByPolicy, summarizeRollout } from './rollout-state.ts';
-import { FAILED_STATE } from './state-names.ts';
+import { FAILED_STATE } from '../../operator/plan/status/state-names.ts';
 
 /** Spaces between columns. */
 export const GAP = 2;

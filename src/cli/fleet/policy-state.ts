@@ -1,14 +1,14 @@
 import type { ConditionContent } from '../../api/condition.ts';
 import { CLUSTER_AUDIT_POLICIES } from '../../api/kinds.ts';
-import { findPolicyClusters } from '../../controllers/cluster/observe.ts';
-import { isObserver } from '../../plan/deployed-state.ts';
-import type { ClusterAuditPolicy } from '../../plan/observed/audit-policy.ts';
-import { evaluatePolicyRollout } from '../../plan/policy-rollout.ts';
-import { countClusters, planAcceptance, propagationOf } from '../../plan/policy-status.ts';
-import type { Observed } from '../../plan/types.ts';
-import { findRevisionState } from './halts.ts';
+import { findPolicyClusters } from '../../operator/controllers/cluster/observe.ts';
+import { isObserver } from '../../operator/plan/state/deployed-state.ts';
+import type { ClusterAuditPolicy } from '../../operator/plan/objects/audit-policy.ts';
+import { evaluatePolicyRollout } from '../../operator/plan/status/policy-rollout.ts';
+import { countClusters, planAcceptance, propagationOf } from '../../operator/plan/status/policy-status.ts';
+import type { Observed } from '../../operator/plan/types.ts';
+import { findRevisionState } from '../../operator/plan/status/halts.ts';
 import { selectedKeys, type Fleet } from './read-fleet.ts';
-import { findCurrentRolledOut } from './reported-condition.ts';
+import { findCurrentRolledOut } from '../../operator/plan/status/reported-condition.ts';
 import { byKey, isSelected, type Selection } from './selection.ts';
 
 /** A policy, and the number of its clusters; the shape of `-o json`. */

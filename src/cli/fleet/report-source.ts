@@ -4,18 +4,25 @@ import { stringAt } from '../../api/json.ts';
 import { CLUSTER_AUDIT_REPORTS, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { REPORT_CONDITION } from '../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../api/rolled-out.ts';
-import { isKubeError } from '../../kube/errors.ts';
-import { listAll } from '../../kube/list-all.ts';
-import { readClusterAuditReport, type ClusterAuditReport } from '../../plan/observed/audit-report.ts';
-import { readClusterDeployment, type ClusterDeployment } from '../../plan/observed/cluster-deployment.ts';
-import type { ClusterState } from './cluster-state.ts';
-import { NO_FACTS, toPastChange, type ControlPlaneFacts } from './control-plane-facts.ts';
-import { isReportAboutReference } from './reported-condition.ts';
-import { findRunningRevision } from './running-revision.ts';
+import { isKubeError } from '../../framework/kube/errors.ts';
+import { listAll } from '../../framework/kube/list-all.ts';
+import { readClusterAuditReport, type ClusterAuditReport } from '../../operator/plan/objects/audit-report.ts';
+import {
+  readClusterDeployment,
+  type ClusterDeployment,
+} from '../../operator/plan/objects/cluster-deployment.ts';
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import {
+  NO_FACTS,
+  toPastChange,
+  type ControlPlaneFacts,
+} from '../../operator/plan/status/control-plane-facts.ts';
+import { isReportAboutReference } from '../../operator/plan/status/reported-condition.ts';
+import { findRunningRevision } from '../../operator/plan/status/running-revision.ts';
 import { byKey, isSelected, type Selection } from './selection.ts';
 import type { Session } from './session.ts';
 import type { Source } from './show.ts';
-import { toState } from './state-names.ts';
+import { toState } from '../../operator/plan/status/state-names.ts';
 
 const POLL_MS = 2000;
 

@@ -1,13 +1,13 @@
-import { assess } from '../../plan/assess.ts';
-import { evaluateReport } from '../../plan/audit-report-verdict.ts';
-import { planCluster } from '../../plan/cluster.ts';
-import { deployedPolicyRef, isObserver } from '../../plan/deployed-state.ts';
-import { isManaged } from '../../plan/evidence.ts';
-import { controlPlaneNumber, quorumWarning, sentences } from '../../plan/messages.ts';
-import { rolloutImpact, type Outlook } from '../../plan/rollout-impact.ts';
-import type { Observed, OptionalPart, Plan, PlanSettings } from '../../plan/types.ts';
-import { unsupportedMessage } from '../../plan/version.ts';
-import { describeActions } from './cluster-state.ts';
+import { assess } from '../../operator/plan/state/assess.ts';
+import { evaluateReport } from '../../operator/plan/kcm/audit-report-verdict.ts';
+import { planCluster } from '../../operator/plan/cluster.ts';
+import { deployedPolicyRef, isObserver } from '../../operator/plan/state/deployed-state.ts';
+import { isManaged } from '../../operator/plan/state/control-plane.ts';
+import { controlPlaneNumber, quorumWarning, sentences } from '../../operator/plan/messages.ts';
+import { rolloutImpact, type Outlook } from '../../operator/plan/status/rollout-impact.ts';
+import type { Observed, OptionalPart, Plan, PlanSettings } from '../../operator/plan/types.ts';
+import { unsupportedMessage } from '../../operator/plan/state/version.ts';
+import { describeActions } from '../../operator/plan/status/cluster-state.ts';
 import type { Observation } from './read-fleet.ts';
 
 /** The effect of the present or future policies on one cluster; the shape of `-o json`. */

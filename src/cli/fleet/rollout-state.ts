@@ -1,7 +1,7 @@
 import { count } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
-import type { ClusterState } from './cluster-state.ts';
-import { FAILED_STATE } from './state-names.ts';
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
+import { FAILED_STATE } from '../../operator/plan/status/state-names.ts';
 
 /** How far the revision of one policy has come; the shape of `-o json`. */
 export interface RolloutState {

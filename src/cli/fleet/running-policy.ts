@@ -1,17 +1,23 @@
 import { stringAt } from '../../api/json.ts';
 import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../api/kinds.ts';
 import { POLICY_KEY } from '../../api/names.ts';
-import { isKubeError } from '../../kube/errors.ts';
-import { missingBackend, nodesOf, readingOf, VISIBILITY, visibilityOf } from '../../plan/evidence.ts';
-import { isFinished, NO_POLICY, type RecordEntry } from '../../plan/observed/changes.ts';
-import type { Observed } from '../../plan/types.ts';
+import { isKubeError } from '../../framework/kube/errors.ts';
+import {
+  missingBackend,
+  nodesOf,
+  readingOf,
+  VISIBILITY,
+  visibilityOf,
+} from '../../operator/plan/state/control-plane.ts';
+import { isFinished, NO_POLICY, type RecordEntry } from '../../operator/plan/objects/changes.ts';
+import type { Observed } from '../../operator/plan/types.ts';
 import { readPolicyFile } from '../../policy/content.ts';
 import { sha256Hex } from '../../policy/hash.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import type { ClusterState } from './cluster-state.ts';
+import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { Fleet } from './read-fleet.ts';
-import { formatState } from './state-names.ts';
-import { CONTROL_PLANE_UNREADABLE } from './unread-control-plane.ts';
+import { formatState } from '../../operator/plan/status/state-names.ts';
+import { CONTROL_PLANE_UNREADABLE } from '../../operator/plan/status/unread-control-plane.ts';
 
 /** The policy that the API servers of a cluster run, which need not be the one that the cluster names. */
 export interface Running {

@@ -1,12 +1,12 @@
 import { CLUSTER_DEPLOYMENTS, type Resource } from '../../api/kinds.ts';
-import { isKubeError } from '../../kube/errors.ts';
-import { listAll } from '../../kube/list-all.ts';
-import { sentences } from '../../plan/messages.ts';
-import { readObjectMeta } from '../../plan/observed/object-meta.ts';
-import type { PlanSettings } from '../../plan/types.ts';
-import { clusterState, strayState, type ClusterState } from './cluster-state.ts';
+import { isKubeError } from '../../framework/kube/errors.ts';
+import { listAll } from '../../framework/kube/list-all.ts';
+import { sentences } from '../../operator/plan/messages.ts';
+import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
+import type { PlanSettings } from '../../operator/plan/types.ts';
+import { clusterState, strayState, type ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { Named } from './follow.ts';
-import { describeForeignHalt } from './halts.ts';
+import { describeForeignHalt } from '../../operator/plan/status/halts.ts';
 import { selectedKeys, type Fleet } from './read-fleet.ts';
 import type { Session } from './session.ts';
 

@@ -1,13 +1,13 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { stringAt } from '../../api/json.ts';
 import { FIELD_MANAGER } from '../../api/names.ts';
-import { KubeClient } from '../../kube/client.ts';
-import { type Connection, withImpersonation } from '../../kube/connection.ts';
-import { isKubeError } from '../../kube/errors.ts';
-import type { Overrides } from '../../kube/kubeconfig.ts';
-import { DEFAULT_SETTINGS } from '../../plan/defaults.ts';
-import type { PlanSettings } from '../../plan/types.ts';
-import { type Clock, ServerClock, systemClock } from '../../runtime/clock.ts';
+import { KubeClient } from '../../framework/kube/client.ts';
+import { type Connection, withImpersonation } from '../../framework/kube/connection.ts';
+import { isKubeError } from '../../framework/kube/errors.ts';
+import type { Overrides } from '../../framework/kube/kubeconfig.ts';
+import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
+import type { PlanSettings } from '../../operator/plan/types.ts';
+import { type Clock, ServerClock, systemClock } from '../../framework/runtime/clock.ts';
 import {
   addKubeconfigOptions,
   collect,
@@ -123,7 +123,7 @@ export async function withSession<T>(
   io: Io,
   work: (session: Session) => Promise<T>,
 ): Promise<T> {
-  const { HttpTransport } = await import('../../kube/http-transport.ts');
+  const { HttpTransport } = await import('../../framework/kube/http-transport.ts');
   const connection = impersonated(options, await connect(options, io));
   const clock = new ServerClock(systemClock);
   const transport = new HttpTransport({
@@ -161,7 +161,7 @@ export async function connect(
   { env }: Pick<Io, 'env'>,
 ): Promise<Connection> {
   // Loaded late: reading kubeconfigs needs the heaviest modules, and the help of a command needs none of them.
-  const { KubeConfigError, loadConnection } = await import('../../kube/kubeconfig.ts');
+  const { KubeConfigError, loadConnection } = await import('../../framework/kube/kubeconfig.ts');
   try {
     const connection = loadConnection({ path: kubeconfig, context, env, overrides });
     await requireCredentials(connection);

@@ -9,7 +9,7 @@ import {
   userOf,
   type RequestSpec,
 } from '../../analysis/request-parsing/request-spec.ts';
-import type { EventLine } from '../../audit-log/event-line.ts';
+import type { EventLine } from '../../logs/audit-log/event-line.ts';
 import { stringAt } from '../../api/json.ts';
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { LEVELS } from '../../policy/types.ts';

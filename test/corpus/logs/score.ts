@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Simulation } from '../../../src/simulate/result.ts';
+import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { run, TestFolder, type Ended } from '../../unit/cli/run.ts';
 import { LINES } from './events.ts';
 import type { Lines, Shape } from './shape.ts';

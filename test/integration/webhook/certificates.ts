@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { freePorts } from '../../control-plane/ports.ts';
-import { systemClock, type Clock } from '../../../src/runtime/clock.ts';
+import { systemClock, type Clock } from '../../../src/framework/runtime/clock.ts';
 import { createAuthority, type Issued } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';
 import { policyManifest } from '../../support/fleet.ts';

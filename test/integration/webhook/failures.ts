@@ -1,7 +1,7 @@
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { Worker } from 'node:worker_threads';
-import { systemClock, type Clock } from '../../../src/runtime/clock.ts';
+import { systemClock, type Clock } from '../../../src/framework/runtime/clock.ts';
 import { createAuthority } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, policyManifest } from '../../support/fleet.ts';

@@ -164,7 +164,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   });
 
   test('a policy with more mistakes than are reported is refused, and the message names the first', async () => {
-    // Thousands would need seconds, and the API server has a timeout. test/unit/webhook/policy.test.ts sends them.
+    // Thousands would need seconds, and the API server has a timeout. test/unit/operator/webhook/policy.test.ts sends them.
     const fields = Array.from({ length: MAX_PROBLEMS + 1 }, (_, i) => [`user-${i}`, 1]);
     const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
     const response = await createPolicy('mistaken', rules, { query: { dryRun: 'All' } });

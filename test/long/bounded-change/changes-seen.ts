@@ -1,4 +1,4 @@
-import { readHelmRelease } from '../../../src/plan/observed/helm-release.ts';
+import { readHelmRelease } from '../../../src/operator/plan/objects/helm-release.ts';
 import type { KubeObject } from '../../support/api.ts';
 
 interface Seen {

@@ -57,7 +57,7 @@ export async function startOperator(
   };
 }
 
-/** Changes the constants of src/plan/defaults.ts in a copy of the bundle. */
+/** Changes the constants of src/operator/plan/defaults.ts in a copy of the bundle. */
 function shortenMinute({ home }: BuiltProgram, minuteMs: number): void {
   const file = join(home, 'dist/audit-policy-operator.mjs');
   let bundle = readFileSync(file, 'utf8');

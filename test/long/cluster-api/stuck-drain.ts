@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ANNOTATION_BROKE, ANNOTATION_WAVE } from '../../../src/api/names.ts';
-import { readMachine } from '../../../src/plan/observed/machine.ts';
+import { readMachine } from '../../../src/operator/plan/objects/machine.ts';
 import { NEVER } from '../../cluster-api/kubeadm.ts';
 import { asString, dig } from '../../support/json.ts';
 import { controllerRevisions } from '../../support/kinds.ts';

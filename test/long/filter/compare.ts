@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { requestOfEvent } from '../../../src/analysis/request-parsing/audit-event.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS, policyOf } from '../../../src/analysis/presets/preset.ts';
-import { collectorText, type Collector } from '../../../src/collectors/collector-text.ts';
+import { collectorText, type Collector } from '../../../src/logs/collectors/collector-text.ts';
 import type { JsonObject } from '../../../src/api/json.ts';
 import { compilePolicy, type RequestAttributes } from '../../../src/policy/evaluate.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';

@@ -1,4 +1,4 @@
-import { SeenEvents } from '../../../src/simulate/duplicates.ts';
+import { SeenEvents } from '../../../src/logs/simulate/count/duplicates.ts';
 
 test('the search for duplicates remembers the last two million events and forgets the first', () => {
   const seen = new SeenEvents();

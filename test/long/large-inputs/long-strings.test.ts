@@ -1,7 +1,7 @@
 import { isObjectName } from '../../../src/api/names.ts';
 import { messageText, quoted } from '../../../src/text/escape.ts';
 import { printableJson, printableYaml } from '../../../src/cli/output/terminal.ts';
-import { readPolicyConfigMap } from '../../../src/plan/observed/config-map.ts';
+import { readPolicyConfigMap } from '../../../src/operator/plan/objects/config-map.ts';
 import { placeholderIn } from '../../../src/policy/decode/describe.ts';
 import { compilePolicy } from '../../../src/policy/evaluate.ts';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';

@@ -1,5 +1,5 @@
-import { renderReport, type PolicyText } from '../../../src/report/report.ts';
-import type { Simulation } from '../../../src/simulate/result.ts';
+import { renderReport, type PolicyText } from '../../../src/logs/report/report.ts';
+import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { simulation } from '../../support/simulation.ts';
 
 const ABOUT = { program: 'audit-policy-operator 0.1.0', atMs: Date.UTC(2026, 10, 24, 9, 12) };

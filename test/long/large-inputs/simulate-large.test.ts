@@ -4,9 +4,9 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import type { Simulation } from '../../../src/simulate/result.ts';
+import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { buildProgram, type BuiltProgram } from '../../support/operator-process.ts';
-import { event, textOf, urlEvent } from '../../unit/simulate/events.ts';
+import { event, textOf, urlEvent } from '../../unit/logs/simulate/events.ts';
 import { TestFolder, type Ended } from '../../unit/cli/run.ts';
 
 const MIB = 1024 * 1024;

@@ -1,6 +1,6 @@
 import { serialize } from 'node:v8';
 import type { PolicyRule } from '../../../src/policy/types.ts';
-import { limited } from '../../../src/simulate/limits.ts';
+import { limited } from '../../../src/logs/simulate/evaluate/limits.ts';
 import {
   CATCH_ALL,
   event,
@@ -9,7 +9,7 @@ import {
   simulated,
   urlEvent,
   type Json,
-} from '../../unit/simulate/events.ts';
+} from '../../unit/logs/simulate/events.ts';
 
 const MB = 1e6;
 const LONG = 'x'.repeat(300_000);

@@ -1,5 +1,5 @@
 import { run, TestFolder } from '../../unit/cli/run.ts';
-import { event, type Json, textOf } from '../../unit/simulate/events.ts';
+import { event, type Json, textOf } from '../../unit/logs/simulate/events.ts';
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

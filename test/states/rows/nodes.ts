@@ -1,5 +1,5 @@
-import { collectionPath } from '../../../src/kube/resources.ts';
-import { controlPlaneVersions } from '../../../src/plan/observed/control-plane-kinds.ts';
+import { collectionPath } from '../../../src/framework/kube/resources.ts';
+import { controlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { capiClusters } from '../../support/kinds.ts';
 import { specOf } from '../../support/provider/specs.ts';

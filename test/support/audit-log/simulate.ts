@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { renderPolicy } from '../../../src/policy/render/render.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
-import type { RuleResult, Simulation, Volume } from '../../../src/simulate/result.ts';
+import type { RuleResult, Simulation, Volume } from '../../../src/logs/simulate/model/result.ts';
 import { run, TestFolder } from '../../unit/cli/run.ts';
 import type { WrittenEvent } from './written.ts';
 

@@ -1,10 +1,10 @@
 import { compilePolicy, type Decision, type RequestAttributes } from '../../../src/policy/evaluate.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
-import { outcomeOf } from '../../../src/simulate/outcome.ts';
-import { readEventLine } from '../../../src/audit-log/event-line.ts';
-import { writtenLine } from '../../../src/simulate/written-event.ts';
-import { recordedEventOf } from '../../../src/simulate/read-event.ts';
-import type { RecordedEvent } from '../../../src/simulate/recorded-event.ts';
+import { outcomeOf } from '../../../src/logs/simulate/model/outcome.ts';
+import { readEventLine } from '../../../src/logs/audit-log/event-line.ts';
+import { writtenLine } from '../../../src/logs/simulate/filter/written-event.ts';
+import { recordedEventOf } from '../../../src/logs/simulate/count/read-event.ts';
+import type { RecordedEvent } from '../../../src/logs/simulate/model/recorded-event.ts';
 import { asRecord, asString, isRecord } from '../json.ts';
 
 /** An event for comparisons: the parts that depend on the policy, and the whole event. */

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock, type Clock } from '../../../src/runtime/clock.ts';
+import { systemClock, type Clock } from '../../../src/framework/runtime/clock.ts';
 import { createAuthority } from '../certificates.ts';
 import { readKubeconfig, writeKubeconfig } from '../kubeconfig.ts';
 import { Busy } from './busy.ts';

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { Clock, Timer } from '../../../src/runtime/clock.ts';
+import type { Clock, Timer } from '../../../src/framework/runtime/clock.ts';
 import { asRecord, dig } from '../json.ts';
 import type { EventFault, WatchEvent } from './faults.ts';
 import type { ProxiedRequest } from './request.ts';

@@ -1,11 +1,11 @@
 import { belowMinimum } from '../../../src/analysis/minimum/search.ts';
-import { clusterState, type ClusterState } from '../../../src/cli/fleet/cluster-state.ts';
+import { clusterState, type ClusterState } from '../../../src/operator/plan/status/cluster-state.ts';
 import { tableOf } from '../../../src/cli/fleet/compliance-table.ts';
 import { demandsOf, summaryOf } from '../../../src/cli/fleet/compliance.ts';
 import { runningOf, type RunningCluster, type Sight } from '../../../src/cli/fleet/running-policy.ts';
-import type { Phase } from '../../../src/plan/observed/changes.ts';
+import type { Phase } from '../../../src/operator/plan/objects/changes.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
-import { edited, metadata, observed, request, settings, steady } from '../plan/fixtures.ts';
+import { edited, metadata, observed, request, settings, steady } from '../operator/plan/fixtures.ts';
 import { run } from './run.ts';
 
 const [MAY, JUNE] = ['2026-05-01T00:00:00.000Z', '2026-06-01T00:00:00.000Z'];

@@ -1,4 +1,4 @@
-import { event, textOf } from '../simulate/events.ts';
+import { event, textOf } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();

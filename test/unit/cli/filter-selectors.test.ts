@@ -1,5 +1,5 @@
-import { MAX_PENDING_REQUESTS } from '../../../src/simulate/request-rows.ts';
-import { event, textOf, urlEvent, without, type Json } from '../simulate/events.ts';
+import { MAX_PENDING_REQUESTS } from '../../../src/logs/simulate/filter/request-rows.ts';
+import { event, textOf, urlEvent, without, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();

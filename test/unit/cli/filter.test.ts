@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { globSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { Simulation } from '../../../src/simulate/result.ts';
+import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { LINES } from '../../corpus/logs/events.ts';
 import { joinLines } from '../../corpus/logs/text.ts';
-import { event, textOf, type Json } from '../simulate/events.ts';
+import { event, textOf, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder, type RunOptions } from './run.ts';
 
 const folder = new TestFolder();

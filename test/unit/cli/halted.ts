@@ -1,4 +1,4 @@
-import { readKeptRevision, type KeptRevision } from '../../../src/plan/observed/revision.ts';
+import { readKeptRevision, type KeptRevision } from '../../../src/operator/plan/objects/revision.ts';
 import type { AcceptedPolicy } from '../../../src/policy/content.ts';
 
 /** Returns the ControllerRevision of a policy that has broken cluster `other`. */

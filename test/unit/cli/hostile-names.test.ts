@@ -1,4 +1,4 @@
-import { event } from '../simulate/events.ts';
+import { event } from '../logs/simulate/events.ts';
 import { TestFolder, cluster, policy, run } from './run.ts';
 
 /** A name that clears a terminal, changes its colour and turns text around, unless the CLI escapes it. */

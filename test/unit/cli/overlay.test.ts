@@ -1,8 +1,8 @@
 import { listPolicyObjects, overlay } from '../../../src/cli/fleet/overlay.ts';
 import { readManifests } from '../../../src/cli/input/manifests.ts';
-import { ClusterStore } from '../../../src/controllers/cluster-store.ts';
-import { readClusterAuditPolicy } from '../../../src/plan/observed/audit-policy.ts';
-import { readClusterDeployment } from '../../../src/plan/observed/cluster-deployment.ts';
+import { ClusterStore } from '../../../src/operator/controllers/cluster-store.ts';
+import { readClusterAuditPolicy } from '../../../src/operator/plan/objects/audit-policy.ts';
+import { readClusterDeployment } from '../../../src/operator/plan/objects/cluster-deployment.ts';
 
 test('annotations that a file does not have stay, as with kubectl apply', () => {
   const fleet = { cache: new ClusterStore() };

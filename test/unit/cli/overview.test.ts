@@ -1,11 +1,11 @@
-import type { ClusterState } from '../../../src/cli/fleet/cluster-state.ts';
+import type { ClusterState } from '../../../src/operator/plan/status/cluster-state.ts';
 import type { HaltState } from '../../../src/cli/fleet/halt-state.ts';
 import { formatFailures, overview } from '../../../src/cli/fleet/overview.ts';
 import { listRollouts } from '../../../src/cli/fleet/rollout-state.ts';
-import { planCluster } from '../../../src/plan/cluster.ts';
-import { readObjectMeta } from '../../../src/plan/observed/object-meta.ts';
-import { changeNowCommand, resumeCommand } from '../../../src/plan/rollout/commands.ts';
-import { edited, others, settings } from '../plan/fixtures.ts';
+import { planCluster } from '../../../src/operator/plan/cluster.ts';
+import { readObjectMeta } from '../../../src/operator/plan/objects/object-meta.ts';
+import { changeNowCommand, resumeCommand } from '../../../src/operator/plan/rollout/commands.ts';
+import { edited, others, settings } from '../operator/plan/fixtures.ts';
 
 const COLUMNS = [
   { header: 'CLUSTER', cell: ({ name }: ClusterState) => name },

@@ -1,5 +1,5 @@
 import { planRelease } from '../../../src/cli/commands/release/release-cluster.ts';
-import type { Observed } from '../../../src/plan/types.ts';
+import type { Observed } from '../../../src/operator/plan/types.ts';
 import {
   accepted,
   configMap,
@@ -10,7 +10,7 @@ import {
   policy,
   SETTLED,
   without,
-} from '../plan/fixtures.ts';
+} from '../operator/plan/fixtures.ts';
 import { halted } from './halted.ts';
 
 const metadata = accepted(policy());

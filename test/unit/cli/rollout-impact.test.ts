@@ -1,5 +1,5 @@
 import { editImpact } from '../../../src/cli/fleet/rollout-impact.ts';
-import type { Observed } from '../../../src/plan/types.ts';
+import type { Observed } from '../../../src/operator/plan/types.ts';
 import {
   accepted,
   delivered,
@@ -9,7 +9,7 @@ import {
   policy,
   settings,
   without,
-} from '../plan/fixtures.ts';
+} from '../operator/plan/fixtures.ts';
 
 const metadata = accepted(policy());
 const inPlace = deployedCluster(metadata);

@@ -3,7 +3,7 @@ import { show } from '../../../src/cli/fleet/show.ts';
 import type { Named } from '../../../src/cli/fleet/follow.ts';
 import { parseDuration } from '../../../src/cli/input/options.ts';
 import type { Io } from '../../../src/cli/io.ts';
-import { systemClock } from '../../../src/runtime/clock.ts';
+import { systemClock } from '../../../src/framework/runtime/clock.ts';
 
 const VIEW: View<Named> = {
   list: 'things',

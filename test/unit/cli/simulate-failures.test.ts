@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Simulation } from '../../../src/simulate/result.ts';
-import { event, type Json, textOf } from '../simulate/events.ts';
+import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
+import { event, type Json, textOf } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();

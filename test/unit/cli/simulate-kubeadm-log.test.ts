@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
 import { policyOf } from '../../../src/analysis/presets/preset.ts';
-import { withoutReceived } from '../../../src/simulate/suggestions.ts';
-import { event, textOf } from '../simulate/events.ts';
+import { withoutReceived } from '../../../src/logs/simulate/suggest/suggestions.ts';
+import { event, textOf } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
-import { CATCH_ALL, event, type Json, resultFor, simulated, textOf } from '../simulate/events.ts';
+import { CATCH_ALL, event, type Json, resultFor, simulated, textOf } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import type { Growth } from '../../../src/simulate/growth.ts';
-import type { Simulation } from '../../../src/simulate/result.ts';
-import { event, textOf, type Json } from '../simulate/events.ts';
+import type { Growth } from '../../../src/logs/simulate/evaluate/growth.ts';
+import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
+import { event, textOf, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();

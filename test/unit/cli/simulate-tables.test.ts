@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
 import { NO_USER } from '../../../src/analysis/request-space/describe.ts';
-import type { Simulation } from '../../../src/simulate/result.ts';
-import { event, textOf, type Json } from '../simulate/events.ts';
+import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
+import { event, textOf, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();

@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { collectorText } from '../../../src/collectors/collector-text.ts';
+import { collectorText } from '../../../src/logs/collectors/collector-text.ts';
 import { dig } from '../../support/json.ts';
 
 const FILES = globSync('examples/collectors/*.yaml');

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { addManagerOptions } from '../../../src/cli/commands/manager/options.ts';
-import { Metrics } from '../../../src/observability/metrics.ts';
+import { Metrics } from '../../../src/framework/observability/metrics.ts';
 import { valueRows } from '../../../tools/generate/chart-readme.ts';
 import { strictCrd } from '../../../tools/generate/strict-crd.ts';
 

@@ -1,9 +1,9 @@
 import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
 import { K0RDENT_GROUP } from '../../../api/names.ts';
-import type { KubeClient } from '../../../kube/client.ts';
-import { isKubeError } from '../../../kube/errors.ts';
-import { listAll } from '../../../kube/list-all.ts';
-import { readObjectMeta } from '../../../plan/observed/object-meta.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
 import type { Definitions } from './definitions.ts';
 import { info, ok, unseen, type Finding } from './finding.ts';
 

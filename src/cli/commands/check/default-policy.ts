@@ -1,7 +1,7 @@
 import { stringAt } from '../../../api/json.ts';
 import { CLUSTER_AUDIT_POLICIES, MUTATING_ADMISSION_POLICY_BINDINGS } from '../../../api/kinds.ts';
-import type { KubeClient } from '../../../kube/client.ts';
-import { isKubeError } from '../../../kube/errors.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
 import { forEachLimit } from '../../fleet/read-fleet.ts';
 import { info, ok, unseen, type Finding } from './finding.ts';

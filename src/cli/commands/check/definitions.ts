@@ -1,10 +1,10 @@
 import { at, isObject, listAt, stringAt } from '../../../api/json.ts';
 import * as kinds from '../../../api/kinds.ts';
-import { readCrd } from '../../../controllers/cluster-store.ts';
-import type { KubeClient } from '../../../kube/client.ts';
-import { isKubeError } from '../../../kube/errors.ts';
-import { listAll } from '../../../kube/list-all.ts';
-import { annotation, label } from '../../../plan/observed/object-meta.ts';
+import { readCrd } from '../../../operator/controllers/cluster-store.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { annotation, label } from '../../../operator/plan/objects/object-meta.ts';
 import { findDefinition, isServed, POLICIES_HINT } from '../../fleet/read-fleet.ts';
 import { failed, info, ok, type Finding } from './finding.ts';
 import { mayDo } from './permissions.ts';

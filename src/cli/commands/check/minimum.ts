@@ -2,10 +2,10 @@ import { MINIMUM_KEYS } from '../../../analysis/minimum/minimum.ts';
 import { at, isObject } from '../../../api/json.ts';
 import { CONFIG_MAPS } from '../../../api/kinds.ts';
 import { MINIMUM_CONFIG_MAP } from '../../../api/names.ts';
-import type { KubeClient } from '../../../kube/client.ts';
-import { isKubeError } from '../../../kube/errors.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
-import { readMinimums } from '../../../webhook/minimum.ts';
+import { readMinimums } from '../../../operator/webhook/minimum.ts';
 import { info, ok, unseen, type Finding } from './finding.ts';
 
 /**

@@ -1,10 +1,13 @@
 import { withImpliedGroups } from '../../../analysis/request-space/accounts.ts';
 import { at, stringAt } from '../../../api/json.ts';
 import * as kinds from '../../../api/kinds.ts';
-import { controlPlaneVersions, READ_CONTROL_PLANES } from '../../../plan/observed/control-plane-kinds.ts';
-import { WATCHED_DEFINITIONS } from '../../../controllers/watched-kinds.ts';
-import type { KubeClient } from '../../../kube/client.ts';
-import { isKubeError } from '../../../kube/errors.ts';
+import {
+  controlPlaneVersions,
+  READ_CONTROL_PLANES,
+} from '../../../operator/plan/objects/control-plane-kinds.ts';
+import { WATCHED_DEFINITIONS } from '../../../operator/controllers/watched-kinds.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { OperatorPlace } from '../../fleet/operator.ts';
 import { failed, ok, unseen, type Finding } from './finding.ts';
 

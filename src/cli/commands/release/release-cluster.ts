@@ -1,20 +1,20 @@
 import { configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
-import { Applier } from '../../../controllers/cluster/apply.ts';
-import { explainFailure } from '../../../controllers/cluster/execute-actions.ts';
-import { refresh, refreshDeployment } from '../../../controllers/cluster/refresh.ts';
-import { RolloutTimers } from '../../../controllers/cluster/timers.ts';
-import { writeCondition } from '../../../controllers/cluster/write-status.ts';
-import { isKubeError } from '../../../kube/errors.ts';
-import { assess } from '../../../plan/assess.ts';
-import { planCluster } from '../../../plan/cluster.ts';
-import { DEFAULT_SETTINGS } from '../../../plan/defaults.ts';
-import { isObserver, ownership } from '../../../plan/deployed-state.ts';
-import { isRecord } from '../../../plan/failure.ts';
-import type { ClusterDeployment } from '../../../plan/observed/cluster-deployment.ts';
-import { obstacleOf } from '../../../plan/rollout/obstacle.ts';
-import type { Action, Observed } from '../../../plan/types.ts';
-import { describeActions } from '../../fleet/cluster-state.ts';
+import { Applier } from '../../../operator/controllers/cluster/apply.ts';
+import { explainFailure } from '../../../operator/controllers/cluster/execute-actions.ts';
+import { refresh, refreshDeployment } from '../../../operator/controllers/cluster/refresh.ts';
+import { RolloutTimers } from '../../../operator/controllers/cluster/timers.ts';
+import { writeCondition } from '../../../operator/controllers/cluster/write-status.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { assess } from '../../../operator/plan/state/assess.ts';
+import { planCluster } from '../../../operator/plan/cluster.ts';
+import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
+import { isObserver, ownership } from '../../../operator/plan/state/deployed-state.ts';
+import { isRecord } from '../../../operator/plan/delivery/failure.ts';
+import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
+import { obstacleOf } from '../../../operator/plan/rollout/blocker.ts';
+import type { Action, Observed } from '../../../operator/plan/types.ts';
+import { describeActions } from '../../../operator/plan/status/cluster-state.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 
 /** The result for one cluster. */

@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { ANNOTATION_DEFAULT, configMapName } from '../../../api/names.ts';
-import type { Observed } from '../../../plan/types.ts';
+import type { Observed } from '../../../operator/plan/types.ts';
 import { count } from '../../../text/format.ts';
 import { addOperatorOptions, type OperatorOptions } from '../../fleet/operator.ts';
 import {

@@ -1,8 +1,18 @@
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
-import { hasCompletedRequests, isAsRecorded, lossesOf } from '../../../simulate/reliability.ts';
-import type { Change, Comparison, DetectionChange, PolicyResult } from '../../../simulate/result.ts';
-import { changeText, formatCostSaving, logSavingText, savingText } from '../../../simulate/saving-text.ts';
-import { shortNames } from '../../../simulate/strings.ts';
+import { hasCompletedRequests, isAsRecorded, lossesOf } from '../../../logs/simulate/evaluate/reliability.ts';
+import type {
+  Change,
+  Comparison,
+  DetectionChange,
+  PolicyResult,
+} from '../../../logs/simulate/model/result.ts';
+import {
+  changeText,
+  formatCostSaving,
+  logSavingText,
+  savingText,
+} from '../../../logs/simulate/evaluate/saving-text.ts';
+import { shortNames } from '../../../logs/simulate/model/strings.ts';
 import { count, listText, numberText } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';

@@ -1,7 +1,13 @@
-import { namesIn } from '../../../simulate/groups.ts';
-import { changeOf, type Growth, type GrowthRow, type Rates, sumOfRates } from '../../../simulate/growth.ts';
-import { dayNotes } from '../../../simulate/log-notes.ts';
-import { selectTopRows, type TopRow } from '../../../simulate/spread.ts';
+import { namesIn } from '../../../logs/simulate/evaluate/groups.ts';
+import {
+  changeOf,
+  type Growth,
+  type GrowthRow,
+  type Rates,
+  sumOfRates,
+} from '../../../logs/simulate/evaluate/growth.ts';
+import { dayNotes } from '../../../logs/simulate/evaluate/log-notes.ts';
+import { selectTopRows, type TopRow } from '../../../logs/simulate/evaluate/spread.ts';
 import { bytesText, count, listText, numberText, shareText } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';

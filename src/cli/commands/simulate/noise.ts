@@ -1,5 +1,5 @@
-import { actorOf } from '../../../simulate/actors.ts';
-import { describeApplied, describeDoubt } from '../../../simulate/dead-rules.ts';
+import { actorOf } from '../../../logs/simulate/model/actors.ts';
+import { describeApplied, describeDoubt } from '../../../logs/simulate/evaluate/dead-rules.ts';
 import {
   activityText,
   type Group,
@@ -9,17 +9,28 @@ import {
   type Names,
   namesIn,
   rulesOf,
-} from '../../../simulate/groups.ts';
-import { mostTellingFirst, rankOf, ROUTINE } from '../../../simulate/limits.ts';
-import { eventsPrecision, rulePrecision, totalBytes, totalEvents } from '../../../simulate/reliability.ts';
-import type { Activity, LogSummary, PolicyResult, RuleResult, Volume } from '../../../simulate/result.ts';
+} from '../../../logs/simulate/evaluate/groups.ts';
+import { mostTellingFirst, rankOf, ROUTINE } from '../../../logs/simulate/evaluate/limits.ts';
+import {
+  eventsPrecision,
+  rulePrecision,
+  totalBytes,
+  totalEvents,
+} from '../../../logs/simulate/evaluate/reliability.ts';
+import type {
+  Activity,
+  LogSummary,
+  PolicyResult,
+  RuleResult,
+  Volume,
+} from '../../../logs/simulate/model/result.ts';
 import {
   describeRow,
   describeRules,
   describeTotal,
   selectTopActivities,
   type TopRow,
-} from '../../../simulate/spread.ts';
+} from '../../../logs/simulate/evaluate/spread.ts';
 import {
   bytesText,
   countText,

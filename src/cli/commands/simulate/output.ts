@@ -1,11 +1,15 @@
 import { answersOf } from '../../../analysis/lint/questions.ts';
 import { ruleLinesOf, type AcceptedPolicy } from '../../../policy/content.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
-import { renderReport } from '../../../report/report.ts';
-import { limited } from '../../../simulate/limits.ts';
-import type { Growth } from '../../../simulate/growth.ts';
-import { policyPrecision, totalBytes } from '../../../simulate/reliability.ts';
-import { MIN_COVERED_SHARE, type PolicyResult, type Simulation } from '../../../simulate/result.ts';
+import { renderReport } from '../../../logs/report/report.ts';
+import { limited } from '../../../logs/simulate/evaluate/limits.ts';
+import type { Growth } from '../../../logs/simulate/evaluate/growth.ts';
+import { policyPrecision, totalBytes } from '../../../logs/simulate/evaluate/reliability.ts';
+import {
+  MIN_COVERED_SHARE,
+  type PolicyResult,
+  type Simulation,
+} from '../../../logs/simulate/model/result.ts';
 import { bytesText } from '../../../text/format.ts';
 import { lintInput } from '../../input/linted-policy.ts';
 import type { CheckedPolicy } from '../../input/policies.ts';

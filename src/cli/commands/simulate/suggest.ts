@@ -6,20 +6,24 @@ import { readPolicySpec } from '../../../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../../../policy/decode/policy.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
-import { policyAgainstNoise, type Simulate } from '../../../simulate/against-log.ts';
-import { changesAgainstNoise } from '../../../simulate/against-policy.ts';
-import { activityText, groupOf, type Names, namesIn } from '../../../simulate/groups.ts';
-import { totalBytes } from '../../../simulate/reliability.ts';
-import type { LogSummary, PolicyResult, Simulation } from '../../../simulate/result.ts';
-import { describeAccountTotal, describeRow } from '../../../simulate/spread.ts';
+import { policyAgainstNoise, type Simulate } from '../../../logs/simulate/suggest/against-log.ts';
+import { changesAgainstNoise } from '../../../logs/simulate/suggest/against-policy.ts';
+import { activityText, groupOf, type Names, namesIn } from '../../../logs/simulate/evaluate/groups.ts';
+import { totalBytes } from '../../../logs/simulate/evaluate/reliability.ts';
+import type { LogSummary, PolicyResult, Simulation } from '../../../logs/simulate/model/result.ts';
+import { describeAccountTotal, describeRow } from '../../../logs/simulate/evaluate/spread.ts';
 import {
   alsoDroppedText,
   LOSS,
   refusedText,
   savedAgainst,
   savedText,
-} from '../../../simulate/suggestion-text.ts';
-import { keptActivities, type LeanPolicy, type TriedSuggestion } from '../../../simulate/suggestions.ts';
+} from '../../../logs/simulate/suggest/suggestion-text.ts';
+import {
+  keptActivities,
+  type LeanPolicy,
+  type TriedSuggestion,
+} from '../../../logs/simulate/suggest/suggestions.ts';
 import { listText, ruleText, shareText } from '../../../text/format.ts';
 import { commentedYaml, writtenOut } from '../../output/policy-yaml.ts';
 import { printableLine } from '../../output/terminal.ts';

@@ -4,7 +4,7 @@ import {
   type PolicyResult,
   type Simulation,
   type Volume,
-} from '../../../simulate/result.ts';
+} from '../../../logs/simulate/model/result.ts';
 import {
   bytesText,
   count,
@@ -15,7 +15,7 @@ import {
   numberText,
   timeText,
 } from '../../../text/format.ts';
-import { dayNotes, logNotes, problemText, recorderNote } from '../../../simulate/log-notes.ts';
+import { dayNotes, logNotes, problemText, recorderNote } from '../../../logs/simulate/evaluate/log-notes.ts';
 import {
   policyPrecision,
   precisionOf,
@@ -23,8 +23,8 @@ import {
   totalBytes,
   totalEvents,
   writesMissingRequests,
-} from '../../../simulate/reliability.ts';
-import { bodiesText } from '../../../simulate/saving-text.ts';
+} from '../../../logs/simulate/evaluate/reliability.ts';
+import { bodiesText } from '../../../logs/simulate/evaluate/saving-text.ts';
 import { printableLine } from '../../output/terminal.ts';
 import { comparisonText, logComparisonText } from './comparison-text.ts';
 import { volumeText } from './noise.ts';

@@ -1,7 +1,7 @@
-import { NO_POLICY } from '../../../plan/observed/changes.ts';
-import type { ClusterState } from '../../fleet/cluster-state.ts';
+import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
+import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
 import { orDash, type Column } from '../../fleet/printer.ts';
-import { formatState } from '../../fleet/state-names.ts';
+import { formatState } from '../../../operator/plan/status/state-names.ts';
 
 /** Returns the columns of the table. Scripts rely on the order of those of `-o wide`, so it does not include the default ones. */
 export function listColumns(isWide: boolean, now: () => number): Column<ClusterState>[] {

@@ -1,7 +1,7 @@
 import { CAPI_CLUSTER_VERSIONS, CLUSTER_DEPLOYMENTS, MANAGEMENTS } from '../../../api/kinds.ts';
-import { isKubeError } from '../../../kube/errors.ts';
-import type { PlanSettings } from '../../../plan/types.ts';
-import type { ClusterState } from '../../fleet/cluster-state.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import type { PlanSettings } from '../../../operator/plan/types.ts';
+import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
 import { CLUSTERS_HINT, isServed, readFleet, requireKind, type Fleet } from '../../fleet/read-fleet.ts';
 import { createReportSource } from '../../fleet/report-source.ts';
 import { selectClusters, selectStrays, type Selection } from '../../fleet/selection.ts';

@@ -1,12 +1,12 @@
 import { configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import type { ReportReason } from '../../../api/report-reasons.ts';
-import type { Phase } from '../../../plan/observed/changes.ts';
+import type { Phase } from '../../../operator/plan/objects/changes.ts';
 import { timeText } from '../../../text/format.ts';
-import type { ClusterState, Mode, RollOut } from '../../fleet/cluster-state.ts';
-import type { Seen } from '../../fleet/control-plane-facts.ts';
+import type { ClusterState, Mode, RollOut } from '../../../operator/plan/status/cluster-state.ts';
+import type { Seen } from '../../../operator/plan/status/control-plane-facts.ts';
 import { GAP } from '../../fleet/overview.ts';
-import { formatState } from '../../fleet/state-names.ts';
+import { formatState } from '../../../operator/plan/status/state-names.ts';
 import { Table } from '../../output/table.ts';
 import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
 import { wrap } from '../../output/wrap.ts';

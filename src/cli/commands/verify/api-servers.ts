@@ -1,10 +1,10 @@
 import { listAt, numberAt, stringAt } from '../../../api/json.ts';
 import { LEASES, PODS, type Resource } from '../../../api/kinds.ts';
-import type { Connection } from '../../../kube/connection.ts';
-import { isKubeError, KubeError } from '../../../kube/errors.ts';
-import { collectionPath } from '../../../kube/resources.ts';
-import type { KubeRequest, KubeResponse } from '../../../kube/transport.ts';
-import { systemClock } from '../../../runtime/clock.ts';
+import type { Connection } from '../../../framework/kube/connection.ts';
+import { isKubeError, KubeError } from '../../../framework/kube/errors.ts';
+import { collectionPath } from '../../../framework/kube/resources.ts';
+import type { KubeRequest, KubeResponse } from '../../../framework/kube/transport.ts';
+import { systemClock } from '../../../framework/runtime/clock.ts';
 import type { ApiServer } from './verdict.ts';
 
 export interface Inspection {
@@ -37,7 +37,7 @@ export async function inspectApiServers(
   signal: AbortSignal,
 ): Promise<Inspection> {
   // Loaded late, since the help of a command needs no connection.
-  const { HttpTransport } = await import('../../../kube/http-transport.ts');
+  const { HttpTransport } = await import('../../../framework/kube/http-transport.ts');
   const clock = systemClock;
   const transport = new HttpTransport({ connection, clock, random: Math.random, userAgent, maxInFlight: 1 });
   const limits = { signal, timeoutMs: REQUEST_TIMEOUT_MS, maxBytes: MAX_BYTES, isRetried: false };

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
-import { DEFAULT_SETTINGS } from '../../../plan/defaults.ts';
+import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { count, timeText } from '../../../text/format.ts';
 import { GAP } from '../../fleet/overview.ts';
 import { wrap } from '../../output/wrap.ts';

@@ -1,6 +1,6 @@
 import { answersOf } from '../../../../src/analysis/lint/questions.ts';
 import type { PolicyRule } from '../../../../src/policy/types.ts';
-import { questionsPart } from '../../../../src/report/questions.ts';
+import { questionsPart } from '../../../../src/logs/report/questions.ts';
 
 const REST = { level: 'Metadata' };
 

@@ -1,0 +1,309 @@
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { Agent, type RequestOptions } from 'node:https';
+import { delimiter, dirname, join, resolve } from 'node:path';
+
+// The package's index would load all generated models.
+import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
+import type { Cluster } from '@kubernetes/client-node/dist/config_types.js';
+import { parse } from 'yaml';
+
+import { at, listAt, stringAt } from '../../api/json.ts';
+import type { Connection, Credentials, TlsSettings } from './connection.ts';
+import { findKuberc, readCredentialPolicy } from './kuberc.ts';
+
+/** Reports an unusable kubeconfig. Its message names the file, for the user. */
+export class KubeConfigError extends Error {
+  override readonly name = 'KubeConfigError';
+}
+
+/** Settings that replace those of the kubeconfig, as kubectl's options do. */
+export interface Overrides {
+  /** Names in the kubeconfig. */
+  readonly cluster?: string;
+  readonly user?: string;
+  readonly server?: string;
+  readonly token?: string;
+  /** A file. */
+  readonly certificateAuthority?: string;
+  readonly tlsServerName?: string;
+  readonly insecureSkipTlsVerify?: boolean;
+  /** The file with kubectl's preferences. */
+  readonly kuberc?: string;
+}
+
+export interface KubeConfigSource {
+  /** Undefined selects the usual places. */
+  readonly path?: string | undefined;
+  /** Undefined selects the current context. */
+  readonly context?: string | undefined;
+  /** Environment with KUBECONFIG, KUBERC, KUBERNETES_SERVICE_HOST and HOME. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly overrides?: Overrides;
+}
+
+const SERVICE_ACCOUNT_TOKEN_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/token';
+
+/**
+ * Finds the API server in this order: the given file, the files of KUBECONFIG, the Pod's ServiceAccount unless
+ * another server is given, `~/.kube/config`.
+ * Files that change later are read again with the next credentials.
+ * @throws KubeConfigError if no kubeconfig exists or it is inconsistent
+ */
+export function loadConnection(source: KubeConfigSource): Connection {
+  const load = loaderOf(source);
+  const read = (): KubeConfig =>
+    restrictPrograms(load.read(), findKuberc(source.overrides?.kuberc, source.env));
+  let fingerprint = load.fingerprint();
+  let config = read();
+  const server = serverOf(config, load.description);
+  return {
+    server,
+    namespace: config.getContextObject(config.getCurrentContext())?.namespace,
+    credentials: async (isRefused) => {
+      const now = load.fingerprint();
+      if (isRefused || now !== fingerprint) config = read();
+      fingerprint = now;
+      return credentialsOf(config);
+    },
+  };
+}
+
+interface Loader {
+  /** Names the source in messages. */
+  readonly description: string;
+  /** Reads and checks the configuration. The result contains no cached token. */
+  read(): KubeConfig;
+  /** Changes with the content of the files. */
+  fingerprint(): string;
+}
+
+function loaderOf(source: KubeConfigSource): Loader {
+  const { path, env, overrides: { server } = {} } = source;
+  if (path !== undefined) return fileLoader([path], source);
+  const files = (env.KUBECONFIG ?? '').split(delimiter).filter((file) => file !== '');
+  if (files.length > 0) return fileLoader(files, source);
+  const isPod = env.KUBERNETES_SERVICE_HOST !== undefined && existsSync(SERVICE_ACCOUNT_TOKEN_FILE);
+  // The token of the Pod is for its own server.
+  if (isPod && server === undefined) {
+    return configLoader('the ServiceAccount of this Pod', source, (config) => config.loadFromCluster());
+  }
+  const home = env.HOME === undefined ? undefined : join(env.HOME, '.kube', 'config');
+  if (home !== undefined && existsSync(home)) return fileLoader([home], source);
+  if (server !== undefined) {
+    return configLoader('--server', source, (config) =>
+      config.loadFromClusterAndUser({ name: 'server', server, skipTLSVerify: false }, { name: 'user' }),
+    );
+  }
+  throw new KubeConfigError(
+    'kubeconfig: not found. Set --kubeconfig or KUBECONFIG, or run in a cluster with a ServiceAccount token',
+  );
+}
+
+function configLoader(
+  description: string,
+  source: KubeConfigSource,
+  load: (config: KubeConfig) => void,
+): Loader {
+  return {
+    description,
+    fingerprint: () => '',
+    read: () => {
+      const config = new KubeConfig();
+      load(config);
+      return selectContext(config, source, description);
+    },
+  };
+}
+
+function fileLoader(files: readonly string[], source: KubeConfigSource): Loader {
+  const description = files.length === 1 ? `kubeconfig ${files[0]}` : `kubeconfig files ${files.join(', ')}`;
+  return {
+    description,
+    fingerprint: () => {
+      const hash = createHash('sha256');
+      for (const file of files) if (existsSync(file)) hash.update(readFileSync(file)).update('\0');
+      return hash.digest('hex');
+    },
+    read: () => selectContext(mergeFiles(files), source, description),
+  };
+}
+
+/** Merges files as kubectl does: the first definition of a name wins, and missing or empty files are skipped. */
+function mergeFiles(files: readonly string[]): KubeConfig {
+  const present = files.length === 1 ? files : files.filter(hasContent);
+  if (present.length === 0)
+    throw new KubeConfigError(`kubeconfig: all of ${files.join(', ')} are missing or empty`);
+  const configs = present.map(readFile);
+  const merged = new KubeConfig();
+  merged.loadFromOptions({
+    clusters: firstByName(configs.flatMap((config) => config.getClusters())),
+    users: firstByName(configs.flatMap((config) => config.getUsers())),
+    contexts: firstByName(configs.flatMap((config) => config.getContexts())),
+    currentContext: configs.map((config) => config.getCurrentContext()).find(Boolean),
+  });
+  return merged;
+}
+
+function hasContent(file: string): boolean {
+  return (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0;
+}
+
+function readFile(file: string): KubeConfig {
+  try {
+    const config = new KubeConfig();
+    config.loadFromFile(file);
+    return withTokenFiles(config, readFileSync(file, 'utf8'), dirname(file));
+  } catch (error) {
+    throw new KubeConfigError(`kubeconfig ${file}: cannot be read (${readErrorMessage(error)})`);
+  }
+}
+
+function readErrorMessage(error: unknown): string {
+  const message = stringAt(error, 'message');
+  if (message !== undefined && stringAt(error, 'syscall') !== undefined) return message;
+  // Other parts of a YAML error quote the file, which may contain a key.
+  const reason = stringAt(error, 'reason');
+  return reason === undefined ? 'not a kubeconfig' : `invalid YAML: ${reason}`;
+}
+
+/** client-node supports `tokenFile` for Pods, but not for users. */
+function withTokenFiles(config: KubeConfig, text: string, dir: string): KubeConfig {
+  const tokenFiles = new Map<unknown, string>();
+  for (const entry of listAt(parse(text), 'users')) {
+    const tokenFile = stringAt(entry, 'user', 'tokenFile');
+    if (tokenFile !== undefined) tokenFiles.set(at(entry, 'name'), resolve(dir, tokenFile));
+  }
+  if (tokenFiles.size === 0) return config;
+  const patched = new KubeConfig();
+  patched.loadFromOptions({
+    clusters: config.getClusters(),
+    contexts: config.getContexts(),
+    currentContext: config.getCurrentContext(),
+    users: config.getUsers().map((user) => {
+      const tokenFile = tokenFiles.get(user.name);
+      if (tokenFile === undefined || user.token) return user;
+      return { ...user, authProvider: { name: 'tokenFile', config: { tokenFile } } };
+    }),
+  });
+  return patched;
+}
+
+function firstByName<T extends { readonly name: string }>(all: readonly T[]): T[] {
+  const byName = new Map<string, T>();
+  for (const one of all) if (!byName.has(one.name)) byName.set(one.name, one);
+  return [...byName.values()];
+}
+
+/** Checks that the context leads to a server, and works around two problems of client-node. */
+function selectContext(config: KubeConfig, source: KubeConfigSource, description: string): KubeConfig {
+  const { context: requested, overrides = {} } = source;
+  const name = requested ?? config.getCurrentContext();
+  if (!name) throw new KubeConfigError(`${description}: current-context is missing. Select a context`);
+  const found = config.getContexts().find((one) => one.name === name);
+  if (found === undefined) {
+    const known = config.getContexts().map((one) => one.name);
+    throw new KubeConfigError(
+      `${description}: context "${name}" does not exist. Available contexts: ${known.join(', ') || 'none'}`,
+    );
+  }
+  const context = {
+    ...found,
+    cluster: overrides.cluster ?? found.cluster,
+    user: overrides.user ?? found.user,
+  };
+  const known = config.getClusters().find((one) => one.name === context.cluster);
+  if (known === undefined) {
+    throw new KubeConfigError(
+      `${description}: cluster "${context.cluster}" of context "${name}" does not exist`,
+    );
+  }
+  const hasUser = Boolean(context.user);
+  const user = hasUser ? config.getUsers().find((one) => one.name === context.user) : { name: 'anonymous' };
+  if (user === undefined) {
+    throw new KubeConfigError(`${description}: user "${context.user}" of context "${name}" does not exist`);
+  }
+  const cluster = withOverrides(known, overrides);
+  const { token } = overrides;
+  const selected = new KubeConfig();
+  selected.loadFromOptions({
+    // client-node refuses plain HTTP unless TLS verification is off.
+    clusters: [cluster.server.startsWith('http:') ? { ...cluster, skipTLSVerify: true } : cluster],
+    // Without a user, client-node ignores the CA.
+    users: [token === undefined ? user : { name: user.name, token }],
+    contexts: [{ ...context, user: user.name }],
+    currentContext: name,
+  });
+  return selected;
+}
+
+function withOverrides(cluster: Cluster, overrides: Overrides): Cluster {
+  const { certificateAuthority, insecureSkipTlsVerify, server, tlsServerName } = overrides;
+  // The expected name belongs to the address.
+  const { tlsServerName: expected, ...others } = cluster;
+  const name = tlsServerName ?? (server === undefined ? expected : undefined);
+  return {
+    ...others,
+    ...(name === undefined ? {} : { tlsServerName: name }),
+    ...(server === undefined ? {} : { server: server.replace(/\/$/, '') }),
+    ...(certificateAuthority === undefined ? {} : { caFile: certificateAuthority, skipTLSVerify: false }),
+    ...(insecureSkipTlsVerify === undefined ? {} : { skipTLSVerify: insecureSkipTlsVerify }),
+  };
+}
+
+/** Lets the kubeconfig run only those credential programs that the user allows. */
+function restrictPrograms(config: KubeConfig, kuberc: string | undefined): KubeConfig {
+  const user = config.getCurrentUser();
+  const hasProgram = Boolean(at(user, 'exec') ?? at(user, 'authProvider', 'config', 'exec'));
+  if (!hasProgram || kuberc === undefined) return config;
+  try {
+    config.setExecCredentialPluginPolicy(readCredentialPolicy(kuberc));
+  } catch (error) {
+    throw new KubeConfigError(
+      `kuberc ${kuberc}: cannot be used (${(error as Error).message}). Correct it, or set KUBERC=off to ignore it`,
+    );
+  }
+  return config;
+}
+
+function serverOf(config: KubeConfig, description: string): URL {
+  const server = config.getCurrentCluster()?.server ?? '';
+  const url = URL.parse(server);
+  if (url === null || (url.protocol !== 'https:' && url.protocol !== 'http:')) {
+    throw new KubeConfigError(`${description}: server "${server}" is not an http or https URL`);
+  }
+  return url;
+}
+
+async function credentialsOf(config: KubeConfig): Promise<Credentials> {
+  const options: RequestOptions = {};
+  await config.applyToHTTPSOptions(options);
+  const headers: Record<string, string> = {};
+  for (const [name, value] of Object.entries(options.headers ?? {})) {
+    // Most token files end in a line feed.
+    if (typeof value === 'string') headers[name.toLowerCase()] = value.trim();
+  }
+  if (typeof options.auth === 'string') {
+    headers.authorization = `Basic ${Buffer.from(options.auth).toString('base64')}`;
+  }
+  const usesProxy = Boolean(config.getCurrentCluster()?.proxyUrl);
+  return {
+    headers,
+    tls: tlsOf(options),
+    proxyAgent: usesProxy && options.agent instanceof Agent ? options.agent : undefined,
+  };
+}
+
+function tlsOf({ ca, cert, key, servername, rejectUnauthorized }: RequestOptions): TlsSettings {
+  return {
+    ...(isPem(ca) ? { ca } : {}),
+    ...(isPem(cert) ? { cert } : {}),
+    ...(isPem(key) ? { key } : {}),
+    ...(servername === undefined ? {} : { servername }),
+    ...(rejectUnauthorized === undefined ? {} : { rejectUnauthorized }),
+  };
+}
+
+function isPem(value: unknown): value is string | Buffer {
+  return typeof value === 'string' || Buffer.isBuffer(value);
+}

@@ -1,0 +1,109 @@
+import { at, numberAt, stringAt } from '../../api/json.ts';
+import { isKubeError } from './errors.ts';
+import { createListWatcher } from './list-watch.ts';
+import { apiVersionOf, collectionPath, objectPath } from './resources.ts';
+import { LEASES } from '../../api/kinds.ts';
+import type { Transport } from './transport.ts';
+import type { LeaseClient, LeaseRecord, StoredLease } from '../runtime/lease.ts';
+
+const WATCH_TIMEOUT_SECONDS = 300;
+
+export interface KubeLeaseClientOptions {
+  /** Must not be shared: a renewal must not wait behind other requests. */
+  readonly transport: Transport;
+  readonly namespace: string;
+  readonly name: string;
+  readonly fieldManager: string;
+}
+
+/** Reads and writes a Lease of coordination.k8s.io. All methods reject with `KubeError`. */
+export function createLeaseClient({
+  transport,
+  namespace,
+  name,
+  fieldManager,
+}: KubeLeaseClientOptions): LeaseClient {
+  const path = objectPath(LEASES, { namespace, name });
+  // The elector has its own retries.
+  const call = { isRetried: false } as const;
+  const write = async (
+    request: { method: 'POST' | 'PUT'; path: string },
+    record: LeaseRecord,
+    resourceVersion: string | undefined,
+    signal: AbortSignal,
+  ): Promise<StoredLease> => {
+    const body = {
+      apiVersion: apiVersionOf(LEASES),
+      kind: LEASES.kind,
+      metadata: { namespace, name, resourceVersion },
+      spec: specOf(record),
+    };
+    const response = await transport.request({ ...call, ...request, query: { fieldManager }, body, signal });
+    return readLease(response.body);
+  };
+  return {
+    async read(signal) {
+      try {
+        const response = await transport.request({ ...call, method: 'GET', path, signal });
+        return readLease(response.body);
+      } catch (error) {
+        if (isKubeError(error, 'NotFound')) return undefined;
+        throw error;
+      }
+    },
+    create: (record, signal) =>
+      write({ method: 'POST', path: collectionPath(LEASES, namespace) }, record, undefined, signal),
+    update: (record, before, signal) =>
+      write({ method: 'PUT', path }, record, before.resourceVersion, signal),
+    watch: (onChange, signal) =>
+      createListWatcher(transport, LEASES, { namespace, fieldSelector: `metadata.name=${name}` }).watch({
+        // The watch starts at the current state, and first reports the existing Lease.
+        resourceVersion: undefined,
+        sendInitialEvents: false,
+        timeoutSeconds: WATCH_TIMEOUT_SECONDS,
+        signal,
+        onOpen: () => undefined,
+        onBytes: () => undefined,
+        onEvent: (type, object) => {
+          if (type === 'DELETED') onChange(undefined);
+          else if (type !== 'BOOKMARK') onChange(readLease(object));
+        },
+      }),
+  };
+}
+
+function specOf({ holder, durationMs, acquiredAt, renewedAt, transitions }: LeaseRecord): object {
+  return {
+    holderIdentity: holder,
+    leaseDurationSeconds: Math.ceil(durationMs / 1000),
+    acquireTime: microTime(acquiredAt),
+    renewTime: microTime(renewedAt),
+    leaseTransitions: transitions,
+  };
+}
+
+/** Reads a Lease that others may have written: a missing or invalid field counts as empty or 0. */
+function readLease(raw: unknown): StoredLease {
+  const spec = at(raw, 'spec');
+  return {
+    holder: stringAt(spec, 'holderIdentity') ?? '',
+    durationMs: countAt(spec, 'leaseDurationSeconds') * 1000,
+    acquiredAt: epochAt(spec, 'acquireTime'),
+    renewedAt: epochAt(spec, 'renewTime'),
+    transitions: countAt(spec, 'leaseTransitions'),
+    resourceVersion: stringAt(raw, 'metadata', 'resourceVersion') ?? '',
+  };
+}
+
+/** MicroTime requires six digits. */
+function microTime(epochMs: number): string {
+  return new Date(epochMs).toISOString().replace('Z', '000Z');
+}
+
+function epochAt(spec: unknown, field: string): number {
+  return Date.parse(stringAt(spec, field) ?? '') || 0;
+}
+
+function countAt(spec: unknown, field: string): number {
+  return Math.max(0, numberAt(spec, field) ?? 0);
+}

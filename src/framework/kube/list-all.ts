@@ -1,0 +1,44 @@
+import { isKubeError } from './errors.ts';
+import type { CallOptions, KubeClient } from './client.ts';
+import { createPageReader, type ListScope } from './list-page.ts';
+import type { Resource } from '../../api/kinds.ts';
+
+const PAGE_SIZE = 500;
+
+/**
+ * Reads a whole collection page by page, and keeps only the projection of each object.
+ * @throws KubeError for instance NotFound if the kind is not served
+ */
+export async function listAll<T>(
+  client: KubeClient,
+  resource: Resource,
+  scope: ListScope,
+  project: (raw: unknown) => T,
+  options: CallOptions = {},
+): Promise<T[]> {
+  try {
+    return await readPages(client, resource, scope, project, options);
+  } catch (error) {
+    // The first page's version was compacted, because of too many pages or a slow reader. Start once more.
+    if (!isKubeError(error, 'Gone')) throw error;
+    return await readPages(client, resource, scope, project, options);
+  }
+}
+
+async function readPages<T>(
+  { transport }: KubeClient,
+  resource: Resource,
+  scope: ListScope,
+  project: (raw: unknown) => T,
+  { signal }: CallOptions,
+): Promise<T[]> {
+  const items: T[] = [];
+  const readPage = createPageReader(transport, resource, scope);
+  let continueToken: string | undefined;
+  do {
+    const page = await readPage({ limit: PAGE_SIZE, continueToken, signal });
+    for (const raw of page.items) items.push(project(raw));
+    continueToken = page.continueToken;
+  } while (continueToken !== undefined);
+  return items;
+}

@@ -1,0 +1,62 @@
+import { at, stringAt } from '../../api/json.ts';
+import { isKubeError, KubeError } from './errors.ts';
+import { collectionPath } from './resources.ts';
+import type { Resource } from '../../api/kinds.ts';
+import type { KubeRequest, Transport } from './transport.ts';
+import type { ListPage, ListRequest } from '../runtime/list-watcher.ts';
+
+/** Selects a part of a collection. */
+export interface ListScope {
+  /** Undefined selects all namespaces. */
+  readonly namespace?: string | undefined;
+  readonly labelSelector?: string | undefined;
+  readonly fieldSelector?: string | undefined;
+}
+
+/** Reads one page of a collection. */
+export type ReadPage = (
+  request: Omit<ListRequest, 'signal'> & Pick<KubeRequest, 'signal'>,
+) => Promise<ListPage>;
+
+/** An ordinary page of 500 objects has 5 MB. Other writers can fill one with 750 MB. */
+const MAX_PAGE_BYTES = 16 * 2 ** 20;
+// A busy server needs long for a page of 500 large objects.
+const TIMEOUT_MS = 120_000;
+
+/** Creates the reader of one collection. It reads a page that is too long for the memory in smaller ones. */
+export function createPageReader(
+  transport: Transport,
+  resource: Resource,
+  { namespace, labelSelector, fieldSelector }: ListScope,
+  { isRetried }: Pick<KubeRequest, 'isRetried'> = {},
+): ReadPage {
+  const path = collectionPath(resource, namespace);
+  let maxItems = Infinity;
+  return async ({ limit: requested, continueToken, signal }) => {
+    if (continueToken === undefined) maxItems = requested;
+    for (;;) {
+      const limit = Math.min(requested, maxItems);
+      const query = { labelSelector, fieldSelector, continue: continueToken, limit };
+      const limits = { maxBytes: MAX_PAGE_BYTES, timeoutMs: TIMEOUT_MS, isRetried };
+      try {
+        const { body } = await transport.request({ method: 'GET', path, query, signal, ...limits });
+        return parsePage(body);
+      } catch (error) {
+        if (limit === 1 || !isKubeError(error, 'TooLarge')) throw error;
+        maxItems = Math.ceil(limit / 8);
+      }
+    }
+  };
+}
+
+function parsePage(body: unknown): ListPage {
+  const items = at(body, 'items') ?? [];
+  const resourceVersion = stringAt(body, 'metadata', 'resourceVersion');
+  const token = stringAt(body, 'metadata', 'continue');
+  if (resourceVersion === undefined || !Array.isArray(items))
+    throw new KubeError({
+      code: 'InvalidResponse',
+      message: 'API server: the answer to a list request is not a list',
+    });
+  return { items, resourceVersion, continueToken: token === '' ? undefined : token };
+}

@@ -1,0 +1,58 @@
+import { isObject, numberAt, stringAt, type JsonObject } from '../../api/json.ts';
+import { errorFromStatus, KubeError } from './errors.ts';
+import { createPageReader, type ListScope } from './list-page.ts';
+import { collectionPath } from './resources.ts';
+import type { Resource } from '../../api/kinds.ts';
+import type { Transport } from './transport.ts';
+import type { ListWatcher, WatchRequest } from '../runtime/list-watcher.ts';
+
+/** Creates the list and watch of one collection. Both reject with `KubeError`. */
+export function createListWatcher(transport: Transport, resource: Resource, scope: ListScope): ListWatcher {
+  const path = collectionPath(resource, scope.namespace);
+  return {
+    // The reflector has its own back-off.
+    list: createPageReader(transport, resource, scope, { isRetried: false }),
+
+    watch(request: WatchRequest): Promise<void> {
+      const { signal, onBytes, onOpen, resourceVersion, sendInitialEvents, timeoutSeconds } = request;
+      const query = {
+        labelSelector: scope.labelSelector,
+        fieldSelector: scope.fieldSelector,
+        watch: true,
+        allowWatchBookmarks: true,
+        timeoutSeconds,
+        resourceVersion,
+        ...(sendInitialEvents ? { sendInitialEvents, resourceVersionMatch: 'NotOlderThan' } : {}),
+      };
+      const onLine = (line: string): void => handleLine(line, request);
+      return transport.stream({ path, query, signal, onOpen, onBytes, onLine });
+    },
+  };
+}
+
+function handleLine(line: string, request: WatchRequest): void {
+  const event = parseLine(line);
+  const { type, object } = event;
+  // A server that fails after a 200 may send a bare Status.
+  const status = type === 'ERROR' ? object : event;
+  if (stringAt(status, 'kind') === 'Status') throw errorFromStatus(numberAt(status, 'code') ?? 500, status);
+  if (typeof type === 'string') {
+    request.onEvent(type, object);
+    return;
+  }
+  throw new KubeError({ code: 'InvalidResponse', message: 'watch: received a line that is not an event' });
+}
+
+function parseLine(line: string): JsonObject {
+  let value: unknown;
+  try {
+    value = JSON.parse(line);
+  } catch (error) {
+    throw new KubeError({
+      code: 'InvalidResponse',
+      message: 'watch: received a line that is not JSON',
+      cause: error,
+    });
+  }
+  return isObject(value) ? value : {};
+}

@@ -1,0 +1,77 @@
+import { parse } from 'yaml';
+import { at, listAt, stringAt } from '../../api/json.ts';
+import type { Connection, Credentials } from './connection.ts';
+import { KubeError } from './errors.ts';
+
+/** Fields with which the writer of a kubeconfig could reach into this machine, or hide who answers. */
+const REFUSED: Readonly<Record<string, string>> = {
+  exec: 'would run a program on this machine',
+  'auth-provider': 'could run a program on this machine',
+  tokenFile: 'would read a file of this machine',
+  'client-certificate': 'would read a file of this machine',
+  'client-key': 'would read a file of this machine',
+  'certificate-authority': 'would read a file of this machine',
+  'insecure-skip-tls-verify': 'would accept any server',
+  'proxy-url': 'would send all requests through a proxy',
+};
+
+/**
+ * Reads a kubeconfig that somebody else wrote, such as the one in the Secret of a cluster. It must hold everything itself.
+ * @param source names the text in messages, which never quote it: it holds a key
+ * @throws KubeError InvalidResponse
+ */
+export function secretConnection(text: string, source: string): Connection {
+  const refused = (why: string): KubeError =>
+    new KubeError({ code: 'InvalidResponse', message: `${source}: ${why}. Use --child-kubeconfig` });
+  const config = parseText(text);
+  const entryOf = (kind: string, name: string | undefined): unknown => {
+    const entry = listAt(config, `${kind}s`).find((each) => name && stringAt(each, 'name') === name);
+    if (entry === undefined) throw refused(`its current context has no ${kind}`);
+    return at(entry, kind);
+  };
+  const context = entryOf('context', stringAt(config, 'current-context'));
+  const cluster = entryOf('cluster', stringAt(context, 'cluster'));
+  const user = entryOf('user', stringAt(context, 'user'));
+  for (const [field, effect] of Object.entries(REFUSED)) {
+    // client-go writes some empty fields.
+    if (at(cluster, field) || at(user, field)) throw refused(`"${field}" is not allowed, since it ${effect}`);
+  }
+  const server = URL.parse(stringAt(cluster, 'server') ?? '');
+  if (server?.protocol !== 'https:') throw refused('the server is not an https URL');
+  const servername = stringAt(cluster, 'tls-server-name');
+  const credentials: Credentials = {
+    headers: headersOf(user),
+    tls: {
+      ...pem('ca', cluster, 'certificate-authority-data'),
+      ...pem('cert', user, 'client-certificate-data'),
+      ...pem('key', user, 'client-key-data'),
+      ...(servername ? { servername } : {}),
+      rejectUnauthorized: true,
+    },
+    proxyAgent: undefined,
+  };
+  return { server, namespace: undefined, credentials: () => Promise.resolve(credentials) };
+}
+
+/** Returns undefined for invalid YAML. */
+function parseText(text: string): unknown {
+  try {
+    return parse(text, { logLevel: 'error' });
+  } catch {
+    return undefined;
+  }
+}
+
+function headersOf(user: unknown): Credentials['headers'] {
+  const token = stringAt(user, 'token');
+  if (token) return { authorization: `Bearer ${token}` };
+  const name = stringAt(user, 'username');
+  if (!name) return {};
+  const pair = Buffer.from(`${name}:${stringAt(user, 'password') ?? ''}`);
+  return { authorization: `Basic ${pair.toString('base64')}` };
+}
+
+function pem<Name extends string>(name: Name, entry: unknown, field: string): Partial<Record<Name, Buffer>> {
+  const data = stringAt(entry, field);
+  return data ? ({ [name]: Buffer.from(data, 'base64') } as Record<Name, Buffer>) : {};
+}

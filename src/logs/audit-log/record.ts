@@ -1,0 +1,185 @@
+import { isObject, type JsonObject, listAt } from '../../api/json.ts';
+import { type EventLine, FIELDS, isOfKind, type Kind } from './event-line.ts';
+import { goJson, tryGoJson, tryParse } from './json-text.ts';
+import { exceedsDepth, MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from './nesting.ts';
+
+/** The value is an audit event, but has a field that cannot be right. The message does not quote the log. */
+export class UnreadableEvent extends Error {
+  override readonly name = 'UnreadableEvent';
+}
+
+/** A field of an audit event exceeds a limit of `nesting.ts`. */
+export class EventTooDeep extends Error {
+  override readonly name = 'EventTooDeep';
+}
+
+/** By name in lower case, because tables of Azure begin their columns with capitals. */
+const NAMES: ReadonlyMap<string, string> = new Map([
+  ...[...FIELDS.keys()].map((field) => [field.toLowerCase(), field] as const),
+  ['requestreceivedtime', 'requestReceivedTimestamp'],
+  ['stagereceivedtime', 'stageTimestamp'],
+]);
+
+/** Stands for a user whose fields have names like `user_username`. Such copies lose lists, so the groups are unknown. */
+const FLATTENED = Symbol('flattened');
+
+/**
+ * Returns the fields of an event among those of a log collector; undefined if the record is no event. Some collectors
+ * make one field of each value: `user.username`.
+ */
+export function eventIn(record: JsonObject): JsonObject | undefined {
+  const event: Record<string, unknown> = {};
+  const nested: Record<string, Record<string, unknown>> = {};
+  for (const [name, value] of Object.entries(record)) {
+    const [first = '', ...rest] = name.split('.');
+    const field = NAMES.get(first.toLowerCase());
+    if (field === undefined) continue;
+    if (rest.length === 0) event[field] = value;
+    else (nested[field] ??= {})[rest.join('.')] = value;
+  }
+  // OpenShift's ClusterLogForwarder overwrites the level.
+  if (typeof record.k8s_audit_level === 'string') event.level = record.k8s_audit_level;
+  // Loki's `| json` and Graylog join names by underscores. `restoredEvent` refuses such a copy.
+  if ('user_username' in record) event.user ??= FLATTENED;
+  const all = { ...nested, ...event };
+  const isAuditEvent = 'stage' in all || all.kind === 'Event';
+  return isAuditEvent && 'verb' in all && ('requestURI' in all || 'objectRef' in all) ? all : undefined;
+}
+
+/**
+ * Restores an event that a log collector has written anew: with other spaces, with objects as strings, or with lists as
+ * objects. The result is what kube-apiserver wrote.
+ * @throws UnreadableEvent or EventTooDeep
+ */
+export function restoredEvent(found: JsonObject): EventLine {
+  if (found.user === FLATTENED)
+    throw new UnreadableEvent(
+      'it has only copies of its fields, such as user_username; export the original line',
+    );
+  const event: Record<string, unknown> = {};
+  const bodies: Record<string, string> = {};
+  let isBodySkipped = false;
+  for (const [field, kind] of FIELDS) {
+    const value = valueOf(found[field], field, kind);
+    // `az monitor log-analytics query` prints null as "None".
+    const isEmpty = value === 'none' || ((value === '' || value === 'None') && kind !== 'text');
+    // Without a user, the event would be a failed login.
+    if (value === undefined || value === null || (isEmpty && field !== 'user')) continue;
+    if (kind === 'body') {
+      // A JSON patch is a list.
+      const body = typeof value === 'object' ? tryGoJson(value) : undefined;
+      if (body === undefined) isBodySkipped = true;
+      else bodies[field] = body;
+    } else if (kind === 'list') event[field] = listOf(value);
+    else if (kind === 'time' && typeof value === 'string') event[field] = restoredTime(value);
+    else if (isOfKind(value, kind)) event[field] = value;
+    else throw new UnreadableEvent(`its ${field} is no ${kind}`);
+  }
+  if (event.verb === undefined) throw new UnreadableEvent('it has no verb');
+  if (!event.requestURI && !event.objectRef) throw new UnreadableEvent('it has no requestURI');
+  if (isObject(event.user)) event.user = restoredUser(event.user);
+  // Without a user, the event would count as a failed login.
+  else if (isObject(event.responseStatus) && Number(event.responseStatus.code ?? 401) !== 401)
+    throw new UnreadableEvent('it has no user');
+  // k0rdent's exporter also takes names apart at their dots.
+  if (goJson(event.annotations ?? {}).includes('io/truncated"')) isBodySkipped = true;
+  const sizes = Object.entries(bodies).map(([field, body]) => Buffer.byteLength(`,"${field}":${body}`));
+  const bytes = sizes.reduce((sum, size) => sum + size, Buffer.byteLength(goJson(event)) + 1);
+  return { event, bytes, isBodySkipped, ...bodies };
+}
+
+function valueOf(value: unknown, field: string, kind: Kind): unknown {
+  if (kind === 'text' || kind === 'time') return checkDepth(value, field);
+  if (kind === 'body') return checkDepth(parsed(value), field, MAX_BODY_DEPTH);
+  return withoutNulls(checkDepth(parsed(value), field), field);
+}
+
+/**
+ * Returns the value.
+ * @throws EventTooDeep
+ */
+function checkDepth(value: unknown, field: string, maxDepth = MAX_FIELD_DEPTH): unknown {
+  if (!exceedsDepth(value, maxDepth)) return value;
+  throw new EventTooDeep(`its ${field} is nested too deeply (more than ${maxDepth} levels)`);
+}
+
+/** kube-apiserver writes these objects even if they are empty. */
+const NEVER_LEFT_OUT = ['user', 'metadata'];
+
+/** Returns undefined for null, and for an object in which nothing else is. */
+function withoutNulls(value: unknown, field = ''): unknown {
+  if (Array.isArray(value)) return value.map((one) => withoutNulls(one));
+  if (!isObject(value)) return value ?? undefined;
+  const all = Object.entries(value).map(([name, one]) => [name, withoutNulls(one, name)] as const);
+  const some = all.filter(([, one]) => one !== undefined);
+  const isLeftOut = some.length === 0 && all.length > 0 && !NEVER_LEFT_OUT.includes(field);
+  return isLeftOut ? undefined : Object.fromEntries(some);
+}
+
+/** Databases write a time without its zone, which is UTC, and without zeros at its end. */
+function restoredTime(text: string): string {
+  const [, date, time, fraction = ''] =
+    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?(?:Z| UTC|\+00(?::?00)?)?$/.exec(text) ?? [];
+  if (date !== undefined) return `${date}T${time}.${fraction.padEnd(6, '0')}Z`;
+  // JavaScript reads `11/24/2026, 9:00:00 AM` as a time of this machine.
+  const ms = /(?:[A-Z]{3}|Z|[+-]\d\d(?::?\d\d)?)$/.test(text) ? NaN : Date.parse(`${text} UTC`);
+  return Number.isNaN(ms) ? text : new Date(ms).toISOString().replace('Z', '000Z');
+}
+
+function restoredUser(user: JsonObject): JsonObject {
+  const { username, groups } = user;
+  // Only the user of a failed login is empty.
+  if (typeof username !== 'string' && Object.keys(user).length > 0)
+    throw new UnreadableEvent('its user has no username');
+  return groups === undefined ? user : { ...user, groups: listOf(checkDepth(parsed(groups), 'user')) };
+}
+
+/** Some log stores know strings only, and keep other values as JSON in them. */
+function parsed(value: unknown): unknown {
+  const json = typeof value === 'string' ? tryParse(value) : undefined;
+  return json === undefined ? value : json;
+}
+
+/** k0rdent's exporter makes an object with the keys 0, 1, … of a list. */
+function listOf(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [value];
+}
+
+/**
+ * Reads the `fields` of a hit that Kibana shows under Inspect, Response: `"kubernetes.audit.verb": ["get"]`.
+ * @returns the fields without the prefix of the event, and without the lists; undefined for other records
+ */
+export function fromKibana(record: JsonObject): JsonObject | undefined {
+  const names = Object.keys(record);
+  if (!names.every((name) => Array.isArray(record[name]))) return undefined;
+  // A longer name is that of a field in a body.
+  const [uri] = names.filter((name) => /(?:^|\.)requestURI$/.test(name)).sort((a, b) => a.length - b.length);
+  const prefix = uri?.slice(0, -'requestURI'.length);
+  if (prefix === undefined) return undefined;
+  return Object.fromEntries(
+    names
+      // Elasticsearch indexes a text twice. Outside the prefix, `user.name` is a field of the collector.
+      .filter((name) => !/\.(?:keyword|text)$/.test(name) && (name.startsWith(prefix) || name === 'message'))
+      .map((name) => {
+        const values = listAt(record, name);
+        return [name.replace(prefix, ''), values.length === 1 ? values[0] : values];
+      }),
+  );
+}
+
+/** Reads the keys and values of OpenTelemetry; returns other values as they are. */
+export function fromOpenTelemetry(value: unknown, depth = 0): unknown {
+  // Deeper levels stay as they are, so the recursion cannot overflow the stack.
+  if (!isObject(value) || depth > MAX_FIELD_DEPTH + 1) return value;
+  const [type = '', ...others] = Object.keys(value);
+  if (others.length > 0 || !/^(?:string|int|bool|double|array|kvlist)Value$/.test(type)) return value;
+  const convert = (child: unknown): unknown => fromOpenTelemetry(child, depth + 1);
+  if (type === 'arrayValue') return listAt(value, type, 'values').map(convert);
+  if (type === 'intValue' && typeof value[type] === 'string') return Number(value[type]);
+  if (type !== 'kvlistValue') return value[type];
+  return Object.fromEntries(
+    listAt(value, type, 'values').flatMap((pair) =>
+      isObject(pair) && typeof pair.key === 'string' ? [[pair.key, convert(pair.value)]] : [],
+    ),
+  );
+}

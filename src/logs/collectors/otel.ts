@@ -1,0 +1,91 @@
+import type { AuditPolicy } from '../../policy/types.ts';
+import { decisionText, quoteWith, textOf, type Language } from './language.ts';
+import { omitsManagedFields, testsOf, type Test } from './tests.ts';
+
+const OTTL: Language = {
+  and: (conditions) => conditions.join(' and '),
+  or: 'or',
+  compare: {
+    is: (field, text) => `log.cache["${field}"] == ${text}`,
+    includes: (field, text) => `ContainsValue(log.cache["${field}"], ${text})`,
+    startsWith: (field, text) => `HasPrefix(log.cache["${field}"], ${text})`,
+    exists: (field) => `log.cache["${field}"] != nil`,
+    isMissing: (field) => `log.cache["${field}"] == nil`,
+  },
+  // The collector replaces ${NAME} in its configuration, and $$ by $.
+  quote: (text) =>
+    quoteWith((code) => String.raw`\U${code.padStart(8, '0')}`, /["\\]/g, text).replaceAll('$', '$$$$'),
+};
+
+/** The functions fail for a missing field, and a statement whose condition fails is skipped. */
+const READ = `
+set(log.body, String(log.body)) where IsMap(log.body)
+set(log.cache, {"apiGroup": "", "namespace": "", "subresource": "", "name": "", "groups": [], "omitStages": []})
+set(log.cache["event"], ParseJSON(log.body))
+set(log.cache["level"], "no event") where log.cache["event"]["auditID"] == nil
+set(log.cache["verb"], log.cache["event"]["verb"])
+merge_maps(log.cache, log.cache["event"]["user"], "upsert") where log.cache["event"]["user"]["username"] != nil and log.cache["event"]["user"]["username"] != ""
+merge_maps(log.cache, log.cache["event"]["objectRef"], "upsert") where log.cache["event"]["objectRef"] != nil
+set(log.cache["name"], "") where log.cache["verb"] == "create" and log.cache["subresource"] == ""
+set(log.cache["target"], log.cache["resource"])
+set(log.cache["target"], Concat([log.cache["resource"], log.cache["subresource"]], "/")) where log.cache["subresource"] != ""
+set(log.cache["path"], Split(log.cache["event"]["requestURI"], "?")[0]) where log.cache["resource"] == nil and log.cache["event"]["requestURI"] != nil
+set(log.cache["path"], URL(log.cache["path"])["url.path"]) where IsMatch(log.cache["path"], "%")`;
+
+const CUT = `
+set(log.attributes["audit.drop"], true) where log.cache["level"] == nil or log.cache["level"] == "None" or ContainsValue(log.cache["omitStages"], log.cache["event"]["stage"])
+set(log.cache["cut"], true) where log.cache["level"] == "Metadata" and log.cache["event"]["level"] != "Metadata"
+set(log.cache["cut"], true) where log.cache["level"] == "Request" and log.cache["event"]["level"] == "RequestResponse"
+set(log.cache["event"]["level"], log.cache["level"]) where log.cache["cut"] == true
+delete_key(log.cache["event"], "responseObject") where log.cache["cut"] == true
+delete_key(log.cache["event"], "requestObject") where log.cache["cut"] == true and log.cache["level"] == "Metadata"
+delete_matching_keys(log.cache["event"]["annotations"], "^patch[.]webhook[.]admission[.]k8s[.]io/") where log.cache["cut"] == true and log.cache["level"] == "Metadata" and log.cache["event"]["annotations"] != nil
+delete_key(log.cache["event"], "annotations") where log.cache["cut"] == true and log.cache["event"]["annotations"] != nil and Len(log.cache["event"]["annotations"]) == 0`;
+
+/** A `json_parser` in the receiver has copied the fields into attributes. */
+const WRITE = `
+set(log.body, String(log.cache["event"])) where log.cache["cut"] == true
+delete_matching_keys(log.attributes, "^(requestObject|responseObject|annotations)$") where log.cache["cut"] == true and log.attributes["auditID"] != nil
+merge_maps(log.attributes, log.cache["event"], "upsert") where log.cache["cut"] == true and log.attributes["auditID"] != nil`;
+
+/** A patch is recorded as it was sent. */
+const OMIT_MANAGED_FIELDS = [
+  ['log.cache["event"]["responseObject"]["metadata"]', ''],
+  ['log.cache["event"]["requestObject"]["metadata"]', ' and log.cache["verb"] != "patch"'],
+].map(([metadata, more]) => {
+  const when = `where log.cache["omitManagedFields"] == true and ${metadata}["managedFields"] != nil${more}`;
+  return `\nset(log.cache["cut"], true) ${when}\ndelete_key(${metadata}, "managedFields") ${when}`;
+});
+
+/** Returns processors in a configuration file that the collector can read beside its own. */
+export function otelText(policy: AuditPolicy): string {
+  const tests = testsOf(policy);
+  const isWithout = omitsManagedFields(tests);
+  const statements = [READ, ...tests.map(statementOf), CUT, ...(isWithout ? OMIT_MANAGED_FIELDS : []), WRITE];
+  return `# An audit policy as processors for the OpenTelemetry Collector 0.146 or later: otelcol-k8s or otelcol-contrib.
+# Parse events after the filter: a copy that is made before it can keep what the filter removes.
+# The body of a record must be one event. A parsed one becomes text again. Other records pass unchanged.
+# An event that is shortened gets sorted fields, and its numbers above 2^53 are rounded.
+# From version 0.167 on, ParseJSON(log.body, parse_ints=true) keeps them.
+${isWithout ? '# omitManagedFields cannot be expressed for lists: their items keep managed fields.\n' : ''}\
+processors:
+  transform/audit-policy:
+    error_mode: ignore
+    log_statements:
+      - conditions: ['IsMatch(log.body, "\\"auditID\\"")']
+        statements:${statements
+          .join('')
+          .replaceAll("'", "''")
+          .replaceAll(/\n(.+)/g, "\n          - '$1'")}
+  filter/audit-policy:
+    error_mode: ignore
+    log_conditions: ['log.attributes["audit.drop"] == true']
+`;
+}
+
+function statementOf(test: Test): string {
+  const when = ['log.cache["level"] == nil', ...test.conditions.map((one) => textOf(one, OTTL))].join(
+    ' and ',
+  );
+  return `\nmerge_maps(log.cache, ${decisionText(test)}, "upsert") where ${when}`;
+}

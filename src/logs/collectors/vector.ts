@@ -1,0 +1,85 @@
+import type { AuditPolicy } from '../../policy/types.ts';
+import { decisionText, quoteWith, textOf, type Language } from './language.ts';
+import { omitsManagedFields, testsOf, type Test } from './tests.ts';
+
+const VRL: Language = {
+  // Vector gives && and || the same precedence.
+  and: (conditions) => (conditions.length > 1 ? `(${conditions.join(' && ')})` : conditions.join('')),
+  or: '||',
+  compare: {
+    is: (field, text) => `request.${field} == ${text}`,
+    includes: (field, text) => `includes(request.${field}, ${text})`,
+    startsWith: (field, text) => `starts_with(request.${field}, ${text})`,
+    exists: (field) => `request.${field} != null`,
+    isMissing: (field) => `request.${field} == null`,
+  },
+  quote: (text) => quoteWith((code) => `\\u{${code}}`, /["\\{}]/g, text),
+};
+
+/** Single objects, lists, and tables. A patch is recorded as it was sent. */
+const OMIT_MANAGED_FIELDS = `
+  if decision.omitManagedFields {
+    if request.verb != "patch" { del(event.requestObject.metadata.managedFields) }
+    del(event.responseObject.metadata.managedFields)
+    if is_array(event.responseObject.items) {
+      event.responseObject.items = map_values(array(event.responseObject.items) ?? []) -> |item| {
+        del(item.metadata.managedFields)
+        item
+      }
+    }
+    if is_array(event.responseObject.rows) {
+      event.responseObject.rows = map_values(array(event.responseObject.rows) ?? []) -> |row| {
+        del(row.object.metadata.managedFields)
+        row
+      }
+    }
+  }`;
+
+/** Returns a program for the transform `remap`. */
+export function vectorText(policy: AuditPolicy): string {
+  const tests = testsOf(policy);
+  return `# An audit policy as a program for Vector's transform "remap".
+# The message must be the text of one event. Other messages pass unchanged.
+event = object(parse_json(string(get(., ["message"]) ?? null) ?? "") ?? null) ?? {}
+if exists(event.auditID) {
+  request = { "apiGroup": "", "namespace": "", "subresource": "", "name": "" }
+  request = merge(request, object(event.objectRef) ?? {})
+  request.verb = event.verb
+  subresource = string(event.objectRef.subresource) ?? ""
+  if event.verb == "create" && subresource == "" { request.name = "" }
+  request.target = event.objectRef.resource
+  if subresource != "" { request.target = (string(event.objectRef.resource) ?? "") + "/" + subresource }
+  request.path = decode_percent(string(split(string(event.requestURI) ?? "", "?", limit: 2)[0]) ?? "")
+  request.groups = []
+  if (string(event.user.username) ?? "") != "" {
+    request.username = event.user.username
+    request.groups = array(event.user.groups) ?? []
+  }
+
+  decision = {"level":null,"omitStages":[],"omitManagedFields":false}
+${tests.map(statementOf).join('')}\
+  if decision.level == null || decision.level == "None" || includes(decision.omitStages, event.stage) { abort }
+
+  recorded = event
+  if decision.level == "Metadata" && event.level != "Metadata" {
+    event.level = decision.level
+    del(event.requestObject)
+    del(event.responseObject)
+    event.annotations = filter(object(event.annotations) ?? {}) -> |key, _value| {
+      !starts_with(key, "patch.webhook.admission.k8s.io/")
+    }
+    if event.annotations == {} { del(event.annotations) }
+  } else if decision.level == "Request" && event.level == "RequestResponse" {
+    event.level = decision.level
+    del(event.responseObject)
+  }${omitsManagedFields(tests) ? OMIT_MANAGED_FIELDS : ''}
+  if event != recorded { .message = encode_json(event) }
+}
+`;
+}
+
+/** A chain of `else if` would take Vector seconds to compile for 100 rules. */
+function statementOf(test: Test): string {
+  const when = ['decision.level == null', ...test.conditions.map((one) => textOf(one, VRL))].join(' && ');
+  return `  if ${when} { decision = ${decisionText(test)} }\n`;
+}

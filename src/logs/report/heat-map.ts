@@ -1,0 +1,103 @@
+import { sumOf } from '../simulate/model/outcome.ts';
+import type { Cell, Volume } from '../simulate/model/result.ts';
+import { bytesText, countText } from '../../text/format.ts';
+import { html, type Html } from './html.ts';
+import { clip, MAX_POLICIES, moreText, nameText, type Writer } from './parts.ts';
+
+const MAX_RESOURCES = 30;
+const MAX_VERBS = 12;
+
+/** Shows verbs and resources as a grid for each policy, with the same colours. */
+export function heatMaps(writers: readonly Writer[]): Html {
+  const shown = writers.slice(0, MAX_POLICIES);
+  const max = Math.max(0, ...shown.flatMap(({ result }) => result.cells.map(({ written }) => written.bytes)));
+  return html`${shown.map(
+      ({ name, result }, index) =>
+        html`<details ${index === 0 && html` open`}>
+          <summary><b>${name}</b></summary>
+          ${grid(name, result.cells, max)}
+        </details>`,
+    )}
+    ${moreText(writers.length - MAX_POLICIES, 'policy', 'policies')}
+    <p class="note">
+      Sizes are of the whole log. “–” stands for events that are in the log but not written.
+    </p>`;
+}
+
+function grid(name: string, all: readonly Cell[], max: number): Html {
+  const { verbs, rows, left } = heatOf(all);
+  return html`<div class="scroll" role="region" aria-label="Verbs and resources, ${name}" tabindex="0">
+      <table class="heat">
+        <thead>
+          <tr>
+            <th scope="col">Resource</th>
+            ${verbs.map((verb) => html`<th scope="col">${clip(verb, 24)}</th>`)}
+          </tr>
+        </thead>
+        <tbody>
+          ${rows.map(
+            ({ resource, cells }) =>
+              html`<tr>
+                <th scope="row">${nameText(resource, 60)}</th>
+                ${cells.map((cell) => heatCell(cell, max))}
+              </tr>`,
+          )}
+        </tbody>
+      </table>
+    </div>
+    ${left.events > 0 && html`<p class="note">Not in this table: ${countText(left.events, 'event')} with ${bytesText(left.bytes)}.</p>`}`;
+}
+
+function heatCell({ seen, written }: HeatCell, max: number): Html {
+  if (seen === 0) return html`<td></td>`;
+  return html`<td
+    class="heat-${heatLevel(written.bytes, max)}"
+    title="${countText(seen, 'event')} in the log, ${countText(written.events, 'event')} written"
+  >
+    ${written.bytes > 0 ? bytesText(written.bytes) : '–'}
+  </td>`;
+}
+
+/** Returns 1 to 5, where each step means ten times the bytes, or 0 if nothing is written. */
+export function heatLevel(bytes: number, max: number): number {
+  if (!(bytes > 0) || !(max > 0)) return 0;
+  return Math.min(5, Math.max(1, 5 - Math.floor(Math.log10(max / bytes))));
+}
+
+type HeatCell = Pick<Cell, 'seen' | 'written'>;
+
+/** The cells as a table, the largest resources and verbs first. */
+interface HeatMap {
+  verbs: readonly string[];
+  rows: readonly { resource: string; cells: readonly HeatCell[] }[];
+  /** The rest, which does not fit: events of the log, and written bytes. */
+  left: Volume;
+}
+
+export function heatOf(cells: readonly Cell[]): HeatMap {
+  const verbs = heaviest(cells, ({ verb }) => verb).slice(0, MAX_VERBS);
+  const rows = heaviest(cells, ({ resource }) => resource)
+    .slice(0, MAX_RESOURCES)
+    .map((resource) => {
+      const own = cells.filter((cell) => cell.resource === resource);
+      return { resource, cells: verbs.map((verb) => total(own.filter((cell) => cell.verb === verb))) };
+    });
+  const [all, shown] = [total(cells), total(rows.flatMap((row) => row.cells))];
+  return {
+    verbs,
+    rows,
+    left: { events: all.seen - shown.seen, bytes: all.written.bytes - shown.written.bytes },
+  };
+}
+
+function total(cells: readonly HeatCell[]): HeatCell {
+  return {
+    seen: cells.reduce((sum, { seen }) => sum + seen, 0),
+    written: sumOf(cells.map(({ written }) => written)),
+  };
+}
+
+function heaviest(cells: readonly Cell[], nameOf: (cell: Cell) => string): string[] {
+  const weights = [...Map.groupBy(cells, nameOf)].map(([name, own]) => ({ name, ...total(own) }));
+  return weights.sort((a, b) => b.written.bytes - a.written.bytes || b.seen - a.seen).map(({ name }) => name);
+}

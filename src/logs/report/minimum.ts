@@ -1,0 +1,57 @@
+import { timeText } from '../../text/format.ts';
+import { html } from './html.ts';
+import { table } from './parts.ts';
+import { type About, page } from './report.ts';
+
+/** The texts of `status --minimum`. */
+export interface MinimumTable {
+  headline: string;
+  demands: readonly { result: string; kept: string; since: string; reason: string; findings: string[] }[];
+  /** Clusters without a policy or a log, those whose policy is not known, and those that will get another one. */
+  notes: readonly string[];
+  clusters: readonly { name: string; policy: string; since: string; note: string }[];
+}
+
+/**
+ * Renders the table as a page for an auditor. No list is cut, because the page is evidence.
+ * @param subject names the minimum and the management cluster
+ */
+export function renderMinimum(content: MinimumTable, subject: string, about: About): string {
+  const demands = table('Requirements', content.demands, [
+    {
+      title: 'Requirement',
+      cell: ({ reason, findings }) => [reason, findings.map((line) => html`<br /><code>${line}</code>`)],
+    },
+    {
+      title: 'Result',
+      cell: ({ result }) => (result === 'pass' ? result : html`<b class="error">${result}</b>`),
+    },
+    { title: 'Passing', isNumber: true, cell: ({ kept }) => kept },
+    { title: 'Since', isNumber: true, cell: ({ since }) => since },
+  ]);
+  const clusters = table('Clusters', content.clusters, [
+    { title: 'Cluster', cell: ({ name }) => name },
+    {
+      title: 'Policy',
+      cell: ({ policy, note }) => [policy, note && html`<br /><span class="note">${note}</span>`],
+    },
+    { title: 'On all nodes since', isNumber: true, cell: ({ since }) => since },
+  ]);
+  const body = html`<header>
+      <p class="note">${subject}</p>
+      <h1>${content.headline}</h1>
+    </header>
+    <main>
+      <h2>Requirements</h2>
+      ${demands}
+      <p class="note">Since: from then on, all clusters that pass have run their current policy.</p>
+      ${content.notes.map((note) => html`<p>${note}</p>`)}
+      <h2>Clusters</h2>
+      ${clusters}
+    </main>
+    <footer class="note">
+      Made ${timeText(about.atMs)} by ${about.program}, from the objects of the management cluster. It shows
+      what the policies record, not that the logs are stored.
+    </footer>`;
+  return page(content.headline, body);
+}

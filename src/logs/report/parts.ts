@@ -1,0 +1,104 @@
+import { shortNames } from '../simulate/model/strings.ts';
+import type { LogSummary, PolicyResult, Simulation } from '../simulate/model/result.ts';
+import { printableLine } from '../../text/escape.ts';
+import { countText } from '../../text/format.ts';
+import { html, type Html, type Value } from './html.ts';
+
+/** Policies with a chart and details. The others have a bar. */
+export const MAX_POLICIES = 6;
+
+/** A policy, or the log as it was recorded. */
+export interface Writer {
+  name: string;
+  result: PolicyResult;
+}
+
+/** Returns the policies. A single policy is shown beside the log, because one bar alone says nothing. */
+export function writersOf({ log, policies }: Simulation): Writer[] {
+  const names = namesOf(policies);
+  const writers = policies.map((result, index) => ({ name: names[index] ?? '', result }));
+  return policies.length > 1
+    ? writers
+    : [{ name: 'the log as recorded', result: recordedBy(log) }, ...writers];
+}
+
+/** Describes the log as the result of a policy that writes all of it. */
+function recordedBy(log: LogSummary): PolicyResult {
+  const levels = { None: 0, Metadata: 0, Request: 0, RequestResponse: 0 };
+  return {
+    ...log,
+    title: '',
+    written: log.recorded,
+    estimated: { events: 0, bytes: 0, lowBytes: 0, highBytes: 0 },
+    unknownBodies: 0,
+    usualBodies: 0,
+    rules: [],
+    cells: log.activities.map(({ seen, ...one }) => ({ ...one, seen: seen.events, written: seen, levels })),
+  };
+}
+
+/** Returns short names of the policies. */
+export function namesOf(policies: readonly PolicyResult[]): string[] {
+  return shortNames(policies.map(({ title }) => title)).map((name) => clip(name, 60));
+}
+
+/** Shortens a name to one line of visible characters. */
+export function clip(text: string, max = 100): string {
+  if (text === '') return '(empty)';
+  const line = printableLine(text.slice(0, max + 1));
+  // Do not split a surrogate pair.
+  return line.length <= max ? line : `${line.slice(0, max - 1).replace(/[\ud800-\udbff]$/, '')}…`;
+}
+
+/** Shorter names fit on a line of a phone. */
+const MIN_BREAKABLE = 30;
+
+/** Shortens a name like `clip`. A long one breaks after punctuation, so that no line ends inside a word. */
+export function nameText(text: string, max?: number): Value {
+  const name = clip(text, max);
+  if (name.length < MIN_BREAKABLE) return name;
+  return name.split(/(?<=[.:/@=])(?=\w)/).map((part, at) => (at === 0 ? part : html`<wbr />${part}`));
+}
+
+/** Returns `and 12 more rules`, so that a cut list is not taken for the whole. */
+export function moreText(left: number, one: string, many?: string): Html | false {
+  return left > 0 && html`<p class="note">and ${countText(left, one, many).replace(' ', ' more ')}</p>`;
+}
+
+export interface Column<T> {
+  title: string;
+  cell: (row: T) => Value;
+  isNumber?: boolean;
+}
+
+/** Builds a table. The first column names the row. On a phone, each cell shows the title of its column. */
+export function table<T>(caption: string, rows: readonly T[], columns: readonly (Column<T> | false)[]): Html {
+  const shown = columns.filter((column) => column !== false);
+  const kind = ({ isNumber }: Column<T>): Html | false => isNumber === true && html` class="num"`;
+  return html`<table>
+    <caption class="hidden">
+      ${caption}
+    </caption>
+    <thead>
+      <tr>
+        ${shown.map((column) => html`<th scope="col" ${kind(column)}>${column.title}</th>`)}
+      </tr>
+    </thead>
+    <tbody>
+      ${rows.map(
+        (row) =>
+          html`<tr>
+            ${shown.map((column, at) =>
+              at === 0
+                ? html`<th scope="row">${column.cell(row)}</th>`
+                : html`<td data-title="${column.title}" ${kind(column)}>${column.cell(row)}</td>`,
+            )}
+          </tr>`,
+      )}
+    </tbody>
+  </table>`;
+}
+
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((all, number) => all + number, 0);
+}

@@ -1,0 +1,26 @@
+import type { Answer } from '../../analysis/lint/questions.ts';
+import { describeRequest } from '../../analysis/request-space/describe.ts';
+import { html, type Html, type Value } from './html.ts';
+
+/**
+ * Says whether a policy tells who read a secret, opened a shell and changed permissions, each with the rule that decides.
+ * @param nameOf returns the name of a rule, or a link to it
+ */
+export function questionsPart(
+  answers: readonly Answer[],
+  nameOf: (rule: number) => Value,
+  subject = 'This policy',
+): Html {
+  return html`<p>${subject} tells</p>
+    <ul class="questions">
+      ${answers.map((one) => html`<li>${one.question}: <b>${one.answer}</b>${reasonOf(one, nameOf)}</li>`)}
+    </ul>`;
+}
+
+function reasonOf({ answer, example }: Answer, nameOf: (rule: number) => Value): Value {
+  if (example === undefined) return ', because the policy is too large';
+  const { rule, request } = example;
+  if (answer === 'yes') return html`, by ${nameOf(rule)}`;
+  const cause = rule < 0 ? 'no rule records' : html`${nameOf(rule)} drops`;
+  return html`, because ${cause} ${answer === 'no' ? 'it' : describeRequest(request)}`;
+}

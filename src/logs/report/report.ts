@@ -1,0 +1,115 @@
+import { createHash } from 'node:crypto';
+import { namesIn } from '../simulate/evaluate/groups.ts';
+import { dayNotes } from '../simulate/evaluate/log-notes.ts';
+import type { Simulation } from '../simulate/model/result.ts';
+import { ruleText, timeText } from '../../text/format.ts';
+import { heatMaps } from './heat-map.ts';
+import { html, Html } from './html.ts';
+import { logDetails, logText } from './log.ts';
+import { losses } from './losses.ts';
+import { bars, headline } from './overview.ts';
+import { namesOf, writersOf } from './parts.ts';
+import { questionsPart } from './questions.ts';
+import { requesterList } from './requesters.ts';
+import { type PolicyText, rules } from './rules.ts';
+import { STYLE } from './style.ts';
+import { timelines } from './timeline.ts';
+
+export type { PolicyText };
+
+export interface About {
+  /** Name and version: `audit-policy-operator 0.1.0`. */
+  program: string;
+  /** Creation time in milliseconds since 1970. */
+  atMs: number;
+}
+
+/**
+ * Renders a simulation as a self-contained HTML file without scripts. The same input gives the same bytes.
+ *
+ * Names from the log cannot become markup: `html` escapes them, and the Content-Security-Policy allows nothing but
+ * the known style.
+ * @param texts one for each policy of the simulation, in the same order
+ * @throws RangeError if their number differs
+ */
+export function renderReport(simulation: Simulation, texts: readonly PolicyText[], about: About): string {
+  const { header, sections } = reportParts(simulation, texts);
+  const { answers, ruleLines = [] } = texts.at(-1) ?? {};
+  const questions =
+    answers &&
+    questionsPart(answers, (rule) => ruleText(rule, ruleLines[rule]), namesOf(simulation.policies).at(-1));
+  const body = html`<header>${questions}${header}</header>
+    <main>${sections}</main>
+    <footer class="note">
+      Made ${timeText(about.atMs)} by ${about.program}. It has names from the log: treat it like the log.
+    </footer>`;
+  return page('Audit policy simulation', body);
+}
+
+interface Frame {
+  /** Whether notes may name the options of `simulate`. Default: true. */
+  hasOptions?: boolean;
+  /** Stands in place of the headline. */
+  lead?: Html | undefined;
+}
+
+/** Returns the content of the report, for a page that has its own frame. */
+export function reportParts(
+  simulation: Simulation,
+  texts: readonly PolicyText[],
+  { hasOptions = true, lead }: Frame = {},
+): { header: Html; sections: Html } {
+  const { log, policies, logComparison } = simulation;
+  // A single policy is the second writer, after the log.
+  const comparisons = logComparison ? [{ ...logComparison, from: 0, to: 1 }] : simulation.comparisons;
+  if (texts.length !== policies.length)
+    throw new RangeError(`${policies.length} policies were simulated, but there are ${texts.length} texts`);
+  const writers = writersOf(simulation);
+  const names = namesIn(log);
+  const sections: readonly (readonly [id: string, title: string, content: Html] | false)[] = [
+    ['who', 'Who did what', requesterList(simulation)],
+    ['what', 'Verbs and resources', heatMaps(writers)],
+    comparisons.length > 0 && ['lost', 'What is lost', losses(writers, comparisons)],
+    policies.length > 0 && ['rules', 'Rules', rules(policies, texts, names)],
+    ['log', 'The log', logDetails(simulation, hasOptions)],
+  ];
+  const shown = sections.filter((section) => section !== false);
+  const hasDayFigures = [log.keep, log.costPerDay, log.retentionDays].some((one) => one !== undefined);
+  const header = html`<p class="note">Audit log: ${logText(log)}</p>
+    ${lead ?? headline(writers, comparisons, logComparison !== undefined)}
+    ${dayNotes(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
+    <nav>${shown.map(([id, title]) => html`<a href="#${id}">${title}</a> `)}</nav>`;
+  const overview = html`<section>
+    ${(writers.length > 1 || hasDayFigures) && bars(writers)}
+    <h2>Who writes it</h2>
+    ${timelines(writers, names)}
+  </section>`;
+  const others = shown.map(
+    ([id, title, content]) =>
+      html`<section id="${id}">
+        <h2>${title}</h2>
+        ${content}
+      </section>`,
+  );
+  return { header, sections: html`${overview} ${others}` };
+}
+
+/** Puts a body into a file that has the style, and allows nothing else. */
+export function page(title: string, body: Html): string {
+  const hash = createHash('sha256').update(STYLE).digest('base64');
+  const policy = `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
+  const document = html`<html lang="en">
+    <head>
+      <meta charset="utf-8" />
+      <meta http-equiv="Content-Security-Policy" content="${policy}" />
+      <meta name="viewport" content="width=device-width, initial-scale=1" />
+      <meta name="referrer" content="no-referrer" />
+      <title>${title}</title>
+      ${new Html(`<style>${STYLE}</style>`)}
+    </head>
+    <body>
+      ${body}
+    </body>
+  </html>`;
+  return `<!doctype html>\n${document.toString()}\n`;
+}

@@ -1,0 +1,103 @@
+import { actorOf, OTHER } from '../simulate/model/actors.ts';
+import { formatFailures } from '../simulate/model/failures.ts';
+import { sumOf } from '../simulate/model/outcome.ts';
+import { type Group, groupOf } from '../simulate/evaluate/groups.ts';
+import { limitActivities } from '../simulate/evaluate/limits.ts';
+import type { Activity, PolicyResult, Requester, Simulation, Volume } from '../simulate/model/result.ts';
+import { bytesText, countText, numberText, shareText } from '../../text/format.ts';
+import { html, type Html, type Value } from './html.ts';
+import { clip, MAX_POLICIES, moreText, namesOf, nameText, table } from './parts.ts';
+
+/** People come first. */
+export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
+  person: 'People',
+  unauthenticated: 'Not authenticated',
+  workload: 'ServiceAccounts',
+  node: 'Nodes',
+  'control-plane': 'Control plane',
+};
+
+/** An account with this share is listed even if each of its activities is too small for the list. */
+const MIN_LISTED_SHARE = 0.01;
+
+/**
+ * Lists who did what, the largest accounts first. Every name is outside of `details`, because not every browser searches in closed ones: a name
+ * that the search does not find looks like an alibi.
+ */
+export function requesterList({ log, policies }: Simulation): Html {
+  const { activities, otherActivities: rest } = limitActivities(log.activities);
+  const listed = new Set(activities);
+  // The sums of an account include the activities that the list has no room for.
+  const groups = Map.groupBy(log.activities, ({ requester }) => requester);
+  const named = activities.filter(({ who }) => who !== OTHER);
+  const missing = log.recorded.events - sumOf(named.map(({ seen }) => seen)).events;
+  const omits = omissionsOf(policies);
+  return html`${Object.entries(REQUESTER_TITLES).map(([requester, title]) => {
+    const accounts = [...Map.groupBy(groups.get(requester as Requester) ?? [], actorOf).values()]
+      .map((all) => ({ ...groupOf(all), rows: all.filter((one) => listed.has(one)) }))
+      .filter(({ rows, seen }) => rows.length > 0 || seen.bytes >= log.recorded.bytes * MIN_LISTED_SHARE)
+      .sort((a, b) => b.seen.bytes - a.seen.bytes);
+    const isOpen = requester === 'person';
+    return (
+      accounts.length > 0 &&
+      html`<h3>${title}</h3>
+        ${accounts.map((one) => details(one, log.recorded, isOpen, omits))}`
+    );
+  })}
+  ${rest && html`<p class="note">and ${countText(rest.rows, 'more row')}, ${countText(rest.seen.events, 'event')}</p>`}
+  ${missing > 0 && html`<p><b>The list is not complete:</b> it has no names for ${countText(missing, 'event')}. A name that is missing here proves nothing.</p>`}`;
+}
+
+function details(
+  { activities, rows, seen: { events, bytes } }: Group & { rows: readonly Activity[] },
+  whole: Volume,
+  isOpen: boolean,
+  omits: (activity: Activity) => string,
+): Html {
+  const who = activities[0] ? actorOf(activities[0]) : '';
+  return html`<details ${isOpen && html` open`}>
+    <summary>
+      <span
+        ><b>${nameText(who)}</b> ${!isOpen && html`<span class="note">${previewOf(activities)}</span>`}</span
+      >
+      <span class="num">${shareText(bytes, whole.bytes)}</span>
+      <span class="num">${countText(events, 'event')}</span>
+      <span class="num">${bytesText(bytes)}</span>
+    </summary>
+    ${table(`Requests of ${clip(who)}`, rows, [
+      { title: 'Request', cell: requestText },
+      {
+        title: 'Not recorded by',
+        cell: (activity) => html`<span class="${isOpen ? 'warning' : 'note'}">${omits(activity)}</span>`,
+      },
+      { title: 'Events', isNumber: true, cell: ({ seen }) => numberText(seen.events) },
+      { title: 'Size', isNumber: true, cell: ({ seen }) => bytesText(seen.bytes) },
+    ])}
+    ${moreText(activities.length - rows.length, 'row')}
+  </details>`;
+}
+
+function previewOf(activities: readonly Activity[]): Value {
+  return [
+    activities.slice(0, 3).map((one, at) => [at > 0 && ', ', requestText(one)]),
+    activities.length > 3 && `, and ${activities.length - 3} more`,
+  ];
+}
+
+function requestText(activity: Activity): Value {
+  const failures = formatFailures([activity]);
+  return [clip(activity.verb, 24), ' ', nameText(activity.resource), failures && nameText(failures, 200)];
+}
+
+/** Returns a function that names the policies that write nothing of an activity. */
+function omissionsOf(policies: readonly PolicyResult[]): (activity: Activity) => string {
+  const keyOf = (one: Activity): string => JSON.stringify([actorOf(one), one.verb, one.resource]);
+  const names = namesOf(policies);
+  const written = policies
+    .slice(0, MAX_POLICIES)
+    .map(({ activities }) => new Map(activities.map((one) => [keyOf(one), one.written.events])));
+  return (activity) => {
+    const omitting = names.filter((_, index) => written[index]?.get(keyOf(activity)) === 0);
+    return omitting.length > 0 ? `not recorded by ${omitting.join(', ')}` : '';
+  };
+}

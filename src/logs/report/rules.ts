@@ -1,0 +1,122 @@
+import type { Answer } from '../../analysis/lint/questions.ts';
+import type { Finding } from '../../analysis/lint/lint.ts';
+import { describeWitness } from '../../analysis/request-space/describe.ts';
+import { describeApplied, describeDoubt } from '../simulate/evaluate/dead-rules.ts';
+import type { Names } from '../simulate/evaluate/groups.ts';
+import { isLowerBound, rulePrecision, totalBytes } from '../simulate/evaluate/reliability.ts';
+import type { PolicyResult, RuleResult } from '../simulate/model/result.ts';
+import { describeRules } from '../simulate/evaluate/spread.ts';
+import { bytesText, countText, numberText, ruleText } from '../../text/format.ts';
+import { html, lines, type Html } from './html.ts';
+import { bar } from './overview.ts';
+import { clip, MAX_POLICIES, moreText, namesOf, nameText } from './parts.ts';
+import { ruleSources } from './rule-source.ts';
+
+/** A policy after reading and linting. */
+export interface PolicyText {
+  /** The content of the policy file. */
+  text: string;
+  /** The line of each rule, from 1; undefined if unknown. */
+  ruleLines: readonly (number | undefined)[];
+  findings: readonly Finding[];
+  /** Ids of lint rules that reached the work limit. */
+  undecided?: readonly string[];
+  /** Number of findings that comments suppress. */
+  ignored?: number;
+  /** The report opens with those of the last policy. */
+  answers?: readonly Answer[] | undefined;
+}
+
+const MAX_RULES = 100;
+const MAX_FINDINGS = 100;
+/** The section on the log says once how to name that policy. */
+const LOWER_BOUNDS = 'The log lacks what its own policy left out, so the figures are lower bounds.';
+
+/** Lists the rules of each policy with their source and the findings of lint. */
+export function rules(policies: readonly PolicyResult[], texts: readonly PolicyText[], names: Names): Html {
+  const titles = namesOf(policies);
+  const shown = texts.slice(0, MAX_POLICIES);
+  return html`${shown.map(
+    (text, index) =>
+      html`<h3>${titles[index]}</h3>
+        ${ruleList(policies[index], text, names)}`,
+  )}
+  ${moreText(policies.length - shown.length, 'policy', 'policies')}`;
+}
+
+/** Keeps the order of the policy. If it is long, only the largest rules are shown. */
+function ruleList(policy: PolicyResult | undefined, about: PolicyText, names: Names): Html {
+  const { rules: all = [], activities = [] } = policy ?? {};
+  const mostly = describeRules(names, activities);
+  const { text, ruleLines, undecided = [], ignored = 0 } = about;
+  const largest = new Set(all.toSorted((a, b) => totalBytes(b) - totalBytes(a)).slice(0, MAX_RULES));
+  const max = Math.max(0, ...all.map(totalBytes));
+  const sources = ruleSources(text, ruleLines);
+  const findings = about.findings.slice(0, MAX_FINDINGS);
+  const findingsOf = (rule?: number) => findings.filter(({ ruleIndex }) => ruleIndex === rule);
+  return html`${findingList(findingsOf())}
+  ${all
+    .filter((rule) => largest.has(rule))
+    .map((rule) =>
+      ruleDetails(rule, mostly(rule.rule), max, sources[rule.rule] ?? [], findingsOf(rule.rule)),
+    )}
+  ${moreText(all.length - largest.size, 'rule')}
+  ${moreText(about.findings.length - findings.length, 'finding of lint', 'findings of lint')}
+  ${undecided.length > 0 && html`<p class="note">The policy is too large for lint to check ${undecided.join(', ')}.</p>`}
+  ${ignored > 0 && html`<p class="note">Comments in the file suppress ${countText(ignored, 'finding')}.</p>`}`;
+}
+
+function ruleDetails(
+  rule: RuleResult,
+  mostly: string,
+  max: number,
+  source: readonly string[],
+  findings: readonly Finding[],
+): Html {
+  const { level, seen, unknown, isAlreadyApplied } = rule;
+  const worst = findings.find(({ severity }) => severity !== 'info');
+  const amount =
+    level === 'None'
+      ? `drops ${bytesText(seen.bytes)}`
+      : `${rulePrecision(rule)}${bytesText(totalBytes(rule))}`;
+  return html`<details>
+    <summary>
+      <b>${rule.rule < 0 ? 'no rule' : ruleText(rule.rule, rule.line)}</b>
+      <span>${level} ${worst && html`<b class="${worst.severity}">${worst.severity}</b>`}</span>
+      <span>
+        ${level !== 'None' && bar(rule, max, isLowerBound(rule))}
+        <span class="note">${mostly !== '' && nameText(mostly)}</span>
+      </span>
+      <span class="num">${isAlreadyApplied ? 'already applied' : rule.isDead ? 'no event' : amount}</span>
+    </summary>
+    ${source.length > 0 && html`<pre tabindex="0">${lines(source)}</pre>`}
+    <p>${describeEvents(rule)}</p>
+    ${unknown.map(({ reason, message }) => html`<p>${reason === 'recorder' ? LOWER_BOUNDS : clip(message, 600)}</p>`)}
+    ${findingList(findings)}
+  </details>`;
+}
+
+function describeEvents(rule: RuleResult): string {
+  const { isAlreadyApplied, isDead, whyDead, seen, written } = rule;
+  if (isAlreadyApplied) return `This rule is ${describeApplied(rule)}`;
+  if (!isDead)
+    return `It decides ${countText(seen.events, 'event')} of the log and writes ${numberText(written.events)}.`;
+  const why = whyDead === undefined ? '.' : ` (${clip(whyDead, 600)}).${describeDoubt(rule)}`;
+  return `No event of the log reaches this rule${why}`;
+}
+
+function findingList(findings: readonly Finding[]): Html | false {
+  return (
+    findings.length > 0 &&
+    html`<ul class="findings">
+      ${findings.map(
+        ({ id, severity, message, hint, witness }) =>
+          html`<li>
+            <b class="${severity}">${severity}</b> ${clip(message, 600)}. <span class="note">${id}</span>
+            ${witness && html`<br /><code>${clip(describeWitness(witness), 600)}</code>`}
+            ${hint !== '' && html`<br /><span class="note">${clip(hint, 600)}.</span>`}
+          </li>`,
+      )}
+    </ul>`
+  );
+}

@@ -1,0 +1,65 @@
+import type { Identity } from '../model/recorded-event.ts';
+
+/** Number of slots in a generation. At half of them it is full, and the older generation is cleared. */
+const SLOTS = 1 << 22;
+
+/** Smaller logs use a Map, because allocating a HashTable triggers a full garbage collection. */
+const MAX_MAP_SIZE = 4096;
+
+/**
+ * Remembers the last 2 to 4 million events, so that duplicates are not counted. Duplicates occur because rotated log
+ * files overlap, and because a webhook batch can be sent twice.
+ */
+export class SeenEvents {
+  readonly #map = new Map<string, [Identity, source: number]>();
+  #table: HashTable | undefined;
+
+  /**
+   * Adds an event.
+   * @param source a number below 256 that says where it is from
+   * @returns the source that had it first; undefined if it is no duplicate
+   */
+  add({ high, low }: Identity, source = 0): number | undefined {
+    if (this.#table !== undefined) return this.#table.add(high, low, source);
+    const key = `${high}/${low}`;
+    const known = this.#map.get(key);
+    if (known !== undefined) return known[1];
+    this.#map.set(key, [{ high, low }, source]);
+    if (this.#map.size > MAX_MAP_SIZE) {
+      this.#table = new HashTable();
+      for (const [identity, first] of this.#map.values()) this.add(identity, first);
+      this.#map.clear();
+    }
+    return undefined;
+  }
+}
+
+/** Takes 40 MiB. It stores 54-bit hashes: among 10 million events, one run in several hundred mistakes one event for another. */
+class HashTable {
+  #younger = createGeneration();
+  #older = createGeneration();
+  #filled = 0;
+
+  add(high: number, low: number, source: number): number | undefined {
+    const tag = low === 0 ? 1 : low;
+    const [younger, older] = [this.#younger, this.#older];
+    const [slot, oldSlot] = [slotOf(younger.tags, high, tag), slotOf(older.tags, high, tag)];
+    if (younger.tags[slot] === tag) return younger.sources[slot];
+    if (older.tags[oldSlot] === tag) return older.sources[oldSlot];
+    younger.tags[slot] = tag;
+    younger.sources[slot] = source;
+    if (++this.#filled % (SLOTS / 2) === 0) [this.#younger, this.#older] = [createGeneration(), younger];
+    return undefined;
+  }
+}
+
+function createGeneration(): { tags: Int32Array; sources: Uint8Array } {
+  return { tags: new Int32Array(SLOTS), sources: new Uint8Array(SLOTS) };
+}
+
+/** Returns the slot that has the tag, or else the free one where it belongs. */
+function slotOf(table: Int32Array, hash: number, tag: number): number {
+  let slot = hash & (SLOTS - 1);
+  while (table[slot] !== 0 && table[slot] !== tag) slot = (slot + 1) & (SLOTS - 1);
+  return slot;
+}

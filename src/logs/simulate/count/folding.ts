@@ -1,0 +1,150 @@
+import { FALCO_DETECTIONS } from '../../../analysis/detections/falco.ts';
+import * as parts from '../../../analysis/presets/parts.ts';
+import { prefixOf } from '../../../policy/evaluate.ts';
+import { READS } from '../../../policy/kubernetes-api.ts';
+import { findResource } from '../../../policy/resource-name.ts';
+import { STAGES, type AuditPolicy, type PolicyRule } from '../../../policy/types.ts';
+import { NODE_PREFIX, OTHER } from '../model/actors.ts';
+import { BUILT_IN_CONTROLLERS } from '../model/controllers.ts';
+import type { RowKey } from '../model/row.ts';
+import { clip, mapRequest, MAX_PART } from '../model/strings.ts';
+
+/**
+ * The names that a full table can give up.
+ * - `objects`: names of objects, namespaces and nodes
+ * - `accounts`: users and groups
+ * - `kinds`: verbs, resources and URLs
+ */
+export type Fold = 'objects' | 'accounts' | 'kinds';
+
+function namesIn(rules: readonly PolicyRule[]): Record<Fold, string[]> {
+  const all = (field: 'users' | 'userGroups' | 'verbs' | 'namespaces' | 'nonResourceURLs'): string[] =>
+    rules.flatMap((rule) => rule[field] ?? []);
+  const entries = rules.flatMap(({ resources = [] }) => resources);
+  return {
+    objects: [
+      ...all('namespaces'),
+      ...entries.flatMap(({ resourceNames = [] }) => resourceNames),
+      ...all('users').filter((user) => user.startsWith(NODE_PREFIX)),
+    ],
+    accounts: [...all('users'), ...all('userGroups')],
+    kinds: [
+      ...all('verbs'),
+      ...all('nonResourceURLs'),
+      ...entries.flatMap(({ group = '', resources = [] }) => [
+        group,
+        ...resources.flatMap((one) => one.split('/')),
+      ]),
+    ],
+  };
+}
+
+/** Returns rules with the names that every result depends on: those of evidence, and of Falco's detections. */
+function builtInRules(): PolicyRule[] {
+  const { health, internalTraffic, credentials, remoteAccess, permissionChanges, extensions } = parts;
+  const presets = [health(), credentials(), remoteAccess(), permissionChanges(), extensions()];
+  const detections = FALCO_DETECTIONS.flatMap(({ requests }) => requests).map((filter) => {
+    const { resource, subresource, group } = findResource(filter.resource ?? '');
+    const named = (field: 'users' | 'namespaces' | 'names'): string[] => [
+      ...(filter[field]?.only ?? []),
+      ...(filter[field]?.except ?? []),
+    ];
+    return {
+      level: '',
+      users: named('users'),
+      namespaces: named('namespaces'),
+      resources: [{ group, resources: [resource, subresource], resourceNames: named('names') }],
+      nonResourceURLs: [...(filter.exceptPaths ?? [])],
+    };
+  });
+  const verbs = [...READS, 'create', 'update', 'patch', 'delete', 'deletecollection'];
+  return [
+    ...[...presets, ...internalTraffic()].map(({ rule }) => rule),
+    ...detections,
+    { level: '', verbs, users: [...BUILT_IN_CONTROLLERS], resources: [{ resources: ['pods/eviction'] }] },
+  ];
+}
+
+/** Replaces the names in a key by `OTHER`, except those that rules ask for. These rules then decide as before. */
+export class Folding {
+  readonly #asked: Record<Fold, ReadonlySet<string>>;
+  /** The prefixes of URLs, the longest first. */
+  readonly #prefixes: readonly string[];
+
+  constructor(policies: readonly AuditPolicy[]) {
+    const all = [...policies.flatMap(({ rules = [] }) => rules), ...builtInRules()];
+    const { objects, accounts, kinds } = namesIn(all);
+    this.#asked = { objects: new Set(objects), accounts: new Set(accounts), kinds: new Set(kinds) };
+    this.#prefixes = all
+      .flatMap(({ nonResourceURLs = [] }) => nonResourceURLs.filter((url) => url.endsWith('*')).map(prefixOf))
+      .sort((a, b) => b.length - a.length);
+  }
+
+  /** Whether a policy decides about keys with these folds as it does about the events. */
+  preserves({ rules = [] }: AuditPolicy, folds: ReadonlySet<Fold>): boolean {
+    return (Object.entries(namesIn(rules)) as [Fold, string[]][]).every(([fold, names]) =>
+      names.every((name) => this.#asked[fold].has(name) || (!folds.has(fold) && name.length < MAX_PART)),
+    );
+  }
+
+  objects(key: RowKey): RowKey {
+    const { user, namespace, name } = key.request;
+    const request = {
+      ...key.request,
+      user: user?.startsWith(NODE_PREFIX) === true ? this.#name('objects', user, NODE_PREFIX) : user,
+      namespace: this.#name('objects', namespace),
+      name: this.#name('objects', name, 'system:'),
+    };
+    return { ...key, request };
+  }
+
+  /** @param kept users that keep their names */
+  accounts(key: RowKey, kept: ReadonlySet<string | null>): RowKey {
+    const { user, groups } = key.request;
+    const isNode = user?.startsWith(NODE_PREFIX) === true;
+    const request = {
+      ...key.request,
+      user: user === null || isNode || kept.has(user) ? user : this.#name('accounts', user, 'system:'),
+      groups: groups.filter((group) => this.#asked.accounts.has(group)),
+    };
+    const { impersonatedUser, person } = key;
+    return { ...key, request, impersonatedUser: impersonatedUser && OTHER, person: person && OTHER };
+  }
+
+  kinds(key: RowKey): RowKey {
+    const { verb, apiGroup, resource, subresource, path } = key.request;
+    const request = {
+      ...key.request,
+      verb: this.#name('kinds', verb),
+      apiGroup: this.#name('kinds', apiGroup),
+      resource: this.#name('kinds', resource),
+      subresource: this.#name('kinds', subresource),
+      path: this.#name('kinds', path, this.#prefixes.find((prefix) => path.startsWith(prefix)) ?? '/'),
+    };
+    const stage = (STAGES as readonly string[]).includes(key.stage) ? key.stage : OTHER;
+    return { ...key, request, stage, status: key.status >= 100 && key.status < 600 ? key.status | 0 : 0 };
+  }
+
+  /** Cuts very long names, which would fill the memory. */
+  clipped(key: RowKey): RowKey {
+    const isAsked = (text: string): boolean => Object.values(this.#asked).some((names) => names.has(text));
+    const cut = (text: string): string => (isAsked(text) ? text : clip(text, MAX_PART));
+    const { request, stage, impersonatedUser, person } = key;
+    return {
+      ...key,
+      request: mapRequest(request, cut),
+      stage: clip(stage),
+      impersonatedUser: impersonatedUser && clip(impersonatedUser),
+      person: person && clip(person),
+    };
+  }
+
+  /**
+   * An empty name stays, because it stands for the cluster scope or a collection.
+   * @param prefix stays if the name has it, because rules or detections ask for it
+   */
+  #name(fold: Fold, name: string, prefix = ''): string {
+    if (name === '' || this.#asked[fold].has(name)) return name;
+    return name.startsWith(prefix) ? prefix + OTHER : OTHER;
+  }
+}

@@ -1,0 +1,147 @@
+import { canMeet } from '../../../analysis/request-space/accounts.ts';
+import { resourceText } from '../../../analysis/request-space/describe.ts';
+import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
+import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
+import { listText, ruleText } from '../../../text/format.ts';
+import { ANY_NODE, nameOf, requestOf } from './activities.ts';
+import { OTHER } from '../model/actors.ts';
+import type { Activity, RuleResult } from '../model/result.ts';
+
+const isNode = (user: string): boolean => user.startsWith('system:node:');
+
+interface Sent {
+  what: string;
+  request: RequestAttributes;
+  /** The first rule that takes a part of it. */
+  taker: number;
+}
+
+/** The work grows with the number of rules. */
+const MAX_EXPLAINED = 50;
+const MAX_NAMES = 3;
+
+function isUnexplained({ isDead, isAlreadyApplied, unknown }: RuleResult): boolean {
+  return isDead && !isAlreadyApplied && !unknown.some(({ reason }) => reason === 'unreachable');
+}
+
+/**
+ * Marks the None rules that have no events because they work: a log cannot have what its own policy dropped.
+ * @param findApplied returns those of the given rules that were in effect when the log was recorded
+ */
+export function markAppliedRules(
+  rules: readonly RuleResult[],
+  findApplied: (dead: readonly number[]) => readonly number[],
+): RuleResult[] {
+  const dead = rules.filter((one) => one.rule >= 0 && one.level === 'None' && isUnexplained(one));
+  const applied = new Set(dead.length === 0 ? [] : findApplied(dead.map(({ rule }) => rule)));
+  return rules.map((one) => (applied.has(one.rule) ? { ...one, isAlreadyApplied: true } : one));
+}
+
+function isRecorderUnknown({ unknown }: Pick<RuleResult, 'unknown'>): boolean {
+  return unknown.some(({ reason }) => reason === 'recorder');
+}
+
+/** Explains `isAlreadyApplied`. */
+export function describeApplied(rule: RuleResult): string {
+  return isRecorderUnknown(rule)
+    ? 'probably already applied. The log looks as if it was recorded without these requests.'
+    : 'already applied. The recording policy drops these requests, so the log cannot have them.';
+}
+
+/** Returns a sentence to append to `whyDead` if the rule may have no events because it works; otherwise an empty text. */
+export function describeDoubt(rule: Pick<RuleResult, 'level' | 'unknown'>): string {
+  return rule.level === 'None' && isRecorderUnknown(rule)
+    ? ' That is expected if the log was recorded with this rule.'
+    : '';
+}
+
+/** Adds to rules without events the condition that no event meets. */
+export function explainDead(
+  rules: readonly RuleResult[],
+  policy: AuditPolicy,
+  activities: readonly Activity[],
+): RuleResult[] {
+  const dead = rules.filter(isUnexplained).slice(0, MAX_EXPLAINED);
+  const entries = dead.length === 0 ? [] : [...activities];
+  // A merged name can be one that a rule asks for.
+  if (entries.length === 0 || entries.some(({ who, resource }) => who === OTHER || resource.includes(OTHER)))
+    return [...rules];
+  const sent = entries
+    .sort((a, b) => b.seen.bytes - a.seen.bytes)
+    .map((entry) => ({
+      what: nameOf(entry),
+      request: requestOf(entry),
+      taker: Math.min(...entry.rules.map(({ rule }) => rule).filter((rule) => rule >= 0)),
+    }));
+  return rules.map((rule) => {
+    const conditions = policy.rules?.[rule.rule];
+    return conditions && dead.includes(rule)
+      ? { ...rule, whyDead: whyDead(conditions, rule.rule, sent) }
+      : rule;
+  });
+}
+
+/** Adds one condition after the other, until no event is left. */
+function whyDead(rule: PolicyRule, index: number, sent: readonly Sent[]): string {
+  let left = sent;
+  let text = 'no event';
+  const nearest = () => (left === sent ? text : `${text}; the log has ${left[0]?.what}`);
+  for (const { words, fits } of conditionsOf(rule)) {
+    const next = left.filter(({ request }) => fits(request));
+    text += ` ${words}`;
+    if (next.length === 0) return nearest();
+    left = next;
+  }
+  const places = [
+    ...(rule.namespaces ?? []),
+    ...(rule.resources ?? []).flatMap((one) => one.resourceNames ?? []),
+  ];
+  const taken = left.find(({ taker }) => taker < index);
+  if (taken !== undefined)
+    return `${ruleText(taken.taker)} takes ${taken.what} first${places.length > 0 ? ', or it happens elsewhere' : ''}`;
+  if (places.length > 0) text += ` in ${shortList(places)}`;
+  return nearest();
+}
+
+interface RulePart {
+  words: string;
+  fits: (request: RequestAttributes) => boolean;
+}
+
+/** Leaves out what activities do not tell: namespaces, names, and the groups of people. */
+function conditionsOf({ users = [], userGroups = [], verbs = [], ...rule }: PolicyRule): RulePart[] {
+  const { resources = [], nonResourceURLs = [] } = rule;
+  const kinds = resources.map(({ group = '', resources: names = [] }) => ({ group, resources: names }));
+  const urls = nonResourceURLs.map((url) => url.replace(/^(\/[^/]+)\/.*/, '$1'));
+  const isNamed = (user: string) =>
+    users.length === 0 || users.includes(user) || (user === ANY_NODE && users.some(isNode));
+  const conditions = [
+    {
+      names: [...users, ...userGroups],
+      words: 'from',
+      fits: ({ user }: RequestAttributes) =>
+        user !== null && isNamed(user) && (userGroups.length === 0 || canMeet([user], userGroups)),
+    },
+    {
+      names: resources.length > 0 ? kinds.flatMap(kindNames) : nonResourceURLs,
+      words: 'about',
+      fits: compileRule({ level: '', resources: kinds, nonResourceURLs: urls }),
+    },
+    { names: verbs, words: 'with verb', fits: compileRule({ level: '', verbs }) },
+  ];
+  return conditions
+    .filter(({ names }) => names.length > 0)
+    .map(({ names, words, fits }) => ({ words: `${words} ${shortList(names)}`, fits }));
+}
+
+function shortList(names: readonly string[]): string {
+  const more = names.length - MAX_NAMES;
+  return listText(more > 1 ? [...names.slice(0, MAX_NAMES), `${more} more`] : names, 'or');
+}
+
+function kindNames({ group, resources }: { group: string; resources: readonly string[] }): string[] {
+  return (resources.length === 0 ? ['*'] : resources).map((name) => {
+    const [resource = '', subresource = ''] = name.split('/');
+    return resourceText({ resource, subresource, apiGroup: group });
+  });
+}

@@ -1,0 +1,136 @@
+import { listText, numberText } from '../../../text/format.ts';
+import { majorityOf } from './activities.ts';
+import { actorOf, OTHER } from '../model/actors.ts';
+import { formatFailures, listFailureCodes, type Responses } from '../model/failures.ts';
+import { sumOf } from '../model/outcome.ts';
+import type { Activity, Volume } from '../model/result.ts';
+
+/** Machines that do the same. Each person and the nodes have groups of their own, and so has a machine that makes most of it. */
+export interface Group {
+  activities: readonly Activity[];
+  seen: Volume;
+  written: Volume;
+}
+
+export function groupOf(activities: readonly Activity[]): Group {
+  return {
+    activities,
+    seen: sumOf(activities.map(({ seen }) => seen)),
+    written: sumOf(activities.map(({ written }) => written)),
+  };
+}
+
+/** More sessions of one account that do the same get one row. */
+const MAX_SESSIONS = 10;
+
+/** Returns the activities whose sessions are no people: a pipeline opens a new one for each run. */
+export function sessionsOfPrograms<One extends Named>(activities: readonly One[]): Set<One> {
+  const alike = Map.groupBy(activities, ({ who, verb, resource }) => JSON.stringify([who, verb, resource]));
+  const sessionsIn = (some: readonly One[]) => new Set(some.flatMap(({ person }) => person ?? [])).size;
+  return new Set([...alike.values()].filter((some) => sessionsIn(some) > MAX_SESSIONS).flat());
+}
+
+/** Returns the largest groups first. */
+export function groupsOf(activities: readonly Activity[]): Group[] {
+  const ofPrograms = sessionsOfPrograms(activities);
+  const alike = Map.groupBy(activities, (one) => {
+    const { requester, verb, resource, rules } = one;
+    const actor = ofPrograms.has(one)
+      ? one.who
+      : (requester === 'person' || requester === 'node') && actorOf(one);
+    return JSON.stringify([actor, verb, resource, rules.map(({ rule }) => rule), listFailureCodes(one)[0]]);
+  });
+  return [...alike.values()]
+    .flatMap((some) => {
+      const all = groupOf(some);
+      const [first, others] = [groupOf(some.slice(0, 1)), some.slice(1)];
+      const isMost = others.length > 0 && first.seen.bytes * 2 > all.seen.bytes;
+      return isMost ? [first, groupOf(others)] : [all];
+    })
+    .sort((a, b) => b.written.bytes - a.written.bytes || b.seen.bytes - a.seen.bytes);
+}
+
+/** Returns the rules that decide about a group. */
+export function rulesOf(activities: readonly Activity[]): number[] {
+  return [...new Set(activities.flatMap(({ rules }) => rules.map(({ rule }) => rule)))].sort((a, b) => a - b);
+}
+
+type Named = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'verb' | 'resource'> & Responses;
+
+/** Names a part of activities. */
+export interface Names {
+  /** `ci:deployer and 2 more` */
+  who: (activities: readonly Named[]) => string;
+  /** `get deployments` */
+  what: (activities: readonly Named[]) => string;
+  /** `get and list 150 kinds` */
+  kinds: (activities: readonly Named[]) => string;
+}
+
+/** More resources, and more verbs on them, are counted instead of listed. */
+const MAX_LISTED_KINDS = 10;
+const MAX_LISTED_VERBS = 3;
+
+/** Shortens names if they then still mean only one user or resource of the log. */
+export function namesIn({ activities }: { activities: readonly Named[] }): Names {
+  const user = shortener(
+    activities.flatMap(({ who, impersonatedUser = who }) => [who, impersonatedUser]),
+    (name) => name.replace(/^system:serviceaccount:/, ''),
+  );
+  const kind = shortener(
+    activities.map(({ resource }) => resource),
+    (name) => (name.startsWith('/') ? name : name.replace(/\.[^/]*/, '')),
+  );
+  const actor = ({ who, impersonatedUser, person }: Named): string =>
+    actorOf({
+      who: user(who),
+      person,
+      ...(impersonatedUser !== undefined && { impersonatedUser: user(impersonatedUser) }),
+    });
+  const describe = (some: readonly Named[], maxListed: number): string => {
+    const verbs = [...new Set(some.map(({ verb }) => verb))];
+    const kinds = [...new Set(some.map(({ resource }) => kind(resource)))];
+    if (kinds.length <= maxListed) return `${listText(verbs)} ${listText(kinds)}`;
+    const atLeast = kinds.some((name) => name.includes(OTHER)) ? 'at least ' : '';
+    const actions = verbs.length > MAX_LISTED_VERBS ? `${verbs.length} verbs on` : listText(verbs.sort());
+    return `${actions} ${atLeast}${numberText(kinds.length)} kinds`;
+  };
+  return {
+    who: (some) => {
+      const actors = new Set(some.map(actor));
+      // A full table has folded an unknown number of accounts into this one.
+      const atLeast = actors.size > 1 && actors.delete(OTHER) ? 'at least ' : '';
+      const [first = ''] = actors;
+      const others = actors.size - (atLeast ? 0 : 1);
+      return others <= 0 ? first : `${first} and ${atLeast}${numberText(others)} more`;
+    },
+    what: (some) => describe(some, MAX_LISTED_KINDS) + formatFailures(some),
+    kinds: (some) => describe(some, 1) + formatFailures(some),
+  };
+}
+
+/** Returns `ci:deployer and 2 more get deployments`; an empty text for nothing. */
+export function activityText({ who, what }: Names, activities: readonly Activity[]): string {
+  return activities.length === 0 ? '' : `${who(activities)} ${what(activities)}`;
+}
+
+/** Returns `, mostly gitops/checkout` if one object or node has most events of a group, and names dry runs. Can be empty. */
+export function mostlyText({ activities, seen }: Group): string {
+  const topOf = (part: 'topObject' | 'topNode') =>
+    majorityOf(
+      activities.flatMap((one) => one[part] ?? []),
+      seen.events,
+    );
+  const [object, node] = [topOf('topObject'), topOf('topNode')];
+  const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
+  return [
+    object && `, mostly ${object.name}`,
+    node && `, mostly by ${node.name}`,
+    dryRuns * 2 > seen.events ? `, ${dryRuns === seen.events ? 'only' : 'mostly'} dry runs` : '',
+  ].join('');
+}
+
+function shortener(names: readonly string[], shorten: (name: string) => string): (name: string) => string {
+  const meanings = Map.groupBy(new Set(names), shorten);
+  return (name) => (meanings.get(shorten(name))?.length === 1 ? shorten(name) : name);
+}

@@ -1,0 +1,102 @@
+import type { Hint } from '../../audit-log/other-files.ts';
+import { countText, durationText, listText, numberText, shareText, summarize } from '../../../text/format.ts';
+import type { Gap } from '../model/gaps.ts';
+import { MIN_COVERED_SHARE, type LogProblem, type LogSummary } from '../model/result.ts';
+import { overlap } from '../count/servers.ts';
+
+const DAY_MS = 86_400_000;
+
+/**
+ * Returns the reasons why daily figures can be wrong.
+ * @param hasOptions whether the reader can use the options of `simulate`; a user of the web page cannot
+ */
+export function dayNotes(
+  log: Pick<
+    LogSummary,
+    'fromMs' | 'toMs' | 'covered' | 'gaps' | 'joinedFiles' | 'serverSpans' | 'isMeasuredApart'
+  >,
+  hasOptions = true,
+): string[] {
+  const { fromMs = NaN, toMs = NaN, covered, gaps = [], joinedFiles = [], serverSpans: spans = [] } = log;
+  const isStaggered = log.isMeasuredApart === true && spans.some((a) => spans.some((b) => !overlap(a, b)));
+  const spanMs = toMs - fromMs;
+  const lengthsMs = spans.map((one) => one.toMs - one.fromMs);
+  const [shortestMs, longestMs] = [Math.min(...lengthsMs), Math.max(...lengthsMs)];
+  return [
+    spanMs === 0 && 'All events have the same time, so there are no daily figures.',
+    spanMs > 0 &&
+      spanMs < DAY_MS * MIN_COVERED_SHARE &&
+      `Daily figures are extrapolated from ${durationText(spanMs)}.`,
+    spanMs >= 0 &&
+      covered < MIN_COVERED_SHARE &&
+      `The log has gaps: no event in ${shareText(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, daily figures are too low.`,
+    gaps.length > 0 &&
+      `${summarize(gaps.map(gapText))} These are separate times: simulate each alone${hasOptions ? ', or compare them (--compare-with)' : ''}.`,
+    joinedFiles.length > 0 &&
+      `Time jumps back at ${listText(joinedFiles.map(({ file, line }) => `${file}:${line}`))}, so one file seems to join the logs of several API servers. If these logs differ in length, daily figures are too low. Save one file for each API server.`,
+    log.isMeasuredApart === true &&
+      longestMs > 2 * shortestMs &&
+      `The files of the API servers reach back unequally, from ${durationText(shortestMs)} to ${durationText(longestMs)}. Each server is measured over its own time.`,
+    isStaggered &&
+      'The files of the API servers cover different times. If one server replaced another, daily figures are too high.',
+  ].filter((text) => text !== false);
+}
+
+function gapText({ after, before, fromMs, toMs }: Gap): string {
+  return `${after} ends ${durationText(toMs - fromMs)} before ${before} begins`;
+}
+
+/** Returns what was left out of a log, converted or assumed. */
+export function logNotes(log: LogSummary, hasOptions = true): string[] {
+  const { duplicates, foreign, otherFiles, wrappers, ambiguous, truncated, apiServers, bodiesFrom } = log;
+  const fields = Object.keys(wrappers).map((field) => `"${field}"`);
+  const skipped = foreign - otherFiles.reduce((sum, { lines }) => sum + lines, 0);
+  const counts: readonly [number, string][] = [
+    [duplicates, 'came twice and counted once'],
+    [ambiguous, 'had an objectRef that contradicts the URI. The URI counts'],
+    [truncated, 'lacked bodies that were too large for the API server or a collector'],
+  ];
+  return [
+    fields.length > 0 && `Events were taken out of ${listText(fields)}.`,
+    ...otherFiles.map((one) => `${listText(one.files)}: no audit event found. ${hintText(one, hasOptions)}`),
+    skipped > 0 && `${countText(skipped, 'line')} of other programs skipped.`,
+    ...counts.map(([events, text]) => events > 0 && `${countText(events, 'event')} ${text}.`),
+    apiServers > 1 &&
+      `Counted as the log of ${apiServers} API servers${hasOptions ? ' (--api-servers)' : ''}.`,
+    bodiesFrom.length > 0 && `Sizes of missing bodies are estimated by those in ${listText(bodiesFrom)}.`,
+  ].filter((text) => text !== false);
+}
+
+export function recorderNote({ recordedWith, recorded }: LogSummary, hasOptions = true): string {
+  if (recordedWith === undefined)
+    return `All figures are lower bounds, because the log lacks what its policy left out.${hasOptions ? ' Name that policy by --recorded-with.' : ''}`;
+  const { title, disagreeing, example } = recordedWith;
+  if (disagreeing === 0) return `Recorded with ${title}.`;
+  const where = example === undefined ? '' : `, the first at ${example.file}:${example.line}`;
+  return `Not recorded with ${title}, which would write ${countText(disagreeing, 'event')} of ${numberText(recorded.events)} otherwise${where}. All figures are lower bounds.`;
+}
+
+/** Returns an unreadable part of a log with its place. */
+export function problemText({ file, line, message }: LogProblem): string {
+  return `${file}:${line}: ${message}`;
+}
+
+/** The lines of a log without audit events. */
+export interface OtherLines {
+  /** The first damaged event, with its place. */
+  damaged: string | undefined;
+  others: number;
+  hint: Hint | undefined;
+}
+
+/** Says why a log has no audit event, and what to do. The text continues another sentence, and can be empty. */
+export function whyNoEvent({ damaged, others, hint }: OtherLines, hasOptions = true): string {
+  const found = others > 0 ? `It has ${countText(others, 'line')} of other programs.` : undefined;
+  return [damaged && `${damaged}.`, hint ? hintText(hint, hasOptions) : found]
+    .map((text) => (text ? ` ${text}` : ''))
+    .join('');
+}
+
+function hintText({ answer, code }: Hint, hasOptions: boolean): string {
+  return code === 'policy' && !hasOptions ? 'This is an audit policy. Open it above.' : answer;
+}

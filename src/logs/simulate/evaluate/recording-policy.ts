@@ -1,0 +1,143 @@
+import { decisionsOf, type Decision } from '../../../policy/evaluate.ts';
+import { describeRequest } from '../../../analysis/request-space/describe.ts';
+import { PolicyPair } from '../../../analysis/request-space/pair.ts';
+import { RequestSpace } from '../../../analysis/request-space/space.ts';
+import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
+import { listText, ruleText } from '../../../text/format.ts';
+import type { Unknown } from '../model/result.ts';
+
+/**
+ * Finds the events that a rule would write, but that the recording policy omitted. It needs one example request for
+ * each difference.
+ */
+export class RecordingPolicy {
+  readonly #policy: AuditPolicy;
+  readonly #space: RequestSpace;
+  readonly #recordedWith: AuditPolicy | undefined;
+  readonly #byRule = new Map<number, Unknown[]>();
+
+  /** @param recordedWith undefined if unknown */
+  constructor(policy: AuditPolicy, recordedWith: AuditPolicy | undefined) {
+    this.#policy = policy;
+    this.#recordedWith = recordedWith;
+    this.#space = new RequestSpace(policy);
+    if (recordedWith !== undefined) this.#compareWith(recordedWith);
+  }
+
+  /** Returns the reasons why the numbers of a rule may be incomplete. */
+  unknownsOf(rule: number): readonly Unknown[] {
+    return this.#byRule.get(rule) ?? [];
+  }
+
+  /** Returns those of the rules whose requests the recording policy drops completely. */
+  findUnrecorded(rules: readonly number[]): number[] {
+    if (this.#recordedWith === undefined || rules.length === 0) return [];
+    const [asked, ofRecorder] = [new Set(rules), ruleDecisions(this.#recordedWith)];
+    const { found, undecided } = new PolicyPair(this.#policy, this.#recordedWith).overlaps({
+      isRelevant: (a, b) => asked.has(a) && ofRecorder(b).level !== 'None',
+    });
+    const recorded = new Set([...found, ...undecided].map(({ a }) => a));
+    return rules.filter((rule) => !recorded.has(rule));
+  }
+
+  /** Explains a rule without events; undefined if requests can reach it. */
+  unreachable(rule: number): Unknown | undefined {
+    if (rule < 0) return undefined;
+    const reach = this.#space.reach(rule);
+    if (reach.state === 'empty')
+      return { reason: 'unreachable', message: 'No request matches this rule, whatever stands before it.' };
+    if (reach.state !== 'unreachable') return undefined;
+    const earlier = listText(reach.coveredBy.map((one) => ruleText(one)));
+    return { reason: 'unreachable', message: `No request reaches this rule, because of ${earlier}.` };
+  }
+
+  #compareWith(recordedWith: AuditPolicy): void {
+    const [ofRule, ofRecorder] = [ruleDecisions(this.#policy), ruleDecisions(recordedWith)];
+    const { found, undecided } = new PolicyPair(this.#policy, recordedWith).overlaps({
+      isRelevant: (a, b) => unrecordedParts(ofRule(a), ofRecorder(b)).length > 0,
+    });
+    for (const { a, b, request } of found) {
+      for (const [reason, what] of unrecordedParts(ofRule(a), ofRecorder(b))) {
+        const message = `The recording policy does not write ${what}, such as ${describeRequest(request)}${
+          b < 0 ? '' : ` (its ${ruleText(b)})`
+        }.`;
+        this.#add(a, { reason, message });
+      }
+    }
+    for (const { a } of undecided) {
+      const message =
+        'The policies are too large to compare, so the recording policy may write less than this rule.';
+      this.#add(a, { reason: 'unrecorded', message });
+    }
+  }
+
+  #add(rule: number, unknown: Unknown): void {
+    const known = this.#byRule.get(rule) ?? [];
+    if (!known.some(({ reason }) => reason === unknown.reason)) known.push(unknown);
+    this.#byRule.set(rule, known);
+  }
+}
+
+/** Returns the decision of each rule, -1 for no rule. */
+function ruleDecisions(policy: AuditPolicy): (rule: number) => Decision {
+  const { byRule, noMatch } = decisionsOf(policy);
+  return (rule) => byRule[rule] ?? noMatch;
+}
+
+/** Checks whether two policies treat everything alike that the recording policy left out. */
+export function agreeOnUnrecorded(one: AuditPolicy, other: AuditPolicy, recordedWith: AuditPolicy): boolean {
+  const { rules = [] } = recordedWith;
+  const [ofOne, ofOther] = [ruleDecisions(one), ruleDecisions(other)];
+  const ofRecorder = ruleDecisions(recordedWith);
+  const pair = new PolicyPair(one, other);
+  const treatment = (decision: Decision): string =>
+    decision.level === 'None'
+      ? ''
+      : JSON.stringify([decision.level, decision.omitStages, omitsManagedFields(decision)]);
+  return [...rules, {}].every((pattern, rule) => {
+    const recorded = ofRecorder(rule);
+    if (recorded.level !== 'None' && !omitsManagedFields(recorded)) return true;
+    const within = { any: [pattern], none: rules.slice(0, rule) };
+    return pair.find(within, (a, b) => treatment(ofOne(a)) !== treatment(ofOther(b))) === undefined;
+  });
+}
+
+/** Only bodies have managed fields. */
+function omitsManagedFields({ level, omitManagedFields }: Decision): boolean {
+  return omitManagedFields && level.startsWith('Request');
+}
+
+/** Returns the parts of a request that only `wanted` records. */
+function unrecordedParts(wanted: Decision, recorded: Decision): [Unknown['reason'], string][] {
+  const depth = LEVELS.indexOf(wanted.level as Level);
+  const recordedDepth = LEVELS.indexOf(recorded.level as Level);
+  if (depth <= 0)
+    return recordedDepth <= 0 ? [['unrecorded', 'some of the requests that this rule drops']] : [];
+  if (recordedDepth <= 0) return [['unrecorded', 'some of the requests that this rule takes']];
+  const stages = recorded.omitStages.filter((stage) => !wanted.omitStages.includes(stage));
+  const hasBodies = depth >= LEVELS.indexOf('Request');
+  return [
+    ...(stages.length > 0
+      ? [['stages', `stage ${stages.join(', ')} of some requests`] satisfies [Unknown['reason'], string]]
+      : []),
+    ...(hasBodies && omitsManagedFields(recorded) && !wanted.omitManagedFields
+      ? [['managed-fields', 'managed fields of some requests'] satisfies [Unknown['reason'], string]]
+      : []),
+  ];
+}
+
+/** Applies to every rule if the recording policy is unknown. */
+export const UNKNOWN_RECORDING_POLICY: Unknown = {
+  reason: 'recorder',
+  message:
+    'The policy that recorded the log is not known (--recorded-with). The log lacks what it left out, so the figures are lower bounds.',
+};
+
+/** @param isCounted whether usual sizes stand for them */
+export function unknownBodies(kinds: readonly string[], isCounted: boolean): Unknown {
+  const named = kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ` and ${kinds.length - 3} more` : '');
+  return {
+    reason: 'bodies',
+    message: `The log does not tell how large these bodies are: ${named}. They ${isCounted ? 'count with usual sizes' : 'are not counted'}.`,
+  };
+}

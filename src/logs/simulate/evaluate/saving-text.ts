@@ -1,0 +1,137 @@
+import { bytesText, count, listText, shareText } from '../../../text/format.ts';
+import { formatCodes } from '../model/failures.ts';
+import { isPolicyLowerBound, precisionOf, totalBytes } from './reliability.ts';
+import type { Change, Comparison, PolicyResult, Saving } from '../model/result.ts';
+
+/** A sentence, for the terminal and the HTML report. `amount` is its most important part. */
+export interface SavingText {
+  before: string;
+  amount: string;
+  after: string;
+}
+
+/**
+ * Returns how much more or less a policy writes, and what is not known about it. A policy `saves` only if it adds no
+ * body of unknown size, and no request that the recording policy left out. It writes `less` or `more` only if that holds
+ * with estimated bodies of half and twice the size.
+ * @param names one for each policy
+ */
+export function savingText(
+  { saving, from, to }: Comparison,
+  policies: readonly PolicyResult[],
+  names: readonly string[],
+): SavingText {
+  const { bytes, lowBytes, highBytes, share, perDayBytes, isEstimated, isComplete } = saving;
+  const { usualBodies, unknownBodies } = saving;
+  const [name, other] = [names[to] ?? '', names[from] ?? ''];
+  const [usual, cut] = [usualBodies.from + usualBodies.to, unknownBodies.from + unknownBodies.to];
+  const addsRequests = !isComplete && isKnownToAddRequests(policies[to]);
+  const lacking = addsRequests ? ', without requests that the log lacks' : ', as far as this log shows';
+  const missing = isComplete ? '' : lacking;
+  // "Saves 100 %" would praise a policy that switches auditing off.
+  if (policies[to] !== undefined && totalBytes(policies[to]) === 0)
+    return { before: `${name} writes `, amount: 'nothing', after: missing };
+  const limits = `${bodiesText(0, cut)}${missing}`;
+  const end = bodiesText(usual, 0) + limits;
+  if (bytes === 0) return { before: `${name} writes `, amount: 'as much', after: ` as ${other}${end}` };
+
+  const mark = precisionOf(false, isEstimated);
+  const size = (part: number): string =>
+    mark + (perDayBytes === undefined ? bytesText(part) : `${bytesText((part * perDayBytes) / bytes)} a day`);
+  if (isOpen(saving))
+    return {
+      before: `${name} writes between `,
+      amount: `${size(-lowBytes)} more and ${size(highBytes)} less`,
+      after: ` than ${other}, depending on the size of ${usual > 0 ? count(usual, 'body', 'bodies') : 'bodies'}${limits}`,
+    };
+  const before = policies[from];
+  const isAtMost = before !== undefined && isPolicyLowerBound(before) && isComplete;
+  const part = `${share === 0 ? '' : `, ${isAtMost ? 'up to ' : ''}${shareText(Math.abs(share), 1)}`}${end}`;
+  if (bytes > 0 && usualBodies.to + unknownBodies.to === 0 && !addsRequests)
+    return { before: `${name} saves `, amount: size(bytes), after: ` against ${other}${part}` };
+  return {
+    before: `${name} writes `,
+    amount: `${size(Math.abs(bytes))} ${bytes > 0 ? 'less' : 'more'}`,
+    after: ` than ${other}${part}`,
+  };
+}
+
+const DAYS_PER_MONTH = 30;
+
+/**
+ * Returns `Saves about 14.50 a month at 0.50 per GB`; undefined without a price or a difference.
+ * @param costPerDay the saved cost; negative for an increase
+ */
+export function formatCostSaving({ perDayBytes = 0 }: Saving, costPerDay = NaN): string | undefined {
+  const pricePerGb = Math.abs(costPerDay / (perDayBytes / 1e9));
+  if (!Number.isFinite(pricePerGb) || pricePerGb === 0) return undefined;
+  const amount = Math.abs(costPerDay * DAYS_PER_MONTH).toFixed(2);
+  const price = pricePerGb.toFixed(4).replace(/0{1,2}$/, '');
+  return `${costPerDay > 0 ? `Saves about ${amount}` : `Costs about ${amount} more`} a month at ${price} per GB`;
+}
+
+/** Whether a policy records requests that the recording policy left out. */
+function isKnownToAddRequests(policy: PolicyResult | undefined): boolean {
+  return (
+    policy?.rules.some(
+      ({ level, unknown }) => level !== 'None' && unknown.some(({ reason }) => reason === 'unrecorded'),
+    ) === true
+  );
+}
+
+/** Whether estimated bodies decide if a policy writes more or less. */
+export function isOpen({ lowBytes, highBytes }: Saving): boolean {
+  return lowBytes < 0 && highBytes > 0;
+}
+
+/**
+ * Returns what a figure assumes, to be added to its sentence.
+ * @param usual bodies that count with usual sizes
+ * @param cut bodies that do not count
+ */
+export function bodiesText(usual: number, cut: number): string {
+  const assumed = `, if ${count(usual, 'body', 'bodies')} of unknown size ${usual === 1 ? 'is' : 'are'} as large as usual`;
+  return `${usual > 0 ? assumed : ''}${cut > 0 ? `, without ${count(cut, 'body', 'bodies')} that the log lacks` : ''}`;
+}
+
+/**
+ * Returns what a policy saves of the log as it is. That is exact for a log collector. An API server can also write what the
+ * log lacks, and then the sentence says so.
+ */
+export function logSavingText({ saving }: Comparison, policy: PolicyResult, name: string): SavingText {
+  const { bytes, perDayBytes, share } = saving;
+  const added = addedText(policy);
+  const limit = added === undefined ? '' : ` in a collector; an API server would also write ${added}`;
+  // "Saves 100 %" would praise a policy that switches auditing off.
+  if (policy.written.events === 0)
+    return { before: `${name} keeps `, amount: 'nothing', after: ` of this log${limit}` };
+  if (bytes <= 0) return { before: `${name} saves `, amount: 'nothing', after: ` of this log${limit}` };
+  return {
+    before: `${name} saves `,
+    amount: perDayBytes === undefined ? bytesText(bytes) : `${bytesText(perDayBytes)} a day`,
+    after: ` of this log, ${shareText(share, 1)}${added === undefined ? '' : ','}${limit}`,
+  };
+}
+
+/** Describes the output of a policy that is not in the log; undefined if none is known. */
+function addedText(policy: PolicyResult): string | undefined {
+  const { estimated, perDay, unknownBodies } = policy;
+  const share = estimated.bytes / totalBytes(policy);
+  const size = perDay ? `${bytesText(perDay.bytes * share)} a day` : bytesText(estimated.bytes);
+  const parts = [
+    estimated.bytes > 0 && `≈ ${size} of bodies or stages`,
+    unknownBodies > 0 && count(unknownBodies, 'large body', 'large bodies'),
+    isKnownToAddRequests(policy) && 'requests',
+  ].filter((part) => part !== false);
+  return parts.length === 0 ? undefined : `${listText(parts)} that the log lacks`;
+}
+
+/** Returns `patch deployments.apps`, or `patch deployments.apps (dry run)`. */
+export function changeText(change: Change): string {
+  return `${change.verb} ${change.resource}${formatChangeMarks(change)}`;
+}
+
+/** Returns ` (dry run)` or ` (denied: 403)` for requests that had no effect. */
+export function formatChangeMarks({ isDryRun, failureCode }: Change): string {
+  return `${isDryRun ? ' (dry run)' : ''}${failureCode === undefined ? '' : ` (${formatCodes([failureCode])})`}`;
+}

@@ -1,0 +1,98 @@
+import { stringAt, type JsonObject } from '../../../api/json.ts';
+import { NO_USER } from '../../../analysis/request-space/describe.ts';
+import { wholeName } from '../../../policy/kubernetes-api.ts';
+import { copyString, cutText } from '../../../text/escape.ts';
+import { timeText } from '../../../text/format.ts';
+import { actorOf } from '../model/actors.ts';
+import { SeenEvents } from '../count/duplicates.ts';
+import { isEviction } from '../model/security-relevant.ts';
+import { identityOf, readAddresses } from '../count/read-event.ts';
+import type { Identity } from '../model/recorded-event.ts';
+import type { LoggedRequest } from './selectors.ts';
+
+export const COLUMNS = ['TIME', 'USER', 'SOURCE', 'CODE', 'VERB', 'OBJECT'];
+
+export const MAX_PENDING_REQUESTS = 10_000;
+const MAX_NAME_LENGTH = 400;
+
+/**
+ * Turns events into one row per request, in bounded memory. The cells are not escaped.
+ *
+ * A request gets its row at the first stage that has a response, so an exec or a watch appears when it starts. Later
+ * stages are skipped. The stage RequestReceived has neither the status code nor the impersonated user, so its row is
+ * pending until a response replaces it, the log ends, or too many requests are pending.
+ */
+export class RequestRows {
+  readonly #shown = new SeenEvents();
+  readonly #pending = new Map<string, [Identity, row: string[]]>();
+  readonly #ready: string[][] = [];
+
+  add(fields: JsonObject, event: LoggedRequest): void {
+    const row = formatRow(fields, event);
+    const identity = identifyRequest(fields, event);
+    if (identity === undefined) {
+      this.#ready.push(row);
+      return;
+    }
+    const key = `${identity.high}/${identity.low}`;
+    this.#pending.set(key, [identity, row.map(copyString)]);
+    if (event.stage !== 'RequestReceived') this.#release(key);
+    else if (this.#pending.size > MAX_PENDING_REQUESTS)
+      this.#release(this.#pending.keys().next().value ?? key);
+  }
+
+  /** Releases the rows of requests whose response is not in the log. */
+  end(): void {
+    for (const key of this.#pending.keys()) this.#release(key);
+  }
+
+  /** Returns the rows that were released since the last call. */
+  take(): string[][] {
+    return this.#ready.splice(0);
+  }
+
+  #release(key: string): void {
+    const pending = this.#pending.get(key);
+    this.#pending.delete(key);
+    if (pending !== undefined && this.#shown.add(pending[0]) === undefined) this.#ready.push(pending[1]);
+  }
+}
+
+/** Hashes the fields that all stages share. A client can send the same `Audit-ID` with many requests. */
+function identifyRequest(fields: JsonObject, { request }: LoggedRequest): Identity | undefined {
+  const auditID = stringAt(fields, 'auditID');
+  if (auditID === undefined) return undefined;
+  const text = JSON.stringify([auditID, request.user, request.verb, request.path]);
+  return identityOf({ high: 1, low: 1 }, text, stringAt(fields, 'requestReceivedTimestamp') ?? '');
+}
+
+function formatRow(fields: JsonObject, event: LoggedRequest): string[] {
+  const { request, receivedMs, status, impersonatedUser, person } = event;
+  return [
+    Number.isNaN(receivedMs) ? '-' : timeText(receivedMs, 'seconds').replace(' UTC', ''),
+    actorOf({
+      who: shorten(request.user ?? NO_USER),
+      impersonatedUser: impersonatedUser && shorten(impersonatedUser),
+      person: person && shorten(person),
+    }),
+    readAddresses(fields).map(shorten).join(' via ') || '-',
+    status === 0 ? '-' : String(status),
+    isEviction(request) ? 'delete' : shorten(request.verb),
+    shorten(formatObject(event)) + (event.isDryRun ? ' (dry run)' : ''),
+  ];
+}
+
+/** Returns `deployments.apps/scale prod/web`, `pods in prod` or `/healthz`, for example. */
+function formatObject({ request, name }: LoggedRequest): string {
+  const { apiGroup, resource, subresource, namespace } = request;
+  if (!request.isResourceRequest) return request.path;
+  const type = wholeName({ resource: apiGroup === '' ? resource : `${resource}.${apiGroup}`, subresource });
+  // The API server reports a Namespace as its own namespace.
+  if (namespace === '' || type.startsWith('namespaces/') || type === 'namespaces')
+    return `${type} ${name}`.trimEnd();
+  return name === '' ? `${type} in ${namespace}` : `${type} ${namespace}/${name}`;
+}
+
+function shorten(text: string): string {
+  return text.length > MAX_NAME_LENGTH ? `${cutText(text, MAX_NAME_LENGTH)}…` : text;
+}

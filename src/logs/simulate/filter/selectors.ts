@@ -1,0 +1,96 @@
+import { stringAt, type JsonObject } from '../../../api/json.ts';
+import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
+import { findResource, resourceOfKind } from '../../../policy/resource-name.ts';
+import { subresourceMeant } from '../../../policy/suggest-verbs.ts';
+import type { GroupResources } from '../../../policy/types.ts';
+import { requesterOf } from '../model/actors.ts';
+import { isDeletion, isEviction } from '../model/security-relevant.ts';
+import { isFailure } from '../model/failures.ts';
+import type { RecordedEvent } from '../model/recorded-event.ts';
+
+/** The selectors of `filter`, named after its flags. An event must match every selector, and one value of each list. */
+export interface Selectors {
+  user?: string[];
+  verb?: string[];
+  resource?: string[];
+  namespace?: string[];
+  name?: string[];
+  /** Milliseconds since 1970. Both ends are included. */
+  since?: number;
+  until?: number;
+  people?: boolean;
+  failed?: boolean;
+}
+
+/** An event with the fields that an investigation needs and audit rules cannot see. */
+export interface LoggedRequest extends RecordedEvent {
+  /** The arrival time, which all stages of a request share. NaN if unknown. */
+  receivedMs: number;
+  /** The name of the object. A create has the name only in `objectRef`. */
+  name: string;
+}
+
+export function readRequest(fields: JsonObject, event: RecordedEvent): LoggedRequest {
+  const receivedMs = Date.parse(
+    stringAt(fields, 'requestReceivedTimestamp') ?? stringAt(fields, 'timestamp') ?? '',
+  );
+  return {
+    ...event,
+    receivedMs: Number.isNaN(receivedMs) ? event.writtenMs : receivedMs,
+    name: event.request.name || (stringAt(fields, 'objectRef', 'name') ?? ''),
+  };
+}
+
+/** Compiles selectors into a predicate. Users, verbs, resources, namespaces and names are matched as audit rules. */
+export function compileSelectors(selectors: Selectors): (event: LoggedRequest) => boolean {
+  const { user = [], verb = [], resource, namespace = [], name, since, until, people, failed } = selectors;
+  const level = 'Metadata';
+  // A comma separates users, but can also be part of a name from LDAP.
+  const users = user.flatMap((text) => [text, ...text.split(',').map((part) => part.trim())]);
+  const matchesUser = compileRule({ level, users });
+  const matchesAction = compileRule({
+    level,
+    verbs: verb,
+    namespaces: namespace,
+    resources: resource?.map(resolveResource) ?? [],
+  });
+  const matchesName = compileRule({
+    level,
+    resources: name === undefined ? [] : [{ group: '*', resources: ['*'], resourceNames: name }],
+  });
+  return (event) => {
+    const { request, receivedMs } = event;
+    // The log does not name the objects of a deletecollection, so any object of the resource can be among them.
+    const mayIncludeName = request.verb === 'deletecollection' && resource !== undefined;
+    return (
+      (since === undefined || receivedMs >= since) &&
+      (until === undefined || receivedMs <= until) &&
+      (failed !== true || isFailure(event.status)) &&
+      (people !== true || requesterOf(event) === 'person') &&
+      listActions(request).some(matchesAction) &&
+      (mayIncludeName || matchesName({ ...request, name: event.name })) &&
+      [request.user, event.impersonatedUser, event.person].some((one) =>
+        matchesUser({ ...request, user: one ?? null }),
+      )
+    );
+  };
+}
+
+/** Returns the request, and for any kind of deletion also the `delete` that it amounts to. */
+function listActions(request: RequestAttributes): RequestAttributes[] {
+  if (!isDeletion(request)) return [request];
+  const deletion = { ...request, verb: 'delete' };
+  return [request, deletion, ...(isEviction(request) ? [{ ...deletion, subresource: '' }] : [])];
+}
+
+/** Resolves a resource as kubectl does. A name without a group matches every group. */
+function resolveResource(text: string): GroupResources {
+  const word = subresourceMeant(text) ?? text.toLowerCase();
+  const { resource, subresource, group, isKnown } = findResource(word);
+  // Without discovery, a custom resource can be written in the plural or as its kind.
+  const names = isKnown || resource === '*' ? [resource] : [resource, resourceOfKind('', resource).resource];
+  return {
+    group: word.includes('.') ? group.replace(/^v\d+(?:(?:alpha|beta)\d+)?\./, '') : '*',
+    resources: names.map((one) => (subresource === '' ? one : `${one}/${subresource}`)),
+  };
+}

@@ -1,0 +1,153 @@
+import { compilePolicy, type Decision } from '../../../policy/evaluate.ts';
+import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
+import type { EventKind, RecordedEvent, Sums } from './recorded-event.ts';
+import type { Volume } from './result.ts';
+import type { Row } from './row.ts';
+
+export const METADATA = LEVELS.indexOf('Metadata');
+export const REQUEST = LEVELS.indexOf('Request');
+export const REQUEST_RESPONSE = LEVELS.indexOf('RequestResponse');
+
+/** The event that a policy would write. For a row, the sizes are those of all its events. */
+export interface Outcome {
+  level: Level;
+  /** Index in LEVELS. */
+  depth: number;
+  /** Size of the line, without bodies that the log does not have. */
+  bytes: number;
+  /** The part of `bytes` that bodies take. */
+  requestBody: number;
+  responseBody: number;
+  /** The policy records this body, but the log lacks it: it was recorded at a lower level, or the body was cut out. */
+  lacksRequestBody: boolean;
+  lacksResponseBody: boolean;
+}
+
+/** A row of the log, and what a policy does with it. */
+export interface EvaluatedRow {
+  row: Row;
+  decision: Decision;
+  outcome: Outcome | undefined;
+}
+
+/** @param isCollector the policy filters the log, so it cannot raise the level of an event */
+export function evaluateRows(rows: readonly Row[], policy: AuditPolicy, isCollector = false): EvaluatedRow[] {
+  const decide = compilePolicy(policy);
+  return rows.map((row) => {
+    const wanted = decide(row.request);
+    const isRaised = isCollector && LEVELS.indexOf(wanted.level as Level) > row.level;
+    const decision = isRaised ? { ...wanted, level: LEVELS[row.level] ?? 'None' } : wanted;
+    return { row, decision, outcome: outcomeOf(row, decision) };
+  });
+}
+
+/** Adds up the events of rows as the log has them. */
+export function seenOf(some: readonly { row: Row }[]): Volume {
+  return sumOf(some.map(({ row }) => row.sums));
+}
+
+/** Adds up what a policy writes of rows. */
+export function writtenOf(some: readonly EvaluatedRow[]): Volume {
+  return sumOf(
+    some.flatMap(({ row, outcome }) => (outcome ? [{ events: row.sums.events, bytes: outcome.bytes }] : [])),
+  );
+}
+
+export function sumOf(volumes: readonly Volume[]): Volume {
+  const sum = { events: 0, bytes: 0 };
+  for (const { events, bytes } of volumes) {
+    sum.events += events;
+    sum.bytes += bytes;
+  }
+  return sum;
+}
+
+/**
+ * Returns the event that a decision writes; undefined if it writes none. The size is exact if the level is not higher
+ * than the recorded one. At a higher level, bodies can be missing.
+ */
+export function outcomeOf(event: RecordedEvent | Row, decision: Decision): Outcome | undefined {
+  const depth = LEVELS.indexOf(decision.level as Level);
+  if (depth < METADATA || decision.omitStages.includes(event.stage)) return undefined;
+  const lacks = (needed: number, hasBody: boolean): boolean =>
+    depth >= needed && (event.level < needed || (event.isTruncated && !hasBody));
+  return {
+    level: LEVELS[depth] ?? 'Metadata',
+    depth,
+    ...sizesAt('sums' in event ? event.sums : sumsOf(event), event.level, depth, decision.omitManagedFields),
+    lacksRequestBody: lacks(REQUEST, event.hasRequestBody) && mayHaveRequestBody(event),
+    lacksResponseBody: lacks(REQUEST_RESPONSE, event.hasResponseBody) && mayHaveResponseBody(event),
+  };
+}
+
+/** Returns the sizes of events at another level. Both levels are indices in LEVELS. */
+export function sizesAt(
+  sums: Sums,
+  recorded: number,
+  depth: number,
+  omitsManagedFields: boolean,
+): Pick<Outcome, 'bytes' | 'requestBody' | 'responseBody'> {
+  const requestBody =
+    depth < REQUEST ? 0 : sums.requestBody - (omitsManagedFields ? sums.managedInRequest : 0);
+  const responseBody =
+    depth < REQUEST_RESPONSE ? 0 : sums.responseBody - (omitsManagedFields ? sums.managedInResponse : 0);
+  const rest =
+    sums.bytes - sums.requestBody - sums.responseBody - (depth < REQUEST ? sums.patchAnnotations : 0);
+  const renamed = sums.events * ((LEVELS[depth] ?? '').length - (LEVELS[recorded] ?? '').length);
+  return { bytes: rest + requestBody + responseBody + renamed, requestBody, responseBody };
+}
+
+/** Returns whether an event has more bodies at one of two levels than at the other. */
+export function differInBodies(event: EventKind, a: Outcome, b: Outcome): boolean {
+  const low = Math.min(a.depth, b.depth);
+  const high = Math.max(a.depth, b.depth);
+  return (
+    (low < REQUEST && high >= REQUEST && mayHaveRequestBody(event)) ||
+    (low < REQUEST_RESPONSE && high >= REQUEST_RESPONSE && mayHaveResponseBody(event))
+  );
+}
+
+/** Measures one event. A patch keeps its managed fields, because it is recorded as sent. */
+export function sumsOf(event: RecordedEvent): Sums {
+  const { bytes, requestBody, responseBody, patchAnnotations, request } = event;
+  const managed = event.managedFields();
+  return {
+    events: 1,
+    bytes,
+    requestBody,
+    responseBody,
+    patchAnnotations,
+    managedInRequest: request.verb === 'patch' ? 0 : managed.request,
+    managedInResponse: managed.response,
+  };
+}
+
+const WITH_REQUEST_BODY: readonly string[] = ['create', 'update', 'patch', 'delete', 'deletecollection'];
+const WITH_RESPONSE_BODY: readonly string[] = ['get', 'list', ...WITH_REQUEST_BODY];
+/** These connections transfer no objects. */
+const STREAMS: readonly string[] = ['exec', 'attach', 'portforward', 'proxy', 'log'];
+
+/** Bodies are recorded after the response, and only for resource requests. */
+function mayHaveRequestBody({ request, stage }: EventKind): boolean {
+  return (
+    stage !== 'RequestReceived' &&
+    request.isResourceRequest &&
+    WITH_REQUEST_BODY.includes(request.verb) &&
+    !STREAMS.includes(request.subresource)
+  );
+}
+
+/** For these HTTP status codes, the answer is an object even for a URL. */
+const REFUSALS: readonly number[] = [401, 403, 405];
+
+/** An error response has a body, even for a streaming request. It is recorded when the stream would have started. */
+function mayHaveResponseBody({ request, stage, status }: EventKind): boolean {
+  if (stage === 'RequestReceived' || stage === 'Panic') return false;
+  if (!request.isResourceRequest) return REFUSALS.includes(status);
+  if (status >= 400) return true;
+  return (
+    stage === 'ResponseComplete' &&
+    WITH_RESPONSE_BODY.includes(request.verb) &&
+    !STREAMS.includes(request.subresource)
+  );
+}

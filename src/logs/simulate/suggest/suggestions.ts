@@ -1,0 +1,336 @@
+import { lintPolicy } from '../../../analysis/lint/lint.ts';
+import { RBAC_OBJECTS, recordsBodies, requestsFor } from '../../../analysis/lint/sensitive.ts';
+import { RequestSpace } from '../../../analysis/request-space/space.ts';
+import { wholeName } from '../../../policy/kubernetes-api.ts';
+import { readPolicySpec } from '../../../policy/content.ts';
+import { decisionsOf } from '../../../policy/evaluate.ts';
+import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
+import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
+import { count, numberText } from '../../../text/format.ts';
+import { nameOf, requestOf } from '../evaluate/activities.ts';
+import { OTHER } from '../model/actors.ts';
+import { isChange, isSensitive, significanceOf } from '../model/security-relevant.ts';
+import { groupOf } from '../evaluate/groups.ts';
+import type { Activity, PolicyResult, RuleResult } from '../model/result.ts';
+import { MANY_ACTIVITIES, MIN_SPREAD_ACTIVITIES, selectTopRows, type TopRow } from '../evaluate/spread.ts';
+
+/** A rule that drops activities which another rule records so far. */
+export interface Suggestion {
+  rule: PolicyRule;
+  activities: readonly Activity[];
+  /** Index of the rule that records them. */
+  recordedBy: number;
+}
+
+/** A rule cannot tell refused requests from others. A robot that is refused more often is of interest. */
+const MAX_REFUSED_SHARE = 0.05;
+
+const CHANGES = {
+  evidence: 'it changes objects, so an investigation asks for it',
+  routine: 'it is routine, but it changes objects',
+};
+
+/** Returns a function that says why an activity is kept; undefined if machines repeat it and no investigation asks for it. */
+function reasonsIn(activities: readonly Activity[]): (activity: Activity) => string | undefined {
+  // A rule sees only the account.
+  const forOthers = new Set(
+    activities.filter(({ impersonatedUser }) => impersonatedUser !== undefined).map(nameOf),
+  );
+  const byAccount = Map.groupBy(activities, ({ who }) => who);
+  const reasonOf = (activity: Activity): string | undefined => {
+    const { who, requester, resource, evidence, seen } = activity;
+    const request = requestOf(activity);
+    if ([who, resource].some((name) => name.includes(OTHER)))
+      return 'there are too many names to tell them apart';
+    if (forOthers.has(nameOf(activity))) return 'the account acts for others';
+    if (requester === 'person')
+      return (
+        reasonOf({ ...activity, requester: 'workload' }) ??
+        `this can be a person. If it is a program, add - ${JSON.stringify(ruleFor([activity]))}`
+      );
+    if (request.user === null) return 'these are failed logins';
+    // A denial among many kinds shows where the permissions of the account end.
+    const isSpread = (byAccount.get(who)?.length ?? 0) >= MANY_ACTIVITIES;
+    if (evidence > (isSpread ? 0 : seen.events * MAX_REFUSED_SHARE))
+      return `${count(evidence, 'request was', 'requests were')} refused`;
+    const significance = significanceOf(request, requester);
+    if (significance === 'noise') return undefined;
+    if (significance === 'evidence' && (!isChange(request) || isSensitive(request)))
+      return 'an investigation asks for it';
+    if (!isChange(request)) return 'it shows who explores the API';
+    return significance === 'evidence' ? CHANGES.evidence : CHANGES.routine;
+  };
+  return reasonOf;
+}
+
+/** Smaller activities are rare enough to be of interest. */
+const MIN_ACTIVITY_SHARE = 0.001;
+const MIN_RULE_SHARE = 0.01;
+/** Fewer events are no habit. */
+const MIN_RULE_EVENTS = 20;
+const MAX_RULES = 10;
+
+const RECEIVED = 'RequestReceived';
+
+/** A policy without the events that only say that a request arrived. */
+export interface LeanPolicy {
+  policy: AuditPolicy;
+  /** The rules that now omit the stage. Not set if the whole policy omits it. */
+  rules?: readonly number[];
+}
+
+/**
+ * Omits the stage RequestReceived. Returns undefined if the policy has no such events to spare, or if they are the only
+ * ones of a request. A policy that omits the stage rule by rule, as the presets do, keeps it for changes of RBAC (AP049).
+ */
+export function withoutReceived(policy: AuditPolicy): LeanPolicy | undefined {
+  const recording = [...decisionsOf(policy).byRule.entries()].filter(([, { level }]) => level !== 'None');
+  const twice = recording.filter(([, { omitStages }]) => !omitStages.includes(RECEIVED));
+  if (twice.length === 0 || recording.some(([, { omitStages }]) => omitStages.includes('ResponseComplete')))
+    return undefined;
+  const omit = <One extends AuditPolicy | PolicyRule>(one: One): One => ({
+    ...one,
+    omitStages: [...(one.omitStages ?? []), RECEIVED],
+  });
+  if (twice.length === recording.length) return { policy: omit(policy) };
+  const space = new RequestSpace(policy);
+  const applies = requestsFor(RBAC_OBJECTS, ['patch']);
+  const rules = twice
+    .filter(([index, { level }]) => !recordsBodies(level) || space.decidedBy(index, applies) === undefined)
+    .map(([index]) => index);
+  if (rules.length === twice.length) return { policy: omit(policy) };
+  const changed = (policy.rules ?? []).map((rule, index) => (rules.includes(index) ? omit(rule) : rule));
+  return rules.length === 0 ? undefined : { policy: { ...policy, rules: changed }, rules };
+}
+
+/**
+ * Returns rules that drop the largest harmless activities, and nothing else of the log but a few refused requests.
+ * @param version for lint: a rule that adds an error or a warning is left out
+ */
+export function suggestRules(
+  policy: AuditPolicy,
+  result: PolicyResult,
+  version?: KubernetesVersion,
+): Suggestion[] {
+  const minBytes = result.written.bytes * MIN_ACTIVITY_SHARE;
+  const reasonToKeep = reasonsIn(result.activities);
+  const harmless = result.activities.filter(
+    (one) => one.written.bytes > 0 && one.rules.length === 1 && reasonToKeep(one) === undefined,
+  );
+  const isLarge = (some: readonly Activity[]): boolean => isWorthALine(some, result);
+  const frequent = groupsOf(harmless.filter(({ written }) => written.bytes >= minBytes)).filter(isLarge);
+  const taken = new Set(frequent.flat());
+  const small = harmless.filter((one) => !taken.has(one) && isPlain(one));
+  const spread = [...Map.groupBy(small, ({ who }) => who).values()]
+    .filter((some) => some.length >= MIN_SPREAD_ACTIVITIES && isLarge(some))
+    .flatMap((some) => groupsOf(removeLinted(some, version)));
+  const candidates = mergeGroups([...frequent, ...spread], ['who', 'verb'])
+    .filter(isLarge)
+    .map(groupOf)
+    .sort((a, b) => b.written.bytes - a.written.bytes)
+    .map(({ activities }) => ({
+      activities,
+      rule: ruleFor(activities),
+      recordedBy: recordingRule(activities),
+    }));
+  const before = warningsOf(policy, version);
+  const accepted: Suggestion[] = [];
+  for (const one of candidates) {
+    if (accepted.length === MAX_RULES) break;
+    const after = warningsOf(withSuggestions(policy, [...accepted, one]), version);
+    if (after && [...after].every(([id, count]) => count <= (before?.get(id) ?? 0))) accepted.push(one);
+  }
+  return accepted.toSorted((a, b) => a.recordedBy - b.recordedBy);
+}
+
+function isWorthALine(activities: readonly Activity[], whole: Pick<PolicyResult, 'written'>): boolean {
+  const { events, bytes } = groupOf(activities).written;
+  return events >= MIN_RULE_EVENTS && bytes >= whole.written.bytes * MIN_RULE_SHARE;
+}
+
+/**
+ * Whether a rare activity may join the rule for its account. A single request must not put a wildcard into that rule, or
+ * a subresource such as the console of a virtual machine.
+ */
+function isPlain(activity: Activity): boolean {
+  const { subresource } = requestOf(activity);
+  return activity.evidence === 0 && !activity.resource.includes('*') && ['', 'status'].includes(subresource);
+}
+
+/** Removes the API groups and resources that lint objects to, so that one odd name does not cost the rule for all others. */
+function removeLinted(activities: readonly Activity[], version?: KubernetesVersion): Activity[] {
+  const about = activities.filter(({ resource }) => !resource.startsWith('/'));
+  if (about.length === 0) return [...activities];
+  const rule = ruleFor(about);
+  const content = readPolicySpec({ policy: { rules: [rule, { level: 'Metadata' }] } });
+  const { findings } = lintPolicy(content, { isQuick: true, ...(version && { version }) });
+  const odd = findings.flatMap(({ path, severity }) => {
+    const [, entry, name] = /rules\[0\]\.resources\[(\d+)\](?:\.resources\[(\d+)\])?/.exec(path) ?? [];
+    const { group, resources } = rule.resources?.[Number(entry)] ?? {};
+    return severity === 'info' || group === undefined ? [] : [{ group, name: resources?.[Number(name)] }];
+  });
+  return activities.filter((one) => {
+    const request = requestOf(one);
+    const own = wholeName(request);
+    return !odd.some(({ group, name = own }) => group === request.apiGroup && name === own);
+  });
+}
+
+function recordingRule([first]: readonly Activity[]): number {
+  return first?.rules[0]?.rule ?? 0;
+}
+
+const MERGES = [
+  ['who', 'resource'],
+  ['verb', 'resource'],
+  ['who', 'verb'],
+] as const;
+
+/**
+ * Merges activities into groups in which every user does everything. A rule for the users, verbs and resources of a group
+ * then matches no other activity.
+ */
+function groupsOf(activities: readonly Activity[]): Activity[][] {
+  return MERGES.reduce(
+    (groups, parts) => mergeGroups(groups, parts),
+    activities.map((one) => [one]),
+  );
+}
+
+/** Merges the groups that agree in two of user, verb and resource. */
+function mergeGroups(groups: readonly Activity[][], parts: (typeof MERGES)[number]): Activity[][] {
+  const keyOf = (some: readonly Activity[]) =>
+    JSON.stringify([kindOf(some), parts.map((part) => distinct(some.map((one) => one[part])))]);
+  return [...Map.groupBy(groups, keyOf).values()].map((equal) => equal.flat());
+}
+
+/** A suggestion relieves one rule, and is for nodes or users, and for URLs or resources. */
+function kindOf(some: readonly Activity[]): unknown {
+  const [first] = some;
+  return [recordingRule(some), first?.requester === 'node', first?.resource.startsWith('/')];
+}
+
+function distinct(names: readonly string[]): string[] {
+  return [...new Set(names)].sort();
+}
+
+function ruleFor(activities: readonly Activity[]): PolicyRule {
+  const users = distinct(activities.map(({ who }) => who));
+  const requests = activities.map(requestOf);
+  const urls = distinct(requests.flatMap(({ path }) => (path === '' ? [] : [path, `${path}/*`])));
+  const byGroup = Map.groupBy(requests, ({ apiGroup }) => apiGroup);
+  const resources = [...byGroup].map(([group, some]) => ({
+    group,
+    resources: distinct(some.map(({ resource, subresource }) => wholeName({ resource, subresource }))),
+  }));
+  return {
+    level: 'None',
+    ...(activities[0]?.requester === 'node' ? { userGroups: ['system:nodes'] } : { users }),
+    verbs: distinct(requests.map(({ verb }) => verb)),
+    ...(urls.length > 0 ? { nonResourceURLs: urls } : { resources }),
+  };
+}
+
+/** Puts each rule before the one that it relieves. Earlier rules keep what they take. */
+export function withSuggestions(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
+  const before = Map.groupBy(suggestions, ({ recordedBy }) => recordedBy);
+  const rules = (policy.rules ?? []).flatMap((rule, index) => [
+    ...(before.get(index) ?? []).map((one) => one.rule),
+    rule,
+  ]);
+  return { ...policy, rules };
+}
+
+/** Returns how many errors and warnings lint has by id; undefined if kube-apiserver refuses the policy. */
+function warningsOf(policy: AuditPolicy, version?: KubernetesVersion): Map<string, number> | undefined {
+  const content = readPolicySpec({ policy });
+  if (content.accepted === undefined) return undefined;
+  const { findings } = lintPolicy(content, { isQuick: true, ...(version && { version }) });
+  const ids = findings.flatMap(({ id, severity }) => (severity === 'info' ? [] : [id]));
+  return new Map([...Map.groupBy(ids, (id) => id)].map(([id, some]) => [id, some.length]));
+}
+
+/**
+ * Returns the policy with the suggested rules in place, but each records as the rule that it relieves. Simulated, each writes
+ * exactly what it would save.
+ */
+export function trialPolicy(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
+  return withSuggestions(
+    policy,
+    suggestions.map((one) => {
+      const { level = 'None', omitStages, omitManagedFields } = policy.rules?.[one.recordedBy] ?? {};
+      const settings = {
+        ...(omitStages && { omitStages }),
+        ...(omitManagedFields !== undefined && { omitManagedFields }),
+      };
+      return { ...one, rule: { ...one.rule, level, ...settings } };
+    }),
+  );
+}
+
+export interface TriedSuggestion {
+  suggestion: Suggestion;
+  /** The output of its rule in `trialPolicy`. */
+  saved: RuleResult;
+}
+
+/**
+ * Keeps the suggestions that take only their own activities, each with the rule that tells what it saves.
+ * @param suggestions in the order of the rules that they relieve
+ */
+export function triedSuggestions(
+  suggestions: readonly Suggestion[],
+  { rules, activities }: PolicyResult,
+): TriedSuggestion[] {
+  return suggestions.flatMap((suggestion, index) => {
+    const place = suggestion.recordedBy + index;
+    const saved = rules.find(({ rule }) => rule === place);
+    const names = new Set(suggestion.activities.map(nameOf));
+    const own = activities
+      .filter((one) => names.has(nameOf(one)))
+      .flatMap((one) => one.rules.filter(({ rule }) => rule === place))
+      .reduce((sum, { events }) => sum + events, 0);
+    return saved !== undefined && own > 0 && own === saved.seen.events ? [{ suggestion, saved }] : [];
+  });
+}
+
+const MAX_KEPT = 10;
+
+/** Returns the largest activities that a policy still writes with the suggestions, and the reason for each. */
+export function keptActivities(
+  { activities, written }: PolicyResult,
+  suggestions: readonly Suggestion[],
+): (TopRow<Activity> & { reason: string })[] {
+  const dropped = new Set(suggestions.flatMap((one) => one.activities.map(nameOf)));
+  const kept = activities.filter((one) => one.written.events > 0 && !dropped.has(nameOf(one)));
+  const reasonToKeep = reasonsIn(activities);
+  const reasonOf = (one: Activity): string =>
+    reasonToKeep(one) ??
+    (one.rules.length > 1
+      ? 'several rules decide about it'
+      : suggestions.length >= MAX_RULES
+        ? 'the rules above save more'
+        : 'a rule would save too little, be invalid, or drop more');
+  const alike = Map.groupBy(kept, (one) => JSON.stringify([reasonOf(one), one.verb, one.resource]));
+  const measure = (some: readonly Activity[]): number => groupOf(some).written.bytes;
+  const rows = [...alike.values()].sort((a, b) => measure(b) - measure(a));
+  return selectTopRows(rows, MAX_KEPT, measure)
+    .shown.filter(({ items }) => isWorthALine(items, { written }))
+    .flatMap((row) => {
+      const [first] = row.items;
+      if (first === undefined) return [];
+      if (row.account === undefined) return [{ ...row, reason: withDryRuns(row.items, reasonOf(first)) }];
+      return [{ ...row, reason: `for ${first.verb} ${first.resource}, the largest, ${reasonOf(first)}` }];
+    });
+}
+
+/** Corrects the reason to keep activities that have dry runs. A rule does not see the query of a request. */
+function withDryRuns(activities: readonly Activity[], reason: string): string {
+  const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
+  if (dryRuns === 0) return reason;
+  const { events } = groupOf(activities).seen;
+  const part = `${numberText(dryRuns)} of ${count(events, 'event')} ${dryRuns === 1 ? 'is a dry run' : 'are dry runs'}`;
+  return Object.values(CHANGES).includes(reason)
+    ? `${part}. Dry runs change nothing, but a rule would also drop real changes`
+    : `${reason} (${part})`;
+}

@@ -1,0 +1,92 @@
+import { configMapName, deploymentOf, isObjectName } from '../../../api/names.ts';
+import type { Reason } from '../../../api/reasons.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../plan/objects/audit-policy.ts';
+import type { CapiCluster } from '../../plan/objects/capi-cluster.ts';
+import { readPolicyConfigMap, type PolicyConfigMap } from '../../plan/objects/config-map.ts';
+import { deployedPolicyRef } from '../../plan/state/deployed-state.ts';
+import type { Observed } from '../../plan/types.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+import { CLUSTER_AUDIT_POLICIES, CONFIG_MAPS } from '../../../api/kinds.ts';
+
+/** Gathers from the cache what is known about one cluster; undefined when there is no such ClusterDeployment. */
+export function observe(cache: ClusterStore, key: string, now: number): Observed | undefined {
+  const deployment = cache.deployments.get(key);
+  if (deployment === undefined) return undefined;
+  const { namespace, name, auditPolicy } = deployment;
+  const policy = auditPolicy === undefined ? undefined : cache.policies.get(`${namespace}/${auditPolicy}`);
+  const helmRelease = cache.helmReleases.get(key);
+  const configMap = cache.configMaps.get(`${namespace}/${configMapName(name)}`);
+  const capiCluster = findCapiCluster(cache, key);
+  const report = cache.reports.get(key);
+  const { unreachableUntil } = cache;
+  return {
+    now,
+    ...(unreachableUntil === undefined ? {} : { unreachableUntil }),
+    kcmPresent: cache.kcmPresent,
+    arePoliciesImmutable: cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true,
+    deployment,
+    ...(policy ? { policy } : {}),
+    ...(helmRelease ? { helmRelease } : {}),
+    ...(configMap ? { configMap } : {}),
+    ...(capiCluster ? { capiCluster } : {}),
+    ...(report ? { report } : {}),
+    keptRevisions: cache.keptRevisions(namespace),
+    markedRevisions: cache.revisions.byIndex('markedInNamespace', namespace),
+  };
+}
+
+/** Returns the Cluster of a ClusterDeployment. If several match, it picks the first by name: the choice must be stable. */
+export function findCapiCluster(cache: ClusterStore, key: string): CapiCluster | undefined {
+  return cache.clusters.byIndex('deployment', key).sort((a, b) => (a.name < b.name ? -1 : 1))[0];
+}
+
+/**
+ * Reports whether the policy must be read by name before it is reported missing: its watch may lag behind that of the deployment, and an
+ * Event cannot be withdrawn. Once it is reported, the watch is enough.
+ */
+export function mustLookUpPolicy({ deployment, policy }: Observed): boolean {
+  const { auditPolicy, condition } = deployment;
+  const isReported = condition?.reason === ('PolicyNotFound' satisfies Reason);
+  return policy === undefined && auditPolicy !== undefined && isObjectName(auditPolicy) && !isReported;
+}
+
+/** Reads the policy from the API server. */
+export async function lookUpPolicy(
+  client: KubeClient,
+  { deployment }: Observed,
+  signal: AbortSignal,
+): Promise<ClusterAuditPolicy | undefined> {
+  const name = { namespace: deployment.namespace, name: deployment.auditPolicy ?? '' };
+  const raw = await client.find(CLUSTER_AUDIT_POLICIES, name, { signal });
+  return raw === undefined ? undefined : readClusterAuditPolicy(raw);
+}
+
+/**
+ * Reports whether the ConfigMap must be read by name. The watch shows only those with our label, so without one in the cache it is deleted
+ * or not ours. That matters if the values name it, or if a foreign one was reported.
+ */
+export function mustLookUpConfigMap(observed: Observed): boolean {
+  const wasForeign = observed.deployment.condition?.reason === ('NameConflict' satisfies Reason);
+  return observed.configMap === undefined && (wasForeign || deployedPolicyRef(observed) !== undefined);
+}
+
+/** Reads the ConfigMap of our name from the API server, of any writer. */
+export async function lookUpConfigMap(
+  client: KubeClient,
+  { deployment }: Observed,
+  signal: AbortSignal,
+): Promise<PolicyConfigMap | undefined> {
+  const name = { namespace: deployment.namespace, name: configMapName(deployment.name) };
+  const raw = await client.find(CONFIG_MAPS, name, { signal });
+  return raw === undefined ? undefined : readPolicyConfigMap(raw);
+}
+
+/** Returns the keys of the clusters that reference a policy, and of those that had it before their reference was cleared. */
+export function findPolicyClusters(cache: ClusterStore, policyKey: string): string[] {
+  const cleared = cache.configMaps
+    .byIndex('policy', policyKey)
+    .flatMap(({ key }) => cache.deployments.get(deploymentOf(key) ?? '') ?? [])
+    .filter(({ auditPolicy }) => auditPolicy === undefined);
+  return [...cache.deployments.byIndex('policy', policyKey), ...cleared].map(({ key }) => key);
+}

@@ -1,0 +1,212 @@
+import type { KubeClient } from '../../framework/kube/client.ts';
+import { KubeError } from '../../framework/kube/errors.ts';
+import type { Logger } from '../../framework/observability/logger.ts';
+import type { Metrics } from '../../framework/observability/metrics.ts';
+import type { Readiness } from '../../framework/observability/readiness.ts';
+import { LogAggregator } from '../../framework/observability/log-aggregator.ts';
+import { abortReason, type Clock, type Random } from '../../framework/runtime/clock.ts';
+import {
+  LeaderElector,
+  type LeaderElectorOptions,
+  type Leadership,
+} from '../../framework/runtime/leader-election.ts';
+import { countByState } from './cluster-states.ts';
+import { ClusterStore } from './cluster-store.ts';
+import { observe } from './cluster/observe.ts';
+import { ControllerSet, type WorkOptions } from './controller-set.ts';
+import { Reflectors } from './reflectors.ts';
+
+export interface ManagerOptions extends WorkOptions {
+  client: KubeClient;
+  /** Watch these namespaces only; all of them when absent or empty. */
+  namespaces?: readonly string[];
+  /** Servers that run on every replica beside the controllers. */
+  services?: readonly ServiceFactory[];
+  /** Work only while this process leads. Absent when it is the only one. */
+  election?: Pick<
+    LeaderElectorOptions,
+    'leases' | 'identity' | 'leaseDurationMs' | 'renewDeadlineMs' | 'retryPeriodMs'
+  >;
+  /** Gets the conditions for `/readyz`. */
+  readiness?: Readiness;
+  /** Called when the controllers start. Tests use it to wait until the operator is idle. */
+  onStarted?: (controllers: ControllerSet, cache: ClusterStore) => void;
+}
+
+/** A server, for example, that runs on every replica beside the controllers, whether it leads or not. */
+export interface Service {
+  /** For logs and the answer of `/readyz`. */
+  readonly name: string;
+  isReady(): boolean;
+  /** Runs until `signal` is aborted, after the controllers have ended. When it rejects, the process ends. */
+  run(signal: AbortSignal): Promise<void>;
+}
+
+/** The parts that a service is made of. Its client may write without the lease. */
+export interface ServiceContext {
+  cache: ClusterStore;
+  /** Whether everything in a namespace has been read once, so that a missing object is known to be missing. */
+  isCacheReady: (namespace: string) => boolean;
+  client: KubeClient;
+  clock: Clock;
+  random: Random;
+  logger: Logger;
+  metrics?: Metrics;
+}
+
+export type ServiceFactory = (context: ServiceContext) => Service;
+
+const LOG_INTERVAL_MS = 60_000;
+/** Another replica waits for the lease, so it is released within a second. The other replica finishes interrupted work. */
+const ELECTED = { drainTimeoutMs: 600, flushTimeoutMs: 300 };
+
+/**
+ * Runs the operator until `signal` is aborted: the watches and the services on every replica, the controllers while this process leads.
+ * The controllers start after everything has been read once. On shutdown they finish their work before the watches end.
+ */
+export async function runManager(options: ManagerOptions, signal: AbortSignal): Promise<void> {
+  const { client, clock, random, logger, metrics, readiness } = options;
+  const cache = new ClusterStore();
+  const reflectors = new Reflectors(cache, options);
+  const isCacheReady = (namespace: string): boolean => reflectors.isRead(namespace);
+  readiness?.add('cache', () => reflectors.isReady);
+  let controllers: ControllerSet | undefined;
+  metrics?.setSources({
+    queueDepths: () => controllers?.queueDepths() ?? {},
+    watchAges: () => reflectors.watchAges(),
+    unreadableNamespaces: () => reflectors.unreadableNamespaces(),
+    clusters: () =>
+      countByState(cache.deployments.keys().flatMap((key) => observe(cache, key, clock.now()) ?? [])),
+    isLeading: () => controllers !== undefined,
+  });
+  const work = async (writer: KubeClient, stop: AbortSignal, leadership?: Leadership): Promise<void> => {
+    if (leadership !== undefined) reflectors.takeOver(leadership.resourceVersion);
+    const limits = leadership === undefined ? {} : ELECTED;
+    controllers = new ControllerSet({ ...options, ...limits, client: writer, cache, isCacheReady });
+    options.onStarted?.(controllers, cache);
+    await controllers.run(stop, leadership?.lost).finally(() => (controllers = undefined));
+  };
+
+  // The watches outlive the signal: the controllers must still see their own writes.
+  const watches = new AbortController();
+  const watching = reflectors.run(watches.signal);
+  const failed = new AbortController();
+  const context = { cache, isCacheReady, client, clock, random, logger, ...(metrics ? { metrics } : {}) };
+  const serving = serve(options, context, watches.signal);
+  serving.catch((error: unknown) => failed.abort(error));
+  const stop = AbortSignal.any([signal, failed.signal]);
+  try {
+    const isUp = await untilReady(cache, reflectors, logger, stop);
+    if (isUp && options.election === undefined) await work(client, stop);
+    if (isUp && options.election !== undefined) {
+      const { elector, flush } = electorOf(options, options.election);
+      const writer = client.guarded(() => requireLease(elector));
+      await elector.run((leadership) => lead(logger, leadership, () => work(writer, stop, leadership)), stop);
+      flush();
+    }
+  } finally {
+    watches.abort(new Error('the manager has stopped'));
+    await Promise.all([watching, serving]);
+    logger.info('stopped');
+  }
+}
+
+/** Runs all services. Rejects with the first failure. */
+async function serve(
+  { readiness, services = [] }: ManagerOptions,
+  context: ServiceContext,
+  signal: AbortSignal,
+): Promise<void> {
+  await Promise.all(
+    services.map(async (create) => {
+      const service = create(context);
+      readiness?.add(service.name, () => service.isReady());
+      await service.run(signal);
+    }),
+  );
+}
+
+function electorOf(
+  { clock, random, logger }: ManagerOptions,
+  election: NonNullable<ManagerOptions['election']>,
+): { elector: LeaderElector; flush: () => void } {
+  const errors = new LogAggregator(clock, LOG_INTERVAL_MS, (error, count) =>
+    logger.warn({ error, count }, 'the lease could not be read or renewed'),
+  );
+  const elector = new LeaderElector({
+    ...election,
+    clock,
+    random,
+    onError: (error) => errors.add(error instanceof Error ? error.message : String(error)),
+    onHolder: (holder) => {
+      if (holder !== election.identity) logger.info({ holder }, 'another process leads');
+    },
+  });
+  return { elector, flush: () => errors.flush() };
+}
+
+async function lead(logger: Logger, { lost }: Leadership, work: () => Promise<void>): Promise<void> {
+  logger.info('leading');
+  await work();
+  if (lost.aborted)
+    logger.error({ reason: abortReason(lost).message }, 'no longer leading: the lease was lost');
+  else logger.info('no longer leading');
+}
+
+/** Refuses writes while another process may lead: they could revert its work. */
+function requireLease(elector: LeaderElector): void {
+  if (elector.isHeld()) return;
+  throw new KubeError({
+    code: 'Aborted',
+    message: 'not sent: this process may have lost the lease',
+  });
+}
+
+/** @returns false when the signal came first */
+async function untilReady(
+  cache: ClusterStore,
+  reflectors: Reflectors,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const aborted = new Promise<undefined>((resolve) => {
+    if (signal.aborted) resolve(undefined);
+    else signal.addEventListener('abort', () => resolve(undefined), { once: true });
+  });
+  const notServed = await Promise.race([reflectors.ready(), aborted]);
+  if (notServed === undefined) return false;
+  if (notServed.length > 0) {
+    logger.warn(
+      { kinds: notServed },
+      'the API server does not serve these kinds yet. Trying again periodically',
+    );
+  }
+  logger.info({ clusters: cache.deployments.size, policies: cache.policies.size }, 'ready');
+  announceMode(cache, logger);
+  return true;
+}
+
+const MODES = {
+  writer: 'KCM is not installed: the operator delivers the policies of all clusters',
+  observer: 'KCM is installed: the operator only observes the clusters whose HelmReleases KCM manages',
+  impossible:
+    'the ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10), so no cluster can name a policy. Upgrade KCM to 1.10 or newer',
+} as const;
+
+/** Logs the mode that the CRDs allow, now and after each change: KCM may be installed, upgraded or removed. */
+function announceMode(cache: ClusterStore, logger: Logger): void {
+  let logged = '';
+  const announce = () => {
+    const mode = modeOf(cache);
+    if (mode === logged) return;
+    logged = mode;
+    logger[mode === 'impossible' ? 'warn' : 'info']({ mode }, MODES[mode]);
+  };
+  cache.crds.subscribe(announce);
+  announce();
+}
+
+function modeOf(cache: ClusterStore): keyof typeof MODES {
+  if (cache.referenceIsPruned) return 'impossible';
+  return cache.kcmPresent ? 'observer' : 'writer';
+}

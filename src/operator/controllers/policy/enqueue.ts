@@ -1,0 +1,52 @@
+import { configMapName, deploymentOf } from '../../../api/names.ts';
+import { ROLLED_OUT } from '../../../api/rolled-out.ts';
+import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+
+/**
+ * Enqueues the policies whose status a change may affect. A status costs a pass over all clusters of the policy, so changes of clusters are
+ * handled in batches.
+ */
+export function enqueuePolicies(
+  cache: ClusterStore,
+  policies: WorkQueue,
+  batchMs: number,
+  until: AbortSignal,
+): void {
+  const addLater = (key: string) => policies.addAfter(key, cache.scaleDelay(batchMs));
+  const addForCluster = (key: string): void => {
+    const { auditPolicy, name = '', namespace = '' } = cache.deployments.get(key) ?? {};
+    const policy = auditPolicy ?? cache.configMaps.get(`${namespace}/${configMapName(name)}`)?.policy;
+    if (policy !== undefined) addLater(`${namespace}/${policy}`);
+  };
+  cache.policies.follow(({ key }) => policies.add(key), until);
+  cache.deployments.follow(({ key, before, after }) => {
+    addForCluster(key);
+    if (before?.auditPolicy === after?.auditPolicy) return;
+    for (const deployment of [before, after]) {
+      if (deployment?.auditPolicy === undefined) continue;
+      const policy = `${deployment.namespace}/${deployment.auditPolicy}`;
+      // This ends the success, which must not wait for a batch.
+      if (isRolledOut(cache, policy)) policies.add(policy);
+      else addLater(policy);
+    }
+  }, until);
+  cache.helmReleases.follow(({ key }) => addForCluster(key), until);
+  cache.configMaps.follow(({ key, before }) => {
+    addForCluster(deploymentOf(key) ?? '');
+    if (before?.policy !== undefined) addLater(`${before.namespace}/${before.policy}`);
+  }, until);
+  cache.revisions.follow(({ before, after }) => {
+    if ((before?.halt ?? after?.halt) === undefined) return;
+    const hash = (after ?? before)?.sha256.slice(0, 8) ?? '';
+    for (const { key } of cache.policies.byIndex('hash', hash)) addLater(key);
+  }, until);
+  cache.crds.follow(() => {
+    for (const key of cache.policies.keys()) policies.add(key);
+  }, until);
+}
+
+function isRolledOut(cache: ClusterStore, policy: string): boolean {
+  const conditions = cache.policies.get(policy)?.status.conditions ?? [];
+  return conditions.some(({ status, type }) => type === ROLLED_OUT && status === 'True');
+}

@@ -1,0 +1,77 @@
+import { EVENTS } from '../../../api/events.ts';
+import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
+import { K0RDENT_API_VERSION } from '../../../api/names.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { countClusters, planPolicyStatus } from '../../plan/status/policy-status.ts';
+import { evaluatePolicyRollout } from '../../plan/status/policy-rollout.ts';
+import type { Halt } from '../../plan/objects/revision.ts';
+import type { Clock } from '../../../framework/runtime/clock.ts';
+import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
+import type { EventRecorder } from '../../../framework/runtime/recorder.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+import { findPolicyClusters, observe } from '../cluster/observe.ts';
+
+export interface PolicyReconcilerOptions {
+  client: KubeClient;
+  cache: ClusterStore;
+  recorder: EventRecorder;
+  clock: Clock;
+  findHalt: (namespace: string, hash: string) => Halt | undefined;
+  /** The shortest time since the last write or the start, for each delay of a plan. */
+  intervalsMs: { short: number; long: number };
+}
+
+/**
+ * Keeps the status of ClusterAuditPolicies up to date. Writes none where KCM is installed: its CRD has no status, and every write would
+ * wake KCM for each cluster of the policy.
+ */
+export class PolicyReconciler {
+  readonly #options: PolicyReconcilerOptions;
+  /** When this process last wrote the status of a policy, by the monotonic clock. */
+  readonly #writtenAt = new Map<string, number>();
+  readonly #startedAt: number;
+
+  constructor(options: PolicyReconcilerOptions) {
+    this.#options = options;
+    this.#startedAt = options.clock.monotonic();
+  }
+
+  /** @param key `namespace/name` */
+  async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
+    const { client, cache, recorder, clock, findHalt, intervalsMs } = this.#options;
+    const policy = cache.policies.get(key);
+    if (policy === undefined || policy.deleting || cache.kcmPresent) {
+      this.#writtenAt.delete(key);
+      return undefined;
+    }
+    if (cache.crd(CLUSTER_AUDIT_POLICIES)?.hasStatus !== true) return undefined;
+    const clusters = findPolicyClusters(cache, key).flatMap(
+      (cluster) => observe(cache, cluster, clock.now()) ?? [],
+    );
+    const { accepted } = policy.content;
+    const halt = accepted && findHalt(policy.namespace, accepted.hash);
+    const { status, delay, events } = planPolicyStatus(
+      policy,
+      countClusters(clusters),
+      evaluatePolicyRollout(policy, clusters, halt),
+      clock.now(),
+    );
+    const lastWriteMs = this.#writtenAt.get(key) ?? this.#startedAt;
+    const requeueAfterMs = delay === 'none' ? 0 : lastWriteMs + intervalsMs[delay] - clock.monotonic();
+    if (requeueAfterMs > 0) return { requeueAfterMs };
+    const { namespace, name, uid } = policy;
+    const identity = { apiVersion: K0RDENT_API_VERSION, kind: CLUSTER_AUDIT_POLICIES.kind };
+    if (status !== undefined) {
+      const body = { ...identity, metadata: { namespace, name, uid }, status };
+      const { sent, object } = await client.applyStatus(CLUSTER_AUDIT_POLICIES, { namespace, name }, body, {
+        signal,
+        force: true,
+      });
+      this.#writtenAt.set(key, clock.monotonic());
+      if (sent) cache.policies.upsert(cache.readPolicy(object));
+    }
+    const regarding = { ...identity, namespace, name, uid };
+    for (const { reason, message } of events) recorder.event(regarding, EVENTS[reason].type, reason, message);
+    return undefined;
+  }
+}

@@ -1,0 +1,268 @@
+import * as kinds from '../../api/kinds.ts';
+import type { KubeClient } from '../../framework/kube/client.ts';
+import { isKubeError } from '../../framework/kube/errors.ts';
+import type { Logger } from '../../framework/observability/logger.ts';
+import type { Clock, Random } from '../../framework/runtime/clock.ts';
+import type { ListWatcher } from '../../framework/runtime/list-watcher.ts';
+import { Reflector, type ReflectorSink, type ReflectorState } from '../../framework/runtime/reflector.ts';
+import { Store, type StoreItem } from '../../framework/runtime/store.ts';
+import { readCrd, type ClusterStore, type Crd } from './cluster-store.ts';
+import { mapObservedKinds, WATCHED_DEFINITIONS, type Versions } from './watched-kinds.ts';
+
+export interface ReflectorsOptions {
+  client: KubeClient;
+  clock: Clock;
+  random: Random;
+  logger: Logger;
+  /** Watch these namespaces only; all of them when absent or empty. */
+  namespaces?: readonly string[];
+}
+
+/** Keep a cache up to date by watches, one for each kind, or one for each kind and namespace. */
+export class Reflectors {
+  readonly #cache: ClusterStore;
+  readonly #options: ReflectorsOptions;
+  /** The collections that are watched. */
+  readonly #sinks: Pick<Store<never>, 'resourceVersion'>[] = [];
+  /** The lists and watches that are refused with 403, with their namespace. */
+  readonly #forbidden = new Map<object, string>();
+  readonly #ready = Promise.withResolvers<undefined>();
+  readonly #reflectors: {
+    readonly name: string;
+    /** The watched namespace; undefined for all of them and for cluster-scoped kinds. */
+    readonly namespace: string | undefined;
+    readonly sink: object;
+    readonly reflector: {
+      readonly state: ReflectorState;
+      readonly lastContactAt: number | undefined;
+      run(signal: AbortSignal): Promise<void>;
+    };
+  }[] = [];
+
+  constructor(cache: ClusterStore, options: ReflectorsOptions) {
+    this.#cache = cache;
+    this.#options = options;
+    mapObservedKinds(cache, (...kind) => this.#reflectKind(...kind));
+    for (const kind of WATCHED_DEFINITIONS) this.#reflectCrd(kind);
+  }
+
+  /** Watches until `signal` is aborted; never rejects. */
+  async run(signal: AbortSignal): Promise<void> {
+    await Promise.all(this.#reflectors.map(({ reflector }) => reflector.run(signal)));
+  }
+
+  /** Resolves when `isReady` is true for the first time. @returns the kinds that are not served */
+  async ready(): Promise<string[]> {
+    await this.#ready.promise;
+    const notServed = this.#reflectors.filter(({ reflector }) => reflector.state === 'notServed');
+    return [...new Set(notServed.map(({ name }) => name))];
+  }
+
+  /**
+   * Reports whether every kind has been read once, or is known not to be served. A namespace that may not be read does not count, unless
+   * there is no other: its team may have deleted it.
+   */
+  get isReady(): boolean {
+    const { namespaces = [] } = this.#options;
+    return (
+      this.#reflectors.every(
+        ({ reflector, sink }) => reflector.state !== 'starting' || this.#forbidden.has(sink),
+      ) &&
+      (namespaces.length === 0 || namespaces.some((each) => this.isRead(each)))
+    );
+  }
+
+  /** Reports whether every kind has been read once in this namespace. Before that, a missing object may exist. */
+  isRead(namespace: string): boolean {
+    return this.#reflectors.every(
+      (each) => each.reflector.state !== 'starting' || (each.namespace ?? namespace) !== namespace,
+    );
+  }
+
+  /** Returns the watched namespaces that may not be read. */
+  unreadableNamespaces(): string[] {
+    return [...new Set(this.#forbidden.values())];
+  }
+
+  /** Milliseconds since the last answer of the API server, for each kind that it serves; the longest of several watches. */
+  watchAges(): ReadonlyMap<string, number> {
+    const now = this.#options.clock.monotonic();
+    const ages = new Map<string, number>();
+    for (const { name, reflector } of this.#reflectors) {
+      const { state, lastContactAt } = reflector;
+      if (state !== 'synced' || lastContactAt === undefined) continue;
+      const [kind = name] = name.split('/');
+      ages.set(kind, Math.max(ages.get(kind) ?? 0, now - lastContactAt));
+    }
+    return ages;
+  }
+
+  /** This process has become the only writer. @param resourceVersion of the write that made it so */
+  takeOver(resourceVersion: string): void {
+    this.#cache.takeOver(this.#sinks, resourceVersion);
+  }
+
+  #reflectKind<T extends StoreItem>(
+    versions: Versions,
+    store: Store<T>,
+    project: (raw: unknown) => T,
+    labelSelector?: string,
+  ): void {
+    const { client, namespaces = [] } = this.#options;
+    const name = versions[0].plural;
+    const watch = (namespace: string | undefined): ListWatcher => {
+      const scope = { namespace, ...(labelSelector === undefined ? {} : { labelSelector }) };
+      const [newest, ...older] = versions;
+      return servedVersion([
+        client.listWatcher(newest, scope),
+        ...older.map((kind) => client.listWatcher(kind, scope)),
+      ]);
+    };
+    const [only] = namespaces;
+    if (namespaces.length < 2) this.#reflect(name, watch(only), store, store, project, only);
+    else
+      for (const each of namespaces) this.#reflect(name, watch(each), store, store.part(each), project, each);
+  }
+
+  /** Watches one CRD by its name: a management cluster has hundreds, and some are large. */
+  #reflectCrd(kind: kinds.Resource): void {
+    const { crds } = this.#cache;
+    const name = kinds.crdName(kind);
+    const sink = new Store<Crd>();
+    sink.subscribe(({ key, after }) => {
+      if (after) crds.restore(after);
+      else crds.remove(key);
+    });
+    const scope = { fieldSelector: `metadata.name=${name}` };
+    const watcher = this.#options.client.listWatcher(kinds.CUSTOM_RESOURCE_DEFINITIONS, scope);
+    this.#reflect(`customresourcedefinitions/${name}`, watcher, sink, sink, (raw) => readCrd(raw, kind));
+  }
+
+  #reflect<T extends StoreItem>(
+    name: string,
+    listWatcher: ListWatcher,
+    store: Store<T>,
+    sink: ReflectorSink<T>,
+    project: (raw: unknown) => T,
+    namespace?: string,
+  ): void {
+    const { clock, random, logger } = this.#options;
+    const cache = this.#cache;
+    const outage = Object.is(store, cache.helmReleases) ? new ApiOutage(clock) : undefined;
+    if (outage) cache.outages.push(outage);
+    this.#sinks.push(sink);
+    let isFirst = true;
+    const subject = namespace === undefined ? { kind: name } : { kind: name, namespace };
+    const reflector = new Reflector({
+      name,
+      listWatcher,
+      sink,
+      project,
+      clock,
+      random,
+      hooks: {
+        onError: ({ error, retryInMs }) => {
+          outage?.failed();
+          logger.warn({ ...subject, err: error, retryInMs }, 'watch interrupted');
+          if (namespace !== undefined && isKubeError(error, 'Forbidden')) this.#setForbidden(sink, namespace);
+          if (this.isReady) this.#ready.resolve(undefined);
+        },
+        onSkipped: ({ key, error }) =>
+          logger.error({ ...subject, key, err: error }, 'object ignored, because it cannot be read'),
+        onWatchOpen: () => {
+          outage?.ended();
+          this.#setReadable(sink);
+        },
+        onSynced: ({ isReset }) => {
+          outage?.ended();
+          if (isReset) logger.warn(subject, 'etcd was restored from a backup. Reading all objects again');
+          const { resourceVersion } = sink;
+          if ((isFirst || isReset) && resourceVersion !== undefined)
+            cache.markInitialList(sink, resourceVersion);
+          isFirst = false;
+          this.#setReadable(sink);
+          if (this.isReady) this.#ready.resolve(undefined);
+        },
+        onListenerError: (error) =>
+          logger.error({ ...subject, err: error }, 'internal error: a change was not processed completely'),
+      },
+    });
+    this.#reflectors.push({ name, namespace, sink, reflector });
+  }
+
+  #setForbidden(sink: object, namespace: string): void {
+    const isNew = !this.unreadableNamespaces().includes(namespace);
+    this.#forbidden.set(sink, namespace);
+    if (isNew)
+      this.#options.logger.warn(
+        { namespace },
+        'namespace: the operator is not allowed to read it, so its clusters wait. Grant the permissions, or remove it from --watch-namespace',
+      );
+  }
+
+  #setReadable(sink: object): void {
+    const namespace = this.#forbidden.get(sink);
+    if (this.#forbidden.delete(sink) && !this.unreadableNamespaces().includes(namespace ?? ''))
+      this.#options.logger.info({ namespace }, 'namespace: the operator can read it now');
+  }
+}
+
+/**
+ * Combines the ListWatchers of one kind in several API versions: uses the first version that the server serves, and looks for
+ * another when it is no longer served. Resource versions are the same in all API versions of a kind.
+ * @throws KubeError NotFound when none is served
+ */
+export function servedVersion(candidates: readonly [ListWatcher, ...ListWatcher[]]): ListWatcher {
+  let current = 0;
+  const attempt = async <T>(call: (candidate: ListWatcher) => Promise<T>): Promise<T> => {
+    for (let tried = 1; ; tried += 1) {
+      try {
+        return await call(candidates[current] ?? candidates[0]);
+      } catch (error) {
+        if (!isKubeError(error, 'NotFound') || tried === candidates.length) throw error;
+        current = (current + 1) % candidates.length;
+      }
+    }
+  };
+  return {
+    list: (request) => attempt((candidate) => candidate.list(request)),
+    watch: (request) => attempt((candidate) => candidate.watch(request)),
+  };
+}
+
+/** Shorter outages do not matter to deadlines of many minutes. */
+const MIN_OUTAGE_MS = 60_000;
+
+/**
+ * Remembers the last outage of the API server. Flux and the control planes could not report anything during it, so no deadline of
+ * theirs may expire because of that time. A process that has just started knows of no outage.
+ */
+export class ApiOutage {
+  readonly #clock: Clock;
+  #since: number | undefined;
+  #endedAt: number | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** A list or watch has failed. */
+  failed(): void {
+    this.#since ??= this.#clock.monotonic();
+  }
+
+  /** A list or watch has been answered. */
+  ended(): void {
+    if (this.#lasts()) this.#endedAt = this.#clock.now();
+    this.#since = undefined;
+  }
+
+  /** Until when the outage lasted, epoch milliseconds; now while it lasts; undefined when there was none. */
+  get until(): number | undefined {
+    return this.#lasts() ? this.#clock.now() : this.#endedAt;
+  }
+
+  #lasts(): boolean {
+    return this.#since !== undefined && this.#clock.monotonic() - this.#since >= MIN_OUTAGE_MS;
+  }
+}

@@ -1,0 +1,136 @@
+import { CLUSTER_AUDIT_REPORTS } from '../../../api/kinds.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import type { Logger } from '../../../framework/observability/logger.ts';
+import {
+  mustSeeConfigMap,
+  planReport,
+  refreshTrigger,
+  type ReportPlan,
+} from '../../plan/kcm/audit-report.ts';
+import { isObserver } from '../../plan/state/deployed-state.ts';
+import { readClusterAuditReport, type ClusterAuditReport } from '../../plan/objects/audit-report.ts';
+import type { PolicyConfigMap } from '../../plan/objects/config-map.ts';
+import { rolloutOf } from '../../plan/rollout/phase.ts';
+import type { Observed, PlanSettings } from '../../plan/types.ts';
+import type { Clock, Random } from '../../../framework/runtime/clock.ts';
+import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+import type { EvidenceReader } from '../cluster/control-plane-reader.ts';
+import { lookUpConfigMap, observe } from '../cluster/observe.ts';
+import { RolloutTimers } from '../cluster/timers.ts';
+
+/** KCM's ConfigMap is read again after this time, even if nothing else has changed. */
+export const REFRESH_MS = 10 * 60_000;
+
+export interface ReportReconcilerOptions {
+  client: KubeClient;
+  cache: ClusterStore;
+  evidence: EvidenceReader;
+  settings: PlanSettings;
+  clock: Clock;
+  random: Random;
+  logger: Logger;
+  /** When it is aborted, the reconciler stops listening to the cache. */
+  until?: AbortSignal;
+}
+
+/** A ConfigMap as it was last read. */
+interface Reading {
+  reason: string;
+  untilMs: number;
+  configMap?: PolicyConfigMap;
+  unreadable?: string;
+}
+
+/** Keeps the ClusterAuditReport of one cluster up to date. Writes only reports, never KCM's objects. */
+export class ReportReconciler {
+  readonly #options: ReportReconcilerOptions;
+  /** The known ConfigMaps: KCM causes many reconciles, and not each of them reads the ConfigMap again. */
+  readonly #readings = new Map<string, Reading>();
+
+  readonly #timers: RolloutTimers;
+
+  constructor(options: ReportReconcilerOptions) {
+    this.#options = options;
+    this.#timers = new RolloutTimers(options);
+  }
+
+  /** @param key `namespace/name` of the ClusterDeployment */
+  async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
+    const { cache, clock, evidence, settings } = this.#options;
+    const observed = observe(cache, key, clock.now());
+    if (observed === undefined) this.#readings.delete(key);
+    // The garbage collector deletes the report of a deleted deployment.
+    if (observed === undefined || observed.deployment.deleting) return undefined;
+    if (cache.crd(CLUSTER_AUDIT_REPORTS)?.served !== true) return undefined;
+    const reading = await this.#readConfigMap(key, observed, signal);
+    const found = reading?.configMap === undefined ? observed : { ...observed, configMap: reading.configMap };
+    // The report of a cluster that the operator writes itself is only deleted.
+    const complete = isObserver(found)
+      ? this.#timers.measure(await evidence.complete(found, false, signal))
+      : found;
+    const plan = planReport(complete, settings, reading?.unreadable);
+    await this.#execute(observed, plan, signal);
+    const pollMs = isObserver(complete) ? rolloutOf(complete, settings).requeueAfterMs : Infinity;
+    const delayMs = Math.min((reading?.untilMs ?? Infinity) - clock.now(), pollMs);
+    return delayMs === Infinity ? undefined : { requeueAfterMs: Math.max(1000, delayMs) };
+  }
+
+  /** Reads a ConfigMap that is not watched; undefined when the report does not need it, or when it is watched after all. */
+  async #readConfigMap(key: string, observed: Observed, signal: AbortSignal): Promise<Reading | undefined> {
+    if (observed.configMap !== undefined || !mustSeeConfigMap(observed)) {
+      this.#readings.delete(key);
+      return undefined;
+    }
+    const reason = refreshTrigger(observed);
+    const known = this.#readings.get(key);
+    if (known?.reason === reason && observed.now < known.untilMs) return known;
+    const { client, random } = this.#options;
+    const untilMs = observed.now + REFRESH_MS * (1 + random() / 10);
+    const reading = { reason, untilMs, ...(await findConfigMap(client, observed, signal)) };
+    this.#readings.set(key, reading);
+    return reading;
+  }
+
+  async #execute({ deployment }: Observed, plan: ReportPlan, signal: AbortSignal): Promise<void> {
+    if (plan.type === 'keep') return;
+    if (plan.type === 'delete') return this.#delete(plan.report, signal);
+    const { client, cache, logger } = this.#options;
+    const { key, namespace, name } = deployment;
+    const target = { namespace, name };
+    const { agrees, body, rolledOut } = plan;
+    const { sent, object } =
+      plan.type === 'create'
+        ? await client.create(CLUSTER_AUDIT_REPORTS, target, body, { signal })
+        : await client.mergePatch(CLUSTER_AUDIT_REPORTS, target, body, { signal });
+    if (!sent) return;
+    cache.reports.upsert(readClusterAuditReport(object));
+    logger.info(
+      { cluster: key, agrees: agrees.status, reason: agrees.reason, rolledOut: rolledOut.reason },
+      'report written',
+    );
+  }
+
+  async #delete({ namespace, name, uid }: ClusterAuditReport, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#options.client.delete(CLUSTER_AUDIT_REPORTS, { namespace, name }, { uid, signal });
+    } catch (error) {
+      if (!isKubeError(error, 'NotFound', 'Conflict')) throw error;
+    }
+  }
+}
+
+async function findConfigMap(
+  client: KubeClient,
+  observed: Observed,
+  signal: AbortSignal,
+): Promise<Pick<Reading, 'configMap' | 'unreadable'>> {
+  try {
+    const configMap = await lookUpConfigMap(client, observed, signal);
+    return configMap === undefined ? {} : { configMap };
+  } catch (error) {
+    if (!isKubeError(error, 'Forbidden')) throw error;
+    return { unreadable: error.message };
+  }
+}

@@ -1,0 +1,37 @@
+import type { PolicyConfigMap } from '../../plan/objects/config-map.ts';
+import { isMarked } from '../../plan/objects/revision.ts';
+import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+
+/** One pass covers all changes of this period. */
+const COLLECT_AFTER_MS = 5_000;
+
+/** Enqueues a namespace when it gets a new revision, and when one of its revisions may no longer be needed (in-use.ts). */
+export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, until: AbortSignal): void {
+  const add = ({ namespace }: { namespace: string }): void =>
+    namespaces.addAfter(namespace, cache.scaleDelay(COLLECT_AFTER_MS));
+  const addAnnotated = (hash: string): void => cache.revisions.byIndex('markedWithHash', hash).forEach(add);
+  cache.revisions.follow(({ before, after }) => {
+    if (after !== undefined && (before === undefined || isMarked(before))) add(after);
+    if (before?.halt !== undefined && after?.halt === undefined) addAnnotated(before.sha256.slice(0, 8));
+  }, until);
+  cache.policies.follow(({ before, after }) => {
+    const hash = before?.content.accepted?.hash;
+    if (before === undefined || hash === undefined || hash === after?.content.accepted?.hash) return;
+    add(before);
+    addAnnotated(hash);
+  }, until);
+  cache.configMaps.follow(({ before, after }) => {
+    if (before !== undefined && (after === undefined || describeUse(before) !== describeUse(after)))
+      add(before);
+  }, until);
+  cache.helmReleases.follow(({ before, after }) => {
+    if (before?.policyRef === undefined) return;
+    // Without Cluster API, only the HelmRelease shows that a rollout has finished.
+    if (before.policyRef.hash !== after?.policyRef?.hash || (after?.settled && !before.settled)) add(before);
+  }, until);
+}
+
+function describeUse({ annotatedSha256, changes, sha256, verified }: PolicyConfigMap): string {
+  return [annotatedSha256, sha256, verified, changes[0]?.state].join();
+}

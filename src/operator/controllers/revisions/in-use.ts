@@ -1,0 +1,49 @@
+import { deploymentOf } from '../../../api/names.ts';
+import { VISIBILITY, visibilityOf } from '../../plan/state/control-plane.ts';
+import { isFinished } from '../../plan/objects/changes.ts';
+import type { KeptRevision } from '../../plan/objects/revision.ts';
+import { recordOf } from '../../plan/rollout/record.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+import { observe } from '../cluster/observe.ts';
+
+/** Lists the digests, or short hashes, that the objects of a namespace reference. */
+export function listReferenced(cache: ClusterStore, namespace: string): string[] {
+  const configMaps = cache.configMaps.byIndex('namespace', namespace);
+  const digests = new Set([
+    ...cache.helmReleases.byIndex('namespace', namespace).map(({ policyRef }) => policyRef?.hash),
+    ...configMaps.map(({ sha256 }) => sha256),
+    // Proves that a released ConfigMap is ours, after another writer has edited it.
+    ...configMaps.map(({ annotatedSha256 }) => annotatedSha256),
+    ...cache.policies.byIndex('namespace', namespace).map(({ content }) => content.accepted?.sha256),
+  ]);
+  return [...digests].filter((digest) => digest !== undefined);
+}
+
+/** Lists the short hashes of the revisions that unfinished rollouts replace. A revert needs their content. */
+export function listRevertTargets(cache: ClusterStore, namespace: string): string[] {
+  const hashes = cache.configMaps.byIndex('namespace', namespace).flatMap(({ key }) => {
+    // No phase of a record depends on the time.
+    const observed = observe(cache, deploymentOf(key) ?? '', Infinity);
+    const record = observed && recordOf(observed);
+    if (observed === undefined || record === undefined) return [];
+    // A finished rollout is reopened if the provider contradicts it instead of confirming it.
+    const isFinal =
+      record.isVerified || (isFinished(record.state) && visibilityOf(observed) < VISIBILITY.policy);
+    return isFinal ? [] : (record.earlier.find(({ state }) => isFinished(state))?.hash ?? []);
+  });
+  return [...new Set(hashes)];
+}
+
+/** Whether deleting a revision would end a halt, revive an ended halt, or replace a canary. These apply to all namespaces. */
+export function hasActiveAnnotation(
+  cache: ClusterStore,
+  { canary, halt, haltEndedMs, sha256 }: KeptRevision,
+): boolean {
+  const hash = sha256.slice(0, 8);
+  return (
+    halt !== undefined ||
+    (haltEndedMs !== undefined &&
+      cache.revisions.byIndex('markedWithHash', hash).some((copy) => copy.halt !== undefined)) ||
+    (canary !== undefined && cache.policies.byIndex('hash', hash).length > 0)
+  );
+}

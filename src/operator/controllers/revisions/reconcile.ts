@@ -1,0 +1,47 @@
+import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import type { KeptRevision } from '../../plan/objects/revision.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+import { hasActiveAnnotation, listReferenced, listRevertTargets } from './in-use.ts';
+
+/** Deletes the oldest unused revisions of one namespace beyond the limit. */
+export async function deleteOldRevisions(
+  { client, cache, limit }: { client: KubeClient; cache: ClusterStore; limit: number },
+  namespace: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const candidates = cache.revisions
+    .byIndex('namespace', namespace)
+    .filter((revision) => !hasActiveAnnotation(cache, revision));
+  if (candidates.length <= limit) return;
+  const referenced = listReferenced(cache, namespace);
+  // Reading the rollout record of every cluster is the expensive part, and most passes delete nothing.
+  if (revisionsToForget(candidates, referenced, limit).length === 0) return;
+  const inUse = [...referenced, ...listRevertTargets(cache, namespace)];
+  for (const { name, uid, resourceVersion } of revisionsToForget(candidates, inUse, limit)) {
+    try {
+      await client.delete(CONTROLLER_REVISIONS, { namespace, name }, { uid, resourceVersion, signal });
+    } catch (error) {
+      if (!isKubeError(error, 'NotFound', 'Conflict')) throw error;
+    }
+  }
+}
+
+/**
+ * Chooses the kept revisions of one namespace to remove: those that nothing uses, but for the `limit` newest of them.
+ * @param inUse digests, or their first 8 digits, that are still needed
+ */
+export function revisionsToForget(
+  kept: readonly KeptRevision[],
+  inUse: readonly string[],
+  limit: number,
+): KeptRevision[] {
+  // Others can write the digests as well, and a shorter one would match many revisions.
+  const digests = inUse.filter(({ length }) => length >= 8);
+  const isUsed = (sha256: string) => digests.some((digest) => sha256.startsWith(digest));
+  return kept
+    .filter(({ sha256 }) => sha256 !== '' && !isUsed(sha256))
+    .sort((a, b) => b.createdMs - a.createdMs || a.name.localeCompare(b.name))
+    .slice(limit);
+}

@@ -1,0 +1,143 @@
+import type { ConditionContent } from '../../../api/condition.ts';
+import { configMapName, isObjectName } from '../../../api/names.ts';
+import { REPORT_CONDITION, REPORT_REASONS, type ReportReason } from '../../../api/report-reasons.ts';
+import type { AcceptedPolicy } from '../../../policy/content.ts';
+import { messageText, quoted } from '../../../text/escape.ts';
+import type { Assessment } from '../state/assess.ts';
+import { missingBackend, readingOf, whyUnread } from '../state/control-plane.ts';
+import { notAnObjectName, sentences } from '../messages.ts';
+import { refusalText } from '../../../policy/problem.ts';
+import { whyNotConsumed } from '../rollout/condition.ts';
+import { unsupportedMessage, versionSentence } from '../state/version.ts';
+
+/** The condition of a report, and whether KCM should deploy the named policy at all. */
+export interface Verdict {
+  condition: ConditionContent;
+  isDesired: boolean;
+}
+
+interface Finding {
+  reason: ReportReason;
+  message: string;
+}
+
+/**
+ * Compares what KCM has written with what the deployment asks for.
+ * @param unreadable why the ConfigMap could not be read, in the server's words
+ */
+export function evaluateReport(cluster: Assessment, unreadable?: string): Verdict {
+  const { deployment, desired } = cluster;
+  const { auditPolicy } = deployment;
+  if (auditPolicy === undefined) return verdict(leftBehind(cluster), false);
+  if (desired === undefined || !isObjectName(auditPolicy))
+    return verdict(withoutPolicy(cluster, auditPolicy), false);
+  const unsupported = unsupportedMessage(auditPolicy, desired, cluster.settledTarget);
+  if (unsupported !== undefined) return verdict(unfit(cluster, unsupported), false);
+  return verdict(compare(cluster, desired, unreadable), true);
+}
+
+function verdict({ reason, message }: Finding, isDesired: boolean): Verdict {
+  const { status } = REPORT_REASONS[reason];
+  return { condition: { type: REPORT_CONDITION, status, reason, message: messageText(message) }, isDesired };
+}
+
+const KCM_FAULT =
+  'If this lasts, KCM lacks the permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further change of this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
+
+function leftBehind({ configMap, deployment, helmRelease }: Assessment): Finding {
+  const left: string[] = [];
+  if (helmRelease?.policyRef)
+    left.push(`hash ${shown(helmRelease.policyRef.hash)} in the values of HelmRelease "${deployment.name}"`);
+  if (configMap) left.push(`ConfigMap "${configMap.name}"`);
+  if (left.length === 0)
+    return {
+      reason: 'Succeeded',
+      message: 'KCM has removed the policy from the values, and deleted its ConfigMap.',
+    };
+  const found = `ClusterDeployment "${deployment.name}": names no policy, but KCM has left ${left.join(' and ')}.`;
+  // KCM deletes the ConfigMap before it writes the values.
+  const fault = helmRelease?.policyRef && configMap ? KCM_FAULT : undefined;
+  return { reason: 'LeftBehind', message: sentences(found, fault) };
+}
+
+/** Explains a wrong reference, or a missing or refused policy. */
+function withoutPolicy(cluster: Assessment, auditPolicy: string): Finding {
+  const { deployment, policy } = cluster;
+  const written = whatKcmWrote(cluster);
+  if (!isObjectName(auditPolicy)) {
+    const message = `ClusterDeployment "${deployment.name}": ${notAnObjectName(auditPolicy)} ${written}`;
+    return { reason: 'InvalidReference', message };
+  }
+  const subject = `ClusterAuditPolicy "${auditPolicy}"`;
+  if (policy === undefined) {
+    const message = `${subject}: not found in namespace "${deployment.namespace}". KCM applies no change to this cluster, and does not delete it, until you create the policy or correct spec.auditPolicy. ${written}`;
+    return { reason: 'PolicyNotFound', message };
+  }
+  const risk = 'kube-apiserver would not start with it, or would read it differently.';
+  return {
+    reason: 'PolicyRefused',
+    message: `${subject}: ${risk} ${refusalText(policy.content.problems)} ${written}`,
+  };
+}
+
+function unfit(cluster: Assessment, unsupported: string): Finding {
+  const written = cluster.areValuesCurrent
+    ? 'KCM has written it, so a control-plane node that starts now fails.'
+    : whatKcmWrote(cluster);
+  return { reason: 'PolicyUnfit', message: `${unsupported} ${written}` };
+}
+
+/** A table of questions, read from the top: first the values, then the ConfigMap that they name. */
+function compare(cluster: Assessment, { hash, sha256 }: AcceptedPolicy, unreadable?: string): Finding {
+  const { areValuesCurrent, configMap, deployment, helmRelease, remoteTarget } = cluster;
+  const release = `HelmRelease "${deployment.name}"`;
+  const name = configMapName(deployment.name);
+  const ours = `ConfigMap "${name}"`;
+  const named = `The values of ${release} name the right hash ${hash}.`;
+
+  if (helmRelease?.policyRef === undefined) {
+    const problem =
+      helmRelease === undefined ? 'not found' : 'KCM has not written the policy into the values';
+    const dryRun = deployment.dryRun ? ' spec.dryRun of the ClusterDeployment is true.' : '';
+    return { reason: 'NotWritten', message: `${release}: ${problem}.${dryRun}` };
+  }
+  if (!areValuesCurrent) {
+    const { policyRef } = helmRelease;
+    const found = `ConfigMap ${shown(policyRef.name)}, key ${shown(policyRef.key)}, hash ${shown(policyRef.hash)}`;
+    const message = `${release}: the values name ${found}. They should name "${name}", "policy", "${hash}".`;
+    return { reason: 'OtherContent', message };
+  }
+  if (remoteTarget !== undefined) {
+    const message = `${ours}: not checked, because the release goes to ${remoteTarget}. ${named}`;
+    return { reason: 'RemoteTarget', message };
+  }
+  if (unreadable !== undefined) {
+    return { reason: 'Forbidden', message: `${ours}: the operator is not allowed to read it. ${unreadable}` };
+  }
+  if (configMap === undefined) {
+    return { reason: 'ConfigMapNotFound', message: `${ours}: not found. ${named}` };
+  }
+  if (configMap.sha256 !== sha256) {
+    const problem =
+      configMap.sha256 === undefined ? 'has no key "policy"' : `has other bytes (sha256 ${configMap.sha256})`;
+    return { reason: 'ConfigMapDiffers', message: `${ours}: ${problem}. ${named}` };
+  }
+  if (cluster.rollout.phase === 'notConsumed')
+    return { reason: 'NotConsumed', message: `${whyNotConsumed(cluster)} ${named}` };
+  // Until Flux has changed the control plane, it may have no flags at all.
+  const nowhere = readingOf(cluster, hash) === 'reads' ? missingBackend(cluster) : undefined;
+  if (nowhere !== undefined) return { reason: 'NothingRecorded', message: `${nowhere} ${named}` };
+  const delivered = `KCM has delivered policy "${deployment.auditPolicy ?? ''}" (hash ${hash}) by ${ours} and the values of ${release}.`;
+  const version = versionSentence(cluster.settledTarget);
+  return { reason: 'Succeeded', message: sentences(delivered, whyUnread(cluster), version) };
+}
+
+function whatKcmWrote({ helmRelease }: Assessment): string {
+  const hash = helmRelease?.policyRef?.hash;
+  return hash === undefined ? 'KCM has written nothing.' : `KCM has written hash ${shown(hash)}.`;
+}
+
+/** Quotes a field of the values: anybody may write anything there. */
+function shown(text: string | undefined): string {
+  return text === undefined ? '(none)' : quoted(text);
+}

@@ -1,0 +1,234 @@
+import {
+  readConditions,
+  saysTheSame,
+  transition,
+  type Condition,
+  type ConditionContent,
+} from '../../../api/condition.ts';
+import {
+  ANNOTATION_CHANGES,
+  ANNOTATION_VERIFIED_HELM_RELEASE,
+  K0RDENT_API_VERSION,
+  configMapName,
+} from '../../../api/names.ts';
+import {
+  AUDIT_REPORT_GROUP,
+  AUDIT_REPORT_VERSION,
+  REPORT_CONDITION,
+  type ReportReason,
+} from '../../../api/report-reasons.ts';
+import { ROLLED_OUT } from '../../../api/rolled-out.ts';
+import { isObject, listAt, stringAt, type JsonObject } from '../../../api/json.ts';
+import { formatVersion } from '../../../policy/kubernetes-version.ts';
+import { assess, type Assessment } from '../state/assess.ts';
+import { evaluateReport } from './audit-report-verdict.ts';
+import { isObserver, remoteTarget } from '../state/deployed-state.ts';
+import type { ClusterAuditReport } from '../objects/audit-report.ts';
+import { changesText } from '../objects/changes.ts';
+import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
+import { evaluateObservedRollout } from '../status/rolled-out.ts';
+import type { Observed, PlanSettings } from '../types.ts';
+
+/** The plan for a report: one write, or none. */
+export type ReportPlan =
+  | { type: 'keep' }
+  | { type: 'delete'; report: ClusterAuditReport }
+  | { type: 'create' | 'patch'; body: object; agrees: Condition; rolledOut: Condition };
+
+const DEPLOYMENT = 'ClusterDeployment';
+const KEEP: ReportPlan = { type: 'keep' };
+
+/**
+ * Plans the report of one cluster: whether KCM has written the right objects, and whether the nodes run them. Only a cluster that KCM
+ * manages has a report, from the first reference to a policy until some time after its removal.
+ * @param observed its `configMap` is the one of our name, of any writer, if it was read
+ * @param unreadable why the ConfigMap could not be read, in the server's words
+ */
+export function planReport(observed: Observed, settings: PlanSettings, unreadable?: string): ReportPlan {
+  const cluster = assess(observed, settings);
+  const { deployment, now, report: before } = cluster;
+  if (!isReported(cluster)) return before === undefined ? KEEP : { type: 'delete', report: before };
+  const { condition, isDesired } = evaluateReport(cluster, unreadable);
+  // An inconclusive observation must not clear a reported NotConsumed.
+  const wasNotConsumed =
+    findCondition(before, REPORT_CONDITION)?.reason === ('NotConsumed' satisfies ReportReason);
+  if (wasNotConsumed && cluster.rollout.isInconclusive) return KEEP;
+  const facts = factsOf(cluster, isDesired);
+  const toNext = (next: ConditionContent) => transition(findCondition(before, next.type), next, now);
+  const agrees = toNext(condition);
+  const rolledOut = toNext(evaluateObservedRollout(cluster, condition));
+  const conditions = [agrees, rolledOut];
+  if (before !== undefined && isUpToDate(before, cluster, facts, conditions)) return KEEP;
+  // Every write makes a new generation, so the one of this write is known in advance.
+  const status = { observedGeneration: (before?.generation ?? 0) + 1, ...facts, conditions };
+  const annotations = formatRecord(findRecord(cluster));
+  return before === undefined
+    ? { type: 'create', body: newReport(deployment, annotations, status), agrees, rolledOut }
+    : { type: 'patch', body: reportPatch(deployment, before, annotations, status), agrees, rolledOut };
+}
+
+function isReported(cluster: Assessment): boolean {
+  const { configMap, deployment, helmRelease } = cluster;
+  if (!cluster.isObserver) return false;
+  return (
+    deployment.auditPolicy !== undefined ||
+    namesOurConfigMap(helmRelease, deployment) ||
+    configMap !== undefined ||
+    isRemovalRecent(cluster)
+  );
+}
+
+/** A confirmed removal is reported for the retention of a ConfigMap, so that `kubectl wait` can see its result. */
+function isRemovalRecent({ helmRelease, now, rollout, settings }: Assessment): boolean {
+  const [last] = rollout.changes;
+  if (last === undefined || helmRelease === undefined || last.state === 'applied') return false;
+  return last.state !== 'done' || now < last.sinceMs + settings.configMapRetentionMs;
+}
+
+type RolloutHistory = Pick<ClusterAuditReport, 'changes' | 'verified'>;
+
+function findRecord({ helmRelease, rollout }: Assessment): RolloutHistory {
+  return { changes: rollout.changes, verified: rollout.isVerified ? helmRelease : undefined };
+}
+
+/** Returns the annotations of a rollout record. Null removes one in a merge patch. */
+function formatRecord({ changes, verified }: RolloutHistory): JsonObject {
+  return {
+    [ANNOTATION_CHANGES]: changesText(changes) || null,
+    [ANNOTATION_VERIFIED_HELM_RELEASE]: verified ? `${verified.uid}/${verified.generation}` : null,
+  };
+}
+
+function namesOurConfigMap(helmRelease: Observed['helmRelease'], { name }: ClusterDeployment): boolean {
+  return helmRelease?.policyRef?.name === configMapName(name);
+}
+
+/**
+ * Reports whether the verdict depends on the ConfigMap. KCM puts no label on it, so no watch shows it, and it must be read by name. After a
+ * reference is cleared, this is necessary as long as there is a report.
+ */
+export function mustSeeConfigMap(observed: Observed): boolean {
+  const { deployment, helmRelease, report } = observed;
+  if (!isObserver(observed) || remoteTarget(observed) !== undefined) return false;
+  if (namesOurConfigMap(helmRelease, deployment)) return true;
+  return deployment.auditPolicy === undefined && report !== undefined;
+}
+
+/** Returns a text that changes whenever the ConfigMap should be read again. KCM's frequent status updates do not change it. */
+export function refreshTrigger({ deployment, policy, helmRelease }: Observed): string {
+  return JSON.stringify([
+    deployment.uid,
+    deployment.generation,
+    deployment.statusVersion,
+    deployment.annotatedVersion,
+    deployment.requestedAt,
+    policy?.uid,
+    policy?.generation,
+    helmRelease?.uid,
+    helmRelease?.policyRef,
+  ]);
+}
+
+/** Describes the findings in the shape of the status. Null is for what does not exist, so that a merge patch removes it. */
+function factsOf(cluster: Assessment, isDesired: boolean): JsonObject {
+  const { configMap, deployment, desired, helmRelease, policy, settledTarget } = cluster;
+  const hash = helmRelease?.policyRef?.hash?.slice(0, 80) ?? null;
+  const sha256 = configMap?.sha256 ?? null;
+  const found = configMap ? { name: configMap.name, hash: sha256?.slice(0, 8) ?? null, sha256 } : null;
+  return {
+    policy:
+      deployment.auditPolicy === undefined
+        ? null
+        : {
+            name: deployment.auditPolicy,
+            generation: policy?.generation ?? null,
+            hash: desired?.hash ?? null,
+            rules: desired?.rules ?? null,
+          },
+    wanted: desired && isDesired ? { hash: desired.hash, sha256: desired.sha256 } : null,
+    written: hash === null && found === null ? null : { hash, configMap: found },
+    kubernetesVersion: formatVersion(settledTarget.version),
+    kubernetesVersionAssumed: settledTarget.assumed,
+  };
+}
+
+/** Reports whether the present report has all this already. Fields of other writers are ignored. */
+function isUpToDate(
+  before: ClusterAuditReport,
+  cluster: Assessment,
+  facts: JsonObject,
+  conditions: readonly ConditionContent[],
+): boolean {
+  return (
+    before.status.observedGeneration === before.generation &&
+    before.owners.filter(isDeployment).length === 1 &&
+    before.owners.some((owner) => stringAt(owner, 'uid') === cluster.deployment.uid) &&
+    holds(before.status, facts) &&
+    holds(formatRecord(before), formatRecord(findRecord(cluster))) &&
+    conditions.every((desired) => readConditions(before).some((found) => saysTheSame(found, desired)))
+  );
+}
+
+function findCondition(report: ClusterAuditReport | undefined, type: string): Condition | undefined {
+  return readConditions(report).find((condition) => condition.type === type);
+}
+
+/** Reports whether a value has everything of `part`; null stands for a missing field. */
+function holds(value: unknown, part: unknown): boolean {
+  if (!isObject(part)) return (value ?? null) === part;
+  return isObject(value) && Object.entries(part).every(([key, inner]) => holds(value[key], inner));
+}
+
+function newReport(deployment: ClusterDeployment, annotations: JsonObject, status: JsonObject): object {
+  const { namespace, name } = deployment;
+  return {
+    apiVersion: `${AUDIT_REPORT_GROUP}/${AUDIT_REPORT_VERSION}`,
+    kind: 'ClusterAuditReport',
+    metadata: {
+      namespace,
+      name,
+      annotations: withoutNulls(annotations),
+      ownerReferences: [ownerOf(deployment)],
+    },
+    status: withoutNulls(status),
+  };
+}
+
+/**
+ * Makes a merge patch for exactly the version that was read. A server-side apply would leave fields that someone else has written as well.
+ * Conditions and owners of others stay.
+ */
+function reportPatch(
+  deployment: ClusterDeployment,
+  before: ClusterAuditReport,
+  annotations: JsonObject,
+  status: JsonObject,
+): object {
+  const others = listAt(before, 'status', 'conditions').filter(
+    (entry) => ![REPORT_CONDITION, ROLLED_OUT].includes(stringAt(entry, 'type') ?? ''),
+  );
+  const owners = before.owners.filter((owner) => !isDeployment(owner));
+  return {
+    metadata: {
+      uid: before.uid,
+      resourceVersion: before.resourceVersion,
+      annotations,
+      ownerReferences: [...owners, ownerOf(deployment)],
+    },
+    status: { ...status, conditions: [...others, ...listAt(status, 'conditions')] },
+  };
+}
+
+function ownerOf({ name, uid }: ClusterDeployment): JsonObject {
+  return { apiVersion: K0RDENT_API_VERSION, kind: DEPLOYMENT, name, uid };
+}
+
+function isDeployment(owner: JsonObject): boolean {
+  return stringAt(owner, 'kind') === DEPLOYMENT;
+}
+
+function withoutNulls(value: unknown): unknown {
+  if (!isObject(value)) return value;
+  const entries = Object.entries(value).filter(([, inner]) => inner !== null);
+  return Object.fromEntries(entries.map(([key, inner]) => [key, withoutNulls(inner)]));
+}

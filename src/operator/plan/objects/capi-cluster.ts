@@ -1,0 +1,128 @@
+import { at, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
+import { ANNOTATION_CAPI_PAUSED, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
+import { label, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+
+/** A Cluster API Cluster: the best owner of the ConfigMap, since its control plane mounts it. */
+export interface CapiCluster extends ObjectMeta {
+  apiVersion: string;
+  /** Epoch milliseconds. */
+  createdMs?: number;
+  /** `namespace/name` of the ClusterDeployment whose release made it; "" without such a label. */
+  deploymentKey: string;
+  /** `spec.controlPlaneRef`. */
+  controlPlane?: { kind: string; name: string };
+  /** Its control-plane nodes, as far as they are counted. */
+  nodes: NodeCounts;
+  /** The conditions of its control plane that are True or False; Unknown ones are absent. */
+  conditions: ControlPlaneConditions;
+  /** It has all of `NODE_CONDITIONS`, with any status. */
+  reportsNodes: boolean;
+  /** Present while Cluster API does not reach the API server. The time is only shown, never compared. */
+  apiServerLost?: { sinceMs?: number };
+  /** The control plane has never been up. */
+  isInitializing?: true;
+  /** `spec` stops all controllers of the cluster. Its provider ignores the `annotation`, and keeps replacing nodes. */
+  pausedBy?: 'spec' | 'annotation';
+  /** The Cluster comes from a ClusterClass, and Cluster API has not passed its present spec on to the control plane. */
+  isTopologyPending?: true;
+}
+
+export interface NodeCounts {
+  desired?: number;
+  present?: number;
+  ready?: number;
+  /** With the newest configuration. */
+  upToDate?: number;
+}
+
+/** The conditions by which Cluster API reports on the nodes. */
+const NODE_CONDITIONS = [
+  'ControlPlaneAvailable',
+  'ControlPlaneMachinesReady',
+  'ControlPlaneMachinesUpToDate',
+] as const;
+/** K0sControlPlane stays available without an API server. Only this probe of Cluster API shows the loss. */
+const PROBE = 'RemoteConnectionProbe';
+type ControlPlaneCondition = (typeof NODE_CONDITIONS)[number] | typeof PROBE;
+export type ControlPlaneConditions = Readonly<Partial<Record<ControlPlaneCondition, boolean>>>;
+
+export function readCapiCluster(raw: unknown): CapiCluster {
+  const meta = readObjectMeta(raw);
+  const release = label(raw, LABEL_FLUX_NAME);
+  const isOfThisNamespace = (label(raw, LABEL_FLUX_NAMESPACE) ?? meta.namespace) === meta.namespace;
+  const kind = keptTextAt(raw, 'spec', 'controlPlaneRef', 'kind');
+  const name = keptTextAt(raw, 'spec', 'controlPlaneRef', 'name');
+  const pausedBy = at(raw, 'spec', 'paused') === true ? 'spec' : hasPauseAnnotation(raw) && 'annotation';
+  const createdMs = Date.parse(stringAt(raw, 'metadata', 'creationTimestamp') ?? '');
+  return {
+    ...meta,
+    ...(Number.isNaN(createdMs) ? {} : { createdMs }),
+    apiVersion: stringAt(raw, 'apiVersion') ?? '',
+    deploymentKey: release && isOfThisNamespace ? `${meta.namespace}/${release}` : '',
+    ...(kind && name ? { controlPlane: { kind, name } } : {}),
+    nodes: readNodes(raw),
+    ...readHealth(raw),
+    ...(stringAt(capiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False'
+      ? { isInitializing: true }
+      : {}),
+    ...(pausedBy ? { pausedBy } : {}),
+    ...(isTopologyPending(raw) ? { isTopologyPending: true } : {}),
+  };
+}
+
+/** The API version v1beta1 keeps the status of v1beta2 in a field of its own. */
+function readNodes(raw: unknown): NodeCounts {
+  const found = at(raw, 'status', 'controlPlane') ?? at(raw, 'status', 'v1beta2', 'controlPlane');
+  const counts = {
+    desired: numberAt(found, 'desiredReplicas'),
+    present: numberAt(found, 'replicas'),
+    ready: numberAt(found, 'readyReplicas'),
+    upToDate: numberAt(found, 'upToDateReplicas'),
+  };
+  return Object.fromEntries(Object.entries(counts).filter(([, number]) => number !== undefined));
+}
+
+function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNodes' | 'apiServerLost'> {
+  const conditions: Partial<Record<ControlPlaneCondition, boolean>> = {};
+  for (const type of [...NODE_CONDITIONS, PROBE] as const) {
+    const status = stringAt(capiCondition(raw, type), 'status');
+    if (status === 'True' || status === 'False') conditions[type] = status === 'True';
+  }
+  const reportsNodes = NODE_CONDITIONS.every((type) => capiCondition(raw, type) !== undefined);
+  // Unknown counts as lost: Cluster API cannot ask an API server that does not answer.
+  const lost =
+    (conditions.ControlPlaneAvailable ? undefined : capiCondition(raw, 'ControlPlaneAvailable')) ??
+    (conditions[PROBE] === false ? capiCondition(raw, PROBE) : undefined);
+  if (lost === undefined) return { conditions, reportsNodes };
+  const sinceMs = Date.parse(stringAt(lost, 'lastTransitionTime') ?? '');
+  return { conditions, reportsNodes, apiServerLost: Number.isNaN(sinceMs) ? {} : { sinceMs } };
+}
+
+function isTopologyPending(raw: unknown): boolean {
+  return (
+    at(raw, 'spec', 'topology') !== undefined && !isTrueNow(raw, capiCondition(raw, 'TopologyReconciled'))
+  );
+}
+
+/** Finds a condition of an object of Cluster API. The API version v1beta1 keeps those of v1beta2 in a field of their own. */
+export function capiCondition(raw: unknown, type: string): unknown {
+  const hasType = (entry: unknown) => stringAt(entry, 'type') === type;
+  return (
+    listAt(raw, 'status', 'v1beta2', 'conditions').find(hasType) ??
+    listAt(raw, 'status', 'conditions').find(hasType)
+  );
+}
+
+/** Whether a status or a condition describes the present spec of its object. Without a generation of its own, it does. */
+export function isObserved(raw: unknown, report: unknown): boolean {
+  const generation = numberAt(raw, 'metadata', 'generation');
+  return (numberAt(report, 'observedGeneration') ?? generation) === generation;
+}
+
+function isTrueNow(raw: unknown, condition: unknown): boolean {
+  return stringAt(condition, 'status') === 'True' && isObserved(raw, condition);
+}
+
+export function hasPauseAnnotation(raw: unknown): boolean {
+  return at(raw, 'metadata', 'annotations', ANNOTATION_CAPI_PAUSED) !== undefined;
+}

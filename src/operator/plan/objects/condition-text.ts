@@ -1,0 +1,18 @@
+import { stringAt } from '../../../api/json.ts';
+import { copyString } from '../../../text/escape.ts';
+
+const MAX_HEAD_LENGTH = 200;
+const MAX_TAIL_LENGTH = 600;
+
+/**
+ * Quotes a condition of another program as `<reason>: <message>`, without the logs that can follow the message. Go puts the cause of an
+ * error last, so a long message loses its middle.
+ */
+export function quoteCondition(reason: string, condition: unknown): string {
+  const [paragraph = ''] = (stringAt(condition, 'message') ?? '').slice(0, 32_768).split('\n\n', 1);
+  const words = paragraph.trim().replaceAll('\n', ' ').replace(/\.$/, '');
+  if (words === '') return reason;
+  const isLong = words.length > MAX_HEAD_LENGTH + MAX_TAIL_LENGTH;
+  const kept = isLong ? `${words.slice(0, MAX_HEAD_LENGTH)} … ${words.slice(-MAX_TAIL_LENGTH)}` : words;
+  return copyString(`${reason}: ${kept}`);
+}

@@ -1,0 +1,180 @@
+import { createHash } from 'node:crypto';
+import { at, ifSmall, isObject, listAt, stringAt, type JsonObject } from '../../../api/json.ts';
+import {
+  ANNOTATION_BEFORE,
+  ANNOTATION_CHANGES,
+  ANNOTATION_DEPLOYMENT_UID,
+  ANNOTATION_DONE,
+  ANNOTATION_POLICY,
+  ANNOTATION_REFUSED_BY,
+  ANNOTATION_RELEASE,
+  ANNOTATION_RELEASED_AT,
+  ANNOTATION_REVERTED,
+  ANNOTATION_SHA256,
+  ANNOTATION_VERIFIED,
+  ANNOTATION_WELL,
+  FIELD_MANAGER,
+  LABEL_KCM_MANAGED,
+  LABEL_MANAGED_BY,
+  POLICY_KEY,
+} from '../../../api/names.ts';
+import { readChanges, type RecordEntry } from './changes.ts';
+import type { Release } from './helm-release.ts';
+import { annotation, label, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+
+export interface Owner {
+  apiVersion: string;
+  kind: string;
+  name: string;
+  uid: string;
+}
+
+/** An owner as the object has it, with all fields of its entry. */
+export interface FoundOwner extends Owner {
+  raw: JsonObject;
+}
+
+/** How often another writer has replaced the reference in the values of one HelmRelease. */
+export interface Reverts {
+  helmReleaseUid: string;
+  count: number;
+}
+
+/** A HelmRelease at one time. */
+export interface HelmReleaseVersion {
+  uid: string;
+  generation: number;
+}
+
+/** The values of annotation `auditpolicy.dev/well`. */
+export const HEALTH_VALUES = { healthy: 'true', unhealthy: 'false', new: 'new' } as const;
+
+/** Only so many keys are known by name. */
+export const MAX_EXTRA_KEYS = 8;
+
+/**
+ * A ConfigMap with a policy. Everybody who may write ConfigMaps can label thousands of them and fill each with a megabyte, so only a few
+ * kilobytes of each are kept, and only the digest of the content.
+ */
+export interface PolicyConfigMap extends ObjectMeta {
+  /** It has our label. Whether it is ours is decided by `ownership`. */
+  labelled: boolean;
+  managedByKcm: boolean;
+  deploymentUid?: string;
+  annotatedSha256?: string;
+  /** The ClusterAuditPolicy that the content came from. */
+  policy?: string;
+  releasedAt?: string;
+  reverts?: Reverts;
+  /** The HelmRelease from before its values were written for this revision. */
+  before?: HelmReleaseVersion;
+  /** How the cluster was before its last change: `new` when its chart was not installed yet. Absent for changes of older versions. */
+  stateBefore?: keyof typeof HEALTH_VALUES;
+  /** The changes of the cluster, the newest first. Version 0.1.0 has recorded only the last one, and only when it was done. */
+  changes: readonly RecordEntry[];
+  /** The hash that the provider has confirmed on all nodes. */
+  verified?: string;
+  /** Flux' release before the last write of the values. Absent if an older operator wrote them. */
+  release?: Release;
+  /** The chart whose values schema refuses the reference: `<chart>@<version>`. */
+  refusedBy?: string;
+  /** None when someone has added very many. */
+  owners: readonly FoundOwner[];
+  /** The digest of `data.policy`; absent when there is none. */
+  sha256?: string;
+  /** Other keys of `data` and `binaryData`, up to `MAX_EXTRA_KEYS` of each. */
+  extraKeys: readonly string[];
+  extraBinaryKeys: readonly string[];
+  immutable: boolean;
+  /** Set by others: the operator sets none. */
+  hasFinalizers: boolean;
+}
+
+export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
+  const content = stringAt(raw, 'data', POLICY_KEY);
+  const deploymentUid = annotation(raw, ANNOTATION_DEPLOYMENT_UID);
+  const annotatedSha256 = annotation(raw, ANNOTATION_SHA256);
+  const policy = annotation(raw, ANNOTATION_POLICY);
+  const releasedAt = annotation(raw, ANNOTATION_RELEASED_AT);
+  const reverts = readReverts(annotation(raw, ANNOTATION_REVERTED));
+  const before = readHelmReleaseVersion(annotation(raw, ANNOTATION_BEFORE));
+  const health = annotation(raw, ANNOTATION_WELL);
+  const stateBefore = (['healthy', 'unhealthy', 'new'] as const).find(
+    (state) => HEALTH_VALUES[state] === health,
+  );
+  const changes = readChanges(stringAt(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? '');
+  const refusedBy = annotation(raw, ANNOTATION_REFUSED_BY);
+  return {
+    ...readObjectMeta(raw),
+    labelled: label(raw, LABEL_MANAGED_BY) === FIELD_MANAGER,
+    managedByKcm: label(raw, LABEL_KCM_MANAGED) === 'true',
+    ...(deploymentUid ? { deploymentUid } : {}),
+    ...(annotatedSha256 ? { annotatedSha256 } : {}),
+    ...(policy ? { policy } : {}),
+    ...(releasedAt ? { releasedAt } : {}),
+    ...(reverts ? { reverts } : {}),
+    ...(before ? { before } : {}),
+    ...(stateBefore ? { stateBefore } : {}),
+    changes: changes.length > 0 ? changes : readDone(annotation(raw, ANNOTATION_DONE)),
+    ...readVerification(raw, before),
+    ...(refusedBy ? { refusedBy } : {}),
+    owners: (ifSmall(listAt(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject).map(readOwner),
+    ...(content !== undefined ? { sha256: createHash('sha256').update(content).digest('hex') } : {}),
+    extraKeys: keysOf(at(raw, 'data'))
+      .filter((key) => key !== POLICY_KEY)
+      .slice(0, MAX_EXTRA_KEYS),
+    extraBinaryKeys: keysOf(at(raw, 'binaryData')).slice(0, MAX_EXTRA_KEYS),
+    immutable: at(raw, 'immutable') === true,
+    hasFinalizers: listAt(raw, 'metadata', 'finalizers').length > 0,
+  };
+}
+
+function readOwner(raw: JsonObject): FoundOwner {
+  return {
+    apiVersion: stringAt(raw, 'apiVersion') ?? '',
+    kind: stringAt(raw, 'kind') ?? '',
+    name: stringAt(raw, 'name') ?? '',
+    uid: stringAt(raw, 'uid') ?? '',
+    raw,
+  };
+}
+
+function readReverts(text: string | undefined): Reverts | undefined {
+  const [, helmReleaseUid = '', count] = /^(.+)\/(\d{1,4})$/.exec(text ?? '') ?? [];
+  return count === undefined ? undefined : { helmReleaseUid, count: Number(count) };
+}
+
+export function readHelmReleaseVersion(text: string | undefined): HelmReleaseVersion | undefined {
+  const [, uid = '', generation] = /^(.+)\/(\d{1,15})$/.exec(text ?? '') ?? [];
+  return generation === undefined ? undefined : { uid, generation: Number(generation) };
+}
+
+/**
+ * Reads the annotations that operators before 0.3.0 leave unchanged. If such an operator has written the values since, they describe
+ * an earlier rollout, and are ignored.
+ */
+function readVerification(
+  raw: unknown,
+  before: HelmReleaseVersion | undefined,
+): Pick<PolicyConfigMap, 'release' | 'verified'> {
+  const verified = annotation(raw, ANNOTATION_VERIFIED);
+  const [, generation, version, digest = '', failing] =
+    /^(\d{1,15})(?:\/(\d{1,15})\/(.*?)(\/failing)?)?$/.exec(annotation(raw, ANNOTATION_RELEASE) ?? '') ?? [];
+  if (generation !== undefined && Number(generation) !== (before?.generation ?? 0)) return {};
+  return {
+    ...(verified ? { verified } : {}),
+    ...(version === undefined
+      ? {}
+      : { release: { version: Number(version), digest, ...(failing && { wasFailing: true as const }) } }),
+  };
+}
+
+function readDone(text: string | undefined): RecordEntry[] {
+  const [, hash = '', time = ''] = /^([0-9a-f]{8})\/(.{1,40})$/.exec(text ?? '') ?? [];
+  const sinceMs = Date.parse(time);
+  return Number.isNaN(sinceMs) ? [] : [{ hash, state: 'done', sinceMs }];
+}
+
+function keysOf(value: unknown): string[] {
+  return isObject(value) ? Object.keys(value) : [];
+}

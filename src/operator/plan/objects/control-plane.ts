@@ -1,0 +1,79 @@
+import { at, isObject, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
+import { cutText } from '../../../text/escape.ts';
+import { hasPauseAnnotation } from './capi-cluster.ts';
+import { controlPlaneKind } from './control-plane-kinds.ts';
+
+/**
+ * The facts of a control-plane object that show whether its API servers read the audit policy. Nothing else is kept, because specs can
+ * hold passwords.
+ */
+export interface ControlPlane {
+  /** The path in `--audit-policy-file`. */
+  policyFile?: string;
+  /** A file or a mount of the object provides that path. */
+  hasPolicyFile: boolean;
+  /** The API servers write events to a log or send them to a webhook. Without either, they record nothing. */
+  hasBackend: boolean;
+  /** `spec.replicas`. */
+  nodes?: number;
+  /** The Kubernetes version of the oldest node. */
+  version?: string;
+  /** `spec.version` is another Kubernetes version than that of the oldest node. */
+  isUpgrading?: true;
+  /** It has Cluster API's pause annotation. */
+  isPaused?: true;
+  /** Its Machines run no kubelet (k0s without `--enable-worker`), so they never become ready. */
+  isWithoutKubelet?: true;
+  /** Its pods run in another cluster, where the operator cannot see them. */
+  isRemote?: true;
+}
+
+/** Reads a control-plane object; of an unknown kind, only the size and the version. */
+export function readControlPlane(raw: unknown): ControlPlane {
+  const spec = at(raw, 'spec');
+  const layout = controlPlaneKind(stringAt(raw, 'kind') ?? '')?.audit;
+  const flagOf = (name: string) => layout && lastFlag(at(spec, ...layout.flags), name);
+  const flag = flagOf('audit-policy-file');
+  // RKE2 writes the policy of this Secret to a file of its own, so the name of the Secret has to carry the hash. It then logs by default.
+  const secret = flag === undefined ? stringAt(spec, 'serverConfig', 'auditPolicySecret', 'name') : undefined;
+  const policyFile = flag ?? secret;
+  const nodes = numberAt(spec, 'replicas');
+  const version = keptTextAt(raw, 'status', 'version');
+  return {
+    ...(policyFile === undefined ? {} : { policyFile: cutText(policyFile, 512) }),
+    hasPolicyFile: secret !== undefined || (flag !== undefined && layout?.files(spec, flag) === true),
+    hasBackend: secret !== undefined || BACKENDS.some((name) => Boolean(flagOf(name))),
+    ...(nodes === undefined ? {} : { nodes }),
+    ...(version === undefined ? {} : { version }),
+    ...(isUpgrading(stringAt(spec, 'version'), version) ? { isUpgrading: true } : {}),
+    ...(hasPauseAnnotation(raw) ? { isPaused: true } : {}),
+    ...(isWithoutKubelet(spec) ? { isWithoutKubelet: true } : {}),
+    ...((at(spec, 'remoteHostCluster') ?? at(spec, 'kubeconfigRef')) ? { isRemote: true } : {}),
+  };
+}
+
+/** Compares only the three numbers, because providers spell the suffix of their distribution in several ways. */
+function isUpgrading(...versions: (string | undefined)[]): boolean {
+  const [desired, running] = versions.map((version) => /^v?(\d+\.\d+\.\d+)/.exec(version ?? '')?.[1]);
+  return desired !== undefined && running !== undefined && desired !== running;
+}
+
+function isWithoutKubelet(spec: unknown): boolean {
+  const args = listAt(spec, 'k0sConfigSpec', 'args');
+  const hasKubelet = ['--enable-worker', '--enable-worker=true'].some((flag) => args.includes(flag));
+  return at(spec, 'k0sConfigSpec') !== undefined && !hasKubelet;
+}
+
+const BACKENDS = ['audit-log-path', 'audit-webhook-config-file'];
+
+/** Finds a flag in the forms of all providers: a map, a list of `{name, value}`, a list of `--flag=value`. The last one counts. */
+function lastFlag(flags: unknown, name: string): string | undefined {
+  if (isObject(flags)) return stringAt(flags, name);
+  const values = (Array.isArray(flags) ? flags : []).flatMap((entry: unknown) => {
+    if (typeof entry !== 'string')
+      return stringAt(entry, 'name') === name ? (stringAt(entry, 'value') ?? []) : [];
+    const [found, ...value] = entry.replace(/^--/, '').split('=');
+    return found === name ? value.join('=') : [];
+  });
+  return values.at(-1);
+}

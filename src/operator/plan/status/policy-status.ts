@@ -1,0 +1,152 @@
+import { saysTheSame, transition, type Condition, type ConditionContent } from '../../../api/condition.ts';
+import { ANNOTATION_PROPAGATION, ANNOTATION_SOAK } from '../../../api/names.ts';
+import { ROLLED_OUT } from '../../../api/rolled-out.ts';
+import { problemText, refusalText } from '../../../policy/problem.ts';
+import { messageText } from '../../../text/escape.ts';
+import { isDelivered } from '../state/deployed-state.ts';
+import type { ClusterAuditPolicy, ClusterAuditPolicyStatus } from '../objects/audit-policy.ts';
+import { sentences } from '../messages.ts';
+import { summarize } from '../../../text/format.ts';
+import type { Observed, PlannedEvent } from '../types.ts';
+
+/** The clusters of a policy. */
+export interface ClusterCounts {
+  /** ClusterDeployments that name it. */
+  clusters: number;
+  /** Those of them that have exactly its revision. */
+  clustersInPlace: number;
+}
+
+/** Counts the clusters of a policy. Where a condition reports a problem, the delivery alone is not enough. */
+export function countClusters(clusters: readonly Observed[]): ClusterCounts {
+  const referencing = clusters.filter(({ deployment }) => deployment.auditPolicy !== undefined);
+  const inPlace = referencing.filter(
+    (cluster) => (cluster.deployment.condition?.status ?? 'True') === 'True' && isDelivered(cluster),
+  );
+  return { clusters: referencing.length, clustersInPlace: inPlace.length };
+}
+
+export interface PolicyStatusPlan {
+  /** The whole status to write; absent when nothing has changed. */
+  status?: ClusterAuditPolicyStatus;
+  /**
+   * How long the write may wait for further changes.
+   * - `none`: the policy itself has changed, or `RolledOut` is no longer True
+   * - `short`: its rollout has a new result
+   * - `long`: only the progress has changed
+   */
+  delay: 'none' | 'short' | 'long';
+  events: readonly PlannedEvent[];
+}
+
+/**
+ * Plans the status of a policy, as kstatus reads it: always with `Ready`, and with `Stalled` only while a refused policy waits for its
+ * author. The hash belongs to the present spec, so a refused policy has none. A failed rollout changes neither condition, because Flux's
+ * `dependsOn` would then block the commit that repairs the cluster.
+ * @param rolledOut condition `RolledOut`
+ */
+export function planPolicyStatus(
+  policy: ClusterAuditPolicy,
+  counts: ClusterCounts,
+  rolledOut: ConditionContent,
+  nowMs: number,
+): PolicyStatusPlan {
+  const { accepted } = policy.content;
+  const before = policy.status;
+  const acceptance = planAcceptance(policy);
+  const desiredRolledOut = { ...rolledOut, observedGeneration: policy.generation };
+  const facts: Omit<ClusterAuditPolicyStatus, 'conditions'> = {
+    observedGeneration: policy.generation,
+    ...(accepted ? { hash: accepted.hash, sha256: accepted.sha256, rules: accepted.rules } : {}),
+    ...(policy.requestedAt === undefined ? {} : { lastHandledReconcileAt: policy.requestedAt }),
+  };
+  const isWritten = (next: ConditionContent) => before.conditions.some((found) => saysTheSame(found, next));
+  const wasRolledOut = find(before.conditions, ROLLED_OUT);
+  const isReported =
+    FACTS.every((name) => before[name] === facts[name]) &&
+    before.conditions.length === acceptance.length + 1 &&
+    acceptance.every(isWritten) &&
+    wasRolledOut?.observedGeneration === policy.generation;
+  const isCounted = before.clusters === counts.clusters && before.clustersInPlace === counts.clustersInPlace;
+  if (isReported && isCounted && isWritten(desiredRolledOut)) return { delay: 'none', events: [] };
+  const refusal = accepted ? undefined : messageText(refusalText(policy.content.problems));
+  const isNewRefusal = refusal !== undefined && find(before.conditions, 'Ready')?.message !== refusal;
+  return {
+    status: {
+      ...facts,
+      ...counts,
+      conditions: [...acceptance, desiredRolledOut].map((next) =>
+        transition(find(before.conditions, next.type), next, nowMs),
+      ),
+    },
+    delay: isReported ? chooseDelay(wasRolledOut, rolledOut) : 'none',
+    events: isNewRefusal
+      ? [{ reason: 'PolicyRefused', message: refusal }]
+      : findRolloutEvents(policy, rolledOut),
+  };
+}
+
+function chooseDelay(before: ConditionContent, next: ConditionContent): PolicyStatusPlan['delay'] {
+  if (before.status === next.status)
+    return next.status === 'False' && before.reason !== next.reason ? 'short' : 'long';
+  // A `kubectl wait` right after a cluster was added must not see the previous success.
+  return before.status === 'True' ? 'none' : 'short';
+}
+
+/** Returns a Warning when a revision is halted or has failed, once for each generation. */
+function findRolloutEvents(
+  policy: ClusterAuditPolicy,
+  { message, reason }: ConditionContent,
+): PlannedEvent[] {
+  const before = find(policy.status.conditions, ROLLED_OUT);
+  const isNew = before?.reason !== reason || before.observedGeneration !== policy.generation;
+  return isNew && (reason === 'ChangeHalted' || reason === 'RolloutFailed') ? [{ reason, message }] : [];
+}
+
+/** All of the status that is neither a count nor a condition. */
+const FACTS = ['observedGeneration', 'hash', 'sha256', 'rules', 'lastHandledReconcileAt'] as const;
+
+/** Returns condition `Ready`, followed by `Stalled` if the policy is invalid. */
+export function planAcceptance(policy: ClusterAuditPolicy): ConditionContent[] {
+  const { content, generation } = policy;
+  const { accepted, problems } = content;
+  const condition = (type: string, status: 'True' | 'False', reason: string, message: string) => {
+    return { type, status, reason, message: messageText(message), observedGeneration: generation };
+  };
+  if (accepted === undefined) {
+    return [
+      condition('Ready', 'False', 'Refused', refusalText(content.problems)),
+      condition('Stalled', 'True', 'Refused', 'No cluster gets this policy until its errors are corrected.'),
+    ];
+  }
+  const notes = problems.filter(({ severity }) => severity === 'warning').map(problemText);
+  if (propagationOf(policy) === 'Hold') notes.push(`Edits are held back. ${holdSentence(policy)}`);
+  if (policy.soakMs === undefined)
+    notes.push(
+      `Annotation ${ANNOTATION_SOAK} is not a duration, so the next wave starts at once. Write it like 30m.`,
+    );
+  const { rules, hash } = accepted;
+  const summary = `${rules} ${rules === 1 ? 'rule' : 'rules'}, hash ${hash}.`;
+  const message = sentences(summary, notes.length === 0 ? undefined : summarize(notes));
+  return [condition('Ready', 'True', 'Accepted', message)];
+}
+
+function find(conditions: readonly Condition[], type: string): Condition | undefined {
+  return conditions.find((entry) => entry.type === type);
+}
+
+/** How an edit of a policy reaches the clusters that run an older revision of it. */
+export type Propagation = 'Bounded' | 'Immediate' | 'Hold';
+
+/** Reads the annotation of the policy. An unknown value holds the edit back, which is the careful answer. */
+export function propagationOf({ propagation }: ClusterAuditPolicy): Propagation {
+  if (propagation === undefined) return 'Bounded';
+  return propagation === 'Immediate' ? 'Immediate' : 'Hold';
+}
+
+/** Names the annotation that holds an edit back, and how to release the edit. */
+export function holdSentence({ propagation = '' }: ClusterAuditPolicy): string {
+  return propagation === 'Hold'
+    ? `Annotation ${ANNOTATION_PROPAGATION} is Hold. Remove it to release the edit.`
+    : `Annotation ${ANNOTATION_PROPAGATION} is ${JSON.stringify(propagation.slice(0, 40))}, which counts as Hold. Write Immediate or Hold, or remove it.`;
+}

@@ -1,0 +1,48 @@
+import { listAt, stringAt } from '../../../api/json.ts';
+import { metaOf } from '../../../framework/runtime/object-identity.ts';
+import type { StoreItem } from '../../../framework/runtime/store.ts';
+
+/** The fields of a ValidatingWebhookConfiguration that concern certificates. */
+export interface WebhookConfiguration extends StoreItem {
+  /** Webhooks that call this operator's Service, with their index in the list. */
+  ownWebhooks: readonly { index: number; caBundle: string }[];
+}
+
+export interface ServiceName {
+  namespace: string;
+  name: string;
+}
+
+export function readConfiguration(raw: unknown, service: ServiceName): WebhookConfiguration {
+  const { key, resourceVersion } = metaOf(raw);
+  const ownWebhooks = listAt(raw, 'webhooks').flatMap((webhook, index) => {
+    const isOurs =
+      stringAt(webhook, 'clientConfig', 'service', 'name') === service.name &&
+      stringAt(webhook, 'clientConfig', 'service', 'namespace') === service.namespace;
+    const encoded = stringAt(webhook, 'clientConfig', 'caBundle') ?? '';
+    return isOurs ? [{ index, caBundle: Buffer.from(encoded, 'base64').toString('utf8') }] : [];
+  });
+  return { key, resourceVersion, ownWebhooks };
+}
+
+/** Reports whether all webhooks of this operator trust an authority (PEM). */
+export function trustsAuthority(configuration: WebhookConfiguration | undefined, authority: string): boolean {
+  return configuration?.ownWebhooks.every(({ caBundle }) => caBundle.includes(authority.trim())) ?? true;
+}
+
+/**
+ * Creates a JSON patch that replaces every other `caBundle`; empty if there is nothing to change.
+ * The patch fails if the configuration has changed since. It touches no other field.
+ */
+export function createBundlePatch(
+  { ownWebhooks, resourceVersion }: WebhookConfiguration,
+  bundle: string,
+): object[] {
+  const outdated = ownWebhooks.filter(({ caBundle }) => caBundle !== bundle);
+  if (outdated.length === 0) return [];
+  const value = Buffer.from(bundle).toString('base64');
+  return [
+    { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },
+    ...outdated.map(({ index }) => ({ op: 'add', path: `/webhooks/${index}/clientConfig/caBundle`, value })),
+  ];
+}

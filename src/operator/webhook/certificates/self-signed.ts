@@ -1,0 +1,225 @@
+import { FIELD_MANAGER, LABEL_MANAGED_BY } from '../../../api/names.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import type { Logger } from '../../../framework/observability/logger.ts';
+import { Backoff } from '../../../framework/runtime/backoff.ts';
+import type { Clock, Random } from '../../../framework/runtime/clock.ts';
+import { metaOf } from '../../../framework/runtime/object-identity.ts';
+import { Reflector } from '../../../framework/runtime/reflector.ts';
+import { Store } from '../../../framework/runtime/store.ts';
+import { SECRETS, VALIDATING_WEBHOOK_CONFIGURATIONS } from '../../../api/kinds.ts';
+import {
+  createBundlePatch,
+  readConfiguration,
+  trustsAuthority,
+  type ServiceName,
+  type WebhookConfiguration,
+} from './configuration.ts';
+import { inspectMaterial, readMaterial, secretData, trustBundle, type Material } from './material.ts';
+import { nextStep, renew } from './rotation.ts';
+import type { CertificateSource, UseCertificate } from '../server.ts';
+
+export interface SelfSignedCertificatesOptions {
+  client: KubeClient;
+  clock: Clock;
+  random: Random;
+  logger: Logger;
+  /** Secret in the operator's namespace that all replicas share. */
+  secret: string;
+  service: ServiceName;
+  /** ValidatingWebhookConfiguration whose `caBundle` is updated. Undefined updates none. */
+  configuration?: string;
+}
+
+const POLL_INTERVAL_MS = 60_000;
+/** The longest rotation has three steps, and another replica may win the race for each. */
+const MAX_ROUNDS = 10;
+
+/**
+ * Issues and renews certificates, and updates the `caBundle` of the webhook configuration.
+ * All replicas read one Secret. The first replica that finds a step due writes it. A conflict means that
+ * another replica was faster.
+ */
+export class SelfSignedCertificates implements CertificateSource {
+  readonly #options: SelfSignedCertificatesOptions;
+  readonly #hosts: readonly [string, ...string[]];
+  readonly #configurations = new Store<WebhookConfiguration>();
+  readonly #failures: Backoff;
+  readonly #corrections: Backoff;
+  #isSynced: boolean;
+  /** Authorities for the API server; empty until the Secret has been read. */
+  #bundle = '';
+  #inUse: string | undefined;
+  /** In a dry run, the material that would be in the Secret. */
+  #dryRunMaterial: Material | undefined;
+  #wake: () => void = () => undefined;
+
+  constructor(options: SelfSignedCertificatesOptions) {
+    const { clock, random, service, configuration } = options;
+    this.#options = options;
+    this.#hosts = [`${service.name}.${service.namespace}.svc`];
+    this.#isSynced = configuration === undefined;
+    this.#failures = new Backoff(clock, random, { baseMs: 500, maxMs: 60_000, resetAfterMs: 120_000 });
+    // A second writer that restores its own bundle must not cause a write storm.
+    this.#corrections = new Backoff(clock, random, { baseMs: 50, maxMs: 300_000, resetAfterMs: 600_000 });
+  }
+
+  async run(use: UseCertificate, signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#watchConfiguration(signal), this.#keepCertificates(use, signal)]);
+  }
+
+  async #keepCertificates(use: UseCertificate, signal: AbortSignal): Promise<void> {
+    const { random, logger } = this.#options;
+    while (!signal.aborted) {
+      const wakeUp = new AbortController();
+      this.#wake = () => wakeUp.abort();
+      let pauseMs = 0;
+      try {
+        await this.#syncSecret(use, signal);
+        if (await this.#syncCaBundle(signal)) pauseMs = this.#corrections.next();
+      } catch (error) {
+        if (isKubeError(error, 'Aborted')) return;
+        pauseMs = this.#failures.next();
+        logger.warn({ err: error, retryInMs: pauseMs }, 'webhook certificates: update failed');
+        wakeUp.abort();
+      }
+      await this.#sleep(pauseMs, signal);
+      if (!wakeUp.signal.aborted) {
+        await this.#sleep(POLL_INTERVAL_MS * (1 - random() / 10), AbortSignal.any([signal, wakeUp.signal]));
+      }
+    }
+  }
+
+  async #sleep(ms: number, signal: AbortSignal): Promise<void> {
+    if (ms > 0) await this.#options.clock.sleep(ms, signal).catch(() => undefined);
+  }
+
+  /** Reads the Secret, performs the steps that are due, and uses the result. */
+  async #syncSecret(use: UseCertificate, signal: AbortSignal): Promise<void> {
+    const { client, clock, secret, service, logger } = this.#options;
+    const name = { namespace: service.namespace, name: secret };
+    for (let round = 0; round < MAX_ROUNDS; round += 1) {
+      const raw = await client.find(SECRETS, name, { signal });
+      const found = this.#dryRunMaterial ?? readMaterial(raw);
+      const facts = found && inspectMaterial(found, this.#hosts[0]);
+      const step = nextStep(facts, clock.now(), this.#isTrusted(found));
+      if (found !== undefined && step === undefined) {
+        this.#useMaterial(found, use);
+        return;
+      }
+      const material = await renew(step ?? 'all', found, this.#hosts, clock.now());
+      const isWritten = await this.#writeSecret(name, raw, material, signal);
+      if (isWritten) logger.info({ step, secret }, 'webhook certificates: renewed');
+    }
+    throw new Error(`Secret "${secret}": changes do not persist. Check for another writer.`);
+  }
+
+  /** @returns false if another replica was faster */
+  async #writeSecret(
+    name: { namespace: string; name: string },
+    before: unknown,
+    material: Material,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { client } = this.#options;
+    const data = secretData(material);
+    try {
+      const { sent } =
+        before === undefined
+          ? await client.create(
+              SECRETS,
+              name,
+              {
+                apiVersion: 'v1',
+                kind: 'Secret',
+                metadata: { ...name, labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER } },
+                type: 'kubernetes.io/tls',
+                data,
+              },
+              { signal },
+            )
+          : await client.mergePatch(
+              SECRETS,
+              name,
+              { metadata: { resourceVersion: metaOf(before).resourceVersion }, data },
+              { signal },
+            );
+      this.#dryRunMaterial = sent ? undefined : material;
+      return sent;
+    } catch (error) {
+      if (isKubeError(error, 'AlreadyExists', 'Conflict', 'NotFound')) return false;
+      throw error;
+    }
+  }
+
+  #useMaterial({ authorities, serving }: Material, use: UseCertificate): void {
+    this.#bundle = trustBundle({ authorities });
+    if (this.#inUse === serving.cert) return;
+    use(serving);
+    this.#inUse = serving.cert;
+  }
+
+  #isTrusted(material: Material | undefined): boolean {
+    return (
+      material !== undefined &&
+      this.#isSynced &&
+      trustsAuthority(this.#configuration, material.authorities[0])
+    );
+  }
+
+  get #configuration(): WebhookConfiguration | undefined {
+    return this.#configurations.get(this.#options.configuration ?? '');
+  }
+
+  /** @returns whether a change was necessary; the watch triggers the next attempt if it still is */
+  async #syncCaBundle(signal: AbortSignal): Promise<boolean> {
+    const { client, configuration: name = '', service, logger } = this.#options;
+    const seen = this.#configuration;
+    const patch = seen === undefined ? [] : createBundlePatch(seen, this.#bundle);
+    if (patch.length === 0) return false;
+    try {
+      const { object, sent } = await client.jsonPatch(VALIDATING_WEBHOOK_CONFIGURATIONS, { name }, patch, {
+        signal,
+      });
+      if (!sent) return true;
+      this.#configurations.upsert(readConfiguration(object, service));
+      logger.info(
+        { configuration: name, webhooks: patch.length - 1 },
+        'webhook configuration: caBundle updated',
+      );
+    } catch (error) {
+      // Another replica may have changed it. The watch will report the new version.
+      if (!isKubeError(error, 'Conflict', 'Invalid', 'NotFound')) throw error;
+    }
+    return true;
+  }
+
+  async #watchConfiguration(signal: AbortSignal): Promise<void> {
+    const { client, clock, random, logger, service, configuration: name } = this.#options;
+    if (name === undefined) return;
+    this.#configurations.subscribe(({ after }) => {
+      if (after !== undefined && createBundlePatch(after, this.#bundle).length > 0) this.#wake();
+    });
+    const reflector = new Reflector({
+      name: VALIDATING_WEBHOOK_CONFIGURATIONS.plural,
+      listWatcher: client.listWatcher(VALIDATING_WEBHOOK_CONFIGURATIONS, {
+        fieldSelector: `metadata.name=${name}`,
+      }),
+      sink: this.#configurations,
+      project: (raw) => readConfiguration(raw, service),
+      clock,
+      random,
+      hooks: {
+        onSynced: () => {
+          this.#isSynced = true;
+        },
+        onError: ({ error, retryInMs }) =>
+          logger.warn(
+            { kind: VALIDATING_WEBHOOK_CONFIGURATIONS.plural, err: error, retryInMs },
+            'watch interrupted',
+          ),
+      },
+    });
+    await reflector.run(signal);
+  }
+}

@@ -1,0 +1,98 @@
+import { isObjectName } from '../../api/names.ts';
+import { quoted } from '../../text/escape.ts';
+import type { ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
+import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
+import type { HelmRelease } from '../plan/objects/helm-release.ts';
+import { misspelledReference, quorumWarning, sentences, unreadableWave } from '../plan/messages.ts';
+import { refusalText } from '../../policy/problem.ts';
+import { type TargetVersion, unsupportedMessage } from '../plan/state/version.ts';
+import { formatVersion } from '../../policy/kubernetes-version.ts';
+import { type AdmissionResponse, type RequestSummary, allow } from './review.ts';
+import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
+import { KCM_DELIVERS_ANYWAY } from './version-warnings.ts';
+
+export interface DeploymentFacts {
+  /** True once the cache is complete. Only then is a missing policy really missing. */
+  isSynced: boolean;
+  policy?: ClusterAuditPolicy;
+  helmRelease?: HelmRelease;
+  isKcmManaged: boolean;
+  target: TargetVersion;
+}
+
+/** Whether a request changes the policy of a cluster, or the version that the policy is checked for. */
+export function isPolicyChange({ object, oldObject }: RequestSummary): boolean {
+  return (
+    object.auditPolicy !== oldObject.auditPolicy || object.annotatedVersion !== oldObject.annotatedVersion
+  );
+}
+
+/**
+ * Warns about the policy that a ClusterDeployment references.
+ * It never refuses: GitOps applies objects in any order, and a missing policy may follow.
+ */
+export function admitDeployment(request: RequestSummary, facts: DeploymentFacts): AdmissionResponse {
+  const { object: deployment, oldObject: before, newDelays } = request;
+  const { auditPolicy } = deployment;
+  if (deployment.deleting) return allow();
+  const misspelled =
+    deployment.misspelled === before.misspelled ? undefined : misspelledReference(deployment);
+  const badWave = deployment.wave === before.wave ? undefined : unreadableWave(deployment);
+  const warnings = [
+    ...(misspelled === undefined ? [] : [misspelled]),
+    ...(facts.isKcmManaged
+      ? warnAboutIgnoredDelays(`ClusterDeployment "${deployment.name}"`, newDelays)
+      : named(deployment, badWave)),
+  ];
+  if (auditPolicy === undefined || !isPolicyChange(request)) return allow(warnings);
+  const isNewReference = auditPolicy !== before.auditPolicy;
+  const { helmRelease } = facts;
+  const quorum = quorumWarning({ deployment, ...(helmRelease ? { helmRelease } : {}) });
+  return allow([
+    ...warnings,
+    ...policyWarnings(deployment, auditPolicy, facts),
+    ...(isNewReference ? named(deployment, quorum) : []),
+  ]);
+}
+
+/** Names the cluster. kubectl prints equal warnings only once, and one command can apply many clusters. */
+function named({ name }: ClusterDeployment, warning: string | undefined): string[] {
+  return warning === undefined ? [] : [`ClusterDeployment "${name}": ${warning}`];
+}
+
+const KCM_STOPS = 'Until the policy exists, KCM applies nothing to this cluster, not even its deletion.';
+
+function policyWarnings(deployment: ClusterDeployment, name: string, facts: DeploymentFacts): string[] {
+  const { isKcmManaged, isSynced, policy, target } = facts;
+  if (!isObjectName(name))
+    return named(
+      deployment,
+      sentences(
+        `spec.auditPolicy: ${quoted(name)} is not a valid name.`,
+        isKcmManaged ? 'KCM applies nothing to this cluster, not even its deletion.' : undefined,
+        'Use the name of a ClusterAuditPolicy in the same namespace.',
+      ),
+    );
+  const subject = `ClusterAuditPolicy "${name}"`;
+  if (policy === undefined) {
+    if (!isSynced) return [];
+    const missing = `does not exist in namespace "${deployment.namespace}"`;
+    return isKcmManaged
+      ? named(
+          deployment,
+          `${subject} ${missing}. ${KCM_STOPS} Create the policy, or correct spec.auditPolicy.`,
+        )
+      : [`${subject}: ${missing} yet. It will be delivered automatically once it does.`];
+  }
+  const { accepted, problems } = policy.content;
+  if (accepted === undefined) {
+    const state = isKcmManaged ? 'invalid, but KCM delivers it anyway' : 'invalid and not delivered';
+    return [`${subject}: ${state}. ${refusalText(problems)}`];
+  }
+  const unsupported = unsupportedMessage(name, accepted, target);
+  if (unsupported === undefined) return [];
+  const warning = target.assumed
+    ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(target.version)} would refuse it. ${refusalText(accepted.problemsFor(target.version))}`
+    : unsupported;
+  return [sentences(warning, isKcmManaged ? KCM_DELIVERS_ANYWAY : undefined)];
+}

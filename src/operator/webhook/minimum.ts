@@ -1,0 +1,87 @@
+import { type Minimum, MINIMUM_KEYS, readMinimumKey } from '../../analysis/minimum/minimum.ts';
+import { belowMinimum, type Shortfall, shortfallText } from '../../analysis/minimum/search.ts';
+import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
+import { readClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
+import type { AuditPolicy } from '../../policy/types.ts';
+import { count } from '../../text/format.ts';
+import {
+  type AdmissionRequest,
+  type AdmissionResponse,
+  allow,
+  isBeingDeleted,
+  isSpecChange,
+  refuseForbidden,
+} from './review.ts';
+
+/** The content of the ConfigMap with the minimum. Plain data, which can be sent to a thread. */
+export interface Minimums {
+  refuse?: Minimum;
+  warn?: Minimum;
+  /** Says for each key that is ignored why it is. */
+  problems: readonly string[];
+}
+
+/** Reads the data of the ConfigMap. A key that cannot be used is ignored, so that it stops nobody. */
+export function readMinimums(data: Readonly<Record<string, string>>): Minimums {
+  const minimums: Minimums & { problems: string[] } = { problems: [] };
+  for (const [name, text] of Object.entries(data)) {
+    const key = MINIMUM_KEYS.find((known) => known === name);
+    const result = readMinimumKey(name, text);
+    if (typeof result === 'string')
+      minimums.problems.push(`key "${name}" of ConfigMap ${MINIMUM_CONFIG_MAP} is ignored: ${result}`);
+    else if (key !== undefined) minimums[key] = result;
+  }
+  return minimums;
+}
+
+/** The cause in the Status of a refusal. */
+export const MINIMUM_CAUSE = 'BelowMinimum';
+/** Begins each refusal and each warning about an unmet requirement. */
+const BELOW_MINIMUM = "the policy records less than the platform's minimum";
+export const UNDECIDED_WARNING =
+  'minimum: the comparison reached its work limit, so the policy may record too little. Merge or remove rules.';
+
+/** About one second for each search. */
+const BOUNDS = { maxTotal: 10_000_000 };
+/** The API server cuts all warnings if they exceed 4,096 characters together. */
+const MAX_DEMAND_WARNINGS = 5;
+
+/**
+ * Refuses a policy that breaks the key `refuse`, and warns about one that breaks `warn`.
+ * An edit is refused only for requests that were recorded sufficiently before, because it may be the first step of a repair.
+ */
+export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): AdmissionResponse {
+  if (isBeingDeleted(request.object) || !isSpecChange(request)) return allow();
+  const policy = policyOf(request.object);
+  if (policy === undefined) return allow();
+  const search = (minimum: Minimum | undefined, before?: AuditPolicy) =>
+    minimum === undefined
+      ? { shortfalls: [], isUndecided: false }
+      : belowMinimum(minimum, policy, { bounds: BOUNDS, before });
+  const enforced = search(minimums.refuse);
+  const before = enforced.shortfalls.length > 0 ? policyOf(request.oldObject) : undefined;
+  const added = before === undefined ? enforced : search(minimums.refuse, before);
+  const [first, ...others] = oneForEachReason(added.shortfalls);
+  if (first !== undefined) {
+    const more = others.length > 0 ? ` (and ${count(others.length, 'more requirement')})` : '';
+    return { ...refuseForbidden(`${BELOW_MINIMUM}: ${shortfallText(first)}${more}`), cause: MINIMUM_CAUSE };
+  }
+  const advised = search(minimums.warn);
+  const broken = oneForEachReason([...enforced.shortfalls, ...advised.shortfalls]);
+  const hidden = broken.length - MAX_DEMAND_WARNINGS;
+  return allow([
+    ...minimums.problems.map((problem) => `minimum: ${problem}`),
+    ...broken.slice(0, MAX_DEMAND_WARNINGS).map((each) => `${BELOW_MINIMUM}: ${shortfallText(each)}`),
+    ...(hidden > 0 ? [`minimum: the policy fails ${count(hidden, 'more requirement')}`] : []),
+    ...([enforced, added, advised].some(({ isUndecided }) => isUndecided) ? [UNDECIDED_WARNING] : []),
+  ]);
+}
+
+function policyOf(object: unknown): AuditPolicy | undefined {
+  return readClusterAuditPolicy(object).content.accepted?.policy;
+}
+
+function oneForEachReason(shortfalls: readonly Shortfall[]): Shortfall[] {
+  const reasons = shortfalls.map(({ reason }) => reason);
+  return shortfalls.filter(({ reason }, index) => reasons.indexOf(reason) === index);
+}

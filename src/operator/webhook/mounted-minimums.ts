@@ -1,0 +1,28 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { stringAt } from '../../api/json.ts';
+import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
+import { type Minimums, readMinimums } from './minimum.ts';
+
+/**
+ * Returns a function that reads the mounted ConfigMap at each call, so that an edit counts as soon as the kubelet has written it.
+ * The files are parsed only when they have changed.
+ */
+export function mountedMinimums(dir: string): () => Minimums | undefined {
+  let last = { data: {}, minimums: readMinimums({}) };
+  return () => {
+    try {
+      // The kubelet keeps its own folders there, such as `..data`.
+      const keys = readdirSync(dir).filter((name) => !name.startsWith('..'));
+      if (keys.length === 0) return undefined;
+      const data = Object.fromEntries(keys.map((key) => [key, readFileSync(join(dir, key), 'utf8')]));
+      if (!isDeepStrictEqual(data, last.data)) last = { data, minimums: readMinimums(data) };
+      return last.minimums;
+    } catch (error) {
+      return {
+        problems: [`ConfigMap ${MINIMUM_CONFIG_MAP} is ignored: ${stringAt(error, 'message') ?? ''}`],
+      };
+    }
+  };
+}

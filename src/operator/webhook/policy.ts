@@ -1,0 +1,125 @@
+import { hasConditions } from '../../analysis/lint/decisions.ts';
+import type { Profile } from '../../analysis/lint/rule.ts';
+import { lintWarnings } from '../../analysis/lint/warnings.ts';
+import { readClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
+import { summarize } from '../../text/format.ts';
+import { type AcceptedPolicy, upstreamRefusal } from '../../policy/content.ts';
+import { type Problem, problemText } from '../../policy/problem.ts';
+import {
+  type AdmissionRequest,
+  type AdmissionResponse,
+  allow,
+  hasMoreValuesThan,
+  isBeingDeleted,
+  isSpecChange,
+  refuseInvalid,
+} from './review.ts';
+import { findRejections, type Rejection } from './version-warnings.ts';
+
+/** Plain data, which can be sent to a thread. */
+export interface PolicyFacts {
+  /** The CRD is KCM's, which drops unknown fields before any webhook sees them. */
+  hasKcmSchema?: boolean;
+  /** Undefined disables lint. */
+  lint?: AdmissionLint | undefined;
+}
+
+export interface PolicyResponse extends AdmissionResponse {
+  /** Present if only some Kubernetes versions accept the policy. */
+  rejections?: readonly Rejection[];
+}
+
+/** More rules than this slow down every request to the API servers measurably. */
+export const MAX_RULES_WITHOUT_WARNING = 1_000;
+
+const MAX_UPSTREAM_LENGTH = 2_500;
+
+/**
+ * Refuses a policy that no supported kube-apiserver accepts.
+ * It adds the warnings of lint, and names the Kubernetes versions that reject the policy.
+ */
+export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): PolicyResponse {
+  const { object } = request;
+  if (isBeingDeleted(object) || !isSpecChange(request)) return allow();
+  const { accepted, problems } = readClusterAuditPolicy(object).content;
+  if (accepted === undefined) return refuseInvalid(refusalMessage(object.spec, problems));
+  const response = allow([
+    ...problemWarnings(problems),
+    ...ruleCountWarnings(accepted),
+    ...(facts.hasKcmSchema === true ? warnAboutDroppedFields(accepted) : []),
+    ...(facts.lint === undefined ? [] : lintForAdmission(accepted, facts.lint)),
+  ]);
+  const rejections = findRejections(accepted);
+  return rejections.length > 0 ? { ...response, rejections } : response;
+}
+
+/** kubectl prints each on a line. */
+const MAX_PROBLEM_WARNINGS = 10;
+
+function problemWarnings(problems: readonly Problem[]): string[] {
+  const shown = problems.slice(0, MAX_PROBLEM_WARNINGS).map(problemText);
+  const more = problems.length - shown.length;
+  return more > 0 ? [...shown, `and ${more} more. Run kubectl audit-policy lint to see all`] : shown;
+}
+
+/** Quotes the beginning of k0rdent's message to the letter. */
+const REFUSAL_PREFIX = 'the ClusterAuditPolicy is invalid: invalid audit policy provided: ';
+
+/**
+ * Starts with k0rdent's message if upstream's validator rejects the policy, so that both webhooks give the same answer. Other problems
+ * and suggestions follow.
+ */
+function refusalMessage(spec: unknown, problems: readonly Problem[]): string {
+  const errors = problems.filter(({ severity }) => severity === 'error');
+  const upstream = upstreamRefusal(spec);
+  const isCut = errors.some(({ code }) => code === 'MoreProblems');
+  const others = errors
+    .filter(({ code }) => !['InvalidValue', 'MoreProblems'].includes(code))
+    .map(problemText);
+  const meant = errors.flatMap(({ code, path, suggestion, advice }) => {
+    if (code !== 'InvalidValue') return [];
+    if (advice !== undefined) return `${path}: ${advice}`;
+    return suggestion === undefined ? [] : `${path}: did you mean "${suggestion}"?`;
+  });
+  const known =
+    upstream.length > MAX_UPSTREAM_LENGTH ? `${upstream.slice(0, MAX_UPSTREAM_LENGTH)}…` : upstream;
+  const parts = [
+    known,
+    others.length > 0 ? summarize(others, isCut) : '',
+    meant.length > 0 ? summarize(meant, isCut) : '',
+  ];
+  return `${upstream === '' ? '' : REFUSAL_PREFIX}${parts.filter((part) => part !== '').join('; ')}`;
+}
+
+function ruleCountWarnings({ rules }: AcceptedPolicy): string[] {
+  if (rules <= MAX_RULES_WITHOUT_WARNING) return [];
+  return [`policy: ${rules} rules slow down every request to an API server. Merge or remove rules.`];
+}
+
+/** A rule without conditions that hides later rules is the only trace that a dropped condition leaves. */
+function warnAboutDroppedFields({ policy: { rules = [] } }: AcceptedPolicy): string[] {
+  const index = rules.slice(0, -1).findIndex((rule) => !hasConditions(rule));
+  if (index < 0) return [];
+  return [
+    `policy: rule ${index + 1} has no conditions, so it decides every request that reaches it. With --validate=false, KCM's CRD silently drops a misspelt field, such as "user" for "users". Check your file with kubectl audit-policy validate.`,
+  ];
+}
+
+export interface AdmissionLint {
+  /** See `PROFILES`. */
+  profiles: readonly Profile[];
+}
+
+/** Lint of a larger policy would delay other requests for longer than the validation does. */
+export const MAX_LINTED_VALUES = 5_000;
+export const MAX_LINTED_BYTES = 256 * 1024;
+
+/** Returns the warnings of lint for a valid policy. Problems of the validation are reported separately. */
+export function lintForAdmission(accepted: AcceptedPolicy, { profiles }: AdmissionLint): string[] {
+  const bytes = Buffer.byteLength(accepted.yaml);
+  if (bytes > MAX_LINTED_BYTES || hasMoreValuesThan(accepted.policy, MAX_LINTED_VALUES))
+    return [LINT_SKIPPED];
+  return lintWarnings({ accepted, problems: [] }, { profiles });
+}
+
+const LINT_SKIPPED = `lint: skipped, because the policy has more than ${MAX_LINTED_VALUES} fields and list entries, or ${MAX_LINTED_BYTES} bytes. Run kubectl audit-policy lint.`;

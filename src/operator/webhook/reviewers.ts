@@ -1,0 +1,124 @@
+import { K0RDENT_GROUP } from '../../api/names.ts';
+import type { ClusterStore } from '../controllers/cluster-store.ts';
+import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS, NAMESPACES } from '../../api/kinds.ts';
+import type { KubeClient } from '../../framework/kube/client.ts';
+import { isKubeError } from '../../framework/kube/errors.ts';
+import { targetVersion } from '../plan/state/version.ts';
+import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
+import type { Validator } from './validator.ts';
+import { type AdmissionResponse, type RequestSummary, allow, isBeingDeleted } from './review.ts';
+import { isKcmManaged, readClusterVersion, readPolicyClusters } from './cluster-versions.ts';
+import { isInUse, admitDeletion } from './deletion.ts';
+import { admitDeployment, isPolicyChange } from './deployment.ts';
+import { type Minimums, UNDECIDED_WARNING } from './minimum.ts';
+import type { AdmissionLint } from './policy.ts';
+import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
+import { findRejections, warnAboutVersions } from './version-warnings.ts';
+
+/** Answers the calls of one path. */
+export interface Reviewer {
+  /** `group/Kind` of the objects that it accepts. */
+  kind: string;
+  review: (request: RequestSummary, body: Buffer) => AdmissionResponse | Promise<AdmissionResponse>;
+}
+
+export interface ReviewerOptions {
+  cache: ClusterStore;
+  client: KubeClient;
+  validator: Validator;
+  assumedVersion: KubernetesVersion;
+  /** Undefined disables lint. */
+  lint?: AdmissionLint | undefined;
+  /** Returns the platform's minimum as it is now, if there is one. */
+  minimums?: (() => Minimums | undefined) | undefined;
+  /** Reports whether the cache of a namespace is complete. */
+  isSynced: (namespace: string) => boolean;
+}
+
+/** The API server waits five seconds for the response to a deletion. */
+const NAMESPACE_TIMEOUT_MS = 3_000;
+
+/**
+ * Creates the four webhooks, by path. Each gathers facts from the cache and passes them to a pure function.
+ */
+export function reviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewer> {
+  const { cache, client, validator, assumedVersion, lint, isSynced } = options;
+  const validate = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
+    const hasKcmSchema = cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true;
+    const { rejections, ...response } = await validator.admitPolicy(body, { lint, hasKcmSchema });
+    if (rejections === undefined) return response;
+    const clusters = await readPolicyClusters(options, keyOf(request));
+    const { warnings } = allow(warnAboutVersions(request.name, rejections, clusters));
+    return { ...response, warnings: [...warnings, ...response.warnings] };
+  };
+
+  const policy = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
+    const validated = await validate(request, body);
+    const minimums = options.minimums?.();
+    if (!validated.allowed || minimums === undefined) return validated;
+    // A task of its own, because a search that misses the thread's deadline must not refuse the policy.
+    const compared = await validator.admitByMinimums(body, minimums).catch(() => allow([UNDECIDED_WARNING]));
+    if (!compared.allowed) return compared;
+    return { ...compared, warnings: [...compared.warnings, ...validated.warnings] };
+  };
+
+  const deletion = async (request: RequestSummary): Promise<AdmissionResponse> => {
+    const references = cache.deployments.byIndex('policy', keyOf(request));
+    const facts = { isSynced: isSynced(request.namespace), references };
+    if (!facts.isSynced || !isInUse(facts)) return admitDeletion(request, facts);
+    const isNamespaceTerminating = await readNamespaceTerminating(client, request.namespace);
+    return admitDeletion(request, {
+      ...facts,
+      ...(isNamespaceTerminating === undefined ? {} : { isNamespaceTerminating }),
+    });
+  };
+
+  const annotations = (request: RequestSummary): AdmissionResponse => {
+    if (!cache.kcmPresent || request.newDelays.length === 0) return allow();
+    const references = cache.deployments.byIndex('policy', keyOf(request));
+    // The annotations work on a policy that only the operator delivers.
+    if (references.length > 0 && !references.some((each) => isKcmManaged(cache, each))) return allow();
+    return allow(warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays));
+  };
+
+  const deployment = async (request: RequestSummary): Promise<AdmissionResponse> => {
+    const { object } = request;
+    const { key, namespace, auditPolicy } = object;
+    const named = auditPolicy === undefined ? undefined : cache.policies.get(`${namespace}/${auditPolicy}`);
+    const helmRelease = cache.helmReleases.get(key);
+    const accepted = named?.content.accepted;
+    const needsVersion =
+      isPolicyChange(request) && accepted !== undefined && findRejections(accepted).length > 0;
+    return admitDeployment(request, {
+      isSynced: isSynced(namespace),
+      isKcmManaged: isKcmManaged(cache, object),
+      target: needsVersion
+        ? await readClusterVersion(options, object)
+        : targetVersion({ deployment: object, helmRelease }, assumedVersion),
+      ...(named ? { policy: named } : {}),
+      ...(helmRelease ? { helmRelease } : {}),
+    });
+  };
+
+  const policies = `${K0RDENT_GROUP}/${CLUSTER_AUDIT_POLICIES.kind}`;
+  const deployments = `${K0RDENT_GROUP}/${CLUSTER_DEPLOYMENTS.kind}`;
+  return new Map<string, Reviewer>([
+    ['/validate-clusterauditpolicy', { kind: policies, review: policy }],
+    ['/validate-clusterauditpolicy-deletion', { kind: policies, review: deletion }],
+    ['/validate-clusterauditpolicy-annotations', { kind: policies, review: annotations }],
+    ['/validate-clusterdeployment', { kind: deployments, review: deployment }],
+  ]);
+}
+
+function keyOf({ namespace, name }: RequestSummary): string {
+  return `${namespace}/${name}`;
+}
+
+/** Returns undefined if the namespace could not be read. */
+async function readNamespaceTerminating(client: KubeClient, name: string): Promise<boolean | undefined> {
+  try {
+    return isBeingDeleted(await client.get(NAMESPACES, { name }, { timeoutMs: NAMESPACE_TIMEOUT_MS }));
+  } catch (error) {
+    return isKubeError(error, 'NotFound') ? true : undefined;
+  }
+}

@@ -1,0 +1,31 @@
+import {
+  ANNOTATION_PAUSED,
+  ANNOTATION_PROPAGATION,
+  ANNOTATION_SOAK,
+  ANNOTATION_WAVE,
+} from '../../api/names.ts';
+import { annotation } from '../plan/objects/object-meta.ts';
+
+/** The annotations that stop or delay a rollout of the operator, and whether a value does so. KCM ignores them all. */
+const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
+  [ANNOTATION_PAUSED]: (value) => value === 'true',
+  [ANNOTATION_PROPAGATION]: (value) => value !== 'Immediate',
+  [ANNOTATION_SOAK]: () => true,
+  [ANNOTATION_WAVE]: () => true,
+};
+
+/** Returns the names of the annotations that a request adds or changes in order to stop or delay a rollout. */
+export function findNewDelays(object: unknown, oldObject: unknown): string[] {
+  return Object.entries(DELAYS).flatMap(([name, isDelay]) => {
+    const value = annotation(object, name);
+    return value !== undefined && value !== annotation(oldObject, name) && isDelay(value) ? [name] : [];
+  });
+}
+
+/** @param subject the kind and name of the annotated object */
+export function warnAboutIgnoredDelays(subject: string, annotations: readonly string[]): string[] {
+  return annotations.map(
+    (name) =>
+      `${subject}: annotation ${name} has no effect on clusters that KCM manages. KCM delivers each change immediately. To stage a rollout, change spec.auditPolicy of a few clusters at a time.`,
+  );
+}

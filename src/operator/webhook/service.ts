@@ -1,0 +1,81 @@
+import { X509Certificate } from 'node:crypto';
+import type { Worker } from 'node:worker_threads';
+import type { ServiceFactory } from '../controllers/manager.ts';
+import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
+import { CertificateFiles } from './certificates/files.ts';
+import { SelfSignedCertificates } from './certificates/self-signed.ts';
+import { type CertificateSource, WebhookServer } from './server.ts';
+import { localValidator } from './validator.ts';
+import { ValidatorThread } from './validator-thread.ts';
+import { mountedMinimums } from './mounted-minimums.ts';
+import type { AdmissionLint } from './policy.ts';
+import { reviewers } from './reviewers.ts';
+
+export interface WebhookOptions {
+  /** Undefined listens on all addresses. */
+  host?: string | undefined;
+  port: number;
+  /** Applies to clusters whose version is unknown. */
+  assumedVersion: KubernetesVersion;
+  /** Undefined disables lint. */
+  lint?: AdmissionLint | undefined;
+  /** The folder where the ConfigMap with the minimum is mounted. */
+  minimumDir?: string | undefined;
+  /** Watched namespaces; all if undefined or empty. Elsewhere only the policies themselves are checked. */
+  namespaces?: readonly string[];
+  certificates: SelfSignedCertificateNames | { dir: string };
+  /** See `WebhookServerOptions`. */
+  requestTimeoutMs?: number;
+  /** Starts the thread that validates requests; see `serveValidator`. Without it, this thread validates them. */
+  startThread?: (() => Worker) | undefined;
+  /** See `ValidatorThreadOptions`. */
+  deadlineMs?: number;
+}
+
+/** Names the objects of the certificates that the operator issues itself. */
+export interface SelfSignedCertificateNames {
+  secret: string;
+  service: { namespace: string; name: string };
+  /** ValidatingWebhookConfiguration whose `caBundle` the operator updates. */
+  configuration?: string;
+}
+
+/** Creates the service of the admission webhooks, which runs on every replica. */
+export function webhookService(options: WebhookOptions): ServiceFactory {
+  return (context) => {
+    const { assumedVersion, certificates, lint, namespaces = [] } = options;
+    const isSynced = (namespace: string): boolean =>
+      context.isCacheReady(namespace) && (namespaces.length === 0 || namespaces.includes(namespace));
+    const { startThread, deadlineMs } = options;
+    const thread = startThread && new ValidatorThread({ ...context, startThread, deadlineMs });
+    const validator = thread ?? localValidator;
+    const minimums = options.minimumDir === undefined ? undefined : mountedMinimums(options.minimumDir);
+    context.metrics?.setMinimumProblems(() => minimums?.()?.problems.length ?? 0);
+    const server = new WebhookServer({
+      ...options,
+      ...context,
+      validator,
+      reviewers: reviewers({ ...context, validator, assumedVersion, lint, minimums, isSynced }),
+    });
+    const source: CertificateSource =
+      'dir' in certificates
+        ? new CertificateFiles({ ...context, ...certificates })
+        : new SelfSignedCertificates({ ...context, ...certificates });
+    return {
+      name: 'webhook',
+      isReady: () => server.isServing,
+      async run(signal) {
+        await server.listen();
+        try {
+          await source.run((certificate) => {
+            server.use(certificate);
+            context.metrics?.recordCertificateExpiry(new X509Certificate(certificate.cert).validToDate);
+          }, signal);
+        } finally {
+          await server.close();
+          await thread?.close();
+        }
+      },
+    };
+  };
+}

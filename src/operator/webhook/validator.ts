@@ -1,0 +1,52 @@
+import type { MessagePort } from 'node:worker_threads';
+import { isObject } from '../../api/json.ts';
+import { admitByMinimums, type Minimums } from './minimum.ts';
+import { admitPolicy, type PolicyFacts, type PolicyResponse } from './policy.ts';
+import { type AdmissionResponse, type RequestSummary, readReview, summarizeRequest } from './review.ts';
+
+/** Does the work whose duration depends on what a caller sent. */
+export interface Validator {
+  /** Returns undefined if the body is not an AdmissionReview of v1. */
+  read(body: Buffer): Promise<RequestSummary | undefined>;
+  /** @param body of a request that `read` has understood */
+  admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse>;
+  /** @param body of a request that `admitPolicy` has allowed */
+  admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse>;
+}
+
+/** A task of the thread. With facts or minimums it is to validate a policy, without them to read the request. */
+export interface ValidatorTask {
+  body: Uint8Array;
+  facts?: PolicyFacts;
+  minimums?: Minimums;
+}
+
+/** Answers tasks in a thread. */
+export function serveValidator(port: MessagePort): void {
+  port.on('message', (task: ValidatorTask) => port.postMessage(validate(task)));
+}
+
+/** Validates in the thread of the caller. */
+export const localValidator: Validator = {
+  read: (body) => Promise.resolve(validate({ body }) as RequestSummary | undefined),
+  admitPolicy: (body, facts) => Promise.resolve(validate({ body, facts }) as AdmissionResponse),
+  admitByMinimums: (body, minimums) => Promise.resolve(validate({ body, minimums }) as AdmissionResponse),
+};
+
+function validate({ body, facts, minimums }: ValidatorTask): RequestSummary | AdmissionResponse | undefined {
+  const request = readReview(parse(body));
+  if (request === undefined) return undefined;
+  if (minimums !== undefined) return admitByMinimums(request, minimums);
+  return facts === undefined ? summarizeRequest(request) : admitPolicy(request, facts);
+}
+
+function parse(body: Uint8Array): unknown {
+  try {
+    const value: unknown = JSON.parse(
+      Buffer.from(body.buffer, body.byteOffset, body.length).toString('utf8'),
+    );
+    return isObject(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}

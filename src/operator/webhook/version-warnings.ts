@@ -1,0 +1,66 @@
+import type { TargetVersion } from '../plan/state/version.ts';
+import type { AcceptedPolicy } from '../../policy/content.ts';
+import {
+  compareVersions,
+  formatVersion,
+  type KubernetesVersion,
+  NEWEST_TESTED,
+  OLDEST_TESTED,
+} from '../../policy/kubernetes-version.ts';
+import { problemText } from '../../policy/problem.ts';
+import { summarizeNames } from './review.ts';
+
+/** A Kubernetes version that rejects a policy, and its first error. Plain data, which a thread can return. */
+export interface Rejection {
+  version: KubernetesVersion;
+  problem: string;
+}
+
+export interface PolicyCluster {
+  name: string;
+  isKcmManaged: boolean;
+  target: TargetVersion;
+}
+
+export const KCM_DELIVERS_ANYWAY = 'KCM delivers it anyway, and such a kube-apiserver does not start.';
+
+/** Returns the tested versions that reject a policy. Most policies have none, so their admission reads no cluster's version. */
+export function findRejections(policy: AcceptedPolicy): Rejection[] {
+  const rejections: Rejection[] = [];
+  for (let { minor } = OLDEST_TESTED; minor <= NEWEST_TESTED.minor; minor += 1) {
+    const version = { ...OLDEST_TESTED, minor };
+    const [problem] = policy.problemsFor(version);
+    if (problem !== undefined) rejections.push({ version, problem: problemText(problem) });
+  }
+  return rejections;
+}
+
+/** Warns about clusters that are too old for a policy, and separately about those whose version is only assumed. */
+export function warnAboutVersions(
+  policy: string,
+  rejections: readonly Rejection[],
+  clusters: readonly PolicyCluster[],
+): string[] {
+  const unsupported = clusters.flatMap((cluster) => {
+    const rejection = findRejection(rejections, cluster.target.version);
+    return rejection === undefined ? [] : [{ ...cluster, problem: rejection.problem }];
+  });
+  return [...Map.groupBy(unsupported, ({ target }) => target.assumed)].flatMap(([isAssumed, group]) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const which = `${group.length} of ${clusters.length} clusters (${summarizeNames(group.map(({ name }) => name))})`;
+    const version = formatVersion(first.target.version);
+    const hasKcm = group.some(({ isKcmManaged }) => isKcmManaged);
+    const finding = isAssumed
+      ? `may not be supported by ${which}, whose version was not determined. The assumed kube-apiserver ${version}`
+      : `${hasKcm ? 'not supported by' : 'not delivered to'} ${which}. kube-apiserver ${version}`;
+    const warning = `ClusterAuditPolicy "${policy}": ${finding} would refuse it: ${first.problem}`;
+    return hasKcm ? [warning, `ClusterAuditPolicy "${policy}": ${KCM_DELIVERS_ANYWAY}`] : [warning];
+  });
+}
+
+/** Versions outside the tested range count as the nearest tested version. */
+function findRejection(rejections: readonly Rejection[], version: KubernetesVersion): Rejection | undefined {
+  const [, nearest = version] = [OLDEST_TESTED, version, NEWEST_TESTED].sort(compareVersions);
+  return rejections.find((rejection) => compareVersions(rejection.version, nearest) === 0);
+}

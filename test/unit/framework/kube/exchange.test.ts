@@ -1,0 +1,117 @@
+import { getEventListeners } from 'node:events';
+import { Agent } from 'node:http';
+
+import { exchange, type ExchangeRequest } from '../../../../src/framework/kube/exchange.ts';
+import { FakeClock } from '../../../support/fake-clock.ts';
+import { type Handler, startServer, type TestServer } from '../../../support/http-server.ts';
+
+describe('exchange', () => {
+  const agent = new Agent({ keepAlive: true });
+  let server: TestServer;
+  let answer: Handler;
+  beforeAll(async () => {
+    server = await startServer((request, response) => answer(request, response));
+  });
+  afterAll(async () => {
+    agent.destroy();
+    await server.close();
+  });
+
+  function send(options: Partial<ExchangeRequest>, onHead = () => undefined): Promise<string> {
+    const chunks: Buffer[] = [];
+    const request: ExchangeRequest = {
+      server: server.url,
+      agent,
+      method: 'GET',
+      path: '/',
+      headers: {},
+      clock: new FakeClock(),
+      connectTimeoutMs: 10_000,
+      timeoutMs: 10_000,
+      timeoutCovers: 'all',
+      ...options,
+    };
+    return exchange(request, () => {
+      onHead();
+      return {
+        chunk: (chunk) => {
+          chunks.push(chunk);
+        },
+        end: () => Buffer.concat(chunks).toString(),
+      };
+    });
+  }
+
+  /** Sends a request whose answer ends 600 ms after its head. */
+  function sendSlowly(options: Partial<ExchangeRequest>): Promise<string> {
+    const clock = new FakeClock();
+    let end: () => unknown;
+    answer = (_, response) => {
+      response.writeHead(200).write('slow');
+      end = () => response.end('ly');
+    };
+    return send({ clock, ...options }, () => void clock.advance(600).then(() => end()));
+  }
+
+  test('the connect time-out does not limit the time to answer', async () => {
+    const fresh = new Agent();
+    expect(await sendSlowly({ agent: fresh, connectTimeoutMs: 400 })).toBe('slowly');
+  });
+
+  test('a time-out for the head does not limit the body', async () => {
+    expect(await sendSlowly({ timeoutMs: 400, timeoutCovers: 'head' })).toBe('slowly');
+    await expect(sendSlowly({ timeoutMs: 400, timeoutCovers: 'all' })).rejects.toMatchObject({
+      code: 'Timeout',
+    });
+  });
+
+  test('leaves no timer and no listener behind after success, error, time-out or abort', async () => {
+    const clock = new FakeClock();
+    const abort = new AbortController();
+    const { signal } = abort;
+    answer = (_, response) => response.end('ok');
+    expect(await send({ clock, signal })).toBe('ok');
+    answer = ({ socket }) => socket.destroy();
+    await expect(send({ clock, signal })).rejects.toMatchObject({ code: 'Network' });
+    answer = () => undefined;
+    const silent = send({ clock, signal, timeoutMs: 5000 }).catch((error: unknown) => error);
+    await clock.advance(5000);
+    expect(await silent).toMatchObject({ code: 'Timeout' });
+    expect([clock.timers, getEventListeners(signal, 'abort').length]).toEqual([0, 0]);
+    const aborted = send({ clock, signal });
+    abort.abort();
+    await expect(aborted).rejects.toMatchObject({ code: 'Aborted' });
+    expect(clock.timers).toBe(0);
+  });
+
+  test('the caller gets the error that the reader throws', async () => {
+    answer = (_, response) => response.end('ok');
+    const request = {
+      server: server.url,
+      agent,
+      method: 'GET',
+      path: '/',
+      headers: {},
+      clock: new FakeClock(),
+    } as const;
+    const rest = { connectTimeoutMs: 1000, timeoutMs: 1000, timeoutCovers: 'all' } as const;
+    const refuse = (): never => {
+      throw new RangeError('too much');
+    };
+    const readers = [
+      () => ({ chunk: refuse, end: () => undefined }),
+      () => ({ chunk: () => undefined, end: refuse }),
+      refuse,
+    ];
+    for (const readerFor of readers) {
+      await expect(exchange({ ...request, ...rest }, readerFor)).rejects.toThrow('too much');
+    }
+  });
+
+  test('an invalid header is a network error that does not show the header', async () => {
+    await expect(send({ headers: { authorization: 'Bearer a\nb' } })).rejects.toMatchObject({
+      code: 'Network',
+      message: expect.not.stringContaining('Bearer') as string,
+    });
+  });
+});

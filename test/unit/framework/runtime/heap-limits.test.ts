@@ -1,0 +1,74 @@
+import { execFile } from 'node:child_process';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+
+import { YOUNG_GENERATION_BYTES } from '../../../../src/framework/runtime/heap-limits.ts';
+import { readDockerfile, wordsOf } from '../../../support/dockerfile.ts';
+
+const MODULE = pathToFileURL('src/framework/runtime/heap-limits.ts').href;
+
+/** Returns a program that allocates in many small steps, like requests, and never idles. It prints the size of its young generation. */
+const program = (isLean: boolean): string => `
+  import { limitHeap, youngGenerationBytes } from ${JSON.stringify(MODULE)};
+  if (${String(isLean)}) limitHeap();
+  let kept = [];
+  for (let step = 0; step < 1500; step += 1) {
+    kept.push(Array.from({ length: 2000 }, (_, index) => ({ index, text: 'text ' + index })));
+    if (kept.length > 40) kept.shift();
+    await new Promise(setImmediate);
+  }
+  console.log(youngGenerationBytes());`;
+
+async function youngGenerationOf(isLean: boolean): Promise<number> {
+  const args = ['--input-type=module', '-e', program(isLean)];
+  // The flag sets the limit of a machine with much memory, whatever memory this machine has.
+  const { stdout } = await promisify(execFile)(process.execPath, ['--max-semi-space-size=64', ...args]);
+  return Number(stdout);
+}
+
+describe('limitHeap', () => {
+  test('stops the growth of the young generation, which would otherwise go on', async () => {
+    const [lean, free] = await Promise.all([youngGenerationOf(true), youngGenerationOf(false)]);
+    // The young generation may grow once more before `limitHeap` sees its size.
+    expect(lean).toBeLessThanOrEqual(2 * YOUNG_GENERATION_BYTES);
+    expect(lean).toBeGreaterThanOrEqual(YOUNG_GENERATION_BYTES / 2);
+    expect(free).toBeGreaterThan(2 * YOUNG_GENERATION_BYTES);
+  });
+});
+
+describe('with the Node.js options of the image', () => {
+  const WORKER_HEAP_MIB = 128;
+  const PRINT_LIMITS = `
+    import { once } from 'node:events';
+    import { totalmem } from 'node:os';
+    import { getHeapStatistics } from 'node:v8';
+    import { Worker } from 'node:worker_threads';
+    import { limitHeap } from ${JSON.stringify(MODULE)};
+    limitHeap();
+    const worker = new Worker('setInterval(() => {}, 1000)', {
+      eval: true,
+      resourceLimits: { maxOldGenerationSizeMb: ${WORKER_HEAP_MIB}, maxYoungGenerationSizeMb: 16 },
+    });
+    await once(worker, 'online');
+    console.log(JSON.stringify({
+      memoryBytes: Math.min(process.constrainedMemory() || Infinity, totalmem()),
+      mainBytes: getHeapStatistics().heap_size_limit,
+      workerBytes: (await worker.getHeapStatistics()).heap_size_limit,
+    }));
+    await worker.terminate();`;
+  let limits: { memoryBytes: number; mainBytes: number; workerBytes: number };
+
+  beforeAll(async () => {
+    const options = wordsOf(readDockerfile().stages.at(-1), 'ENTRYPOINT').slice(1, -1);
+    const args = [...options, '--input-type=module', '-e', PRINT_LIMITS];
+    limits = JSON.parse((await promisify(execFile)(process.execPath, args)).stdout) as typeof limits;
+  });
+
+  test('the heap may use three quarters of the memory limit', () => {
+    expect(limits.mainBytes).toBeGreaterThanOrEqual(0.75 * limits.memoryBytes);
+  });
+
+  test('a worker keeps its own heap limit', () => {
+    expect(limits.workerBytes).toBeLessThan(2 * WORKER_HEAP_MIB * 2 ** 20);
+  });
+});

@@ -1,0 +1,21 @@
+import fc from 'fast-check';
+import { csvCells } from '../../../../src/logs/audit-log/json-text.ts';
+import { csv } from '../../../corpus/logs/text.ts';
+
+const text = fc.string({ unit: fc.constantFrom('a', ',', '"', ' ', '{'), maxLength: 8 });
+
+test('a row of CSV is decoded into the cells that it was written from', () => {
+  fc.assert(
+    fc.property(fc.array(text, { minLength: 1 }), (cells) => {
+      expect(csvCells(csv(cells, []).slice(0, -1), ',')).toEqual(cells);
+    }),
+  );
+});
+
+test('a row with unbalanced quotation marks has at most one more cell than commas', () => {
+  fc.assert(
+    fc.property(text, (row) => {
+      expect(csvCells(row, ',').length).toBeLessThanOrEqual(row.split(',').length);
+    }),
+  );
+});

@@ -1,0 +1,42 @@
+import { testsOf, type Condition } from '../../../../src/logs/collectors/tests.ts';
+import { compilePolicy, type RequestAttributes } from '../../../../src/policy/evaluate.ts';
+import { policyFromJson } from '../../../../tools/vectors/policy.ts';
+import { readLines } from '../../../../tools/vectors/read.ts';
+
+const relations = {
+  is: (value: unknown, text: string) => value === text,
+  includes: (value: unknown, text: string) => (value as string[]).includes(text),
+  startsWith: (value: unknown, text: string) => (value as string).startsWith(text),
+  exists: (value: unknown) => value !== undefined,
+  isMissing: (value: unknown) => value === undefined,
+};
+
+/** Whether a request fulfils a condition, evaluated like in a collector. */
+function holds(condition: Condition, request: Record<string, unknown>): boolean {
+  if ('all' in condition) return condition.all.every((one) => holds(one, request));
+  if ('any' in condition) return condition.any.some((one) => holds(one, request));
+  return relations[condition.relation](request[condition.field], condition.text);
+}
+
+/** Returns the fields of an event that collectors see. */
+function fieldsOf({ user, isResourceRequest, path, ...request }: RequestAttributes): Record<string, unknown> {
+  const { verb, groups, resource, subresource } = request;
+  const common = { verb, groups: user === null ? [] : groups, username: user ?? undefined };
+  if (!isResourceRequest) return { ...common, path };
+  return { ...request, ...common, target: subresource === '' ? resource : `${resource}/${subresource}` };
+}
+
+test('the tests decide about each vector like the policy', () => {
+  const vectors = readLines('test/vectors/evaluate.jsonl.gz').map((line) => {
+    const { policy, request } = JSON.parse(line) as { policy: unknown; request: RequestAttributes };
+    return { policy: policyFromJson(policy), request };
+  });
+  const decisions = vectors.map(({ policy, request }) => {
+    const fields = fieldsOf(request);
+    return (
+      testsOf(policy).find(({ conditions }) => conditions.every((one) => holds(one, fields)))?.decision
+        .rule ?? -1
+    );
+  });
+  expect(decisions).toEqual(vectors.map(({ policy, request }) => compilePolicy(policy)(request).rule));
+});

@@ -1,0 +1,93 @@
+import { usualSizeOf } from '../../../../../src/logs/simulate/evaluate/usual-sizes.ts';
+import { estimateRule, sumEstimates } from '../../../../../src/logs/simulate/evaluate/estimate.ts';
+import {
+  addMoment,
+  createMoments,
+  margin,
+  mergeSamples,
+  project,
+  sampleOf,
+  type Samples,
+} from '../../../../../src/logs/simulate/count/body-samples.ts';
+import { evaluateRows } from '../../../../../src/logs/simulate/model/outcome.ts';
+import { randomFrom } from '../../../../support/random.ts';
+import { event, policyOf, simulated } from '../events.ts';
+
+test.each([
+  ['alike', (draw: () => number) => 1000 + draw() * 100, 0.9, 1],
+  ['some much larger than others', (draw: () => number) => Math.exp(5 + 2 * draw()), 0.9, 1],
+] as const)(
+  'bodies that are %s: the interval holds what was missing in about 95 of 100 draws',
+  (_, size, least, max) => {
+    const draw = randomFrom(7);
+    const draws = 2000;
+    let held = 0;
+    for (let i = 0; i < draws; i++) {
+      const known = createMoments();
+      for (let n = 0; n < 40; n++) addMoment(known, size(draw));
+      let truth = 0;
+      const missing = 100;
+      for (let n = 0; n < missing; n++) truth += size(draw);
+      const { sum, variance } = project(known, missing) ?? { sum: NaN, variance: NaN };
+      if (Math.abs(truth - sum) <= margin(variance)) held++;
+    }
+    expect(held / draws).toBeGreaterThan(least);
+    expect(held / draws).toBeLessThan(max);
+  },
+);
+
+test('fewer than five bodies give no estimate', () => {
+  const known = createMoments();
+  for (let n = 0; n < 4; n++) addMoment(known, 100);
+  expect(project(known, 10)).toBeUndefined();
+  addMoment(known, 100);
+  expect(project(known, 10)).toEqual({ sum: 1000, variance: 0 });
+});
+
+test('merged samples add up, and a kind beyond the limit replaces no other kind', () => {
+  const add = (samples: Samples, kind: string) => {
+    const sample = sampleOf(samples, kind);
+    if (sample) addMoment(sample.request, 10);
+  };
+  const into: Samples = new Map();
+  for (let i = 0; i < 6000; i++) add(into, `kind ${i}`);
+  expect(into.size).toBe(5000);
+  const from: Samples = new Map();
+  for (const kind of ['unknown', 'kind 1']) add(from, kind);
+  mergeSamples(into, from);
+  expect(into.size).toBe(5000);
+  expect(into.get('kind 1')?.request).toEqual({ count: 2, sum: 20, sumOfSquares: 200 });
+});
+
+test('a rule names the kinds of bodies that have no similar body in the log', () => {
+  const create = (resource: string, more = {}) =>
+    event({
+      verb: 'create',
+      requestURI: `/api/v1/namespaces/day/${resource}`,
+      objectRef: undefined,
+      ...more,
+    });
+  const cut = create('secrets', { annotations: { 'audit.k8s.io/truncated': 'true' } });
+  const { rows } = simulated([
+    ...['pods', 'pods', 'secrets', 'secrets'].map((one) => create(one)),
+    cut,
+  ]).table;
+  const rule = evaluateRows(rows, policyOf({ level: 'Request' }));
+  const samples: Samples = new Map();
+  const sample = sampleOf(samples, 'create pods');
+  for (const size of [90, 110, 90, 110, 100]) addMoment(sample?.request ?? createMoments(), size);
+  const { estimate: whole, ...bodies } = estimateRule(rule, samples, () => false);
+  const usual = 2 * usualSizeOf('create secrets').request;
+  expect(whole.bytes).toBe(200 + usual);
+  const kinds = ['create secrets'];
+  expect(bodies).toEqual({ usual: 2, usualKinds: kinds, cut: 1, cutKinds: kinds });
+  const { estimate } = estimateRule(rule.slice(0, 1), samples, () => false);
+  expect(estimate).toMatchObject({ events: 0, bytes: 200 });
+  expect(estimate.lowBytes).toBeLessThan(200);
+  expect(estimate.highBytes - 200).toBe(200 - estimate.lowBytes);
+  const twice = sumEstimates([estimate, estimate]);
+  expect(twice.bytes).toBe(400);
+  // Both estimates use the same samples. If the samples are too small, both estimates are too low.
+  expect(twice.highBytes - 400).toBe(2 * (estimate.highBytes - 200));
+  expect(sumEstimates([])).toEqual({ events: 0, bytes: 0, lowBytes: 0, highBytes: 0 });
+});

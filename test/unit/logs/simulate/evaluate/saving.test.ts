@@ -1,0 +1,174 @@
+import type { PolicyRule } from '../../../../../src/policy/types.ts';
+import type { Comparison } from '../../../../../src/logs/simulate/model/result.ts';
+import { usualSizeOf } from '../../../../../src/logs/simulate/evaluate/usual-sizes.ts';
+import { CATCH_ALL, event, policyOf, simulate, type Json } from '../events.ts';
+
+const LEASES: PolicyRule = {
+  level: 'None',
+  resources: [{ group: 'coordination.k8s.io', resources: ['leases'] }],
+};
+const ONCE = { omitStages: ['RequestReceived'] };
+const WRITES: PolicyRule = { level: 'Request', verbs: ['update'], ...ONCE };
+const REST: PolicyRule = { level: 'Metadata', ...ONCE };
+const RECORDER = policyOf(REST);
+
+const lease = (fields: Json = {}): Json =>
+  event({ requestURI: '/apis/coordination.k8s.io/v1/namespaces/ops/leases/agent', verb: 'patch', ...fields });
+const times = (number: number, make: () => Json): Json[] => Array.from({ length: number }, make);
+const sizeOf = (lines: readonly Json[]): number =>
+  lines.reduce((sum, line) => sum + Buffer.byteLength(JSON.stringify(line)) + 1, 0);
+
+function compare(lines: Json[], from: PolicyRule[], to: PolicyRule[], recordedWith = RECORDER): Comparison {
+  const [comparison] = simulate(lines, {
+    policies: [policyOf(...from), policyOf(...to)],
+    recordedWith,
+  }).comparisons;
+  if (comparison === undefined) throw new Error('nothing compared');
+  return comparison;
+}
+
+describe('a saving', () => {
+  test('is known to the byte, though both policies want a body that the log lacks', () => {
+    const leases = times(3, lease);
+    const { saving } = compare(
+      [...leases, event({ verb: 'update' })],
+      [WRITES, REST],
+      [LEASES, WRITES, REST],
+    );
+    expect(saving).toMatchObject({
+      bytes: sizeOf(leases),
+      isExact: true,
+      isEstimated: false,
+      unknownBodies: { from: 0, to: 0 },
+    });
+  });
+
+  test('counts unknown bodies that only one policy writes with usual sizes, and reports their number', () => {
+    const lines = [...times(2, () => event({ verb: 'update' })), lease()];
+    const { saving } = compare(lines, [REST], [WRITES, REST]);
+    const { request } = usualSizeOf('update configmaps');
+    const bytes = 2 * ('Metadata'.length - 'Request'.length - request);
+    expect(saving).toMatchObject({
+      ...{ bytes, lowBytes: bytes - 2 * request, highBytes: bytes + request },
+      ...{ isExact: false, isEstimated: true, isComplete: true },
+      ...{ unknownBodies: { from: 0, to: 0 }, usualBodies: { from: 0, to: 2 } },
+    });
+    expect(compare(lines, [WRITES, REST], [REST]).saving.usualBodies).toEqual({ from: 2, to: 0 });
+  });
+
+  test('is an estimate if the log has similar bodies', () => {
+    const known = times(5, () =>
+      event({ verb: 'update', level: 'Request', requestObject: { data: 'x'.repeat(100) } }),
+    );
+    const { saving } = compare([...known, event({ verb: 'update' })], [WRITES, REST], [REST]);
+    const body = ',"requestObject":'.length + JSON.stringify({ data: 'x'.repeat(100) }).length;
+    expect(saving).toMatchObject({ isExact: false, isEstimated: true, unknownBodies: { from: 0, to: 0 } });
+    expect(saving.bytes).toBe(6 * (body + 'Request'.length - 'Metadata'.length));
+  });
+
+  test('is not exact if the policies differ on requests that the recording policy left out', () => {
+    const recorder = policyOf(LEASES, REST);
+    const gets: PolicyRule = { level: 'None', verbs: ['get'] };
+    const isExact = (from: PolicyRule[], to: PolicyRule[]) =>
+      compare([event(), event({ verb: 'list' })], from, to, recorder).saving.isExact;
+    expect(isExact([LEASES, REST], [LEASES, gets, REST])).toBe(true);
+    expect(
+      isExact([REST], [{ ...gets, namespaces: ['day'], resources: [{ resources: ['pods'] }] }, REST]),
+    ).toBe(true);
+    expect(isExact([REST], [LEASES, REST])).toBe(false);
+    expect(isExact([REST], [gets, REST])).toBe(false);
+  });
+
+  test('is exact if the recording policy omits the managed fields of bodies that it does not record', () => {
+    const recorder = { ...RECORDER, omitManagedFields: true };
+    const plan = { policies: [recorder, policyOf(LEASES, REST)], recordedWith: recorder };
+    const { comparisons, policies } = simulate([event(), lease()], plan);
+    expect(comparisons[0]?.saving.isExact).toBe(true);
+    expect(policies.flatMap(({ rules }) => rules.flatMap(({ unknown }) => unknown))).toEqual([]);
+  });
+
+  test('is not exact if the recording policy is unknown', () => {
+    const plan = { policies: [RECORDER, policyOf(LEASES, REST)] };
+    const [comparison] = simulate([event(), lease()], plan).comparisons;
+    expect(comparison?.saving).toMatchObject({ isExact: false, isEstimated: false });
+  });
+});
+
+describe('changes', () => {
+  const user = (username: string) => ({ user: { username } });
+  const robot = user('system:serviceaccount:ops:agent');
+  const pod = (fields: Json) => event({ requestURI: '/api/v1/namespaces/day/pods/web', ...fields });
+  const secret = (fields: Json) => event({ requestURI: '/api/v1/namespaces/day/secrets/db', ...fields });
+
+  test('begin with evidence for an investigation, and end with routine', () => {
+    const lines = [
+      ...times(9, () => lease(robot)),
+      ...times(3, () => pod({ verb: 'list' })),
+      pod({ verb: 'delete' }),
+      pod({ requestURI: '/api/v1/namespaces/day/pods/web/exec', verb: 'create' }),
+      secret(robot),
+      secret(user('system:node:a')),
+    ];
+    const { changes } = compare(lines, [REST], [{ level: 'None' }]);
+    expect(changes.map(({ verb, resource, isRoutine }) => [verb, resource, isRoutine])).toEqual([
+      ['create', 'pods/exec', false],
+      ['delete', 'pods', false],
+      ['get', 'secrets', false],
+      ['get', 'secrets', false],
+      ['list', 'pods', false],
+      ['patch', 'leases.coordination.k8s.io', true],
+    ]);
+  });
+
+  test('to webhooks by a machine are a loss', () => {
+    const requestURI = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
+    const { changes } = compare(
+      [event({ requestURI, verb: 'create', ...robot })],
+      [REST],
+      [{ level: 'None' }],
+    );
+    expect(changes).toMatchObject([{ isRoutine: false }]);
+  });
+
+  test('that no longer record the content of secrets are no loss', () => {
+    const update = { verb: 'update', level: 'Request', requestObject: {} };
+    const { changes } = compare([secret(update), pod(update)], [WRITES, REST], [REST], policyOf(WRITES));
+    expect(changes.map(({ kind, resource, isRoutine }) => [kind, resource, isRoutine])).toEqual([
+      ['less-body', 'pods', false],
+      ['less-body', 'secrets', true],
+    ]);
+  });
+});
+
+test('truncated bodies are unknown, even if the log has similar bodies', () => {
+  const body = { data: 'x'.repeat(100) };
+  const bodies = { verb: 'update', level: 'Request', requestObject: body };
+  const cut = event({ verb: 'update', level: 'Request', annotations: { 'audit.k8s.io/truncated': 'true' } });
+  const { log, policies } = simulate([...times(5, () => event(bodies)), cut], {
+    policies: [policyOf(WRITES)],
+    recordedWith: policyOf(WRITES),
+  });
+  expect(log.truncated).toBe(1);
+  expect(policies[0]).toMatchObject({ unknownBodies: 1, estimated: { bytes: 0 } });
+});
+
+test('a detection counts only requests with the status code that its rule asks for', () => {
+  const get = (code: number) =>
+    event({ requestURI: '/api/v1/namespaces/day/secrets/db', responseStatus: { code } });
+  const { detections } = compare([get(200), get(200), get(404)], [REST], [{ level: 'None' }]);
+  const counted = detections.map(({ name, requestsBefore, requestsAfter }) => [
+    name,
+    requestsBefore,
+    requestsAfter,
+  ]);
+  expect(counted).toContainEqual(['K8s Secret Get Successfully', 2, 0]);
+  expect(counted).toContainEqual(['K8s Secret Get Unsuccessfully Tried', 1, 0]);
+  expect(counted).toContainEqual(['Disallowed K8s User', 3, 0]);
+});
+
+test('a policy that writes nothing saves the whole log', () => {
+  const { saving } = compare([event()], [REST], [{ level: 'None' }]);
+  expect(saving).toMatchObject({ share: 1, isExact: true });
+  expect(compare([event()], [{ level: 'None' }], [REST]).saving).toMatchObject({ share: 0, isExact: true });
+  expect(simulate([event()], { policies: [CATCH_ALL] }).comparisons).toEqual([]);
+});

@@ -1,0 +1,95 @@
+import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
+import { recordedEventOf } from '../../../../src/logs/simulate/count/read-event.ts';
+import type { RecordedEvent } from '../../../../src/logs/simulate/model/recorded-event.ts';
+import { find } from '../audit-log/collect.ts';
+import { LogReader, type RecordedLog } from '../../../../src/logs/simulate/count/log-reader.ts';
+import { resultOf, type ResultContext } from '../../../../src/logs/simulate/evaluate/compute-result.ts';
+import type { Simulation } from '../../../../src/logs/simulate/model/result.ts';
+
+export type Json = Record<string, unknown>;
+
+let number = 0;
+
+/** Returns an event that kube-apiserver could have written, with its own ID. */
+export function event(fields: Json = {}): Json {
+  const { requestReceivedTimestamp = '2026-01-01T00:00:00.000000Z' } = fields;
+  return {
+    kind: 'Event',
+    apiVersion: 'audit.k8s.io/v1',
+    level: 'Metadata',
+    auditID: `audit-${number++}`,
+    stage: 'ResponseComplete',
+    requestURI: '/api/v1/namespaces/day/configmaps/web',
+    verb: 'get',
+    user: { username: 'jane', groups: ['dev'] },
+    objectRef: { resource: 'configmaps', namespace: 'day', name: 'web', apiVersion: 'v1' },
+    responseStatus: { metadata: {}, code: 200 },
+    requestReceivedTimestamp,
+    stageTimestamp:
+      'requestReceivedTimestamp' in fields ? fields.requestReceivedTimestamp : requestReceivedTimestamp,
+    annotations: { 'authorization.k8s.io/decision': 'allow' },
+    ...fields,
+  };
+}
+
+/** Returns an event of a request for a URL, which has no objectRef. */
+export function urlEvent(requestURI: string, fields: Json = {}): Json {
+  return without(event({ requestURI, ...fields }), 'objectRef');
+}
+
+export function without(object: Json, ...fields: string[]): Json {
+  return Object.fromEntries(Object.entries(object).filter(([field]) => !fields.includes(field)));
+}
+
+export function policyOf(...rules: PolicyRule[]): AuditPolicy {
+  return { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules } as AuditPolicy;
+}
+
+export const CATCH_ALL = policyOf({ level: 'Metadata' });
+
+export type Plan = Pick<ResultContext, 'policies' | 'recordedWith'>;
+type Lines = readonly (Json | string)[];
+
+/** Reads events or texts, one on each line: those of one file, or of several by their names. */
+export function simulated(
+  files: Lines | Record<string, Lines>,
+  { policies, recordedWith = {} }: Plan = { policies: [CATCH_ALL] },
+  maxRows?: number,
+): RecordedLog {
+  const reader = new LogReader([...policies, recordedWith], maxRows);
+  for (const [name, lines] of Object.entries<Lines>(
+    Array.isArray(files) ? { log: files } : (files as Record<string, Lines>),
+  )) {
+    const file = reader.open(name);
+    file.lines(Buffer.from(textOf(lines)));
+    file.end();
+  }
+  return reader.log;
+}
+
+export function textOf(lines: readonly (Json | string)[]): string {
+  return lines.map((line) => `${typeof line === 'string' ? line : JSON.stringify(line)}\n`).join('');
+}
+
+export function resultFor(log: RecordedLog, plan: Plan, context: Partial<ResultContext> = {}): Simulation {
+  return resultOf(log, {
+    ...plan,
+    titles: plan.policies.map((_, index) => `policy ${index}`),
+    ruleLines: plan.policies.map(() => []),
+    ...(plan.recordedWith ? { recordedWithTitle: 'recorder' } : {}),
+    ...context,
+  });
+}
+
+export function simulate(
+  lines: Parameters<typeof simulated>[0],
+  plan: Plan = { policies: [CATCH_ALL] },
+): Simulation {
+  return resultFor(simulated(lines, plan), plan);
+}
+
+/** Reads the event in a text; undefined if there is none. */
+export function read(text: string): RecordedEvent | undefined {
+  const [event] = find(text).events;
+  return event && recordedEventOf(event);
+}

@@ -1,0 +1,192 @@
+import { lossesOf } from '../../../../../src/logs/simulate/evaluate/reliability.ts';
+import { CATCH_ALL, event, policyOf, simulate, urlEvent, type Json } from '../events.ts';
+
+const machine = (name: string) => ({
+  username: `system:serviceaccount:ci:${name}`,
+  groups: ['system:serviceaccounts', 'system:serviceaccounts:ci', 'system:authenticated'],
+});
+const node = { username: 'system:node:a', groups: ['system:nodes', 'system:authenticated'] };
+const scheduler = { username: 'system:kube-scheduler', groups: ['system:authenticated'] };
+const inKubeSystem = (name: string) => ({ username: `system:serviceaccount:kube-system:${name}` });
+const DAEMON_SETS = '/apis/apps/v1/namespaces/kube-system/daemonsets';
+const DROP_ALL = policyOf({ level: 'None' });
+const api = (path: string) => `/api/v1/namespaces/a/${path}`;
+const refused = { responseStatus: { metadata: {}, code: 403 } };
+
+/** Returns the requests that an investigation misses if policy `after` replaces a policy that records everything. */
+function missed(log: readonly Json[], after = DROP_ALL) {
+  const [comparison] = simulate(log, { policies: [CATCH_ALL, after] }).comparisons;
+  return lossesOf(comparison!).changes;
+}
+
+test.each<[string, Json]>([
+  [
+    'a robot deletes a namespace',
+    { user: machine('bot'), verb: 'delete', requestURI: '/api/v1/namespaces/a' },
+  ],
+  ['a robot deletes all pods', { user: machine('bot'), verb: 'deletecollection', requestURI: api('pods') }],
+  ['a controller deletes a pod', { user: scheduler, verb: 'delete', requestURI: api('pods/b') }],
+  ['a robot is refused', { user: machine('bot'), requestURI: api('pods'), ...refused }],
+  ['a node is refused', { user: node, requestURI: api('pods'), ...refused }],
+  ['a node reads a secret', { user: node, requestURI: api('secrets/b') }],
+  ['a robot reads a secret', { user: machine('bot'), requestURI: api('secrets/b') }],
+  ['a robot opens a shell', { user: machine('bot'), requestURI: api('pods/b/exec') }],
+  [
+    'a controller grants permissions',
+    { user: scheduler, verb: 'update', requestURI: '/apis/rbac.authorization.k8s.io/v1/clusterroles/a' },
+  ],
+  [
+    'a proxy acts for a person',
+    { user: machine('proxy'), requestURI: api('pods'), impersonatedUser: { username: 'jane' } },
+  ],
+  ['a robot creates a DaemonSet', { user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS }],
+  ['a robot changes a service', { user: machine('bot'), verb: 'patch', requestURI: api('services/b') }],
+  ['a robot deletes an event', { user: machine('bot'), verb: 'delete', requestURI: api('events/b') }],
+  ['a node creates a pod', { user: node, verb: 'create', requestURI: api('pods') }],
+  [
+    'an add-on in kube-system creates a pod',
+    { user: inKubeSystem('ebs-csi-controller'), verb: 'create', requestURI: api('pods') },
+  ],
+  [
+    'a controller of Kubernetes creates a DaemonSet',
+    { user: inKubeSystem('clusterrole-aggregation-controller'), verb: 'create', requestURI: DAEMON_SETS },
+  ],
+  [
+    'a login to OpenShift',
+    {
+      user: { username: 'system:anonymous' },
+      verb: 'post',
+      requestURI: '/login',
+      annotations: { 'authentication.openshift.io/username': 'dora' },
+    },
+  ],
+  ['a person lists pods', { requestURI: api('pods') }],
+  ['a URL is refused', { requestURI: '/metrics', ...refused }],
+])('evidence: %s', (_, fields) => {
+  const one = String(fields.requestURI).startsWith('/api') ? event(fields) : urlEvent('/', fields);
+  expect(missed([one])).toMatchObject([{ kind: 'lost', requests: 1, isRoutine: false }]);
+});
+
+test.each<[string, Json]>([
+  ['a robot reads pods', { user: machine('bot'), requestURI: api('pods') }],
+  [
+    'a controller of Kubernetes creates a pod',
+    { user: inKubeSystem('replicaset-controller'), verb: 'create', requestURI: api('pods') },
+  ],
+  [
+    'the namespace controller deletes events',
+    { user: inKubeSystem('namespace-controller'), verb: 'deletecollection', requestURI: api('events') },
+  ],
+  ['a robot reports a status', { user: machine('bot'), verb: 'patch', requestURI: api('pods/b/status') }],
+  [
+    'a robot checks the permissions of its caller',
+    {
+      user: machine('bot'),
+      verb: 'create',
+      requestURI: '/apis/authorization.k8s.io/v1/subjectaccessreviews',
+    },
+  ],
+  [
+    'a robot deletes a lease',
+    {
+      user: machine('bot'),
+      verb: 'delete',
+      requestURI: '/apis/coordination.k8s.io/v1/namespaces/a/leases/b',
+    },
+  ],
+  [
+    'a kubelet reviews a token',
+    { user: node, verb: 'create', requestURI: '/apis/authentication.k8s.io/v1/tokenreviews' },
+  ],
+])('routine: %s', (_, fields) => {
+  expect(missed([event(fields)])).toEqual([]);
+});
+
+test('one refused request among many similar requests is listed separately', () => {
+  const poll = { user: machine('bot'), requestURI: api('pods') };
+  const log = [...Array.from({ length: 50 }, () => event(poll)), event({ ...poll, ...refused })];
+  expect(missed(log)).toMatchObject([{ requests: 1 }]);
+});
+
+test('a pod of an ordinary account is not hidden among those of a controller', () => {
+  const log = [inKubeSystem('replicaset-controller'), machine('bot')].map((user) =>
+    event({ user, verb: 'create', requestURI: api('pods') }),
+  );
+  expect(missed(log)).toMatchObject([{ requests: 1, example: { user: machine('bot').username } }]);
+});
+
+test('each account that deleted something is named', () => {
+  const log = ['a', 'b'].map((name) =>
+    event({ user: machine(name), verb: 'delete', requestURI: '/api/v1/namespaces/a' }),
+  );
+  expect(missed(log).map(({ example }) => example.user)).toEqual([
+    machine('a').username,
+    machine('b').username,
+  ]);
+});
+
+test('each person who deleted something through a proxy is named', () => {
+  const log = ['jane', 'joe'].map((username) =>
+    event({ user: machine('proxy'), impersonatedUser: { username }, verb: 'delete' }),
+  );
+  expect(missed(log).map(({ example }) => example.impersonatedUser)).toEqual(['jane', 'joe']);
+});
+
+test('a shell that is still open at the end of the log is missed, and a closed one is missed once', () => {
+  const shell = { requestURI: api('pods/b/exec'), auditID: 'shell' };
+  const [start, end] = ['ResponseStarted', 'ResponseComplete'].map((stage) => event({ ...shell, stage }));
+  for (const log of [[start!], [start!, end!], [end!]])
+    expect(missed(log)).toMatchObject([{ resource: 'pods/exec', requests: 1 }]);
+  expect(missed([start!, end!], { ...CATCH_ALL, omitStages: ['ResponseStarted'] })).toEqual([]);
+  expect(missed([start!], { ...CATCH_ALL, omitStages: ['ResponseStarted'] })).toMatchObject([
+    { requests: 1 },
+  ]);
+});
+
+test('a request that was never answered is missed, and a refused one is missed once', () => {
+  const deletion = { verb: 'deletecollection', requestURI: api('secrets') };
+  const received = event({ ...deletion, stage: 'RequestReceived', responseStatus: undefined });
+  expect(missed([received])).toMatchObject([{ resource: 'secrets', requests: 1 }]);
+  expect(missed([received, event({ ...deletion, ...refused })])).toMatchObject([{ requests: 1 }]);
+});
+
+test("the files of an API server's node and its debug flags are missed", () => {
+  const log = [
+    urlEvent('/logs/auth.log', { user: machine('bot') }),
+    urlEvent('/debug/flags/v', { verb: 'put' }),
+    urlEvent('/debug/pprof/heap', { user: machine('profiler') }),
+  ];
+  expect(missed(log).map(({ example }) => example.path)).toEqual(['/debug/flags/v', '/logs/auth.log']);
+});
+
+test('a new workload comes before frequent changes by machines', () => {
+  const patch = () => event({ user: machine('bot'), verb: 'patch', requestURI: api('services/b') });
+  const log = [patch(), patch(), event({ user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS })];
+  expect(missed(log).map(({ resource }) => resource)).toEqual(['daemonsets.apps', 'services']);
+});
+
+test('changes by people come first, then the rarest deletion', () => {
+  const times = (number: number, fields: Json) => Array.from({ length: number }, () => event(fields));
+  const log = [
+    ...times(9, { user: machine('bot'), requestURI: api('secrets') }),
+    ...times(8, { user: machine('bot'), verb: 'update', requestURI: api('configmaps/b') }),
+    ...times(7, { user: machine('bot'), verb: 'delete', requestURI: api('pods/b') }),
+    ...times(1, { user: machine('bot'), verb: 'delete', requestURI: '/api/v1/namespaces/a' }),
+    ...times(1, { verb: 'update', requestURI: api('pods/b') }),
+  ];
+  expect(missed(log).map(({ verb, resource }) => `${verb} ${resource}`)).toEqual([
+    'update pods',
+    'delete namespaces',
+    'delete pods',
+    'update configmaps',
+    'get secrets',
+  ]);
+});
+
+test('a deletion keeps its name among thousands of kinds of changes', () => {
+  const log = Array.from({ length: 2100 }, (_, i) =>
+    event({ user: machine('bot'), requestURI: `/apis/example.com/v1/things${i}` }),
+  );
+  const deletion = event({ user: machine('bot'), verb: 'delete', requestURI: '/api/v1/namespaces/a' });
+  expect(missed([...log, deletion])).toMatchObject([{ verb: 'delete', resource: 'namespaces', requests: 1 }]);
+});

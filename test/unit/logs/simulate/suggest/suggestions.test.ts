@@ -1,0 +1,280 @@
+import fc from 'fast-check';
+import type { AuditPolicy } from '../../../../../src/policy/types.ts';
+import { totalBytes } from '../../../../../src/logs/simulate/evaluate/reliability.ts';
+import type { Activity, PolicyResult } from '../../../../../src/logs/simulate/model/result.ts';
+import {
+  keptActivities,
+  suggestRules,
+  trialPolicy,
+  triedSuggestions,
+  withoutReceived,
+  withSuggestions,
+  type Suggestion,
+} from '../../../../../src/logs/simulate/suggest/suggestions.ts';
+import { CATCH_ALL, event, policyOf, simulate, urlEvent, type Json } from '../events.ts';
+
+const serviceAccount = (namespace: string, name: string) => ({
+  username: `system:serviceaccount:${namespace}:${name}`,
+  groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`, 'system:authenticated'],
+});
+const node = { username: 'system:node:a', groups: ['system:nodes', 'system:authenticated'] };
+const bot = serviceAccount('ci', 'bot');
+
+const times = (number: number, fields: Json) =>
+  Array.from({ length: number }, () =>
+    String(fields.requestURI).startsWith('/api') ? event(fields) : urlEvent('/', fields),
+  );
+const update = (uri: string, fields: Json = {}) => ({ verb: 'update', requestURI: uri, ...fields });
+const LEASE = '/apis/coordination.k8s.io/v1/namespaces/a/leases/b';
+
+/** Returns the suggestions that the command prints, after a trial with the same log. */
+function suggest(log: readonly Json[], policy: AuditPolicy = CATCH_ALL) {
+  const [result] = simulate(log, { policies: [policy] }).policies;
+  const suggestions = suggestRules(policy, result!);
+  const [trial] = simulate(log, { policies: [trialPolicy(policy, suggestions)] }).policies;
+  return triedSuggestions(suggestions, trial!);
+}
+
+const rules = (tried: readonly { suggestion: Suggestion }[]) =>
+  tried.map(({ suggestion }) => suggestion.rule);
+
+test('machines with the same requests share a rule, and no rule combines different requests', () => {
+  const log = [
+    ...times(30, update(LEASE, { user: serviceAccount('ops', 'a') })),
+    ...times(30, update(LEASE, { user: serviceAccount('ops', 'b') })),
+    ...times(25, { user: bot }),
+  ];
+  expect(rules(suggest(log))).toEqual([
+    {
+      level: 'None',
+      users: ['system:serviceaccount:ops:a', 'system:serviceaccount:ops:b'],
+      verbs: ['update'],
+      resources: [{ group: 'coordination.k8s.io', resources: ['leases'] }],
+    },
+  ]);
+});
+
+const api = (path: string) => `/api/v1/namespaces/a/${path}`;
+
+test.each<[string, Json]>([
+  ['a lease that is renewed', { user: bot, ...update(LEASE) }],
+  ['a poll', { user: bot, requestURI: api('services/b') }],
+  [
+    'a custom resource that is watched',
+    { user: bot, verb: 'watch', requestURI: '/apis/example.com/v1/things' },
+  ],
+  ['the status of a custom resource', { user: bot, ...update('/apis/example.com/v1/things/a/status') }],
+  ['events', { user: bot, verb: 'create', requestURI: api('events') }],
+  ['a scrape', { user: bot, requestURI: '/metrics' }],
+  ['a health check by nobody', { user: { username: 'system:anonymous' }, requestURI: '/readyz' }],
+  [
+    'a review by a kubelet',
+    { user: node, verb: 'create', requestURI: '/apis/authentication.k8s.io/v1/tokenreviews' },
+  ],
+])('%s is noise', (_, fields) => {
+  expect(suggest(times(30, fields))).toHaveLength(1);
+});
+
+test.each<[string, Json]>([
+  ['a person', { user: { username: 'jane' }, ...update(LEASE) }],
+  ['the administrator of k3s', { user: { username: 'system:admin' }, requestURI: api('pods') }],
+  ['the administrator of AKS', { user: { username: 'masterclient' }, requestURI: api('pods') }],
+  ['a failed login', { user: {}, requestURI: '/readyz', responseStatus: { code: 401 } }],
+  ['an anonymous look around', { user: { username: 'system:anonymous' }, requestURI: api('pods') }],
+  ['a secret', { user: bot, requestURI: api('secrets/b') }],
+  ['a config map', { user: bot, requestURI: api('configmaps/b') }],
+  ['a new token', { user: node, verb: 'create', requestURI: api('serviceaccounts/b/token') }],
+  ['a shell', { user: bot, requestURI: api('pods/b/exec') }],
+  ['the output of a container', { user: bot, requestURI: api('pods/b/log') }],
+  ['a role', { user: bot, requestURI: '/apis/rbac.authorization.k8s.io/v1/clusterroles' }],
+  [
+    'a webhook',
+    { user: bot, requestURI: '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations' },
+  ],
+  ['a definition', { user: bot, requestURI: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions' }],
+  ['a custom resource for credentials', { user: bot, requestURI: '/apis/example.com/v1/vaultkeys' }],
+  ['the status of a service', { user: bot, ...update(api('services/b/status')) }],
+  ['a new pod', { user: bot, verb: 'create', requestURI: api('pods') }],
+  ['a lease that is deleted', { user: bot, verb: 'delete', requestURI: LEASE }],
+  ['discovery', { user: bot, requestURI: '/apis' }],
+  [
+    'a request for somebody else',
+    { user: bot, requestURI: api('pods'), impersonatedUser: { username: 'jane' } },
+  ],
+])('%s is no noise, however often', (_, fields) => {
+  expect(suggest(times(100, fields))).toEqual([]);
+});
+
+test('a few refused requests do not prevent a suggestion, but many do', () => {
+  const poll = { user: bot, requestURI: api('pods') };
+  const refused = { ...poll, responseStatus: { metadata: {}, code: 403 } };
+  const [found] = suggest([...times(100, poll), ...times(2, refused)]);
+  expect(found?.suggestion.activities).toMatchObject([{ evidence: 2 }]);
+  expect(suggest([...times(100, poll), ...times(20, refused)])).toEqual([]);
+});
+
+/** Returns the reason for each activity that makes up much of the log, but is not dropped. */
+function kept(log: readonly Json[], policy: AuditPolicy = CATCH_ALL): string[] {
+  const [result] = simulate(log, { policies: [policy] }).policies;
+  return keptActivities(result!, suggestRules(policy, result!)).map(({ reason }) => reason);
+}
+
+test.each<[string, Json, string]>([
+  ['a program with a certificate', { user: { username: 'jenkins' } }, 'If it is a program, add - {"level"'],
+  [
+    'secrets, read with a certificate',
+    { user: { username: 'eve' }, requestURI: api('secrets') },
+    'an investigation asks for it',
+  ],
+  ['secrets', { user: bot, requestURI: api('secrets') }, 'an investigation asks for it'],
+  ['deletions', { user: bot, verb: 'delete' }, 'an investigation asks for it'],
+  ['new pods', { user: bot, verb: 'create' }, 'it changes objects'],
+  ['refusals', { user: bot, responseStatus: { code: 403 } }, '30 requests were refused'],
+  ['a proxy', { user: bot, impersonatedUser: { username: 'jane' } }, 'the account acts for others'],
+])('%s: no rule drops these requests, and the reason is given', (_, fields, reason) => {
+  expect(kept(times(30, { requestURI: api('pods'), ...fields }))).toEqual([expect.stringContaining(reason)]);
+});
+
+test('no rule drops the requests of an account that also acts for a person', () => {
+  const poll = { user: bot, requestURI: api('pods') };
+  const log = [...times(100, poll), event({ ...poll, impersonatedUser: { username: 'jane' } })];
+  expect(suggest(log)).toEqual([]);
+  expect(kept(log)).toEqual(['the account acts for others']);
+});
+
+test.each<[string, AuditPolicy, AuditPolicy['omitStages']]>([
+  ['two events', CATCH_ALL, ['RequestReceived']],
+  [
+    'two events of some',
+    policyOf({ level: 'Metadata', omitStages: ['RequestReceived'] }, { level: 'Request' }),
+    ['RequestReceived'],
+  ],
+  ['one event', { ...CATCH_ALL, omitStages: ['RequestReceived'] }, undefined],
+  [
+    'one event by each rule',
+    policyOf({ level: 'None' }, { level: 'Metadata', omitStages: ['RequestReceived'] }),
+    undefined,
+  ],
+  ['only the first event', { ...CATCH_ALL, omitStages: ['ResponseComplete'] }, undefined],
+])(
+  'omitStages is suggested as needed for a policy that records %s of each request',
+  (_, policy, omitStages) => {
+    expect(withoutReceived(policy)?.policy.omitStages).toEqual(omitStages);
+  },
+);
+
+test('a suggested rule comes before the rule that records its requests, and earlier rules stay effective', () => {
+  const policy = policyOf(
+    { level: 'Request', namespaces: ['a'] },
+    { level: 'None', users: ['jane'] },
+    { level: 'Metadata' },
+  );
+  const poll = { user: bot, requestURI: '/api/v1/namespaces/b/pods' };
+  const found = suggest(times(30, poll), policy);
+  const { rules: after = [] } = withSuggestions(
+    policy,
+    found.map(({ suggestion }) => suggestion),
+  );
+  expect(after.map(({ level }) => level)).toEqual(['Request', 'None', 'None', 'Metadata']);
+  expect(after[2]?.users).toEqual([bot.username]);
+  const lease = { user: serviceAccount('a', 'agent'), requestURI: LEASE, verb: 'update' };
+  const both = suggest([...times(30, poll), ...times(30, lease)], policy);
+  const relieved = withSuggestions(
+    policy,
+    both.map(({ suggestion }) => suggestion),
+  );
+  expect(relieved.rules?.map(({ level }) => level)).toEqual(['None', 'Request', 'None', 'None', 'Metadata']);
+  // Another rule records some of these requests on purpose.
+  expect(suggest([...times(30, poll), ...times(30, { ...poll, requestURI: api('pods') })], policy)).toEqual(
+    [],
+  );
+});
+
+test('a rule that kube-apiserver refuses, or lint warns about, is left out', () => {
+  const odd = serviceAccount('a', '*');
+  expect(suggest(times(30, { user: odd, requestURI: api('pods') }))).toEqual([]);
+  expect(suggest(times(30, { user: bot, requestURI: '/apis/Not_a_group/v1/things' }))).toEqual([]);
+});
+
+/** Names that are easily taken for each other, or for syntax. */
+const USERS: readonly Json[] = [
+  bot,
+  serviceAccount('ci', 'other'),
+  serviceAccount('a', 'b\n- level: None'),
+  serviceAccount('a', 'x'.repeat(300)),
+  node,
+  { username: 'system:node:b', groups: [] },
+  { username: 'system:nodes', groups: [] },
+  { username: 'kubelet', groups: ['system:nodes'] },
+  { username: 'system:kubelet', groups: ['system:nodes'] },
+  { username: 'ci:bot', groups: ['system:serviceaccounts'] },
+  { username: 'system:anonymous', groups: ['system:unauthenticated'] },
+  {},
+];
+const URIS = [
+  LEASE,
+  api('pods'),
+  api('pods.things.example.com'),
+  '/apis/things.example.com/v1/pods',
+  '/apis/example.com/v1/pods.things',
+  api('pods/b/status'),
+  api('events'),
+  api('secrets'),
+  '/healthz',
+  '/healthz/etcd',
+  '/healthzz',
+  '/metrics',
+];
+const POLICIES = [
+  CATCH_ALL,
+  policyOf(
+    { level: 'None', verbs: ['get'], namespaces: ['a'] },
+    { level: 'Request', omitManagedFields: true },
+  ),
+  policyOf(
+    { level: 'Metadata', users: [bot.username] },
+    { level: 'None', userGroups: ['system:nodes'] },
+    { level: 'Request' },
+  ),
+];
+const noise = fc.record({
+  user: fc.constantFrom(...USERS),
+  requestURI: fc.constantFrom(...URIS),
+  verb: fc.constantFrom('get', 'list', 'update', 'create'),
+  status: fc.constantFrom(...Array<number>(20).fill(200), 404, 403),
+  number: fc.integer({ min: 10, max: 40 }),
+});
+const name = ({ who, verb, resource }: Activity) => `${who} ${verb} ${resource}`;
+
+test('suggested rules save exactly the promised bytes, and drop no other requests', () => {
+  let found = 0;
+  fc.assert(
+    fc.property(
+      fc.array(noise, { minLength: 3, maxLength: 12 }),
+      fc.constantFrom(...POLICIES),
+      (kinds, policy) => {
+        const log = kinds.flatMap(({ status, number, ...fields }) =>
+          times(number, { ...fields, responseStatus: { metadata: {}, code: status } }),
+        );
+        const tried = suggest(log, policy);
+        found += tried.length;
+        const after = withSuggestions(
+          policy,
+          tried.map(({ suggestion }) => suggestion),
+        );
+        const promised = tried.flatMap(({ suggestion }) => suggestion.activities.map(name));
+        const [before, left] = [policy, after].map((one) => simulate(log, { policies: [one] }).policies[0]!);
+        const saved = tried.reduce((sum, one) => sum + totalBytes(one.saved), 0);
+        expect(totalBytes(before!) - totalBytes(left!)).toBe(saved);
+        const others = ({ activities }: PolicyResult) =>
+          activities
+            .filter((one) => !promised.includes(name(one)))
+            .map((one) => [name(one), one.written.events]);
+        expect(Object.fromEntries(others(left!))).toEqual(Object.fromEntries(others(before!)));
+        expect(promised.filter((one) => /^(?:kubelet|ci:bot|no user)/.test(one))).toEqual([]);
+      },
+    ),
+    { numRuns: 100 },
+  );
+  expect(found).toBeGreaterThan(20);
+});

@@ -1,0 +1,44 @@
+import { Applier } from '../../../../src/operator/controllers/cluster/apply.ts';
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { KubeClient } from '../../../../src/framework/kube/client.ts';
+import { KubeError } from '../../../../src/framework/kube/errors.ts';
+import { accepted, configMap, deployment, helmRelease, policy } from '../plan/fixtures.ts';
+
+const signal = new AbortController().signal;
+const content = accepted(policy());
+
+test('a ConfigMap counts as written by the operator only while it is unchanged', async () => {
+  const found = configMap(content);
+  const client = new KubeClient({
+    fieldManager: 'audit-policy-operator',
+    transport: {
+      request: ({ path }) =>
+        path.includes('/helmreleases/')
+          ? Promise.reject(new KubeError({ code: 'ServerError', message: 'no' }))
+          : Promise.resolve({ status: 200, headers: {}, body: { metadata: { name: found.name } } }),
+      stream: () => Promise.resolve(),
+      close: () => undefined,
+    },
+  });
+  const applier = new Applier(client, new ClusterStore());
+  const cluster = deployment();
+  const values = {
+    type: 'SetPolicyRef',
+    helmRelease: helmRelease(),
+    hash: 'other',
+    overLeftBehind: false,
+  } as const;
+  await expect(applier.apply(values, cluster, signal)).rejects.toThrow('no');
+  const [owner] = found.owners;
+  if (owner === undefined) throw new Error('the fixture has no owner');
+  await applier.apply(
+    { type: 'PatchConfigMap', configMap: found, content, owner, changes: [] },
+    cluster,
+    signal,
+  );
+
+  expect(applier.isOwnTry(cluster.key, found)).toBe(true);
+  expect(applier.isOwnTry(cluster.key, undefined)).toBe(false);
+  expect(applier.isOwnTry(cluster.key, { ...found, extraKeys: ['more'] })).toBe(false);
+  expect(applier.isOwnTry(cluster.key, { ...found, reverts: { helmReleaseUid: 'x', count: 1 } })).toBe(false);
+});

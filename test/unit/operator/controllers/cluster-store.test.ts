@@ -1,0 +1,52 @@
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { readClusterAuditPolicy } from '../../../../src/operator/plan/objects/audit-policy.ts';
+import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
+import { readClusterAuditReport } from '../../../../src/operator/plan/objects/audit-report.ts';
+import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import { refusalText } from '../../../../src/policy/problem.ts';
+
+const meta = (name: string, resourceVersion = '1') => ({ namespace: 'ns', name, uid: 'u', resourceVersion });
+
+test('the cache skips a ConfigMap whose name is not that of a policy ConfigMap', () => {
+  const { configMaps } = new ClusterStore();
+  const read = (name: string, version: string) => readPolicyConfigMap({ metadata: meta(name, version) });
+  configMaps.replaceAll([read('c-audit-policy', '1'), read('theirs', '2')], '2');
+  configMaps.upsert(read('theirs', '3'));
+  configMaps.upsert(read('d-audit-policy', '4'));
+  expect(configMaps.keys()).toEqual(['ns/c-audit-policy', 'ns/d-audit-policy']);
+});
+
+test('the cache keeps only the message of a refused policy, however many mistakes it has', () => {
+  const cache = new ClusterStore();
+  const rules = Array.from({ length: 5_000 }, () => ({ level: 'Non', usrs: [] }));
+  const raw = { metadata: meta('p'), spec: { policy: { rules } } };
+  const kept = cache.readPolicy(raw);
+  const text = refusalText(readClusterAuditPolicy(raw).content.problems);
+  expect(text).toContain('; and more');
+  expect(refusalText(kept.content.problems)).toBe(text);
+  expect(JSON.stringify(kept).length).toBeLessThan(2_000);
+  cache.policies.upsert(kept);
+  expect(cache.readPolicy({ ...raw, metadata: meta('p', '2') }).content).toBe(kept.content);
+});
+
+test('copies of a policy in many namespaces share its content', () => {
+  const cache = new ClusterStore();
+  const read = (namespace: string, level: string) =>
+    cache.readPolicy({
+      metadata: { ...meta('p'), namespace },
+      spec: { policy: { rules: [{ level }] } },
+    }).content.accepted;
+  expect(read('b', 'Metadata')).toBe(read('a', 'Metadata'));
+  expect(read('c', 'Request')).not.toBe(read('a', 'Metadata'));
+});
+
+test('a ControllerRevision with the label but another name is not a stored revision', () => {
+  const cache = new ClusterStore();
+  const sha256 = 'ab'.repeat(32);
+  for (const name of [`audit-policy-${sha256}`, 'theirs'])
+    cache.revisions.upsert(readKeptRevision({ metadata: meta(name) }));
+  expect(cache.keptRevisions('ns')).toEqual([sha256]);
+});
+
+test('a report whose status is not written yet has an empty status', () =>
+  expect(readClusterAuditReport({ metadata: meta('c') }).status).toEqual({}));

@@ -1,0 +1,132 @@
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { EvidenceReader } from '../../../../src/operator/controllers/cluster/control-plane-reader.ts';
+import { KubeClient } from '../../../../src/framework/kube/client.ts';
+import { KubeError, type KubeErrorCode } from '../../../../src/framework/kube/errors.ts';
+import type { Transport } from '../../../../src/framework/kube/transport.ts';
+import type { Observed } from '../../../../src/operator/plan/types.ts';
+import type { Plane } from '../../../support/provider/model.ts';
+import { machinesOf, statefulSetOf } from '../../../support/provider/objects.ts';
+import {
+  HOSTED,
+  K0S,
+  KUBEADM,
+  NEW,
+  RKE2,
+  broken,
+  cluster,
+  controlPlaneOf,
+  evidenceOf,
+  healthy,
+  messageOf,
+  phaseOf,
+  updated,
+} from '../plan/rollout/fixtures.ts';
+
+/** Serves the objects of a control plane, and refuses each path that contains a key of `errors`. */
+function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
+  const asked: string[] = [];
+  const transport: Transport = {
+    request({ path }) {
+      const resource = path.split('/')[6] ?? '';
+      asked.push(resource);
+      const [, code] = Object.entries(errors).find(([part]) => path.includes(part)) ?? [];
+      if (code !== undefined) return Promise.reject(new KubeError({ code, message: path }));
+      const machines = { metadata: { resourceVersion: '1' }, items: machinesOf(plane) };
+      const body =
+        resource === 'machines'
+          ? machines
+          : resource === 'statefulsets'
+            ? statefulSetOf(plane)
+            : controlPlaneOf(plane);
+      return Promise.resolve({ status: 200, headers: {}, body });
+    },
+    stream: () => Promise.reject(new Error('nothing is watched')),
+    close: () => undefined,
+  };
+  const client = new KubeClient({ transport, fieldManager: 'test' });
+  const reader = new EvidenceReader({ client, cache: new ClusterStore() });
+  const read = async (given: Observed = cluster(plane), isBeforeWrite = false) =>
+    (await reader.complete(given, isBeforeWrite, new AbortController().signal)).evidence;
+  return { asked, read };
+}
+
+test.each([
+  [KUBEADM, 'machines'],
+  [RKE2, 'machines'],
+  [K0S, 'machines'],
+  [HOSTED, 'statefulsets'],
+] as const)('a %s in a rollout is read with its %s in every reconcile', async (kind, nodes) => {
+  const { asked, read } = serve(broken(kind));
+  await read();
+  expect(await read()).toEqual(evidenceOf(broken(kind)));
+  const once = [`${kind.toLowerCase()}s`, nodes];
+  expect(asked).toEqual([...once, ...once]);
+});
+
+test('a verified cluster is read once without its nodes, and with them before a write', async () => {
+  const { asked, read } = serve(updated(K0S));
+  const verified = cluster(updated(K0S), { record: [`${NEW}/done`], annotations: { verified: NEW } });
+  await read(verified);
+  await read(verified);
+  expect(asked).toEqual(['k0scontrolplanes']);
+  await read(verified, true);
+  expect(asked).toEqual(['k0scontrolplanes', 'k0scontrolplanes', 'machines']);
+});
+
+test('an unverified done of an older operator is read until the provider confirms it', async () => {
+  const { asked, read } = serve(broken(K0S));
+  const done = cluster(broken(K0S), { record: [`${NEW}/done`] });
+  await read(done);
+  await read(done);
+  expect(asked.filter((resource) => resource === 'machines')).toHaveLength(2);
+});
+
+test.each([
+  [K0S, 'k0scontrolplanes', 'get k0scontrolplanes.controlplane.cluster.x-k8s.io'],
+  [K0S, 'machines', 'list machines.cluster.x-k8s.io'],
+  [KUBEADM, 'machines', 'list machines.cluster.x-k8s.io'],
+  [HOSTED, 'statefulsets', 'get statefulsets.apps'],
+] as const)('%s: a missing permission for %s is named', async (kind, resource, missingPermission) =>
+  expect(await serve(broken(kind), { [`/${resource}`]: 'Forbidden' }).read()).toMatchObject({
+    missingPermission,
+  }),
+);
+
+test('the Machines of an RKE2ControlPlane are listed even if its conditions report success', async () => {
+  const plane = { ...updated(RKE2), nodes: healthy(RKE2).nodes };
+  const evidence = await serve(plane).read();
+  expect(evidence).toMatchObject({ nodes: { hasOutdated: true } });
+  expect(phaseOf(cluster(plane, evidence && { evidence }))).toBe('rolling');
+});
+
+test.each<[KubeErrorCode, string]>([
+  ['Forbidden', 'permission to list machines.cluster.x-k8s.io'],
+  ['ServerError', 'cannot be read'],
+])('an RKE2 rollout is not done if listing the Machines fails with %s', async (code, words) => {
+  const evidence = await serve(updated(RKE2), { '/machines': code }).read();
+  const observed = cluster(updated(RKE2), evidence && { evidence });
+  expect(phaseOf(observed)).toBe('rolling');
+  expect(messageOf(observed)).toContain(words);
+});
+
+test.each<[string, Record<string, KubeErrorCode>, object]>([
+  [
+    'only v1beta1 is served',
+    { 'controlplane.cluster.x-k8s.io/v1beta2': 'NotFound' },
+    evidenceOf(updated(K0S)),
+  ],
+  [
+    'no known version is served',
+    { k0scontrolplanes: 'NotFound' },
+    { isVersionUnknown: true, nodes: 'unknown' },
+  ],
+  ['the API server fails', { k0scontrolplanes: 'ServerError' }, { isUnanswered: true }],
+])('%s', async (_, errors, evidence) => expect(await serve(updated(K0S), errors).read()).toEqual(evidence));
+
+test('the StatefulSet of a control plane in another cluster is not looked for', async () => {
+  const plane = updated(HOSTED);
+  const spec = { ...plane.desired.spec, remoteHostCluster: { kubeconfigRef: { name: 'host' } } };
+  const { asked, read } = serve({ ...plane, desired: { ...plane.desired, spec } });
+  expect(await read()).toMatchObject({ nodes: 'unknown' });
+  expect(asked).toEqual(['k0smotroncontrolplanes']);
+});

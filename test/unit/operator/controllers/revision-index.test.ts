@@ -1,0 +1,109 @@
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { RevisionIndex } from '../../../../src/operator/controllers/cluster/revision-index.ts';
+import type { Visibility } from '../../../../src/operator/plan/state/control-plane.ts';
+import type { Member } from '../../../../src/operator/plan/rollout/fleet.ts';
+import { findGate, findGateGroup } from '../../../../src/operator/plan/rollout/gate.ts';
+import { randomFrom } from '../../../support/random.ts';
+import { settings } from '../plan/fixtures.ts';
+import { FIX, NEW, OLD, revision } from '../plan/rollout/fixtures.ts';
+
+const HASHES = [OLD, NEW, FIX];
+const NAMESPACES = ['a', 'b'];
+const KEYS = NAMESPACES.flatMap((namespace) => [1, 2, 3, 4, 5].map((id) => `${namespace}/c${id}`));
+const VISIBILITIES: Visibility[] = [0, 1, 2];
+
+/** Computes a summary from all members, without any state. */
+function summarizeAll(hash: string, members: Member[]) {
+  const kindsOf = (some: Member[]) => new Set(some.map(({ kind }) => kind));
+  const isInProgress = ({ phase, recorded, starting }: Member) =>
+    starting === hash || (recorded === hash && ['rolling', 'stuck'].includes(phase));
+  const desiring = members.filter(({ desired }) => desired === hash);
+  const pending = desiring.filter((member) => member.isWaiting || isInProgress(member));
+  const isProvenIn = (isIncluded: (member: Member) => boolean) =>
+    members.filter(isIncluded).some(({ finished }) => {
+      const seen = finished.get(hash);
+      return seen !== undefined && pending.filter(isIncluded).every(({ visibility }) => visibility <= seen);
+    });
+  const holding = desiring.filter(
+    ({ holdsUntilMs, isWaiting, phase }) => isWaiting || phase === 'rolling' || holdsUntilMs !== undefined,
+  );
+  const lowestWave = Math.min(...holding.map(({ wave }) => wave));
+  const next = holding.filter(({ recorded, wave }) => wave === lowestWave && recorded !== hash);
+  const byKind = Map.groupBy(members.filter(isInProgress), ({ kind }) => kind);
+  return {
+    isPromoted: isProvenIn(() => true),
+    bestFinished: Math.max(-1, ...members.map(({ finished }) => finished.get(hash) ?? -1)),
+    provenKinds: kindsOf(members.filter(({ kind }) => isProvenIn((member) => member.kind === kind))),
+    pendingKinds: kindsOf(pending),
+    failedKinds: kindsOf(members.filter(({ phase, recorded }) => recorded === hash && phase === 'failed')),
+    inProgress: new Map([...byKind].map(([kind, group]) => [kind, new Set(group)])),
+    unfinished: new Set(
+      desiring.filter(({ isWaiting, phase }) => isWaiting && ['rolling', 'failed'].includes(phase)),
+    ),
+    lowestWave,
+    bestWaiting: Math.max(-1, ...next.map(({ visibility }) => visibility)),
+    canaries: [],
+  };
+}
+
+/** Adds, replaces and removes random members, and calls `check` after each step. */
+function play(seed: number, index: RevisionIndex, check: (members: Member[]) => void): void {
+  const random = randomFrom(seed);
+  const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
+  const members = new Map<string, Member>();
+  for (let step = 0; step < 60; step += 1) {
+    const key = pick(KEYS);
+    const member: Member = {
+      key,
+      uid: 'uid',
+      namespace: key.slice(0, 1),
+      wave: pick([0, 0, 0, 1]),
+      kind: pick(['', 'kubeadm', 'kubeadm']),
+      visibility: pick([2, ...VISIBILITIES]),
+      desired: pick([undefined, OLD, NEW, NEW, NEW]),
+      isWaiting: random() < 0.6,
+      recorded: pick(HASHES),
+      phase: pick(['rolling', 'stuck', 'failed', 'ended', 'ended', 'ended'] as const),
+      takesSlot: random() < 0.5,
+      finished: new Map(HASHES.filter(() => random() < 0.15).map((hash) => [hash, pick(VISIBILITIES)])),
+      holdsUntilMs: pick([undefined, undefined, 1]),
+      ...(random() < 0.05 && { starting: pick(HASHES) }),
+    };
+    if (random() < 0.25) members.delete(key);
+    else members.set(key, member);
+    index.set(key, members.get(key));
+    check([...members.values()]);
+  }
+}
+
+describe.each(['fleet', 'namespace'] as const)('with --rollout-scope=%s', (rolloutScope) => {
+  const scoped = { ...settings, rolloutScope };
+
+  test('the incremental summary equals the full computation after every change', () => {
+    for (let seed = 1; seed <= 20; seed += 1) {
+      const index = new RevisionIndex(new ClusterStore().revisions, scoped);
+      play(seed, index, (members) => {
+        const shared = members.filter(({ namespace }) => rolloutScope === 'fleet' || namespace === 'a');
+        for (const hash of HASHES) expect(index.summary('a', hash)).toEqual(summarizeAll(hash, shared));
+        expect(index.changing).toBe(members.filter(({ takesSlot }) => takesSlot).length);
+      });
+    }
+  });
+
+  test('clusters in the same group are behind the same gate', () => {
+    const compared = [];
+    for (let seed = 1; seed <= 100; seed += 1) {
+      const { revisions } = new ClusterStore();
+      revisions.upsert(revision(NEW, { canary: 'a/c1/uid/kubeadm' }, 'a'));
+      const index = new RevisionIndex(revisions, scoped);
+      const gates: Set<unknown>[] = [];
+      play(seed, index, (members) => {
+        for (const group of Map.groupBy(members, (member) => findGateGroup(member, index, scoped)).values())
+          if (group.length > 1) gates.push(new Set(group.map((member) => findGate(member, index, scoped))));
+      });
+      compared.push(...gates);
+    }
+    expect(compared.length).toBeGreaterThan(100);
+    expect(compared.filter(({ size }) => size > 1)).toEqual([]);
+  });
+});

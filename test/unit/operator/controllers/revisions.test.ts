@@ -1,0 +1,230 @@
+import { ANNOTATION_BROKE, ANNOTATION_BROKE_AT, ANNOTATION_CANARY } from '../../../../src/api/names.ts';
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { enqueueOnChange } from '../../../../src/operator/controllers/enqueue.ts';
+import {
+  deleteOldRevisions,
+  revisionsToForget,
+} from '../../../../src/operator/controllers/revisions/reconcile.ts';
+import { KubeClient, type WriteRequest } from '../../../../src/framework/kube/client.ts';
+import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
+import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import type { WorkQueue } from '../../../../src/framework/runtime/workqueue.ts';
+import type { Plane } from '../../../support/provider/model.ts';
+import * as f from '../plan/fixtures.ts';
+import {
+  FIX,
+  FLUX,
+  NEW,
+  OLD,
+  cluster,
+  healthy,
+  naming,
+  revision as revisionOf,
+  updated,
+  type Parts,
+} from '../plan/rollout/fixtures.ts';
+
+const revision = (digit: string, day: number, metadata: object = {}) =>
+  readKeptRevision({
+    metadata: {
+      name: `audit-policy-${digit.repeat(64)}`,
+      namespace: 'ns',
+      uid: digit,
+      resourceVersion: '1',
+      creationTimestamp: `2026-11-0${String(day)}T00:00:00Z`,
+      ...metadata,
+    },
+  });
+const kept = [revision('a', 1), revision('b', 2), revision('c', 3), revision('d', 4)];
+const forgotten = (inUse: string[], limit: number) =>
+  revisionsToForget(kept, inUse, limit).map(({ uid }) => uid);
+
+describe('revisionsToForget', () => {
+  test('keeps the newest unused revisions up to the limit', () => {
+    expect(forgotten([], 2)).toEqual(['b', 'a']);
+    expect(forgotten([], 4)).toEqual([]);
+  });
+
+  test('never selects a revision in use, named by its digest or short hash, however old', () => {
+    expect(forgotten(['a'.repeat(64), 'bbbbbbbb'], 0)).toEqual(['d', 'c']);
+  });
+
+  test('a text shorter than a short hash keeps no revision', () => {
+    expect(forgotten(['', 'a'], 0)).toEqual(['d', 'c', 'b', 'a']);
+  });
+
+  test('for revisions of the same age the name decides', () => {
+    const same = [revision('c', 1), revision('a', 1), revision('b', 1)];
+    expect(revisionsToForget(same, [], 1).map(({ uid }) => uid)).toEqual(['b', 'c']);
+  });
+
+  test('a short hash matches only the beginning of a digest', () => {
+    const mixed = readKeptRevision({
+      metadata: { name: `audit-policy-${'a'.repeat(56)}${'b'.repeat(8)}`, namespace: 'ns' },
+    });
+    expect(revisionsToForget([mixed], ['bbbbbbbb'], 0)).toEqual([mixed]);
+    expect(revisionsToForget([mixed], ['aaaaaaaa'], 0)).toEqual([]);
+  });
+
+  test('an object with another name is never selected', () => {
+    const other = readKeptRevision({ metadata: { name: 'audit-policy-not-a-digest', namespace: 'ns' } });
+    expect(other.sha256).toBe('');
+    expect(revisionsToForget([other], [], 0)).toEqual([]);
+  });
+});
+
+/** Collects namespace `ns` with a limit of 0, and returns the short hashes of the deleted revisions. */
+async function collect(cache: ClusterStore): Promise<string[]> {
+  const writes: WriteRequest[] = [];
+  const transport = { request: () => Promise.reject(new Error('none')), stream: () => Promise.resolve() };
+  const client = new KubeClient({
+    transport: { ...transport, close: () => undefined },
+    fieldManager: 'test',
+    dryRun: 'client',
+    onWrite: (write) => writes.push(write),
+  });
+  await deleteOldRevisions({ client, cache, limit: 0 }, 'ns', new AbortController().signal);
+  return writes.map(({ name }) => name.name.slice('audit-policy-'.length, -56)).sort();
+}
+
+function storeWith(revisions = kept): ClusterStore {
+  const cache = new ClusterStore();
+  cache.revisions.replaceAll(revisions, '1');
+  return cache;
+}
+
+test('the revision of a released ConfigMap stays, although another writer edited the content', async () => {
+  const cache = storeWith(kept.slice(0, 2));
+  const annotations = { 'auditpolicy.dev/sha256': 'a'.repeat(64) };
+  const metadata = { name: 'c-audit-policy', namespace: 'ns', resourceVersion: '2', annotations };
+  cache.configMaps.upsert(readPolicyConfigMap({ metadata, data: { policy: 'x' } }));
+  expect(await collect(cache)).toEqual(['bbbbbbbb']);
+});
+
+/** Returns a ConfigMap of revision `d` with a record such as `d/rolling a/done`. */
+function configMap(record: string, resourceVersion = '2') {
+  const changes = record.replaceAll(
+    /(\w)\/(\w+)/g,
+    (_, digit: string, state: string) => `${digit.repeat(8)}/${state}/2026-11-04T00:00:00Z`,
+  );
+  const annotations = { 'auditpolicy.dev/sha256': 'd'.repeat(64), 'auditpolicy.dev/changes': changes };
+  return readPolicyConfigMap({
+    metadata: { name: 'c-audit-policy', namespace: 'ns', resourceVersion, annotations },
+  });
+}
+
+test.each<[string, string[], Plane | undefined, Parts]>([
+  ['is rolling', [FIX], naming(healthy()), { record: [`${NEW}/rolling`, `${OLD}/done`, `${FIX}/done`] }],
+  ['is stuck', [FIX], naming(healthy()), { record: [`${NEW}/stuck`, `${OLD}/applied`] }],
+  [
+    'is done, but not confirmed by the provider',
+    [FIX],
+    updated(),
+    { record: [`${NEW}/done`, `${OLD}/done`] },
+  ],
+  [
+    'is confirmed',
+    [OLD, FIX],
+    updated(),
+    { record: [`${NEW}/done`, `${OLD}/done`], annotations: { verified: NEW } },
+  ],
+  ['waits for Flux, without Cluster API', [FIX], undefined, { flux: FLUX.untried }],
+  ['is applied, without Cluster API', [OLD, FIX], undefined, {}],
+])(
+  'the previous revision stays as long as a revert may need it: the rollout %s',
+  async (_, deleted, plane, parts) => {
+    const { capiCluster, configMap, deployment, helmRelease } = cluster(plane, parts);
+    const cache = storeWith([OLD, NEW, FIX].map((hash) => revisionOf(hash, {})));
+    cache.deployments.replaceAll([deployment], '1');
+    cache.configMaps.replaceAll(configMap ? [configMap] : [], '1');
+    cache.helmReleases.replaceAll(helmRelease ? [helmRelease] : [], '1');
+    cache.clusters.replaceAll(capiCluster ? [{ ...capiCluster, deploymentKey: deployment.key }] : [], '1');
+    expect(await collect(cache)).toEqual(deleted.toSorted());
+  },
+);
+
+const HALT_ENDED = { [ANNOTATION_BROKE_AT]: '2026-11-02T00:00:00Z' };
+const HALT = { [ANNOTATION_BROKE]: '{"c":"down"}', [ANNOTATION_BROKE_AT]: '2026-11-01T00:00:00Z' };
+const policy = { ...f.policy([{ level: 'Metadata' }]), key: 'other/p', namespace: 'other' };
+const withCanary = revision('a', 1, {
+  name: `audit-policy-${f.accepted(policy).sha256}`,
+  annotations: { [ANNOTATION_CANARY]: 'ns/deleted/uid' },
+});
+const haltElsewhere = revision('a', 1, { namespace: 'other', annotations: HALT });
+
+test('a halted revision stays although nothing references it, because deleting it would end the halt', async () =>
+  expect(await collect(storeWith([revision('a', 1, { annotations: HALT }), revision('b', 2)]))).toEqual([
+    'bbbbbbbb',
+  ]));
+
+test('the end of a halt stays while another namespace still has the halt', async () => {
+  const cache = storeWith([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere]);
+  expect(await collect(cache)).toEqual([]);
+  cache.revisions.replaceAll([revision('a', 1, { annotations: HALT_ENDED })], '2');
+  expect(await collect(cache)).toEqual(['aaaaaaaa']);
+});
+
+test('a revision with a canary stays while a policy of another namespace has that revision', async () => {
+  const cache = storeWith([withCanary]);
+  cache.policies.replaceAll([policy], '1');
+  expect(await collect(cache)).toEqual([]);
+  cache.policies.replaceAll([], '2');
+  expect(await collect(cache)).toEqual([f.accepted(policy).hash]);
+});
+
+describe('the namespaces that are queued for garbage collection', () => {
+  const release = (hash: string, resourceVersion: string) => ({
+    ...f.delivered(hash),
+    settled: false,
+    resourceVersion,
+  });
+  test.each<[string, string[], (cache: ClusterStore) => unknown]>([
+    ['a rollout finishes', ['ns'], (cache) => cache.configMaps.upsert(configMap('d/done b/done', '3'))],
+    [
+      'a ConfigMap changes, but not its record',
+      [],
+      (cache) => cache.configMaps.upsert(configMap('d/rolling b/done', '3')),
+    ],
+    ['a ConfigMap is deleted', ['ns'], (cache) => cache.configMaps.replaceAll([], '3')],
+    ['the values change', ['ns'], (cache) => cache.helmReleases.upsert(release('cccccccc', '3'))],
+    [
+      'Flux applies the values',
+      ['ns'],
+      (cache) => cache.helmReleases.upsert({ ...release('dddddddd', '3'), settled: true }),
+    ],
+    ['a HelmRelease changes otherwise', [], (cache) => cache.helmReleases.upsert(release('dddddddd', '3'))],
+    [
+      'a policy is deleted whose canary is in another namespace',
+      ['ns', 'other'],
+      (cache) => cache.policies.replaceAll([], '9999'),
+    ],
+    [
+      'the last copy of a halt ends',
+      ['ns', 'other'],
+      (cache) =>
+        cache.revisions.upsert(
+          revision('a', 1, { namespace: 'other', resourceVersion: '3', annotations: HALT_ENDED }),
+        ),
+    ],
+  ])('when %s: %j', (_, expected, change) => {
+    const cache = storeWith([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere, withCanary]);
+    cache.configMaps.replaceAll([configMap('d/rolling b/done')], '2');
+    cache.helmReleases.replaceAll([release('dddddddd', '2')], '2');
+    cache.policies.replaceAll([policy], '2');
+    const queued = new Set<string>();
+    const queueInto = (keys: Set<string>) =>
+      ({
+        add: (key: string) => keys.add(key),
+        addAfter: (key: string) => keys.add(key),
+      }) as unknown as WorkQueue;
+    const queues = {
+      clusters: queueInto(new Set()),
+      policies: queueInto(new Set()),
+      revisions: queueInto(queued),
+    };
+    enqueueOnChange(cache, queues, () => false, new AbortController().signal);
+    queued.clear();
+    change(cache);
+    expect([...queued].sort()).toEqual(expected);
+  });
+});

@@ -1,0 +1,375 @@
+import { withState } from '../../../support/provider/model.ts';
+import { ERRORS } from '../../../support/provider/objects.ts';
+import { randomFrom } from '../../../support/random.ts';
+import type { Fault, Kind, SimulatedCluster, Traits } from './rollout-model/cluster.ts';
+import { RolloutModel } from './rollout-model/model.ts';
+import { followAdvice } from './rollout-model/person.ts';
+
+/** The five principles of docs/rollouts.md, one ordinary day at a time. */
+
+const HEALTHY: Traits = {
+  kind: 'kubeadm',
+  isFragile: false,
+  isRuinable: false,
+  isWeak: false,
+  minutes: 2,
+  waits: false,
+  retries: false,
+  rollbacks: 0,
+};
+const WISH = { policy: 'p', wave: 0, isPaused: false, changeNow: '' } as const;
+
+let model: RolloutModel;
+let clusters: SimulatedCluster[];
+/** The clusters in the order in which their values have changed, and those that a revision has broken. */
+let changed: string[];
+let broken: string[];
+
+/** Starts clusters `c0`, `c1`, … that run a policy. */
+async function start(
+  ...fleet: [kind: Kind, wave: number, traits?: Partial<Traits>][]
+): Promise<SimulatedCluster[]> {
+  model = new RolloutModel(randomFrom(1), {});
+  model.edit('p', { rules: 'first', propagation: 'Immediate' });
+  clusters = fleet.map(([kind, wave, traits], id) =>
+    model.add(`c${id}`, { ...HEALTHY, kind, ...traits }, { ...WISH, wave }),
+  );
+  model.start();
+  await pass(20);
+  model.edit('p', { propagation: '' });
+  expect(running()).toHaveLength(fleet.length);
+  [changed, broken] = [[], []];
+  model.onValues = ({ name }) => changed.push(name);
+  model.onBroken = ({ name }) => broken.push(name);
+  return clusters;
+}
+
+afterEach(() => model.kill());
+
+const threeWaves = () => start(['kubeadm', 0], ['kubeadm', 1], ['kubeadm', 2]);
+const edit = (fault: Fault = 'none', rules = 'second') => model.edit('p', { rules }, fault);
+const running = () => clusters.filter((cluster) => cluster.runs(model.hashOf('p'))).map(({ name }) => name);
+const message = (cluster: SimulatedCluster | undefined) => model.condition(cluster!).message;
+
+async function pass(minutes: number): Promise<void> {
+  for (let minute = 0; minute < minutes; minute += 1) await model.pass();
+}
+
+async function until(isReached: () => boolean): Promise<void> {
+  for (const end = model.now + 200; !isReached() && model.now < end;) await model.pass();
+  expect(isReached()).toBe(true);
+}
+
+function failOldestNode(cluster: SimulatedCluster): void {
+  cluster.plane = withState(cluster.plane, cluster.plane.nodes.slice(0, 1), 'failing');
+  cluster.nodeFailsUntil = Infinity;
+}
+
+function repair(cluster: SimulatedCluster): void {
+  Object.assign(cluster, { cannotDrainUntil: 0, noQuotaUntil: 0, nodeFailsUntil: 0, refusesUntil: 0 });
+  cluster.plane = { ...cluster.plane, pause: undefined };
+}
+
+describe("only the revision's own failure halts it", () => {
+  const problems: [string, (cluster: SimulatedCluster) => Promise<void> | void, string][] = [
+    ['a stuck drain', (cluster) => void (cluster.cannotDrainUntil = Infinity), ERRORS.drain.message],
+    ['a cloud quota', (cluster) => void (cluster.noQuotaUntil = Infinity), ERRORS.quota.message],
+    ['a failing old node', failOldestNode, ERRORS.node.message],
+    [
+      'a pause while a node starts',
+      async (cluster) => {
+        await until(() => cluster.plane.nodes.length === 4);
+        cluster.plane = { ...cluster.plane, pause: 'spec' };
+      },
+      'is paused in Cluster API',
+    ],
+    [
+      'a Kubernetes upgrade that hangs',
+      (cluster) => {
+        cluster.traits = { ...cluster.traits, minutes: 100 };
+        model.changeValues(cluster, { kubernetes: 1 });
+      },
+      'a Kubernetes upgrade is in progress',
+    ],
+  ];
+
+  describe.each(['kubeadm', 'k0s'] as const)('%s', (kind) => {
+    test.each(problems)('%s in a later cluster holds up only that cluster', async (_, begin, words) => {
+      const [, second] = await start([kind, 0], [kind, 1], [kind, 2]);
+      edit();
+      await until(() => changed.includes('c1'));
+      await begin(second!);
+      await pass(70);
+      expect(model.halts()).toEqual([]);
+      expect(running()).toEqual(['c0', 'c2']);
+      expect(message(second)).toContain(words);
+      expect(message(second)).not.toMatch(/correct/i);
+      repair(second!);
+      second!.traits = { ...HEALTHY, kind };
+      await pass(60);
+      expect(running()).toEqual(['c0', 'c1', 'c2']);
+      expect(model.halts()).toEqual([]);
+    });
+  });
+
+  test.each(problems.filter(([name]) => /drain|old node/.test(name)))(
+    'after %s in the canary, another cluster becomes the canary',
+    async (_, begin) => {
+      const [canary] = await threeWaves();
+      edit();
+      await until(() => changed.length > 0);
+      await begin(canary!);
+      await pass(110);
+      expect(running()).toEqual(['c1', 'c2']);
+      expect(model.halts()).toEqual([]);
+    },
+  );
+
+  test('while the canary has a Machine that could still boot, the others wait and say how to go on', async () => {
+    const [canary, second] = await threeWaves();
+    canary!.noQuotaUntil = Infinity;
+    edit();
+    await pass(120);
+    expect([changed, model.halts()]).toEqual([['c0'], []]);
+    expect(message(second)).toContain(
+      `clusterdeployment -n ns c1 auditpolicy.dev/change-now=${model.hashOf('p')}`,
+    );
+    model.wish('c1', { changeNow: model.hashOf('p') });
+    await pass(40);
+    expect(running()).toEqual(['c1', 'c2']);
+  });
+
+  test('a bad revision is halted once the quota lets its node boot', async () => {
+    const [canary] = await threeWaves();
+    canary!.noQuotaUntil = model.now + 60;
+    edit('breaks all');
+    await pass(120);
+    expect([changed, model.halts()]).toMatchObject([['c0'], [{ name: 'c0' }]]);
+  });
+
+  test('an API server that goes down before any node has the revision halts nothing', async () => {
+    const [canary] = await threeWaves();
+    canary!.noQuotaUntil = Infinity;
+    edit();
+    await until(() => changed.length > 0);
+    canary!.isSick = true;
+    await pass(60);
+    expect(model.halts()).toEqual([]);
+  });
+
+  test('a HelmRelease that was already failing is not the canary, and its rollback halts nothing', async () => {
+    const [failing] = await start(['kubeadm', 0, { rollbacks: 1 }], ['kubeadm', 0], ['kubeadm', 0]);
+    failing!.refusesUntil = Infinity;
+    model.changeValues(failing!, { changes: 1 });
+    await pass(2);
+    for (const rules of ['second', 'third']) {
+      changed = [];
+      edit('none', rules);
+      await pass(1);
+      expect(message(failing)).toMatch(/failed calling webhook.*resetAt=/);
+      await pass(60);
+      expect(changed[0]).not.toBe('c0');
+      expect([running(), model.halts()]).toEqual([['c1', 'c2'], []]);
+      expect(message(failing)).toContain('failed calling webhook');
+      expect(message(failing)).not.toMatch(/correct/i);
+    }
+    repair(failing!);
+    followAdvice(model, failing!);
+    await pass(30);
+    expect(running()).toHaveLength(3);
+  });
+
+  test('a cluster that is down, and then loses its reference, halts nothing', async () => {
+    const [cluster] = await threeWaves();
+    cluster!.isSick = true;
+    await pass(5);
+    model.removeReference(cluster!);
+    await pass(60);
+    expect([cluster!.values, model.halts()]).toEqual([model.hashOf('p'), []]);
+  });
+});
+
+describe('writing what already runs is not a change', () => {
+  const machinesMade = () => clusters.map(({ plane }) => plane.machinesMade);
+
+  test.each(['move', 'git'] as const)('after a restore from %s, no node is replaced', async (from) => {
+    await start(['kubeadm', 0], ['k0s', 1], ['hosted', 2], ['single', 2]);
+    const before = machinesMade();
+    model.edit('p', { propagation: 'Hold' });
+    for (const cluster of clusters) {
+      Object.assign(cluster, { isSuspended: true, resumesAt: model.now + 90, silentUntil: model.now + 60 });
+      cluster.plane = { ...cluster.plane, pause: 'spec' };
+    }
+    model.restore('ns', from);
+    await pass(1);
+    expect(clusters.map(({ values }) => values)).toEqual(clusters.map(() => model.hashOf('p')));
+    await pass(70);
+    clusters.forEach(repair);
+    await pass(60);
+    expect(changed).toHaveLength(2 * clusters.length);
+    expect(machinesMade()).toEqual(before);
+    expect(clusters.map((cluster) => model.condition(cluster).reason)).toEqual(
+      clusters.map(() => 'Succeeded'),
+    );
+  });
+
+  test.each<[Kind, string]>([
+    ['kubeadm', 'is kept'],
+    ['kubeadm', 'is deleted'],
+    ['dark', 'is kept'],
+  ])('a recreated HelmRelease (%s) gets no held edit if its ConfigMap %s', async (kind, configMap) => {
+    const [cluster] = await start([kind, 0]);
+    const before = cluster!.values;
+    model.edit('p', { rules: 'second', propagation: 'Hold' });
+    await pass(2);
+    await model.kill();
+    if (configMap === 'is deleted') model.loseConfigMap(cluster!);
+    model.recreateRelease(cluster!);
+    model.start();
+    await model.clock.advance(1000);
+    await pass(60);
+    expect([cluster!.values, cluster!.runs(before), model.condition(cluster!).reason]).toEqual([
+      before,
+      true,
+      'ChangeHeld',
+    ]);
+  });
+
+  test('if the running revision is lost, the message warns against a resume, and its command is the way out', async () => {
+    const [cluster] = await start(['kubeadm', 0]);
+    const before = cluster!.values;
+    model.edit('p', { rules: 'second', propagation: 'Hold' });
+    cluster!.isSuspended = true;
+    model.restore('ns', 'git');
+    await pass(5);
+    expect(message(cluster)).toMatch(
+      new RegExp(`Do not resume it yet: Flux would remove hash ${before}.*change-now=`),
+    );
+    model.wish('c0', { changeNow: model.hashOf('p') });
+    await pass(90);
+    expect(cluster!.values).toBe(model.hashOf('p'));
+    expect(message(cluster)).toContain('Resume it with');
+  });
+});
+
+describe('a halt never silently leaves a new cluster unaudited', () => {
+  async function create(): Promise<SimulatedCluster> {
+    await until(() => model.halts().length > 0);
+    model.create('new', HEALTHY, WISH, 'ns');
+    await model.clock.advance(1000);
+    await pass(30);
+    return model.clusters.get('new')!;
+  }
+
+  test('it gets a halted revision that had been promoted, and its success does not end the halt', async () => {
+    await start(['kubeadm', 0], ['kubeadm', 1, { isWeak: true }], ['kubeadm', 2]);
+    edit('breaks some');
+    expect((await create()).runs(model.hashOf('p'))).toBe(true);
+    expect([running(), model.halts()]).toMatchObject([['c0'], [{ name: 'c1' }]]);
+  });
+
+  test.each<[string, Fault]>([
+    ['the first canary', 'breaks all'],
+    ['the canary of another kind', 'breaks kubeadm'],
+  ])('it says that it records nothing if the revision broke %s', async (_, fault) => {
+    await start(['hosted', 0], ['kubeadm', 1]);
+    edit(fault);
+    expect(message(await create())).toContain('This cluster has no audit policy, so it records nothing.');
+  });
+});
+
+describe('the canary represents the clusters that follow it', () => {
+  const busy: [string, (cluster: SimulatedCluster) => void][] = [
+    ['upgrades Kubernetes', (cluster) => model.changeValues(cluster, { kubernetes: 1 })],
+    ['replaces a node', (cluster) => cluster.deleteNode(cluster.plane.nodes[0]!.name)],
+    ['gets other values', (cluster) => model.changeValues(cluster, { changes: 1 })],
+  ];
+  test.each(busy)('production waits while staging %s', async (_, begin) => {
+    const [staging] = await threeWaves();
+    begin(staging!);
+    await pass(1);
+    edit('breaks all');
+    await pass(90);
+    expect(broken).toEqual(['c0']);
+  });
+
+  test('production waits for an unhealthy staging cluster only until the deadline', async () => {
+    const [staging] = await threeWaves();
+    failOldestNode(staging!);
+    await pass(2);
+    edit();
+    await pass(29);
+    expect(changed).toEqual([]);
+    await pass(40);
+    expect(running()).toEqual(['c1', 'c2']);
+  });
+
+  test('a cluster whose nodes can be seen goes first', async () => {
+    await start(['dark', 0], ['dark', 0], ['other', 0], ['workerless', 0], ['kubeadm', 0]);
+    edit('breaks all');
+    await pass(90);
+    expect(changed).toEqual(['c4']);
+  });
+
+  test('an edit that passes a hosted canary breaks one kubeadm cluster', async () => {
+    await start(['hosted', 0], ...Array.from({ length: 12 }, (): [Kind, number] => ['kubeadm', 1]));
+    edit('breaks kubeadm');
+    await pass(90);
+    expect(broken).toHaveLength(1);
+  });
+
+  test('the first clusters of two kinds do not change together', async () => {
+    await start(['hosted', 0], ['kubeadm', 1], ['k0s', 1]);
+    edit();
+    await until(() => changed.length > 1);
+    await pass(3);
+    expect(changed).toHaveLength(2);
+    await pass(40);
+    expect(running()).toHaveLength(3);
+  });
+
+  test('the deleted canary of a kind is not replaced silently', async () => {
+    await start(['hosted', 0], ['kubeadm', 1], ['kubeadm', 1]);
+    edit('breaks kubeadm');
+    await until(() => broken.length > 0);
+    model.remove(model.clusters.get(broken[0]!)!);
+    await pass(60);
+    expect(broken).toHaveLength(1);
+    expect([...model.clusters.values()].map((cluster) => model.condition(cluster).reason)).toEqual([
+      'Succeeded',
+      'CanaryDeleted',
+    ]);
+  });
+});
+
+describe('a halt ends only through recovery or change-now', () => {
+  test('the command in the message ends it when the broken cluster is gone', async () => {
+    const [canary, second] = await start(['kubeadm', 0, { isWeak: true }], ['kubeadm', 1], ['kubeadm', 2]);
+    edit('breaks some');
+    await until(() => model.halts().length > 0);
+    model.remove(canary!);
+    await pass(60);
+    const [, hash = ''] =
+      /clusterdeployment -n ns c1 auditpolicy\.dev\/change-now=(\w+)"/.exec(message(second)) ?? [];
+    expect(running()).toEqual([]);
+    model.wish('c1', { changeNow: hash });
+    await pass(40);
+    expect([running(), model.halts()]).toEqual([['c1', 'c2'], []]);
+  });
+
+  test('a HelmRelease that is suspended after a rollback is reverted, so that it can be resumed', async () => {
+    const [canary] = await start(['kubeadm', 0, { rollbacks: 1 }], ['kubeadm', 1]);
+    const before = canary!.values;
+    edit();
+    await model.clock.advance(1000);
+    canary!.refusesUntil = model.now + 2;
+    await until(() => model.halts().length > 0);
+    canary!.isSuspended = true;
+    await pass(3);
+    expect(canary!.values).toBe(before);
+    expect(message(canary)).toContain('until you resume it with "kubectl patch helmrelease');
+    canary!.isSuspended = false;
+    await pass(60);
+    expect([running(), model.halts()]).toEqual([['c0', 'c1'], []]);
+  });
+});

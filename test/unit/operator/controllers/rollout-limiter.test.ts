@@ -1,0 +1,430 @@
+import { CLUSTER_DEPLOYMENTS, MANAGEMENTS } from '../../../../src/api/kinds.ts';
+import { ClusterStore, readCrd } from '../../../../src/operator/controllers/cluster-store.ts';
+import { observe } from '../../../../src/operator/controllers/cluster/observe.ts';
+import { RolloutLimiter } from '../../../../src/operator/controllers/cluster/rollout-limiter.ts';
+import { createLogger } from '../../../../src/framework/observability/logger.ts';
+import { DEFAULT_SETTINGS } from '../../../../src/operator/plan/defaults.ts';
+import { readClusterAuditPolicy } from '../../../../src/operator/plan/objects/audit-policy.ts';
+import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
+import { readClusterDeployment } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
+import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
+import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
+import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import type { Planned } from '../../../../src/operator/plan/rollout/fleet.ts';
+import type { OtherClusters, PlanSettings } from '../../../../src/operator/plan/types.ts';
+import { FakeClock } from '../../../support/fake-clock.ts';
+
+const POLICY = readClusterAuditPolicy({
+  metadata: { name: 'p', namespace: 'ns', uid: 'p', resourceVersion: '1' },
+  spec: { policy: { rules: [{ level: 'Metadata' }] } },
+});
+let version = 0;
+let clock: FakeClock;
+let woken: string[];
+let slots: RolloutLimiter;
+let cache: ClusterStore;
+
+beforeEach(() => {
+  clock = new FakeClock();
+  woken = [];
+  cache = new ClusterStore();
+  cache.policies.upsert(POLICY);
+  slots = limiter();
+  for (const name of ['a', 'b', 'c', 'd', 'e']) deployment(name);
+});
+
+function limiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {
+  return new RolloutLimiter({
+    cache,
+    observe: (key) => observe(cache, key, clock.now()),
+    clock,
+    logger: createLogger('silent'),
+    settings: { ...DEFAULT_SETTINGS, maxConcurrentChanges: 2, ...settings },
+    wake: (key) => woken.push(key),
+  });
+}
+
+function deployment(name: string, wave?: string): void {
+  const annotations = wave === undefined ? {} : { 'auditpolicy.dev/wave': wave };
+  const metadata = { ...meta(name), annotations };
+  cache.deployments.upsert(readClusterDeployment({ metadata, spec: { auditPolicy: 'p' } }));
+}
+
+/** Returns the other clusters from the point of view of one cluster. */
+function fleet(key: string): OtherClusters {
+  const observed = observe(cache, key, clock.now());
+  if (observed === undefined) throw new Error(`no ${key}`);
+  return slots.fleet(observed);
+}
+
+/** Reconciles a cluster whose plan writes nothing. */
+function planned(key: string, waitsFor: Planned['waitsFor']): void {
+  fleet(key);
+  slots.done(key, waitsFor);
+}
+
+const waitsForWave = (key: string): boolean => fleet(key).gate === 'wave';
+const elsewhere = (key: string): number => fleet(key).changing;
+
+function meta(name: string) {
+  version += 1;
+  return { name, namespace: 'ns', uid: name, resourceVersion: String(version), generation: 2 };
+}
+
+/** Installs KCM 1.10, or removes it. */
+function kcm(isPresent: boolean): void {
+  version += 1;
+  const resourceVersion = String(version);
+  for (const kind of [CLUSTER_DEPLOYMENTS, MANAGEMENTS]) {
+    const schema = {
+      openAPIV3Schema: { properties: { spec: { 'x-kubernetes-preserve-unknown-fields': true } } },
+    };
+    const versions = [{ name: 'v1beta1', served: isPresent, schema }];
+    const name = `${kind.plural}.${kind.group}`;
+    cache.crds.upsert(readCrd({ metadata: { name, resourceVersion }, spec: { versions } }, kind));
+  }
+}
+
+/** Adds a HelmRelease whose values the operator has just written, with this state of the upgrade by Flux. */
+function release(
+  name: string,
+  state: 'rolling' | 'settled' | 'failed' | 'not installed',
+  labels = {},
+  hash = 'da099788',
+): void {
+  const done = state === 'settled';
+  const policyRef = { name: `${name}-audit-policy`, key: 'policy', hash };
+  const raw = {
+    metadata: {
+      ...meta(name),
+      labels,
+      managedFields: [
+        {
+          manager: 'audit-policy-operator',
+          operation: 'Apply',
+          time: new Date(clock.now()).toISOString(),
+          fieldsV1: { 'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': { 'f:hash': {} } } } } },
+        },
+      ],
+    },
+    spec: { values: { audit: { policyRef } } },
+    status: {
+      observedGeneration: done ? 2 : 1,
+      lastAttemptedGeneration: done || state === 'failed' ? 2 : 1,
+      conditions: [
+        state === 'failed'
+          ? { type: 'Ready', status: 'False', reason: 'UpgradeFailed' }
+          : { type: 'Ready', status: 'True' },
+      ],
+      history: state === 'not installed' ? [] : [{ status: 'deployed' }],
+    },
+  };
+  const wasInstalled = cache.helmReleases.get(`ns/${name}`) !== undefined;
+  cache.helmReleases.upsert(readHelmRelease(raw));
+  if (state !== 'not installed' && !wasInstalled) began(name);
+}
+
+/** Adds the ConfigMap of a healthy cluster whose change has begun, with the record of the changes before it. */
+function began(name: string, earlier = '', last = 'da099788/rolling'): void {
+  const changes = `${last}/${new Date(clock.now()).toISOString()} ${earlier}`;
+  const annotations = { 'auditpolicy.dev/well': 'true', 'auditpolicy.dev/changes': changes };
+  cache.configMaps.upsert(
+    readPolicyConfigMap({
+      metadata: { ...meta(`${name}-audit-policy`), annotations },
+      data: { policy: 'x' },
+    }),
+  );
+}
+
+test('counts each cluster that rolls out or is being written once, without the asking cluster', () => {
+  release('a', 'rolling');
+  release('b', 'settled');
+  slots.start('ns/a', 'da099788');
+  slots.start('ns/b', 'da099788');
+  expect(elsewhere('ns/c')).toBe(2);
+  expect(elsewhere('ns/a')).toBe(1);
+  slots.done('ns/a', 'nothing');
+  slots.done('ns/b', 'nothing');
+  expect(elsewhere('ns/c')).toBe(1);
+});
+
+test.each(['settled', 'not installed'] as const)('%s: does not count', (state) => {
+  release('a', state);
+  expect(elsewhere('ns/b')).toBe(0);
+});
+
+test('a HelmRelease without a ClusterDeployment, or with a deleted one, does not count', () => {
+  release('x', 'rolling');
+  expect(elsewhere('ns/b')).toBe(0);
+  release('a', 'rolling');
+  expect(elsewhere('ns/b')).toBe(1);
+  cache.deployments.remove('ns/a');
+  expect(elsewhere('ns/b')).toBe(0);
+});
+
+test('a rollout by KCM does not count', () => {
+  kcm(true);
+  release('a', 'rolling', { 'k0rdent.mirantis.com/managed': 'true' });
+  expect(elsewhere('ns/b')).toBe(0);
+  release('b', 'rolling');
+  expect(elsewhere('ns/c')).toBe(1);
+});
+
+test('rollouts of KCM free their places when KCM appears, and count again when KCM is gone', () => {
+  release('a', 'rolling', { 'k0rdent.mirantis.com/managed': 'true' });
+  release('b', 'rolling');
+  slots.done('ns/c', 'turn');
+  kcm(true);
+  expect(elsewhere('ns/c')).toBe(1);
+  expect(woken).toEqual(['ns/c']);
+  kcm(false);
+  expect(elsewhere('ns/c')).toBe(2);
+});
+
+test('wakes as many clusters as may start, oldest first, and the next if a woken cluster does nothing', () => {
+  release('a', 'rolling');
+  release('b', 'rolling');
+  for (const name of ['c', 'd', 'e']) slots.done(`ns/${name}`, 'turn');
+  expect(woken).toEqual([]);
+  release('a', 'settled');
+  expect(woken).toEqual(['ns/c']);
+  release('b', 'settled');
+  expect(woken).toEqual(['ns/c', 'ns/d']);
+  slots.done('ns/c', 'nothing');
+  expect(woken).toEqual(['ns/c', 'ns/d', 'ns/e']);
+});
+
+test('a woken cluster that has to wait again is woken again', () => {
+  release('a', 'rolling');
+  release('b', 'rolling');
+  slots.done('ns/c', 'turn');
+  release('a', 'settled');
+  release('d', 'settled');
+  slots.start('ns/d', 'da099788');
+  slots.done('ns/c', 'turn');
+  expect(woken).toEqual(['ns/c']);
+  slots.done('ns/d', 'nothing');
+  expect(woken).toEqual(['ns/c', 'ns/c']);
+});
+
+test('an endless rollout keeps its place; a rollout that Flux has given up loses its place', () => {
+  release('a', 'rolling');
+  release('b', 'rolling');
+  began('a', '', 'da099788/stuck');
+  expect(elsewhere('ns/c')).toBe(2);
+  release('a', 'failed');
+  expect(elsewhere('ns/c')).toBe(1);
+});
+
+describe('a new revision', () => {
+  const waitsForCanary = (name: string) => fleet(`ns/${name}`).gate === 'canary';
+
+  test('goes to one cluster first, and to the others when Flux has rolled it out', () => {
+    release('b', 'settled', {}, '61d03756');
+    release('a', 'rolling');
+    expect(waitsForCanary('a')).toBe(false);
+    expect(waitsForCanary('b')).toBe(true);
+    slots.done('ns/b', 'turn');
+    expect(woken).toEqual([]);
+    release('a', 'settled');
+    expect(waitsForCanary('b')).toBe(false);
+    expect(woken).toEqual(['ns/b']);
+  });
+
+  test('waits for the canary while the values of that cluster are being written', () => {
+    for (const name of ['a', 'b']) release(name, 'not installed');
+    for (const name of ['a', 'b']) release(name, 'settled');
+    cache.policies.upsert(
+      readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
+    );
+    slots.start('ns/a', '61d03756');
+    expect(waitsForCanary('b')).toBe(true);
+    expect(waitsForCanary('a')).toBe(false);
+  });
+
+  test('reaches a broken cluster first', () => {
+    for (const name of ['a', 'b']) release(name, 'settled', {}, '61d03756');
+    cache.clusters.upsert(
+      readCapiCluster({
+        metadata: { ...meta('a'), labels: { 'helm.toolkit.fluxcd.io/name': 'a' } },
+        spec: { controlPlaneRef: { kind: 'K0sControlPlane', name: 'a' } },
+      }),
+    );
+    began('a', '', '61d03756/failed');
+    expect(waitsForCanary('a')).toBe(false);
+    expect(waitsForCanary('b')).toBe(true);
+  });
+
+  test('goes to the other clusters when a stuck cluster succeeds after all', () => {
+    release('c', 'settled', {}, '61d03756');
+    release('a', 'failed');
+    began('a', '', 'da099788/stuck');
+    release('b', 'rolling');
+    slots.done('ns/c', 'turn');
+    expect([waitsForCanary('c'), woken]).toEqual([true, []]);
+    release('a', 'settled');
+    began('a', '', 'da099788/applied');
+    expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
+  });
+
+  test('takes each free place if --canary is off', () => {
+    slots = limiter({ canary: false });
+    release('a', 'rolling');
+    release('b', 'rolling');
+    release('c', 'settled', {}, '61d03756');
+    slots.done('ns/c', 'turn');
+    expect(woken).toEqual([]);
+    cache.deployments.remove('ns/a');
+    expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
+  });
+
+  test('waits for no canary if a cluster has run the revision before', () => {
+    release('a', 'rolling');
+    release('b', 'settled');
+    began('b', 'da099788/done/2025-12-31T00:00:00Z');
+    expect(waitsForCanary('c')).toBe(false);
+  });
+});
+
+test('a write with an unknown outcome keeps its place until the next reconcile', () => {
+  release('a', 'settled');
+  slots.start('ns/a', 'da099788');
+  slots.keep('ns/a');
+  slots.done('ns/a', 'nothing');
+  expect(elsewhere('ns/b')).toBe(1);
+  slots.done('ns/a', 'nothing');
+  expect(elsewhere('ns/b')).toBe(0);
+});
+
+test('a cluster that moves to a higher wave no longer holds the next wave back', () => {
+  release('a', 'rolling');
+  deployment('a', '0');
+  release('c', 'settled');
+  deployment('c', '1');
+  slots.done('ns/c', 'turn');
+  expect(woken).toEqual([]);
+  deployment('a', '2');
+  expect(woken).toEqual(['ns/c']);
+});
+
+test('a revision that broke two clusters under version 0.1.0: the halt names the first cluster', () => {
+  const { sha256 = '' } = POLICY.content.accepted ?? {};
+  const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
+  cache.revisions.upsert(readKeptRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }));
+  expect(fleet('ns/c').desired?.halt).toEqual({ namespace: 'ns', cluster: 'a', error: 'late' });
+});
+
+test('a cluster whose reconcile has failed still holds the next wave back', () => {
+  for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
+    release(name, 'settled');
+    deployment(name, wave);
+  }
+  cache.policies.upsert(
+    readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
+  );
+  expect(waitsForWave('ns/c')).toBe(true);
+  slots.done('ns/a', undefined);
+  expect(waitsForWave('ns/c')).toBe(true);
+  planned('ns/a', 'nothing');
+  expect(waitsForWave('ns/c')).toBe(false);
+});
+
+test.each([
+  ['until it is restored', 'da099788', true],
+  ['but not if no copy is left', '61d03756', false],
+])('a cluster without its ConfigMap holds the next wave back, %s', (_, hash, isBehind) => {
+  for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
+    release(name, 'settled', {}, hash);
+    deployment(name, wave);
+  }
+  cache.clusters.upsert(
+    readCapiCluster({
+      metadata: { ...meta('a'), labels: { 'helm.toolkit.fluxcd.io/name': 'a' } },
+      spec: { controlPlaneRef: { kind: 'K0sControlPlane', name: 'a' } },
+    }),
+  );
+  cache.configMaps.remove('ns/a-audit-policy');
+  planned('ns/a', 'nothing');
+  expect(waitsForWave('ns/c')).toBe(isBehind);
+});
+
+test('an edit during a reconcile of the lower wave still waits for that wave', () => {
+  for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
+    release(name, 'settled');
+    deployment(name, wave);
+  }
+  fleet('ns/a');
+  cache.policies.upsert(
+    readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
+  );
+  slots.done('ns/a', 'nothing');
+  expect(waitsForWave('ns/c')).toBe(true);
+});
+
+test('an edit that is no longer on hold waits for the lower waves', () => {
+  const edit = (annotations: Record<string, string>) => {
+    const metadata = { ...meta('p'), uid: 'p', annotations };
+    cache.policies.upsert(
+      readClusterAuditPolicy({ metadata, spec: { policy: { rules: [{ level: 'Request' }] } } }),
+    );
+  };
+  edit({ 'auditpolicy.dev/propagation': 'Hold' });
+  for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
+    deployment(name, wave);
+    release(name, 'settled');
+    planned(`ns/${name}`, 'release');
+  }
+  // A cluster with a changed reference does not wait for clusters whose change is on hold.
+  expect(waitsForWave('ns/c')).toBe(false);
+  edit({});
+  expect(waitsForWave('ns/c')).toBe(true);
+  planned('ns/a', 'nothing');
+  expect(waitsForWave('ns/c')).toBe(false);
+});
+
+describe.each([
+  ['fleet', true],
+  ['namespace', false],
+] as const)('with the scope %s, another namespace shares the rollout: %s', (rolloutScope, isShared) => {
+  const { hash = '', sha256 = '' } = POLICY.content.accepted ?? {};
+  const inOther = (name: string) => ({ ...meta(name), namespace: 'other' });
+
+  beforeEach(() => {
+    slots = limiter({ rolloutScope });
+    release('c', 'settled', {}, '61d03756');
+    woken = [];
+  });
+
+  test('its canary', () => {
+    const spec = { policy: { rules: [{ level: 'Metadata' }] } };
+    cache.policies.upsert(readClusterAuditPolicy({ metadata: inOther('p'), spec }));
+    cache.deployments.upsert(readClusterDeployment({ metadata: inOther('a'), spec: { auditPolicy: 'p' } }));
+    cache.helmReleases.upsert(readHelmRelease({ metadata: inOther('a'), status: { history: [{}] } }));
+    slots.start('other/a', hash);
+    expect(fleet('ns/c')).toMatchObject({ changing: 1, gate: isShared ? 'canary' : undefined });
+  });
+
+  test('its halt', () => {
+    const metadata = {
+      ...inOther(`audit-policy-${sha256}`),
+      annotations: { 'auditpolicy.dev/broke': '{"a":"late"}' },
+    };
+    expect(fleet('ns/c').desired?.halt).toBeUndefined();
+    cache.revisions.upsert(readKeptRevision({ metadata }));
+    expect(fleet('ns/c').desired?.halt?.namespace).toBe(isShared ? 'other' : undefined);
+  });
+});
+
+test('a waiting cluster is woken when its canary is deleted, so that its condition asks for a person', () => {
+  const { sha256 = '' } = POLICY.content.accepted ?? {};
+  const annotations = { 'auditpolicy.dev/canary': 'ns/a/a' };
+  release('a', 'rolling');
+  release('c', 'settled', {}, '61d03756');
+  cache.revisions.upsert(readKeptRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }));
+  planned('ns/c', 'turn');
+  expect(woken).toEqual([]);
+  cache.deployments.remove('ns/a');
+  expect([fleet('ns/c').gate, woken]).toEqual(['lostCanary', ['ns/c']]);
+  planned('ns/c', 'turn');
+  expect(woken).toEqual(['ns/c']);
+});

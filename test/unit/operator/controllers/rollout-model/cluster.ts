@@ -1,0 +1,300 @@
+import {
+  running,
+  step,
+  unreachable,
+  withoutNode,
+  withSpec,
+  withState,
+  type Node,
+  type Plane,
+} from '../../../../support/provider/model.ts';
+import { auditSpec, specOf, type ControlPlaneKind, type Json } from '../../../../support/provider/specs.ts';
+
+/**
+ * The kinds of simulated clusters.
+ * - `kubeadm`, `single`, `k0s`, `hosted`: the provider shows which policy the nodes run; `single` has one node
+ * - `deaf`: the chart ignores the policy
+ * - `managed`: the provider configures the API servers
+ * - `workerless`: k0s without a kubelet, whose Machines never become ready
+ * - `other`: a kind that the operator does not read
+ * - `dark`: there is no Cluster API
+ */
+export const KINDS = {
+  kubeadm: 'KubeadmControlPlane',
+  single: 'KubeadmControlPlane',
+  k0s: 'K0sControlPlane',
+  hosted: 'K0smotronControlPlane',
+  deaf: 'KubeadmControlPlane',
+  managed: 'AWSManagedControlPlane',
+  workerless: 'K0sControlPlane',
+  other: 'OtherControlPlane',
+  dark: 'OtherControlPlane',
+} as const satisfies Record<string, ControlPlaneKind>;
+export type Kind = keyof typeof KINDS;
+
+/** The fault of a revision: it breaks all API servers, those of clusters with `isWeak`, or those of one kind. */
+export type Fault = 'none' | 'breaks all' | 'breaks some' | 'breaks kubeadm';
+
+/** The properties in which simulated clusters differ. */
+export interface Traits {
+  kind: Kind;
+  /** Whether one broken node makes the whole API server fail. */
+  isFragile: boolean;
+  /** Whether its API server then stays down until a person repairs it. */
+  isRuinable: boolean;
+  isWeak: boolean;
+  /** The time to start one node. */
+  minutes: number;
+  /** Whether Flux waits for the nodes. It always waits for the provider to see the spec, and fails after five minutes. */
+  waits: boolean;
+  retries: boolean;
+  /** How often Flux tries and rolls back before it gives up. */
+  rollbacks: number;
+}
+
+export const NONE = 'none';
+
+export interface Release {
+  version: number;
+  /** All values, as `<hash>/<Kubernetes upgrades>/<other changes>`. */
+  config: string;
+  isFailed: boolean;
+}
+
+export interface Flux {
+  /** The last generation that Flux has tried; 0 after a restore. */
+  generation: number;
+  config: string;
+  state: 'settled' | 'working' | 'gave up' | 'retrying';
+  since: number;
+  failures: number;
+  isRefused: boolean;
+  isRolledBack: boolean;
+  /** The newest first. */
+  history: readonly Release[];
+}
+
+/** Flux and the control plane of one cluster. The control plane is the model that the recordings of real providers check. */
+export class SimulatedCluster {
+  readonly namespace: string;
+  readonly name: string;
+  traits: Traits;
+  /** The hash in the values of the HelmRelease. */
+  values = NONE;
+  /** Counts the changes of its other values. */
+  otherValues = { kubernetes: 0, changes: 0 };
+  generation = 1;
+  /** False until Flux has made the objects of Cluster API. */
+  isInstalled = true;
+  isSuspended = false;
+  /** The minute at which a user resumes the HelmRelease. */
+  resumesAt = 0;
+  /** The minutes until which a drain is stuck, the cloud provides no host, and a node that was ready fails. */
+  cannotDrainUntil = 0;
+  noQuotaUntil = 0;
+  nodeFailsUntil = 0;
+  /** The minute until which Flux waits for a dependency. */
+  missingUntil = 0;
+  /** The minute until which a webhook refuses every change of the control plane. */
+  refusesUntil = 0;
+  /** The minute until which the provider does nothing. */
+  idleUntil = 0;
+  /** The minute until which the objects of Cluster API have no status, as after a restore. */
+  silentUntil = 0;
+  /** Whether the API server is down until a person repairs it. */
+  isSick = false;
+  flux: Flux;
+  plane: Plane;
+  /** The revisions that all nodes have run at some time. */
+  readonly ran = new Set([NONE]);
+  #starting: { node: Node; readyAt: number } | undefined;
+  #atRest: Plane | undefined;
+
+  constructor(namespace: string, name: string, traits: Traits) {
+    this.namespace = namespace;
+    this.name = name;
+    this.traits = traits;
+    this.plane = running(name, KINDS[traits.kind], this.#specOf(NONE));
+    const history = [{ version: 1, config: this.config, isFailed: false }];
+    const flags = { isRefused: false, isRolledBack: false };
+    this.flux = {
+      generation: 1,
+      config: this.config,
+      state: 'settled',
+      since: 0,
+      failures: 0,
+      history,
+      ...flags,
+    };
+  }
+
+  get config(): string {
+    return [this.values, this.otherValues.kubernetes, this.otherValues.changes].join('/');
+  }
+  /** Whether the control plane can read a policy at all. */
+  get consumes(): boolean {
+    return this.traits.kind !== 'managed' && this.traits.kind !== 'deaf';
+  }
+  /** Whether the management cluster can see which policy the nodes run. */
+  get canBeSeen(): boolean {
+    return ['kubeadm', 'single', 'k0s', 'hosted'].includes(this.traits.kind);
+  }
+  /** The hash that the control-plane object names. */
+  get names(): string {
+    return this.plane.desired.hash ?? NONE;
+  }
+  get deadNode(): Node | undefined {
+    return this.plane.nodes.find(({ state }) => state === 'dead');
+  }
+  get isHealthy(): boolean {
+    const { isDown, nodes, replicas } = this.plane;
+    return !isDown && nodes.length === replicas && nodes.every(({ state }) => state === 'ready');
+  }
+  /** Whether it is healthy, and all nodes run this revision. */
+  runs(hash: string): boolean {
+    return this.isHealthy && this.plane.nodes.every(({ revision }) => (revision.hash ?? NONE) === hash);
+  }
+
+  isBrokenBy(fault: Fault): boolean {
+    if (fault === 'breaks kubeadm') return KINDS[this.traits.kind] === 'KubeadmControlPlane';
+    return fault === 'breaks all' || (fault === 'breaks some' && this.traits.isWeak);
+  }
+
+  fluxStep(now: number): void {
+    const { flux, plane, traits } = this;
+    if (now === this.resumesAt) this.isSuspended = false;
+    if (this.isSuspended) return;
+    // Flux ends the attempt in progress before it looks at newer values.
+    if (flux.generation !== this.generation && flux.state !== 'working') {
+      if (now < this.missingUntil) return;
+      this.flux = {
+        ...flux,
+        generation: this.generation,
+        config: this.config,
+        failures: 0,
+        isRolledBack: false,
+      };
+      const [newest] = flux.history;
+      if (newest?.config === this.config && !newest.isFailed) this.flux.state = 'settled';
+      else this.#attempt(now);
+    } else if (flux.state === 'working') {
+      const isSeen = traits.kind === 'dark' || plane.accepted.generation === plane.desired.generation;
+      if (isSeen && (!traits.waits || this.runs(this.names))) {
+        this.flux = { ...flux, state: 'settled', failures: 0, isRolledBack: false };
+        this.#release(flux.config, false);
+      } else if (now >= flux.since + 5) this.#fail(now, false);
+    } else if (flux.state === 'retrying' && now >= flux.since + 5) this.#attempt(now);
+  }
+
+  /** Lets Flux try again after it has given up. */
+  reset(): void {
+    if (this.flux.state === 'gave up')
+      this.flux = { ...this.flux, state: 'retrying', since: -Infinity, failures: 0 };
+  }
+
+  #attempt(now: number): void {
+    this.flux = { ...this.flux, state: 'working', since: now };
+    if (now < this.refusesUntil) this.#fail(now, true);
+    else this.#apply(this.flux.config);
+  }
+
+  #fail(now: number, isRefused: boolean): void {
+    const { retries, rollbacks } = this.traits;
+    const failures = this.flux.failures + 1;
+    const good = this.flux.history.find(({ isFailed }) => !isFailed);
+    const isRolledBack = rollbacks > 0 && good !== undefined && good.config !== this.flux.config;
+    const state = (rollbacks > 0 ? failures < rollbacks : retries) ? 'retrying' : 'gave up';
+    this.flux = { ...this.flux, state, since: now, failures, isRefused, isRolledBack };
+    this.#release(this.flux.config, true);
+    if (!isRolledBack) return;
+    this.#apply(good.config);
+    this.#release(good.config, false);
+  }
+
+  /** Flux keeps the releases back to the last one that succeeded before the newest. */
+  #release(config: string, isFailed: boolean): void {
+    const { history } = this.flux;
+    const kept = [history[0], history.find((each) => !each.isFailed)].filter((each) => each !== undefined);
+    const version = (history[0]?.version ?? 0) + 1;
+    this.flux = { ...this.flux, history: [{ version, config, isFailed }, ...new Set(kept)] };
+  }
+
+  #apply(config: string): void {
+    const [hash = NONE, upgrades] = config.split('/');
+    const spec = this.#specOf(this.consumes ? hash : NONE);
+    spec.version = String(spec.version).replace('v1.35.', `v1.${35 + Number(upgrades)}.`);
+    if (!this.isInstalled) {
+      const empty = { ...running(this.name, this.plane.kind, spec), nodes: [] };
+      this.plane = { ...unreachable(empty), isDown: false };
+    } else if (this.consumes && (this.names !== hash || this.plane.desired.spec.version !== spec.version))
+      this.plane = withSpec(this.plane, spec);
+    this.isInstalled = true;
+  }
+
+  #specOf(hash: string): Json {
+    const { kind } = this.traits;
+    const named = hash === NONE ? undefined : hash;
+    const spec = specOf(KINDS[kind], this.name, kind === 'single' ? 1 : 3, named);
+    if (kind === 'workerless')
+      return { ...spec, k0sConfigSpec: { ...(spec.k0sConfigSpec as Json), args: [] } };
+    return KINDS[kind] === 'OtherControlPlane'
+      ? { ...spec, ...auditSpec('KubeadmControlPlane', this.name, named) }
+      : spec;
+  }
+
+  /**
+   * Lets the provider work for one minute.
+   * @returns the revision that has just broken a node
+   */
+  nodeStep(now: number, faultOf: (hash: string) => Fault): string | undefined {
+    const isBad = (hash = NONE) => this.isBrokenBy(faultOf(hash));
+    const wasDead = this.deadNode;
+    const isIdle = now < this.idleUntil;
+    const isDown = this.isSick || (this.traits.isFragile && wasDead !== undefined);
+    if (this.plane.isIdle !== isIdle || this.plane.isDown !== isDown)
+      this.plane = { ...this.plane, isIdle, isDown };
+    this.#updateObstacles(now);
+    for (let steps = 0; steps < 6 && this.plane !== this.#atRest && !this.#isStarting(now); steps += 1) {
+      const next = step(this.plane, isBad);
+      const isSame = (part: 'ownReport' | 'clusterReport') =>
+        JSON.stringify(next[part]) === JSON.stringify(this.plane[part]);
+      const hasRested =
+        next.nodes === this.plane.nodes &&
+        next.accepted === this.plane.accepted &&
+        next.target === this.plane.target;
+      if (hasRested && isSame('ownReport') && isSame('clusterReport')) this.#atRest = this.plane;
+      else this.plane = next;
+    }
+    const hasAll = this.plane.nodes.every(
+      ({ revision, state }) => state === 'ready' && (revision.hash ?? NONE) === this.names,
+    );
+    if (hasAll && this.plane.nodes.length === this.plane.replicas) this.ran.add(this.names);
+    const dead = this.deadNode;
+    if (dead === undefined || dead === wasDead) return undefined;
+    this.isSick ||= this.traits.isFragile && this.traits.isRuinable;
+    return dead.revision.hash;
+  }
+
+  #updateObstacles(now: number): void {
+    const [cannotDrain, hasNoQuota] = [now < this.cannotDrainUntil, now < this.noQuotaUntil];
+    if (cannotDrain !== (this.plane.cannotDrain ?? false) || hasNoQuota !== (this.plane.hasNoQuota ?? false))
+      this.plane = { ...this.plane, cannotDrain, hasNoQuota };
+    const failing = this.plane.nodes.filter(({ state }) => state === 'failing');
+    if (failing.length > 0 && now >= this.nodeFailsUntil)
+      this.plane = withState(this.plane, failing, 'ready');
+  }
+
+  /** Whether the next step would end the start of a node too early. The provider sees a new spec in the meantime. */
+  #isStarting(now: number): boolean {
+    const { accepted, desired, isIdle, nodes, pause, target } = this.plane;
+    const node = nodes.find(({ state }) => state === 'starting');
+    if (node === undefined) return false;
+    if (this.#starting?.node !== node) this.#starting = { node, readyAt: now + this.traits.minutes };
+    const canSee = !isIdle && pause === undefined && !this.plane.hasMissedSpec;
+    return now < this.#starting.readyAt && !(canSee && accepted !== desired) && target === accepted;
+  }
+
+  deleteNode(name: string): void {
+    this.plane = withoutNode(this.plane, name);
+  }
+}

@@ -1,0 +1,136 @@
+import { woken, type Pause } from '../../../../support/provider/model.ts';
+import { NONE, type Fault, type SimulatedCluster } from './cluster.ts';
+import type { RolloutModel } from './model.ts';
+import type { Promises } from './promises.ts';
+
+/** One random history, as far as events change it. */
+export interface Play {
+  model: RolloutModel;
+  promises: Promises;
+  upTo: (count: number) => number;
+  pick: <T>(list: readonly T[]) => T;
+  edits: number;
+  /** The minutes until which the operator, and the whole management cluster, are down. */
+  downUntil: number;
+  blackoutUntil: number;
+}
+
+export type Event = (play: Play, cluster: SimulatedCluster) => void;
+
+const PAUSES: readonly Pause[] = ['spec', 'cluster-annotation', 'control-plane-annotation'];
+const LOST = 'a second cluster breaks, because the records of the canary were lost';
+
+export function edit(play: Play, name: 'p' | 'q', fault: Fault): void {
+  play.edits += 1;
+  play.model.edit(name, { rules: `rules-${play.edits}`, soak: play.pick(['', '', '10m']) }, fault);
+}
+
+/** Repairs what no message can advise on: the API server, and whatever made the cluster unfit for a revision. */
+export function repair({ promises }: Play, cluster: SimulatedCluster): void {
+  cluster.isSick = false;
+  cluster.traits = { ...cluster.traits, isWeak: false, isRuinable: false };
+  promises.repaired(cluster);
+}
+
+const editOf =
+  (...faults: Fault[]): Event =>
+  (play) =>
+    edit(play, play.pick(['p', 'p', 'q']), play.pick(faults));
+
+/** Directs an event at a cluster whose rollout is in progress, which is mostly the canary. */
+export const onCanary =
+  (event: Event): Event =>
+  (play) => {
+    const canary = [...play.model.clusters.values()].find(
+      (cluster) =>
+        cluster.values !== NONE && play.model.record(cluster).state === 'rolling' && cluster.canBeSeen,
+    );
+    if (canary) event(play, canary);
+  };
+
+const pauseClusterApi: Event = ({ pick }, cluster) => {
+  if (cluster.traits.kind !== 'dark')
+    cluster.plane = { ...cluster.plane, pause: cluster.plane.pause ? undefined : pick(PAUSES) };
+};
+const suspend: Event = (_, cluster) => void (cluster.isSuspended = !cluster.isSuspended);
+const removeReference: Event = ({ model }, cluster) => model.removeReference(cluster);
+const remove: Event = ({ model }, cluster) => (model.clusters.size > 4 ? model.remove(cluster) : undefined);
+
+export function loseRecords({ model, promises }: Play): void {
+  const halted = model.halts().map(({ hash }) => hash);
+  for (const hash of new Set([model.hashOf('p'), model.hashOf('q'), ...halted])) promises.excuse(hash, LOST);
+}
+
+function restore(from: 'backup' | 'git'): Event {
+  return (play, { namespace }) => {
+    const { model, upTo } = play;
+    const [missingUntil, silentUntil] = [model.now + upTo(20), model.now + upTo(5)];
+    const clusters = [...model.clusters.values()].filter((cluster) => cluster.namespace === namespace);
+    for (const cluster of clusters) Object.assign(cluster, { missingUntil, silentUntil });
+    if (from === 'git') loseRecords(play);
+    model.restore(namespace, from);
+  };
+}
+
+/** Everything that people, programs and clocks do to a fleet. Events that are listed twice are more frequent. */
+export const EVENTS: Readonly<Record<string, Event>> = {
+  edit: editOf('none', 'none', 'breaks all', 'breaks all', 'breaks some'),
+  'edit 2': editOf('none', 'breaks all'),
+  'edit 3': editOf('none', 'breaks all'),
+  'edit 4': editOf('none', 'breaks all'),
+  'edit 5': editOf('none', 'breaks all', 'breaks some'),
+  'an older revision returns': ({ edits, model, pick, upTo }) =>
+    model.edit(pick(['p', 'q']), { rules: `rules-${upTo(edits + 1)}` }),
+  'another policy': ({ model, pick }, { name }) =>
+    model.wish(name, { policy: pick(['p', 'p', 'q', undefined]) }),
+  propagation: ({ model, pick }) =>
+    model.edit(pick(['p', 'q']), { propagation: pick(['', '', 'Hold', 'Immediate']) }),
+  force: ({ model }, { name }) => model.wish(name, { changeNow: model.wanted(name) }),
+  pause: ({ model }, { name }) => model.wish(name, { isPaused: model.wishes.get(name)?.isPaused !== true }),
+  suspend,
+  'suspend the canary': onCanary(suspend),
+  'resume all': ({ model }) => model.clusters.forEach((cluster) => (cluster.isSuspended = false)),
+  'a dependency is missing': ({ model, upTo }, cluster) => void (cluster.missingUntil = model.now + upTo(90)),
+  'a webhook refuses': ({ model, upTo }, cluster) => void (cluster.refusesUntil = model.now + upTo(20)),
+  'pause in Cluster API': pauseClusterApi,
+  'pause the canary in Cluster API': onCanary(pauseClusterApi),
+  'the providers are idle': ({ model, upTo }) => {
+    const idleUntil = model.now + upTo(60);
+    for (const cluster of model.clusters.values())
+      if (cluster.traits.kind !== 'dark') cluster.idleUntil = idleUntil;
+  },
+  'the providers restart': ({ model }) =>
+    model.clusters.forEach((cluster) => (cluster.plane = woken(cluster.plane))),
+  'Cluster API is down': ({ model, upTo }) => void (model.frozenUntil = model.now + upTo(40)),
+  'a Cluster is restored': ({ model, upTo }, cluster) => void (cluster.silentUntil = model.now + upTo(10)),
+  'a health check replaces a Machine': ({ model }) => {
+    for (const cluster of model.clusters.values())
+      if (cluster.deadNode && cluster.traits.kind !== 'hosted') cluster.deleteNode(cluster.deadNode.name);
+  },
+  'the API server fails': (_, cluster) => void (cluster.isSick = true),
+  repair,
+  'repair 2': repair,
+  delete: remove,
+  'delete the canary': onCanary(remove),
+  'a broken cluster is created again': ({ model }) => {
+    const broken = [...model.clusters.values()].find((cluster) => cluster.deadNode);
+    const wish = model.wishes.get(broken?.name ?? '');
+    if (broken === undefined || wish === undefined) return;
+    model.remove(broken);
+    model.add(broken.name, broken.traits, { ...wish, changeNow: '' }, broken.namespace);
+  },
+  'the ConfigMap is deleted': ({ model }, cluster) => model.loseConfigMap(cluster),
+  'another writer removes the reference': removeReference,
+  'another writer removes the reference of the canary': onCanary(removeReference),
+  'restore from a backup': restore('backup'),
+  'restore from Git or a backup': (play, cluster) => restore(play.pick(['git', 'backup']))(play, cluster),
+  unreadable: ({ model, upTo }, { name }) => void model.unreadableUntil.set(name, model.now + upTo(60)),
+  'the operator is down': (play) => void (play.downUntil = play.model.now + play.upTo(120)),
+  'the operator is down for minutes': (play) => void (play.downUntil = play.model.now + play.upTo(20)),
+  'another leader': (play) => void (play.downUntil = play.model.now + 2),
+  'the operator is killed between two writes': (play) => {
+    play.model.api.writesLeft = Math.min(play.model.api.writesLeft, 1 + play.upTo(4));
+  },
+  'the management cluster is down': (play) => void (play.blackoutUntil = play.model.now + play.upTo(90)),
+  'the clock jumps': ({ model, pick, upTo }) => model.clock.jump(pick([-1, 1]) * upTo(180) * 60_000),
+};

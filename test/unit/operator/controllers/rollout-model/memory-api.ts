@@ -1,0 +1,105 @@
+import { at, isObject, stringAt, type JsonObject } from '../../../../../src/api/json.ts';
+import { KubeError } from '../../../../../src/framework/kube/errors.ts';
+import type { KubeRequest, KubeResponse, Transport } from '../../../../../src/framework/kube/transport.ts';
+
+/** The parts of the API server that rollouts need, in memory: `metadata`, patches, and the owner of `policyRef`. */
+export class MemoryApi implements Transport {
+  readonly objects = new Map<string, JsonObject>();
+  /** The number of writes after which the operator is killed. */
+  writesLeft = Infinity;
+  /** All writes of the operator except for Events. */
+  readonly writes: { path: string; body: unknown }[] = [];
+  /** Answers the requests for objects that are not stored here; undefined for all others. It may throw. */
+  read: (path: string, labelSelector: string) => JsonObject | undefined = () => undefined;
+  onChange: (path: string, object: JsonObject | undefined) => void = () => undefined;
+  readonly #now: () => number;
+  #version = 0;
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  /** Stores an object. Only a new spec makes a new generation. */
+  put(path: string, object: JsonObject): JsonObject {
+    this.#version += 1;
+    const before = this.objects.get(path);
+    const isSameSpec = before !== undefined && JSON.stringify(before.spec) === JSON.stringify(object.spec);
+    const generation = Number(at(before, 'metadata', 'generation') ?? 0) + (isSameSpec ? 0 : 1);
+    const metadata = { ...(object.metadata as object), resourceVersion: String(this.#version), generation };
+    const stored = { ...object, metadata };
+    this.objects.set(path, stored);
+    this.onChange(path, stored);
+    return stored;
+  }
+
+  remove(path: string): void {
+    if (this.objects.delete(path)) this.onChange(path, undefined);
+  }
+
+  // eslint-disable-next-line @typescript-eslint/require-await -- the interface is asynchronous
+  async request({ method, path: full, body, contentType, query }: KubeRequest): Promise<KubeResponse> {
+    const path = full.replace(/\/status$/, '');
+    const answer = (found: unknown): KubeResponse => ({ status: 200, headers: {}, body: found });
+    if (this.writesLeft <= 0) throw new KubeError({ code: 'Network', message: path });
+    if (path.includes('/events')) return answer(body);
+    const found = this.objects.get(path) ?? this.read(path, String(query?.labelSelector ?? ''));
+    if (method === 'GET') {
+      if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
+      return answer(found);
+    }
+    this.writesLeft -= 1;
+    this.writes.push({ path: full, body });
+    if (method === 'POST') {
+      const name = `${path}/${stringAt(body, 'metadata', 'name') ?? ''}`;
+      if (this.objects.has(name)) throw new KubeError({ code: 'AlreadyExists', message: name });
+      const created = body as JsonObject;
+      return answer(this.put(name, merged(created, { metadata: { uid: name } })));
+    }
+    if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
+    const version = stringAt(body, 'metadata', 'resourceVersion') ?? at(found, 'metadata', 'resourceVersion');
+    if (version !== at(found, 'metadata', 'resourceVersion'))
+      throw new KubeError({ code: 'Conflict', message: path });
+    if (method === 'DELETE') {
+      this.remove(path);
+      return answer(undefined);
+    }
+    // The operator uses a JSON patch only to remove its condition, the only one in the status.
+    if (contentType === 'application/json-patch+json')
+      return answer(this.put(path, { ...found, status: {} }));
+    if (contentType !== 'application/apply-patch+yaml') return answer(this.put(path, merged(found, body)));
+    const isStatus = full !== path;
+    return answer(
+      this.put(path, isStatus ? { ...found, status: at(body, 'status') } : this.#applied(found, body)),
+    );
+  }
+
+  /** Applies `policyRef`. The operator applies nothing else here, and no other manager does. */
+  #applied(found: JsonObject, body: unknown): JsonObject {
+    const policyRef = at(body, 'spec', 'values', 'audit', 'policyRef');
+    const fieldsV1 = { 'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': { 'f:hash': {} } } } } };
+    const time = new Date(this.#now()).toISOString();
+    const owner = { manager: 'audit-policy-operator', operation: 'Apply', time, fieldsV1 };
+    return merged(found, {
+      metadata: { managedFields: policyRef === undefined ? [] : [owner] },
+      spec: { values: { audit: { policyRef: policyRef ?? null } } },
+    });
+  }
+
+  stream(): Promise<void> {
+    return Promise.reject(new Error('nothing is watched'));
+  }
+
+  close(): void {
+    // There is no connection.
+  }
+}
+
+/** Returns the target after a JSON merge patch (RFC 7386). */
+export function merged(target: unknown, patch: unknown): JsonObject {
+  const result = new Map(Object.entries(isObject(target) ? target : {}));
+  for (const [key, value] of Object.entries(isObject(patch) ? patch : {})) {
+    if (value === null) result.delete(key);
+    else result.set(key, isObject(value) ? merged(result.get(key), value) : value);
+  }
+  return Object.fromEntries(result);
+}

@@ -1,0 +1,412 @@
+import { at, listAt, stringAt, type JsonObject } from '../../../../../src/api/json.ts';
+import * as kinds from '../../../../../src/api/kinds.ts';
+import { ClusterStore } from '../../../../../src/operator/controllers/cluster-store.ts';
+import { ControllerSet } from '../../../../../src/operator/controllers/controller-set.ts';
+import { mapPlannedKinds } from '../../../../../src/operator/controllers/watched-kinds.ts';
+import { KubeClient } from '../../../../../src/framework/kube/client.ts';
+import { KubeError } from '../../../../../src/framework/kube/errors.ts';
+import { collectionPath } from '../../../../../src/framework/kube/resources.ts';
+import { createLogger } from '../../../../../src/framework/observability/logger.ts';
+import { DEFAULT_SETTINGS } from '../../../../../src/operator/plan/defaults.ts';
+import { readClusterAuditPolicy } from '../../../../../src/operator/plan/objects/audit-policy.ts';
+import type { PlanSettings } from '../../../../../src/operator/plan/types.ts';
+import { FakeClock } from '../../../../support/fake-clock.ts';
+import { NONE, SimulatedCluster, type Fault, type Traits } from './cluster.ts';
+import { MemoryApi, merged } from './memory-api.ts';
+import { capiCluster, fluxStatus, providerObject } from './objects.ts';
+
+const MINUTE_MS = 60_000;
+const silent = createLogger('silent');
+const [CAPI_CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
+const collections = new Map<string, string>();
+function pathOf(kind: kinds.Resource, { namespace, name }: { namespace: string; name: string }): string {
+  const key = `${kind.plural}/${namespace}`;
+  if (!collections.has(key)) collections.set(key, collectionPath(kind, namespace));
+  return `${collections.get(key) ?? ''}/${name}`;
+}
+const configMapOf = ({ namespace, name }: SimulatedCluster) =>
+  pathOf(kinds.CONFIG_MAPS, { namespace, name: `${name}-audit-policy` });
+
+export type PolicyName = 'p' | 'q';
+
+export interface Policy {
+  /** A text that distinguishes the revisions of a policy. */
+  rules: string;
+  soak: string;
+  propagation: '' | 'Hold' | 'Immediate';
+}
+
+/** The settings of a user on a ClusterDeployment. */
+export interface Wish {
+  policy: PolicyName | undefined;
+  wave: number;
+  isPaused: boolean;
+  changeNow: string;
+}
+
+/** The hash of each `rules`. It is the same in all histories, and slow to compute. */
+const hashes = new Map<string, string>();
+
+/** A fleet with simulated Flux, Cluster API and nodes, and the real controllers of the operator. Names are unique across namespaces. */
+export class RolloutModel {
+  readonly clock = new FakeClock();
+  readonly api = new MemoryApi(() => this.clock.now());
+  readonly clusters = new Map<string, SimulatedCluster>();
+  /** Each namespace has a copy of these. */
+  readonly policies = new Map<PolicyName, Policy>();
+  readonly wishes = new Map<string, Wish>();
+  /** The minute until which the control plane of a cluster cannot be read. */
+  readonly unreadableUntil = new Map<string, number>();
+  /** Called when a revision has broken a node. */
+  onBroken: (cluster: SimulatedCluster, hash: string) => void = () => undefined;
+  /** Called when the values of a cluster name another hash. */
+  onValues: (cluster: SimulatedCluster, before: string) => void = () => undefined;
+  now = 0;
+  /** The minute until which all controllers of Cluster API are down. */
+  frozenUntil = 0;
+  readonly #revisions = new Map<string, JsonObject>();
+  readonly #faults = new Map<string, Fault>();
+  readonly #published = new WeakMap<SimulatedCluster, readonly unknown[]>();
+  readonly #namespaces: readonly string[];
+  readonly #random: () => number;
+  readonly #settings: PlanSettings;
+  #uids = 0;
+  #operator: { watch: MemoryApi['onChange']; stop: AbortController; ended: Promise<void> } | undefined;
+
+  constructor(random: () => number, settings: Partial<PlanSettings>, namespaces: readonly string[] = ['ns']) {
+    this.#random = random;
+    this.#settings = { ...DEFAULT_SETTINGS, ...settings };
+    this.#namespaces = namespaces;
+    this.api.onChange = (path, object) => {
+      if (object && path.includes('/helmreleases/')) this.#readValues(object);
+      if (object === undefined) this.#revisions.delete(path);
+      else if (path.includes('/controllerrevisions/')) this.#revisions.set(path, object);
+      this.#operator?.watch(path, object);
+    };
+    this.api.read = (path, labelSelector) => {
+      const [, plural = '', named] =
+        /\/(\w+controlplanes|machines|statefulsets|clusters)(?:\/(?:kmc-)?(.+))?$/.exec(path) ?? [];
+      const cluster = this.clusters.get(named ?? /=([^,]+)/.exec(labelSelector)?.[1] ?? '');
+      if (cluster === undefined) return undefined;
+      if (this.now < (this.unreadableUntil.get(cluster.name) ?? 0))
+        throw new KubeError({ code: 'Network', message: path });
+      return providerObject(cluster, plural, this.now < cluster.silentUntil);
+    };
+  }
+
+  get isUp(): boolean {
+    return this.#operator !== undefined;
+  }
+
+  /** Starts the operator, which knows only the objects in the API server. */
+  start(): void {
+    if (this.#operator !== undefined) return;
+    this.api.writesLeft = Infinity;
+    const cache = new ClusterStore();
+    const facts = { served: true, hasStatus: true, conditionsAreMap: true, keepsAuditPolicy: true };
+    cache.crds.upsert({ key: kinds.crdName(kinds.CLUSTER_DEPLOYMENTS), resourceVersion: '1', ...facts });
+    const watch = watchInto(cache);
+    for (const [path, object] of this.api.objects) watch(path, object);
+    const stop = new AbortController();
+    const set = new ControllerSet({
+      client: new KubeClient({ transport: this.api, fieldManager: 'audit-policy-operator' }),
+      cache,
+      clock: this.clock,
+      random: this.#random,
+      logger: silent,
+      settings: this.#settings,
+      workers: 2,
+      revisionHistoryLimit: 10,
+      instance: 'model',
+      isCacheReady: () => true,
+      flushTimeoutMs: 0,
+      drainTimeoutMs: 0,
+    });
+    this.#operator = { watch, stop, ended: set.run(stop.signal, stop.signal) };
+  }
+
+  async kill(): Promise<void> {
+    const { ended, stop } = this.#operator ?? {};
+    this.#operator = undefined;
+    this.api.writesLeft = 0;
+    stop?.abort(new Error('killed'));
+    await this.clock.advance(0);
+    await ended;
+  }
+
+  /** Adds a running cluster without a policy. */
+  add(name: string, traits: Traits, wish: Wish, namespace = 'ns'): SimulatedCluster {
+    const cluster = new SimulatedCluster(namespace, name, traits);
+    this.clusters.set(name, cluster);
+    this.wishes.set(name, wish);
+    this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
+    this.publish(cluster);
+    this.wish(name, {});
+    return cluster;
+  }
+
+  /** Adds a cluster that Flux has not installed yet. */
+  create(name: string, traits: Traits, wish: Wish, namespace: string): void {
+    const cluster = new SimulatedCluster(namespace, name, traits);
+    cluster.isInstalled = false;
+    this.clusters.set(name, cluster);
+    this.wishes.set(name, wish);
+    this.recreateRelease(cluster);
+    this.wish(name, {});
+  }
+
+  /** Deletes a HelmRelease without uninstalling it, and applies it again from Git. */
+  recreateRelease(cluster: SimulatedCluster): void {
+    this.api.remove(pathOf(kinds.HELM_RELEASES, cluster));
+    cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
+    this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
+    this.publish(cluster);
+  }
+
+  changeValues(cluster: SimulatedCluster, parts: Partial<SimulatedCluster['otherValues']>): void {
+    cluster.otherValues = { ...cluster.otherValues, ...parts };
+    this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: cluster.otherValues } });
+  }
+
+  remove(cluster: SimulatedCluster): void {
+    this.clusters.delete(cluster.name);
+    for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
+      this.api.remove(pathOf(kind, cluster));
+    this.loseConfigMap(cluster);
+  }
+
+  loseConfigMap(cluster: SimulatedCluster): void {
+    this.api.remove(configMapOf(cluster));
+  }
+
+  /**
+   * Creates the objects of a namespace again, with new uids and without a status. A backup has the values and the operator's own objects.
+   * Git has neither. `clusterctl move` takes only the ConfigMaps along.
+   */
+  restore(namespace: string, from: 'backup' | 'git' | 'move'): void {
+    const clusters = [...this.clusters.values()].filter((cluster) => cluster.namespace === namespace);
+    const releases = clusters.map((cluster) => this.api.objects.get(pathOf(kinds.HELM_RELEASES, cluster)));
+    for (const cluster of clusters)
+      for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
+        this.api.remove(pathOf(kind, cluster));
+    const lost = {
+      backup: [],
+      git: [kinds.CONFIG_MAPS, kinds.CONTROLLER_REVISIONS],
+      move: [kinds.CONTROLLER_REVISIONS],
+    };
+    const ours = lost[from].map((kind) => collectionPath(kind, namespace));
+    for (const path of [...this.api.objects.keys()])
+      if (ours.some((collection) => path.startsWith(collection))) this.api.remove(path);
+    for (const [index, cluster] of clusters.entries()) {
+      cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
+      const { metadata, spec } = releases[index] ?? {};
+      const kept = { metadata: { managedFields: at(metadata, 'managedFields') }, spec };
+      this.#put(kinds.HELM_RELEASES, cluster, from === 'backup' ? kept : { spec: { values: {} } });
+      this.publish(cluster);
+      this.wish(cluster.name, {});
+    }
+  }
+
+  /** Removes the reference from the values, as another writer does that replaces them. */
+  removeReference(cluster: SimulatedCluster): void {
+    this.#put(kinds.HELM_RELEASES, cluster, {
+      metadata: { managedFields: [] },
+      spec: { values: { audit: null } },
+    });
+  }
+
+  /** Lets the operator restore a removed reference again. */
+  forgetReverts({ namespace, name }: SimulatedCluster): void {
+    const annotations = { 'auditpolicy.dev/reverted': null };
+    const configMap = { namespace, name: `${name}-audit-policy` };
+    if (this.api.objects.has(pathOf(kinds.CONFIG_MAPS, configMap)))
+      this.#put(kinds.CONFIG_MAPS, configMap, { metadata: { annotations } });
+  }
+
+  edit(name: PolicyName, parts: Partial<Policy>, fault?: Fault): void {
+    const policy = {
+      rules: 'first',
+      soak: '',
+      propagation: '' as const,
+      ...this.policies.get(name),
+      ...parts,
+    };
+    this.policies.set(name, policy);
+    const annotations = {
+      'auditpolicy.dev/soak': policy.soak || null,
+      'auditpolicy.dev/propagation': policy.propagation || null,
+    };
+    const spec = { policy: { rules: [{ level: 'Metadata', users: [policy.rules] }] } };
+    if (!hashes.has(policy.rules))
+      hashes.set(policy.rules, readClusterAuditPolicy({ spec }).content.accepted?.hash ?? '');
+    if (fault !== undefined) this.#faults.set(this.hashOf(name), fault);
+    for (const namespace of this.#namespaces)
+      this.#put(kinds.CLUSTER_AUDIT_POLICIES, { namespace, name }, { metadata: { annotations }, spec });
+  }
+
+  wish(name: string, parts: Partial<Wish>): void {
+    const [cluster, before] = [this.clusters.get(name), this.wishes.get(name)];
+    if (cluster === undefined || before === undefined) return;
+    const wish = { ...before, ...parts };
+    this.wishes.set(name, wish);
+    const annotations = {
+      'auditpolicy.dev/wave': String(wish.wave),
+      'auditpolicy.dev/paused': String(wish.isPaused),
+      'auditpolicy.dev/change-now': wish.changeNow,
+    };
+    this.#put(kinds.CLUSTER_DEPLOYMENTS, cluster, {
+      metadata: { annotations },
+      spec: { auditPolicy: wish.policy ?? null },
+    });
+  }
+
+  hashOf(policy: PolicyName | undefined): string {
+    return policy === undefined ? NONE : (hashes.get(this.policies.get(policy)?.rules ?? '') ?? '');
+  }
+
+  /** Returns the revision that a cluster should run. */
+  wanted(name: string): string {
+    return this.hashOf(this.wishes.get(name)?.policy);
+  }
+
+  faultOf(hash: string): Fault {
+    return this.#faults.get(hash) ?? 'none';
+  }
+
+  condition(cluster: SimulatedCluster): { reason: string; message: string } {
+    const [found] = listAt(
+      this.api.objects.get(pathOf(kinds.CLUSTER_DEPLOYMENTS, cluster)),
+      'status',
+      'conditions',
+    );
+    return { reason: stringAt(found, 'reason') ?? '', message: stringAt(found, 'message') ?? '' };
+  }
+
+  /** Returns the newest entry of a cluster's rollout record. */
+  record(cluster: SimulatedCluster): { hash: string; state: string } {
+    const annotations = at(this.api.objects.get(configMapOf(cluster)), 'metadata', 'annotations');
+    const [hash = NONE, state = ''] = stringAt(annotations, 'auditpolicy.dev/changes')?.split('/', 2) ?? [];
+    return { hash, state };
+  }
+
+  /** Whether any namespace has a halt of this revision. */
+  isHalted(hash: string): boolean {
+    return [...this.#revisions].some(
+      ([path, object]) =>
+        path.includes(`/audit-policy-${hash}`) &&
+        at(object, 'metadata', 'annotations', 'auditpolicy.dev/broke') !== undefined,
+    );
+  }
+
+  /** Returns the halts, each with the name of the broken cluster and its time. */
+  halts(): { hash: string; name: string; since: string }[] {
+    return [...this.#revisions].flatMap(([path, object]) => {
+      const annotation = (name: string) =>
+        stringAt(object, 'metadata', 'annotations', `auditpolicy.dev/${name}`);
+      const [name] = Object.keys(JSON.parse(annotation('broke') ?? '{}') as object);
+      const hash = path.slice(-64, -56);
+      return name === undefined || name.includes(' ')
+        ? []
+        : [{ hash, name, since: annotation('broke-at') ?? '' }];
+    });
+  }
+
+  /** Whether the namespace of a cluster still has a revision, in a policy or a ControllerRevision. */
+  hasBytes(cluster: SimulatedCluster, hash: string): boolean {
+    const stored = `${collectionPath(kinds.CONTROLLER_REVISIONS, cluster.namespace)}/audit-policy-${hash}`;
+    return (
+      this.wanted(cluster.name) === hash ||
+      [...this.#revisions.keys()].some((path) => path.startsWith(stored))
+    );
+  }
+
+  /** Whether the last write of a cluster's ConfigMap has counted a reference that another writer had removed. */
+  wasReapplied(cluster: SimulatedCluster): boolean {
+    return this.#annotation(cluster, 'reverted') !== undefined;
+  }
+
+  timesReapplied(cluster: SimulatedCluster): number {
+    return Number(this.#annotation(cluster, 'reverted')?.split('/')[1] ?? 0);
+  }
+
+  #annotation(cluster: SimulatedCluster, name: string): string | undefined {
+    return stringAt(
+      this.api.objects.get(configMapOf(cluster)),
+      'metadata',
+      'annotations',
+      `auditpolicy.dev/${name}`,
+    );
+  }
+
+  /** Lets one minute pass: for nodes and Flux unless the management cluster is down, and for the operator if it runs. */
+  async pass(isBlackout = false): Promise<void> {
+    this.now += 1;
+    for (const cluster of isBlackout ? [] : this.clusters.values()) {
+      cluster.fluxStep(this.now);
+      const broken =
+        this.now < this.frozenUntil || !cluster.isInstalled
+          ? undefined
+          : cluster.nodeStep(this.now, (hash) => this.faultOf(hash));
+      if (broken !== undefined) this.onBroken(cluster, broken);
+      this.publish(cluster);
+    }
+    await this.clock.advance(MINUTE_MS);
+    if (this.api.writesLeft === 0) await this.kill();
+  }
+
+  /** Updates the watched objects of a cluster, if anything has changed. */
+  publish(cluster: SimulatedCluster): void {
+    const isSilent = this.now < cluster.silentUntil;
+    const state = () => [cluster.flux, cluster.generation, cluster.isSuspended, cluster.plane, isSilent];
+    const before = this.#published.get(cluster);
+    if (state().every((part, index) => part === before?.[index])) return;
+    this.#put(kinds.HELM_RELEASES, cluster, { spec: { suspend: cluster.isSuspended || null } });
+    this.#put(kinds.HELM_RELEASES, cluster, {}, fluxStatus(cluster));
+    const { status, ...found } = capiCluster(cluster, isSilent) ?? {};
+    if (status) this.#put(CAPI_CLUSTERS, cluster, found, status);
+    this.#published.set(cluster, state());
+  }
+
+  /** Creates or patches an object. A status is replaced as a whole. */
+  #put(
+    kind: kinds.Resource,
+    { namespace, name }: { namespace: string; name: string },
+    patch: JsonObject,
+    status?: unknown,
+  ): void {
+    const path = pathOf(kind, { namespace, name });
+    const before = this.api.objects.get(path);
+    const patched = merged(
+      before ?? { metadata: { namespace, name, uid: `uid-${(this.#uids += 1)}` } },
+      patch,
+    );
+    const after = status === undefined ? patched : { ...patched, status };
+    if (JSON.stringify(before) !== JSON.stringify(after)) this.api.put(path, after);
+  }
+
+  #readValues(release: JsonObject): void {
+    const cluster = this.clusters.get(stringAt(release, 'metadata', 'name') ?? '');
+    if (cluster === undefined) return;
+    const before = cluster.values;
+    cluster.values = stringAt(release, 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE;
+    cluster.generation = Number(at(release, 'metadata', 'generation'));
+    if (cluster.values !== before) this.onValues(cluster, before);
+  }
+}
+
+/** Returns a function that puts a changed object into the operator's cache, like the watches of a real operator. */
+function watchInto(cache: ClusterStore): MemoryApi['onChange'] {
+  const sinks = new Map(
+    mapPlannedKinds(cache, ([{ plural }], store, project) => [
+      plural,
+      (key: string, object: JsonObject | undefined) => {
+        if (object) store.upsert(project(object));
+        else store.remove(key);
+      },
+    ]),
+  );
+  return (path, object) => {
+    const [namespace = '', plural = '', name = ''] = path.split('/').slice(-3);
+    sinks.get(plural)?.(`${namespace}/${name}`, object);
+  };
+}

@@ -1,0 +1,77 @@
+import type { JsonObject } from '../../../../../src/api/json.ts';
+import {
+  clusterStatus,
+  controlPlaneStatus,
+  hostedClusterStatus,
+  listMachines,
+  statefulSetOf,
+} from '../../../../support/provider/objects.ts';
+import type { SimulatedCluster } from './cluster.ts';
+
+/** The objects with which Flux and the providers report the state of a simulated cluster. */
+
+const PAUSED = { 'cluster.x-k8s.io/paused': '' };
+
+export function fluxStatus({ flux, generation }: SimulatedCluster): JsonObject {
+  if (flux.generation === 0) return {};
+  const condition = (type: string, status: string, reason: string, message = '') => {
+    return { type, status, reason, message, observedGeneration: generation };
+  };
+  const cause = flux.isRefused ? 'failed calling webhook' : 'context deadline exceeded';
+  const failed = [
+    condition('Released', 'False', 'UpgradeFailed', `Helm upgrade failed: ${cause}`),
+    ...(flux.isRolledBack ? [condition('Remediated', 'True', 'RollbackSucceeded')] : []),
+  ];
+  const conditions = {
+    settled: [condition('Ready', 'True', 'UpgradeSucceeded')],
+    working: [condition('Ready', 'Unknown', 'Progressing')],
+    retrying: [...failed, condition('Reconciling', 'True', 'ProgressingWithRetry')],
+    'gave up': [...failed, condition('Stalled', 'True', 'RetriesExceeded')],
+  };
+  const isCurrent = flux.generation === generation || flux.state === 'working';
+  const deployed = flux.history.find(({ isFailed }) => !isFailed);
+  return {
+    observedGeneration: generation,
+    lastAttemptedGeneration: flux.generation,
+    lastAttemptedConfigDigest: `sha256:${flux.config}`,
+    upgradeFailures: flux.failures,
+    conditions: isCurrent ? conditions[flux.state] : [condition('Ready', 'False', 'DependencyNotReady')],
+    history: flux.history.map((release) => ({
+      version: release.version,
+      status: release.isFailed ? 'failed' : release === deployed ? 'deployed' : 'superseded',
+      configDigest: `sha256:${release.config}`,
+    })),
+  };
+}
+
+/** Returns the Cluster of Cluster API; undefined where there is none. */
+export function capiCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject | undefined {
+  const { name, plane, traits } = cluster;
+  if (traits.kind === 'dark' || !cluster.isInstalled) return undefined;
+  const labels = { 'helm.toolkit.fluxcd.io/name': name };
+  return {
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    metadata: { labels, annotations: plane.pause === 'cluster-annotation' ? PAUSED : null },
+    spec: { controlPlaneRef: { kind: plane.kind, name }, paused: plane.pause === 'spec' },
+    status: isSilent || traits.kind === 'managed' ? {} : clusterStatus(plane),
+  };
+}
+
+/** Answers a request for one of the kinds that the operator reads without a watch. */
+export function providerObject({ plane }: SimulatedCluster, plural: string, isSilent: boolean): JsonObject {
+  const shown = (object: JsonObject) => (isSilent ? { ...object, status: {} } : object);
+  if (plural === 'machines')
+    return { metadata: { resourceVersion: '1' }, items: listMachines(plane).map(shown) };
+  if (plural === 'statefulsets') return shown(statefulSetOf(plane));
+  // Only operators before 0.3.0 read k0smotron's Cluster.
+  if (plural === 'clusters')
+    return shown({ spec: { replicas: plane.replicas }, status: hostedClusterStatus(plane) });
+  const { generation, spec } = plane.desired;
+  const annotations = plane.pause === 'control-plane-annotation' ? PAUSED : {};
+  return shown({
+    kind: plane.kind,
+    metadata: { generation, annotations },
+    spec,
+    status: controlPlaneStatus(plane),
+  });
+}

@@ -1,0 +1,78 @@
+import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
+import { configMapBody } from '../../../../src/operator/plan/manifests.ts';
+import type { Action, ConfigMapContent, Observed } from '../../../../src/operator/plan/types.ts';
+import { SETTLED, helmRelease } from './fixtures.ts';
+
+/** The policies of a property test by digest. They stand for the ControllerRevisions. */
+export type Contents = ReadonlyMap<string, string>;
+
+/**
+ * Returns the state that the API server would have after a write. This is a model for properties of the plan. The integration
+ * tests check whether the real server does the same.
+ */
+export function applyToModel(observed: Observed, action: Action, contents: Contents): Observed {
+  const { configMap, ...withoutConfigMap } = observed;
+  switch (action.type) {
+    case 'KeepRevision':
+      return { ...observed, keptRevisions: [...observed.keptRevisions, action.sha256] };
+    case 'CreateConfigMap':
+    case 'PatchConfigMap': {
+      const { content, ...rest } = action;
+      // A merge patch keeps the fields that it does not name.
+      const found = action.type === 'PatchConfigMap' ? action.configMap : undefined;
+      const { before, policy, release, stateBefore } = found ?? {};
+      const body = configMapBody(observed.deployment, {
+        ...(policy === undefined ? {} : { policy }),
+        ...(before && { before }),
+        ...(release && { release }),
+        ...(stateBefore && { stateBefore }),
+        ...rest,
+        yaml: yamlOf(content, contents),
+        sha256: content.sha256,
+      });
+      return { ...observed, configMap: readPolicyConfigMap(body) };
+    }
+    case 'MarkReleased':
+    case 'MarkChange': {
+      const { configMap: found, isVerified, ...record } = action;
+      const verified = isVerified ? (record.changes[0]?.hash ?? '') : '';
+      return { ...observed, configMap: { ...(configMap ?? found), ...record, verified } };
+    }
+    case 'MarkRefused':
+      return configMap === undefined
+        ? observed
+        : { ...observed, configMap: { ...configMap, refusedBy: action.chart } };
+    // Only the other clusters read these, and the model has none.
+    case 'MarkBroken':
+    case 'MarkCanary':
+      return observed;
+    case 'DeleteConfigMap':
+      return withoutConfigMap;
+    case 'SetPolicyRef':
+      return {
+        ...observed,
+        helmRelease: helmRelease({
+          values: { audit: { policyRef: { name: 'c-audit-policy', key: 'policy', hash: action.hash } } },
+          owners: [
+            {
+              manager: 'audit-policy-operator',
+              operation: 'Apply',
+              time: new Date(observed.now).toISOString(),
+            },
+          ],
+          metadata: { generation: 2 },
+          status: SETTLED,
+        }),
+      };
+    case 'ReleasePolicyRef':
+    case 'RemovePolicyRef':
+      return { ...observed, helmRelease: helmRelease({ metadata: { generation: 2 }, status: SETTLED }) };
+  }
+}
+
+function yamlOf(content: ConfigMapContent, contents: Contents): string {
+  if ('yaml' in content) return content.yaml;
+  const yaml = contents.get(content.sha256);
+  if (yaml === undefined) throw new Error(`no revision of ${content.sha256} is kept`);
+  return yaml;
+}

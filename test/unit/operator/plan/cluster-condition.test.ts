@@ -1,0 +1,36 @@
+import { eventOnChange, clusterCondition } from '../../../../src/operator/plan/messages.ts';
+import { deployment, observed } from './fixtures.ts';
+
+const REASON = 'ClusterAuditPolicyError';
+/** Returns a cluster whose ClusterDeployment has this condition. */
+const saying = (condition: object) =>
+  observed({
+    deployment: deployment(
+      { auditPolicy: 'p' },
+      { conditions: [{ type: 'ClusterAuditPolicyReady', ...condition }] },
+    ),
+  });
+const condition = clusterCondition(observed(), 'False', 'PolicyNotFound', 'it is missing');
+
+test('the condition names the generation that the operator read', () =>
+  expect(condition).toEqual({
+    type: 'ClusterAuditPolicyReady',
+    status: 'False',
+    reason: 'PolicyNotFound',
+    message: 'it is missing',
+    observedGeneration: 3,
+  }));
+
+test.each([
+  ['there was no condition', observed()],
+  ['the status changes', saying({ ...condition, status: 'True' })],
+  ['the reason changes', saying({ ...condition, reason: 'PolicyRefused' })],
+  ['the message changes', saying({ ...condition, message: 'it is bad' })],
+])('an Event when %s', (_case, given) =>
+  expect(eventOnChange(given, condition, REASON)).toEqual([{ reason: REASON, message: 'it is missing' }]),
+);
+
+test.each([
+  ['the condition is unchanged', saying(condition)],
+  ['only the generation changes', saying({ ...condition, observedGeneration: 1 })],
+])('no Event when %s', (_case, given) => expect(eventOnChange(given, condition, REASON)).toEqual([]));

@@ -1,0 +1,243 @@
+import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
+import type { Observed } from '../../../../../src/operator/plan/types.ts';
+import {
+  accepted,
+  configMap,
+  delivered,
+  helmRelease,
+  deployment,
+  observed,
+  others,
+  policy,
+  settings,
+  without,
+} from '../fixtures.ts';
+
+const before = accepted(policy());
+const REQUEST = [{ level: 'Request' }];
+const wanted = accepted(policy(REQUEST));
+
+/** Returns a cluster that still runs the revision from before an edit of its policy. */
+function edited(annotation: string | undefined, parts: Partial<Observed> = {}): Observed {
+  return observed({
+    policy: policy(REQUEST, annotation === undefined ? {} : { 'auditpolicy.dev/propagation': annotation }),
+    helmRelease: delivered(before.hash),
+    configMap: configMap(before),
+    keptRevisions: [before.sha256],
+    ...parts,
+  });
+}
+
+function outcome(given: Observed): string {
+  const { actions, condition } = planCluster(given, settings);
+  if (actions.some(({ type }) => type === 'SetPolicyRef')) return 'started';
+  return typeof condition === 'string' ? condition : condition.reason;
+}
+
+const FROM_ANOTHER = configMap(before, { annotations: { 'auditpolicy.dev/policy': 'q' } });
+const BEGUN = configMap(wanted, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } });
+
+describe('an edit of a deployed policy', () => {
+  test.each([
+    ['while fewer than ten others change', edited(undefined, { fleet: others(9) }), 'started'],
+    ['while ten others change', edited(undefined, { fleet: others(10) }), 'ChangeQueued'],
+    ['with Immediate, whatever changes', edited('Immediate', { fleet: others(10) }), 'started'],
+    ['with Hold', edited('Hold'), 'ChangeHeld'],
+    ['with an unknown value', edited('immediate'), 'ChangeHeld'],
+    ['with an empty value', edited(''), 'ChangeHeld'],
+    [
+      'of which only the ConfigMap is written, while ten others change',
+      edited(undefined, { configMap: BEGUN, fleet: others(10) }),
+      'ChangeQueued',
+    ],
+    ['of which only the ConfigMap is written, then held', edited('Hold', { configMap: BEGUN }), 'ChangeHeld'],
+    [
+      'when a ConfigMap does not say where it came from',
+      edited('Hold', { configMap: configMap(before, { annotations: { 'auditpolicy.dev/policy': '' } }) }),
+      'ChangeHeld',
+    ],
+  ])('%s', (_case, given, expected) => expect(outcome(given)).toBe(expected));
+});
+
+describe('a revision that broke cluster "c"', () => {
+  const halt = { namespace: 'ns', cluster: 'c', error: 'x' };
+  const fleet = { ...others(0), desired: { isPromoted: false, halt } };
+  const changes = `${before.hash}/done/2026-11-01T11:00:00Z ${wanted.hash}/failed/2026-11-01T10:00:00Z`;
+  const again = configMap(before, { annotations: { 'auditpolicy.dev/changes': changes } });
+  test.each([
+    ['can be tried there again', edited(undefined, { configMap: again, fleet }), 'started'],
+    ['does not reach a new cluster of that name', observed({ fleet }), 'ChangeHalted'],
+    [
+      'does not reach a cluster that is being installed',
+      observed({ fleet, helmRelease: helmRelease({ status: {} }) }),
+      'ChangeHalted',
+    ],
+  ])('%s', (_case, given, expected) => expect(outcome(given)).toBe(expected));
+});
+
+describe('not an edit, so never held back', () => {
+  test.each([
+    ['a first delivery', observed({ policy: policy(REQUEST, { 'auditpolicy.dev/propagation': 'Hold' }) })],
+    ['a changed reference', edited('Hold', { configMap: FROM_ANOTHER })],
+  ])('%s', (_case, given) => expect(outcome(given)).toBe('started'));
+});
+
+test('while an edit waits, a changed ConfigMap is restored to the deployed revision, not the desired one', () => {
+  const tampered = edited('Hold', { configMap: configMap(before, { data: { policy: 'x' } }) });
+  expect(planCluster(tampered, settings).actions).toEqual([
+    expect.objectContaining({
+      type: 'PatchConfigMap',
+      content: { sha256: before.sha256, fromRevision: true },
+    }),
+  ]);
+});
+
+describe('a restore that was killed between its two writes', () => {
+  const annotations = {
+    'auditpolicy.dev/helmrelease-before': 'hr-uid/1',
+    'auditpolicy.dev/reverted': 'hr-uid/1',
+    'auditpolicy.dev/changes': `${before.hash}/done/2026-11-01T11:00:00Z`,
+  };
+  const half = { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) };
+
+  test('is finished with the old revision while the edit waits, and is not counted twice', () => {
+    const plan = planCluster(edited(undefined, { ...half, fleet: others(10) }), settings);
+    expect(plan.condition).toMatchObject({ reason: 'ChangeQueued' });
+    expect(plan.actions).toMatchObject([
+      { type: 'PatchConfigMap', reverts: { count: 1 }, content: { sha256: before.sha256 } },
+      { type: 'SetPolicyRef', hash: before.hash },
+    ]);
+  });
+
+  test('is finished by writing only the values if no edit waits', () => {
+    const plan = planCluster(edited(undefined, { ...half, policy: policy(), fleet: others(10) }), settings);
+    expect(plan.actions).toMatchObject([{ type: 'SetPolicyRef', hash: before.hash }]);
+  });
+});
+
+test('a restored ConfigMap names no policy if its policy is unknown', () => {
+  const [create] = planCluster(without(edited('Hold'), 'configMap'), settings).actions;
+  expect(create).toMatchObject({ type: 'CreateConfigMap', content: { sha256: before.sha256 } });
+  expect(create).not.toHaveProperty('policy');
+});
+
+test('another policy with the same rules: only the ConfigMap is updated, without a rollout', () => {
+  const given = observed({
+    helmRelease: delivered(before.hash),
+    configMap: FROM_ANOTHER,
+    keptRevisions: [before.sha256],
+    fleet: others(10),
+  });
+  expect(planCluster(given, settings).actions).toMatchObject([{ type: 'PatchConfigMap', policy: 'p' }]);
+});
+
+test.each([
+  [
+    'Hold',
+    'ClusterAuditPolicy "p": the edit (hash 61d03756) is held back. Annotation auditpolicy.dev/propagation is Hold. Remove it to release the edit.',
+  ],
+  [
+    'hold',
+    'ClusterAuditPolicy "p": the edit (hash 61d03756) is held back. Annotation auditpolicy.dev/propagation is "hold", which counts as Hold. Write Immediate or Hold, or remove it.',
+  ],
+  [
+    undefined,
+    'ClusterAuditPolicy "p" (hash 61d03756) waits for its turn. At most 10 clusters change at a time (--max-concurrent-changes). To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n ns c auditpolicy.dev/change-now=61d03756".',
+  ],
+])('the message for %s', (annotation, message) => {
+  const { condition } = planCluster(edited(annotation, { fleet: others(10) }), settings);
+  expect(condition).toMatchObject({
+    status: 'False',
+    message: `${message} Hash da099788 stays deployed.`,
+  });
+});
+
+test('the message for a limit of one cluster at a time', () => {
+  const given = edited(undefined, { fleet: others(1), deployment: deployment() });
+  const { condition } = planCluster(given, { ...settings, maxConcurrentChanges: 1 });
+  expect(condition).toMatchObject({
+    message: expect.stringContaining('At most 1 cluster changes at a time') as string,
+  });
+});
+
+describe('another writer removes the old hash from the values while the edit waits', () => {
+  const bare = (annotations: Record<string, string> = {}, annotation = 'Hold') =>
+    edited(annotation, { helmRelease: helmRelease(), configMap: configMap(before, { annotations }) });
+
+  test.each(['Hold', undefined])(
+    'the old hash is restored, and the restore is counted (%s)',
+    (annotation) => {
+      const given = { ...edited(annotation, { fleet: others(10) }), helmRelease: helmRelease() };
+      const { actions, condition } = planCluster(given, settings);
+      expect(actions).toMatchObject([
+        {
+          type: 'PatchConfigMap',
+          content: { sha256: before.sha256 },
+          policy: 'p',
+          before: { uid: 'hr-uid', generation: 1 },
+          reverts: { helmReleaseUid: 'hr-uid', count: 1 },
+        },
+        { type: 'SetPolicyRef', hash: before.hash, overLeftBehind: false },
+      ]);
+      expect(condition).toMatchObject({ reason: annotation === 'Hold' ? 'ChangeHeld' : 'ChangeQueued' });
+    },
+  );
+
+  test('the third time, the old hash is not restored', () => {
+    const { actions, condition } = planCluster(bare({ 'auditpolicy.dev/reverted': 'hr-uid/2' }), settings);
+    expect(actions).toEqual([]);
+    expect(condition).toMatchObject({ reason: 'ChangeHeld' });
+  });
+
+  test('without a kept copy, the old hash is not restored', () =>
+    expect(planCluster({ ...bare(), keptRevisions: [] }, settings).actions).toEqual([]));
+
+  test.each([
+    [
+      'the reference was cleared and is named again',
+      { 'auditpolicy.dev/released-at': '2026-11-01T11:00:00Z' },
+    ],
+    ['the hash came from another policy', { 'auditpolicy.dev/policy': 'q' }],
+    ['it was killed before it wrote the values', { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' }],
+  ])('the edit is deployed at once when %s', (_case, annotations) =>
+    expect(outcome(bare(annotations))).toBe('started'),
+  );
+
+  test('the removed hash is the desired hash: no edit waits, although the ConfigMap was changed, too', () => {
+    const spoilt = configMap(wanted, { data: { policy: wanted.yaml, x: 'y' } });
+    expect(planCluster({ ...bare(), configMap: spoilt }, settings).actions).toMatchObject([
+      { type: 'KeepRevision', sha256: wanted.sha256 },
+      { type: 'PatchConfigMap', reverts: { count: 1 } },
+      { type: 'SetPolicyRef', hash: wanted.hash },
+    ]);
+  });
+
+  test('the writer has replaced the desired hash with another hash: no edit waits', () => {
+    const spoilt = configMap(wanted, { data: { policy: wanted.yaml, x: 'y' } });
+    const given = { ...bare(), configMap: spoilt, helmRelease: delivered(before.hash, { owners: [] }) };
+    expect(planCluster(given, settings).actions[0]).toMatchObject({
+      type: 'KeepRevision',
+      sha256: wanted.sha256,
+    });
+  });
+
+  test('when the edit may start, its hash is written at once', () =>
+    expect(planCluster({ ...bare(), policy: policy(REQUEST) }, settings).actions).toMatchObject([
+      { type: 'KeepRevision' },
+      { type: 'PatchConfigMap', content: { sha256: wanted.sha256 } },
+      { type: 'SetPolicyRef', hash: wanted.hash },
+    ]));
+});
+
+test.each([
+  ['missing', without(edited(undefined, { helmRelease: helmRelease() }), 'policy')],
+  ['refused', edited(undefined, { helmRelease: helmRelease(), policy: policy([{ level: 'Bogus' }]) })],
+])(
+  'another writer removes the values while the policy is %s: the operator restores the values',
+  (_case, given) => {
+    expect(planCluster(given, settings).actions).toMatchObject([
+      { type: 'PatchConfigMap', content: { sha256: before.sha256 } },
+      { type: 'SetPolicyRef', hash: before.hash },
+    ]);
+  },
+);

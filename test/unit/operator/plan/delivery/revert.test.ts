@@ -1,0 +1,105 @@
+import type { Observed } from '../../../../../src/operator/plan/types.ts';
+import type { Plane } from '../../../../support/provider/model.ts';
+import { deployment } from '../fixtures.ts';
+import {
+  FIX,
+  FLUX,
+  NEW,
+  OLD,
+  PROMOTED,
+  atRest,
+  broken,
+  cluster,
+  fleet,
+  haltedBy,
+  healthy,
+  naming,
+  phaseOf,
+  planOf,
+  revision,
+  type Parts,
+} from '../rollout/fixtures.ts';
+
+const paused = (pause: Plane['pause']) => atRest(naming({ ...healthy(), pause }), NEW);
+const stuck = (parts: Parts = {}, plane = healthy()) =>
+  cluster(plane, { flux: FLUX.untried, minutes: 30, ...parts });
+const suspended = { helmReleaseParts: { spec: { suspend: true } } };
+const isReverted = (given: Observed) =>
+  planOf(given).events.some(({ reason }) => reason === 'RolloutReverted');
+
+test.each<[string, Observed]>([
+  ['Flux never tries the values', stuck()],
+  ['Flux has failed before the spec changed', stuck({ flux: FLUX.failed })],
+  ['the HelmRelease is suspended', stuck(suspended)],
+  ['the Cluster is paused', stuck({ flux: FLUX.timedOut }, paused('spec'))],
+  ['the control plane is paused', stuck({ flux: FLUX.timedOut }, paused('control-plane-annotation'))],
+  [
+    'at once, if a suspended revision is halted',
+    stuck({ ...suspended, minutes: 1, fleet: fleet({ recorded: haltedBy('ns/a') }) }),
+  ],
+  [
+    'at once, if an older operator wrote a suspended revision that is corrected',
+    stuck({ ...suspended, minutes: 1, desired: FIX, annotations: { release: '' } }),
+  ],
+  [
+    'it is halted, and the provider is idle',
+    stuck({ flux: FLUX.timedOut, fleet: fleet({ recorded: haltedBy('ns/a') }) }, naming(healthy())),
+  ],
+  ['at once, if a suspended revision is corrected', stuck({ ...suspended, minutes: 1, desired: FIX })],
+  [
+    'at once, if a pause made Flux roll back',
+    stuck({ flux: FLUX.rolledBack, minutes: 6 }, { ...healthy(), pause: 'spec' }),
+  ],
+])('a revision that has reached no node is reverted: %s', (_, given) => expect(isReverted(given)).toBe(true));
+
+test.each<[string, Observed]>([
+  ['before the deadline', stuck({ minutes: 29 })],
+  ['it has reached a node', stuck({ flux: FLUX.timedOut }, broken())],
+  [
+    'the provider ignores the pause annotation on the Cluster',
+    stuck({ flux: FLUX.timedOut }, { ...naming(healthy()), pause: 'cluster-annotation' }),
+  ],
+  ['nothing is known about the nodes', stuck({ flux: FLUX.settled, evidence: { isUnanswered: true } })],
+  ['the provider is idle', stuck({ flux: FLUX.timedOut }, naming(healthy()))],
+  ['an older operator wrote it', stuck({ annotations: { release: '' } })],
+  ['it is promoted', stuck({ fleet: fleet({ recorded: PROMOTED }) })],
+  ['it is forced', stuck({ deployment: deployment(undefined, {}, { 'auditpolicy.dev/change-now': NEW }) })],
+  ['the previous revision had failed', stuck({ record: [`${NEW}/rolling`, `${OLD}/failed`] })],
+  ['the cluster is being installed', stuck({ annotations: { well: 'new' } })],
+  [
+    'Flux has failed with it after two reverts',
+    stuck({
+      flux: FLUX.failed,
+      record: [`${NEW}/rolling`, `${OLD}/done`, `${NEW}/stuck`, `${OLD}/done`, `${NEW}/stuck`],
+    }),
+  ],
+])('a revision stays: %s', (_, given) => expect(isReverted(given)).toBe(false));
+
+test('a revert releases the canary, and keeps the entry of the reverted change', () => {
+  const markedRevisions = [revision(NEW, { canary: 'ns/c/hr-uid' })];
+  const [canary, ...writes] = planOf(stuck({ markedRevisions })).actions;
+  expect(canary).toEqual({ type: 'MarkCanary', sha256: markedRevisions[0]?.sha256 });
+  expect(writes).toMatchObject([
+    {
+      type: 'PatchConfigMap',
+      changes: [{ hash: OLD, state: 'done' }, { hash: NEW, state: 'stuck' }, { hash: OLD }],
+    },
+    { type: 'SetPolicyRef', hash: OLD },
+  ]);
+});
+
+test('a revert that was killed before it wrote the values is finished', () => {
+  const given = stuck({
+    record: [`${OLD}/done`, `${NEW}/stuck`, `${OLD}/done`],
+    values: NEW,
+    minutes: 0,
+    annotations: { 'helmrelease-before': 'hr-uid/2', release: '2/1/old', sha256: revision(OLD, {}).sha256 },
+  });
+  expect(phaseOf(given)).toBe('stuck');
+  expect(planOf(given).actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD });
+});
+
+test('the revert of a first policy removes the reference', () => {
+  const given = stuck({ record: [`${NEW}/rolling`] }, atRest(naming(healthy(), 'none')));
+  expect(planOf(given).actions.map(({ type }) => type)).toEqual(['MarkReleased', 'ReleasePolicyRef']);
+});

@@ -1,0 +1,222 @@
+import {
+  readClusterAuditPolicy,
+  type ClusterAuditPolicy,
+} from '../../../../src/operator/plan/objects/audit-policy.ts';
+import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
+import { readClusterDeployment } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
+import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
+import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
+import type { OtherClusters, Observed, PlanSettings } from '../../../../src/operator/plan/types.ts';
+import type { AcceptedPolicy } from '../../../../src/policy/content.ts';
+
+/** Objects of one cluster, read from JSON like that of the API server. A test gives only the fields that matter to it. */
+
+export const NOW = Date.parse('2026-11-01T12:00:00Z');
+export const settings: PlanSettings = {
+  assumedVersion: { major: 1, minor: 34 },
+  rollDeadlineMs: 30 * 60_000,
+  configMapRetentionMs: 60 * 60_000,
+  maxConcurrentChanges: 10,
+  pollIntervalMs: 60_000,
+  canary: true,
+  rolloutScope: 'fleet',
+  singleControlPlane: 'consent',
+};
+
+type Json = Record<string, unknown>;
+
+export function policy(rules: unknown = [{ level: 'Metadata' }], annotations: Json = {}): ClusterAuditPolicy {
+  return readClusterAuditPolicy({
+    metadata: {
+      name: 'p',
+      namespace: 'ns',
+      uid: 'policy-uid',
+      resourceVersion: '1',
+      generation: 1,
+      annotations,
+    },
+    spec: { policy: { rules } },
+  });
+}
+
+export function accepted(of: ClusterAuditPolicy): AcceptedPolicy {
+  const found = of.content.accepted;
+  if (found === undefined) throw new Error('the fixture is refused');
+  return found;
+}
+
+export function deployment(spec: Json = { auditPolicy: 'p' }, status: Json = {}, annotations: Json = {}) {
+  return readClusterDeployment({
+    metadata: {
+      name: 'c',
+      namespace: 'ns',
+      uid: 'cd-uid',
+      resourceVersion: '10',
+      generation: 3,
+      annotations,
+    },
+    spec,
+    status,
+  });
+}
+
+export const SETTLED: Json = {
+  observedGeneration: 1,
+  lastAttemptedGeneration: 1,
+  lastAttemptedConfigDigest: 'sha256:a',
+  conditions: [{ type: 'Ready', status: 'True', reason: 'UpgradeSucceeded' }],
+  history: [{ status: 'deployed', configDigest: 'sha256:a', version: 1 }],
+};
+
+export interface ReleaseParts {
+  values?: Json;
+  spec?: Json;
+  status?: Json;
+  metadata?: Json;
+  /** Field managers that own the policyRef, with the time of their write. */
+  owners?: { manager: string; time: string; operation?: string }[];
+}
+
+export function helmRelease({
+  values = {},
+  spec = {},
+  status = SETTLED,
+  metadata = {},
+  owners = [],
+}: ReleaseParts = {}) {
+  return readHelmRelease({
+    metadata: {
+      name: 'c',
+      namespace: 'ns',
+      uid: 'hr-uid',
+      resourceVersion: '20',
+      generation: 1,
+      managedFields: owners.map((owner) => ({
+        ...owner,
+        fieldsV1: {
+          'f:spec': {
+            'f:values': {
+              'f:audit': { 'f:policyRef': { '.': {}, 'f:name': {}, 'f:key': {}, 'f:hash': {} } },
+            },
+          },
+        },
+      })),
+      ...metadata,
+    },
+    spec: { values, ...spec },
+    status,
+  });
+}
+
+/** Returns a HelmRelease whose values name the operator's ConfigMap with this hash. By default, the operator wrote them ten minutes ago. */
+export function delivered(hash: string, parts: ReleaseParts = {}) {
+  return helmRelease({
+    ...parts,
+    values: { audit: { policyRef: { name: 'c-audit-policy', key: 'policy', hash } }, ...parts.values },
+    owners: parts.owners ?? [
+      { manager: 'audit-policy-operator', operation: 'Apply', time: '2026-11-01T11:50:00Z' },
+    ],
+  });
+}
+
+export interface ConfigMapParts {
+  labels?: Json;
+  annotations?: Json;
+  metadata?: Json;
+  data?: Json;
+}
+
+/** Returns the operator's ConfigMap with this content. The `parts` replace correct fields. */
+export function configMap(content: AcceptedPolicy, parts: ConfigMapParts = {}) {
+  return readPolicyConfigMap({
+    metadata: {
+      name: 'c-audit-policy',
+      namespace: 'ns',
+      uid: 'cm-uid',
+      resourceVersion: '30',
+      labels: parts.labels ?? { 'app.kubernetes.io/managed-by': 'audit-policy-operator' },
+      annotations: {
+        'auditpolicy.dev/cluster-deployment-uid': 'cd-uid',
+        'auditpolicy.dev/policy': 'p',
+        'auditpolicy.dev/sha256': content.sha256,
+        ...parts.annotations,
+      },
+      ownerReferences: [
+        { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', name: 'c', uid: 'hr-uid' },
+      ],
+      ...parts.metadata,
+    },
+    data: parts.data ?? { policy: content.yaml },
+  });
+}
+
+export function capiCluster() {
+  return readCapiCluster({
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    kind: 'Cluster',
+    metadata: {
+      name: 'c',
+      namespace: 'ns',
+      uid: 'capi-uid',
+      resourceVersion: '40',
+      labels: { 'helm.toolkit.fluxcd.io/name': 'c' },
+    },
+  });
+}
+
+/** Returns a fleet in which this number of other clusters is changing. */
+export function others(changing: number): OtherClusters {
+  return { clusters: changing + 1, changing };
+}
+
+/** Returns a cluster that names policy `p`. By default the policy exists, the HelmRelease is settled, and nothing is delivered yet. */
+export function observed(parts: Partial<Observed> = {}): Observed {
+  return {
+    now: NOW,
+    kcmPresent: false,
+    deployment: deployment(),
+    policy: policy(),
+    helmRelease: helmRelease(),
+    keptRevisions: [],
+    ...parts,
+  };
+}
+
+/** Returns a cluster in which this content is deployed, kept as a revision, and settled. */
+export function deployedCluster(content: AcceptedPolicy): Observed {
+  return observed({
+    helmRelease: delivered(content.hash),
+    configMap: configMap(content),
+    keptRevisions: [content.sha256],
+  });
+}
+
+/** Returns the same cluster without some of its objects. */
+export function without(from: Observed, ...parts: ('policy' | 'helmRelease' | 'configMap')[]): Observed {
+  const { policy, helmRelease, configMap, ...rest } = from;
+  return {
+    ...rest,
+    ...(policy && !parts.includes('policy') ? { policy } : {}),
+    ...(helmRelease && !parts.includes('helmRelease') ? { helmRelease } : {}),
+    ...(configMap && !parts.includes('configMap') ? { configMap } : {}),
+  };
+}
+
+export const metadata = accepted(policy());
+export const request = accepted(policy([{ level: 'Request' }]));
+
+/** A cluster in which the desired policy is deployed, so that nothing is left to do. */
+export const steady = deployedCluster(metadata);
+/** `request` is deployed, and `metadata` is desired. */
+export const edited = observed({
+  helmRelease: delivered(request.hash),
+  configMap: configMap(request),
+  keptRevisions: [request.sha256],
+});
+
+/** The status of a HelmRelease whose last change Flux has not read. */
+export const ROLLING = { ...SETTLED, observedGeneration: 0, lastAttemptedGeneration: 0 };
+
+/** Owners of the policyRef. */
+export const KCM = { manager: 'manager', operation: 'Update', time: '2026-10-01T00:00:00Z' };
+export const GITOPS = { manager: 'kustomize-controller', operation: 'Apply', time: '2026-10-01T00:00:00Z' };

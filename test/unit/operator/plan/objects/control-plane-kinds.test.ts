@@ -1,0 +1,65 @@
+import { isHosted, isManaged, kindOf } from '../../../../../src/operator/plan/state/control-plane.ts';
+import { readCapiCluster } from '../../../../../src/operator/plan/objects/capi-cluster.ts';
+import { controlPlaneVersions } from '../../../../../src/operator/plan/objects/control-plane-kinds.ts';
+import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
+import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
+import * as f from '../fixtures.ts';
+
+const withPlane = (kind: string) => ({
+  capiCluster: readCapiCluster({
+    metadata: { name: 'c', namespace: 'ns' },
+    spec: { controlPlaneRef: { kind, name: 'c' } },
+  }),
+});
+
+test.each(['AWSManagedControlPlane', 'AROControlPlane', 'ROSAControlPlane', 'OCIManagedControlPlane'])(
+  '%s: no policy is written, and no annotation is offered that would write one',
+  (kind) => {
+    const cluster = withPlane(kind);
+    expect([isManaged(cluster), isHosted(cluster)]).toEqual([true, false]);
+    const { actions, condition } = planCluster(f.observed(cluster), f.settings);
+    expect(actions).toEqual([]);
+    expect(condition).toMatchObject({
+      reason: 'NotConsumed',
+      message: expect.stringMatching(/Clear spec\.auditPolicy.*docs control-planes"\.$/) as unknown,
+    });
+  },
+);
+
+test('a managed control plane is not halted or queued: its reference can always be cleared', () => {
+  const cluster = withPlane('AWSManagedControlPlane');
+  const fleet = { clusters: 2, changing: 100, gate: 'wave' } as const;
+  const deployment = f.deployment({});
+  const helmRelease = f.delivered('da099788');
+  const observed = f.observed({ ...cluster, deployment, helmRelease, fleet });
+  expect(planCluster(observed, f.settings).actions).toContainEqual(
+    expect.objectContaining({ type: 'ReleasePolicyRef' }),
+  );
+});
+
+test('a kind is asked for in the versions that the operator can read, and in no others', () => {
+  expect(controlPlaneVersions('KamajiControlPlane').map(({ version }) => version)).toEqual([
+    'v1alpha2',
+    'v1alpha1',
+  ]);
+  expect(() => controlPlaneVersions('AROControlPlane')).toThrow('AROControlPlane');
+  expect(kindOf(withPlane('toString'))).toBeUndefined();
+});
+
+test.each([
+  ['/etc/audit', '/srv/audit', true],
+  ['/etc/audit/', '/srv/audit', true],
+  ['/etc/audit', '/srv/audit/', true],
+  ['/etc/audit/', '/srv/audit/', true],
+  ['/etc/audit/policy.yaml', '/srv/audit/policy.yaml', true],
+  ['/etc/audit', '/srv/other', false],
+  ['/etc/aud', '/srv/aud', false],
+])('kubeadm: a policy that is mounted at %s from %s is found: %s', (mountPath, hostPath, isFound) => {
+  const apiServer = {
+    extraArgs: [{ name: 'audit-policy-file', value: '/etc/audit/policy.yaml' }],
+    extraVolumes: [{ name: 'audit', hostPath, mountPath }],
+  };
+  const files = [{ path: '/srv/audit/policy.yaml' }];
+  const spec = { kubeadmConfigSpec: { files, clusterConfiguration: { apiServer } } };
+  expect(readControlPlane({ kind: 'KubeadmControlPlane', spec }).hasPolicyFile).toBe(isFound);
+});

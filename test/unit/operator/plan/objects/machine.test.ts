@@ -1,0 +1,77 @@
+import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
+
+const failing = (type: string, reason: string, message = '') => ({ type, status: 'False', reason, message });
+const NOT_READY = failing('Ready', 'NotReady', '* NodeHealthy: Waiting for a Node.');
+const QUOTA = failing('InfrastructureReady', 'InstanceProvisionFailed', 'VcpuLimitExceeded');
+const DRAINING = {
+  type: 'Deleting',
+  status: 'True',
+  reason: 'DrainingNode',
+  message: 'Drain not completed yet',
+};
+const withInfrastructure = (reason: string, message?: string) => ({
+  conditions: [NOT_READY, failing('InfrastructureReady', reason, message)],
+});
+
+test.each<[string, boolean, object]>([
+  ['the cloud rejects the host', true, { conditions: [NOT_READY, QUOTA] }],
+  ['v1beta1 has that condition in status.v1beta2', true, { v1beta2: { conditions: [QUOTA] } }],
+  ['the condition has no message', true, withInfrastructure('NotReady')],
+  [
+    'the host was provisioned earlier',
+    false,
+    { conditions: [QUOTA], initialization: { infrastructureProvisioned: true } },
+  ],
+  [
+    'v1beta1 reports that the host was provisioned',
+    false,
+    { conditions: [QUOTA], infrastructureReady: true },
+  ],
+  ['it has a Node', false, { conditions: [QUOTA], nodeRef: { name: 'n' } }],
+  ['the infrastructure has no condition', false, { conditions: [NOT_READY] }],
+  [
+    'it waits for its bootstrap data',
+    true,
+    withInfrastructure('NotReady', '* VMProvisioned: WaitingForBootstrapData'),
+  ],
+  // The policy is part of the bootstrap data, so it can be the cause of these errors.
+  ['the bootstrap has failed', false, withInfrastructure('BootstrapFailed', 'exit status 1')],
+  ['only the reason mentions the bootstrap', false, withInfrastructure('BootstrapFailed')],
+  ['the user data is too large', false, withInfrastructure('Failed', 'User data is limited to 16384 bytes')],
+  ['the custom data is too large', false, withInfrastructure('Failed', 'osProfile.customData is too long')],
+])('if %s, a Machine is provisioning: %s', (_, expected, status) =>
+  expect(readMachine({ status }).isProvisioning).toBe(expected),
+);
+
+test.each<[string, object, string | undefined]>([
+  [
+    'the infrastructure while there is no host',
+    { status: { conditions: [NOT_READY, QUOTA] } },
+    'InstanceProvisionFailed: VcpuLimitExceeded',
+  ],
+  [
+    'Ready once there is a Node',
+    { status: { conditions: [NOT_READY, QUOTA], nodeRef: { name: 'n' } } },
+    'NotReady: * NodeHealthy: Waiting for a Node',
+  ],
+  [
+    'Deleting during a deletion',
+    { metadata: { deletionTimestamp: 'now' }, status: { conditions: [NOT_READY, QUOTA, DRAINING] } },
+    'DrainingNode: Drain not completed yet',
+  ],
+  ['no condition without a message', { status: { conditions: [failing('Ready', 'NotReady')] } }, undefined],
+  [
+    'a message on one line, without double quotes',
+    { status: withInfrastructure('Failed', 'image "a"\nis missing') },
+    "Failed: image 'a' is missing",
+  ],
+])('the error of a Machine quotes %s', (_, raw, expected) => expect(readMachine(raw).error).toBe(expected));
+
+test('only the path of the policy is kept of the RKE2 annotation, which can hold passwords', () => {
+  const extraArgs = ['audit-policy-file=/etc/policy.yaml', 'etcd-servers=https://root:hunter2@etcd'];
+  const config = JSON.stringify({ kubeAPIServer: { extraArgs, extraEnv: { TOKEN: 'hunter2' } } });
+  const annotations = { 'controlplane.cluster.x-k8s.io/rke2-server-configuration': config };
+  const machine = readMachine({ metadata: { annotations } });
+  expect(machine.rke2).toEqual({ policyFile: '/etc/policy.yaml' });
+  expect(JSON.stringify(machine)).not.toContain('hunter2');
+});

@@ -1,0 +1,100 @@
+import type { Observed } from '../../../../../src/operator/plan/types.ts';
+import type { Plane } from '../../../../support/provider/model.ts';
+import { ERRORS } from '../../../../support/provider/objects.ts';
+import * as f from '../fixtures.ts';
+import {
+  FLUX,
+  KUBEADM,
+  MINUTE,
+  NEW,
+  OLD,
+  OTHER,
+  PROMOTED,
+  atRest,
+  capiClusterOf,
+  cluster,
+  fleet,
+  givenUp,
+  haltedBy,
+  healthy,
+  messageOf,
+  naming,
+  phaseOf,
+  planOf,
+  reasonOf,
+  type Parts,
+} from './fixtures.ts';
+
+const writes = (given: Observed) => planOf(given).actions.map(({ type }) => type);
+
+describe('a single kubeadm node whose old Machine cannot be drained', () => {
+  const draining = atRest(naming({ ...healthy(KUBEADM, 1), cannotDrain: true }));
+  // Observed with Cluster API 1.14.2: the draining Machine counts as an unhealthy etcd member, so the control plane is not available.
+  const reporting = (isReachable: boolean): Plane => ({
+    ...draining,
+    clusterReport: { ...draining.clusterReport, available: 'False', isReachable },
+  });
+
+  test('is stuck, not failed, while its API server answers', () => {
+    const given = cluster(reporting(true), { minutes: 31 });
+    expect([phaseOf(given), writes(given)]).toEqual(['stuck', ['MarkChange']]);
+    expect(messageOf(given)).toContain(ERRORS.drain.message);
+    expect(messageOf(given)).not.toContain('API server');
+  });
+
+  test('halts the revision if its API server is down', () =>
+    expect(writes(cluster(reporting(false), { minutes: 31 }))).toContain('MarkBroken'));
+});
+
+test.each<[string, string, boolean]>([
+  ['1/1/old', 'denied by a webhook', true],
+  ['1/1/old/failing', 'denied by a webhook', false],
+  ['1/1/old/failing', 'context deadline exceeded', true],
+])('after release %s, a rollback with "%s" halts the revision: %s', (release, error, isHalted) => {
+  const given = cluster(healthy(), { flux: givenUp(error, true), annotations: { release } });
+  expect(writes(given).includes('MarkBroken')).toBe(isHalted);
+  expect(messageOf(given).includes('Correct the policy')).toBe(isHalted);
+});
+
+describe('a running cluster without a policy, whose promoted revision is halted', () => {
+  const { halt } = haltedBy('ns/a');
+  const created = (minutesAfterHalt: number): Observed => {
+    const plane = atRest(naming(healthy(), 'none'));
+    const given = cluster(plane, {
+      values: 'none',
+      desired: NEW,
+      fleet: fleet({ desired: { ...PROMOTED, halt } }),
+    });
+    delete given.configMap;
+    return {
+      ...given,
+      capiCluster: { ...capiClusterOf(plane), createdMs: halt.sinceMs + minutesAfterHalt * MINUTE },
+    };
+  };
+
+  test('gets the revision if it was created during the halt', () =>
+    expect(writes(created(1))).toContain('SetPolicyRef'));
+
+  test('otherwise says that it records nothing', () => {
+    expect(reasonOf(created(-1))).toBe('ChangeHalted');
+    expect(messageOf(created(-1))).toContain('so it records nothing');
+  });
+});
+
+describe('a recreated HelmRelease, with the earlier revision only in the ConfigMap', () => {
+  const recreated = (plane: Plane, parts: Parts = {}) =>
+    cluster(plane, {
+      record: [`${OLD}/done`],
+      desired: NEW,
+      annotations: { 'helmrelease-before': 'earlier-uid/1' },
+      helmRelease: f.helmRelease({ status: FLUX.restored }),
+      keptRevisions: [],
+      ...parts,
+    });
+
+  test('gets that revision back if the control plane references it', () =>
+    expect(planOf(recreated(healthy())).actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD }));
+
+  test('does not otherwise, because any writer of ConfigMaps could have put it there', () =>
+    expect(writes(recreated(healthy(OTHER)))).not.toContain('SetPolicyRef'));
+});

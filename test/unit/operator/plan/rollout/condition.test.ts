@@ -1,0 +1,253 @@
+import type { Observed } from '../../../../../src/operator/plan/types.ts';
+import { step, stepsToRest, withoutNode } from '../../../../support/provider/model.ts';
+import {
+  FIX,
+  FLUX,
+  HOSTED,
+  K0S,
+  KUBEADM,
+  NEW,
+  OLD,
+  RKE2,
+  atRest,
+  broken,
+  cluster,
+  corrected,
+  down,
+  evidenceOf,
+  fleet,
+  givenUp,
+  haltedBy,
+  healthy,
+  messageOf,
+  naming,
+  phaseOf,
+  planOf,
+  reasonOf,
+  updated,
+} from './fixtures.ts';
+
+const POLICY = `Policy "p" (hash ${NEW})`;
+const RESUME = `"kubectl patch helmrelease -n ns c --type=merge -p 'spec: {suspend: false}'"`;
+const ROLLING = `${POLICY} is delivered. Not all control-plane nodes use it yet.`;
+const FIRST = 'This cluster gets the correction first.';
+const RETRY = (value: string) =>
+  `Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=${value} reconcile.fluxcd.io/resetAt=${value}".`;
+const pastDeadline = { minutes: 30 };
+const correction = {
+  record: [`${FIX}/rolling`, `${NEW}/failed`, `${OLD}/done`],
+  annotations: { well: 'false' },
+};
+const halted = { fleet: fleet({ recorded: haltedBy('ns/a') }) };
+const suspended = { flux: FLUX.untried, helmReleaseParts: { spec: { suspend: true } } };
+const { controlPlane } = evidenceOf(broken(K0S));
+
+test.each<[string, Observed, string]>([
+  ['the first minute', cluster(broken(), { minutes: 0.5 }), ROLLING],
+  ['a Machine is not ready', cluster(broken()), `${ROLLING} The provider waits for Machine "c-m3".`],
+  ['a pod is not ready', cluster(broken(HOSTED)), `${ROLLING} The provider waits for Pod "kmc-c-2".`],
+  [
+    'no API server',
+    cluster(down()),
+    `${ROLLING} Its API server does not answer. The provider waits for Machine "c-m3".`,
+  ],
+  [
+    'paused',
+    cluster(naming({ ...healthy(), pause: 'spec' })),
+    `${ROLLING} Cluster "c" is paused in Cluster API.`,
+  ],
+  [
+    'an idle provider',
+    cluster(naming(healthy())),
+    `${ROLLING} KubeadmControlPlane "c" names it, but its provider has not begun. Check that the provider runs.`,
+  ],
+  [
+    'suspended',
+    cluster(healthy(), suspended),
+    `${ROLLING} HelmRelease "c" is suspended. Resume it with ${RESUME}.`,
+  ],
+  [
+    'suspended with a halted revision that cannot be reverted',
+    cluster(healthy(), { ...suspended, ...halted, record: [`${NEW}/rolling`, `${OLD}/failed`] }),
+    `${ROLLING} HelmRelease "c" is suspended. Do not resume it yet: Flux would apply hash ${NEW}, which has broken a cluster. If the policy was not the cause, resume it with ${RESUME}.`,
+  ],
+  [
+    'a missing permission',
+    cluster(broken(K0S), {
+      evidence: {
+        ...(controlPlane && { controlPlane }),
+        missingPermission: 'list machines.cluster.x-k8s.io',
+      },
+    }),
+    `${ROLLING} The state of its nodes is unknown. K0sControlPlane "c": the operator lacks the permission to list machines.cluster.x-k8s.io. Add it to the operator's role.`,
+  ],
+  [
+    'a silent provider',
+    cluster(broken(), { evidence: { nodes: 'silent' } }),
+    `${ROLLING} The state of its nodes is unknown. KubeadmControlPlane "c" reports no nodes. Check its conditions, and that its provider runs.`,
+  ],
+])('RollingOut: %s', (_, given, message) =>
+  expect(planOf(given).condition).toMatchObject({ status: 'Unknown', reason: 'RollingOut', message }),
+);
+
+test.each<[string, Observed, string]>([
+  [
+    'the deadline',
+    cluster(broken(), pastDeadline),
+    `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Correct the policy. ${FIRST}`,
+  ],
+  [
+    'policies cannot be edited',
+    cluster(broken(), { ...pastDeadline, arePoliciesImmutable: true }),
+    `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Write a corrected policy under a new name, and name it in spec.auditPolicy. ${FIRST}`,
+  ],
+  [
+    'a rollback after a timeout',
+    cluster(healthy(), { flux: FLUX.rolledBack }),
+    `the rollout has failed (Flux has rolled it back). Flux says: Stalled (RetriesExceeded): context deadline exceeded. If the nodes only need more time, raise spec.timeout of HelmRelease "c". Correct the policy. ${FIRST}`,
+  ],
+  [
+    'a timeout',
+    cluster(broken(), { flux: FLUX.timedOut }),
+    'Flux could not roll it out (Stalled (RetriesExceeded): context deadline exceeded). The provider waits for Machine "c-m3". Its wait for the release has ended. Check the nodes, and raise spec.timeout of HelmRelease "c" if they need more time.',
+  ],
+  [
+    'a webhook that does not answer',
+    cluster(healthy(), { flux: givenUp('failed calling webhook: context deadline exceeded') }),
+    `Flux could not roll it out (Stalled (RetriesExceeded): failed calling webhook: context deadline exceeded). ${RETRY('retry-1')}`,
+  ],
+  [
+    'a second retry needs a new value',
+    cluster(healthy(), { flux: { ...FLUX.failed, lastHandledResetAt: 'retry-1' } }),
+    `Flux could not roll it out (Stalled (RetriesExceeded): denied by a webhook). ${RETRY('retry-2')}`,
+  ],
+  [
+    'no retry of a halted revision',
+    cluster(healthy(), { flux: FLUX.failed, ...halted }),
+    'Flux could not roll it out (Stalled (RetriesExceeded): denied by a webhook). Correct the policy.',
+  ],
+])('RolloutFailed: %s', (_, given, message) =>
+  expect(planOf(given).condition).toMatchObject({
+    status: 'False',
+    reason: 'RolloutFailed',
+    message: `${POLICY}: ${message}`,
+  }),
+);
+
+test.each([FLUX.settled, FLUX.timedOut])(
+  'k0smotron has missed the end of a pause: the message says how to wake it (%#)',
+  (flux) => {
+    const plane = atRest({ ...naming({ ...healthy(HOSTED), pause: 'spec' }), pause: undefined });
+    expect(messageOf(cluster(plane, { flux }))).toContain(
+      '"kubectl annotate --overwrite k0smotroncontrolplane -n ns c auditpolicy.dev/wake=2"',
+    );
+  },
+);
+
+describe.each([
+  [KUBEADM, 'machine', 'c-m3'],
+  [K0S, 'machine', 'c-m3'],
+  [HOSTED, 'pod', 'kmc-c-2'],
+] as const)('the broken node of a %s', (kind, resource, name) => {
+  const command = `"kubectl delete ${resource} -n ns ${name}"`;
+
+  test.each<[string, Observed]>([
+    ['before a correction', cluster(broken(kind), pastDeadline)],
+    ['before the spec names the correction', cluster(broken(kind), { ...correction, flux: FLUX.working })],
+    ['while the provider is paused', cluster({ ...corrected(kind), pause: 'spec' }, correction)],
+  ])('is not to be deleted %s', (_, given) => expect(messageOf(given)).not.toContain('kubectl delete'));
+
+  test.each<[string, Observed]>([
+    ['once the provider has the correction', cluster(corrected(kind), correction)],
+    [
+      'after Flux has given up on the correction',
+      cluster(corrected(kind), { ...correction, flux: FLUX.timedOut }),
+    ],
+    ['after the deadline of the correction', cluster(corrected(kind), { ...correction, ...pastDeadline })],
+  ])('is to be deleted %s, and the correction is not blamed', (_, given) => {
+    expect(messageOf(given)).toContain(command);
+    expect(reasonOf(given)).toBe('RollingOut');
+  });
+
+  test('is all that keeps the cluster from healing', () =>
+    expect(phaseOf(cluster(atRest(withoutNode(corrected(kind), name), NEW), correction))).toBe('done'));
+});
+
+test.each([
+  [KUBEADM, naming(broken(), FIX)],
+  [HOSTED, naming(broken(HOSTED), FIX)],
+  ['the StatefulSet controller', step(naming(broken(HOSTED), FIX))],
+])('no node is to be deleted before %s has seen the correction', (_, plane) =>
+  expect(messageOf(cluster(plane, correction))).not.toContain('kubectl delete'),
+);
+
+describe('the advice for a Machine that has not started', () => {
+  const adviceFor = (...plane: Parameters<typeof corrected>) =>
+    messageOf(cluster(corrected(...plane), correction));
+
+  test.each([
+    [RKE2, 3],
+    [RKE2, 1],
+    [KUBEADM, 1],
+    [K0S, 1],
+  ] as const)('starts with removing the etcd member for a %s with %i replicas', (kind, replicas) =>
+    expect(adviceFor(kind, replicas)).toContain(
+      'waits for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
+        `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
+    ),
+  );
+
+  test.each([
+    [KUBEADM, 3],
+    [K0S, 3],
+    [HOSTED, 1],
+  ] as const)('is only to delete the node for a %s with %i replicas', (kind, replicas) =>
+    expect(adviceFor(kind, replicas)).toMatch(/waits for it\. Delete it with "kubectl delete [^"]+"\.$/),
+  );
+});
+
+test('a ready pod is never to be deleted, at whichever step a good revision is superseded', () => {
+  const planes = stepsToRest(naming(healthy(HOSTED))).flatMap((plane) => stepsToRest(naming(plane, FIX)));
+  const states = planes.flatMap((plane) => {
+    const message = messageOf(cluster(plane, { record: [`${FIX}/rolling`, `${NEW}/rolling`] }));
+    return plane.nodes
+      .filter(({ name }) => message.includes(`kubectl delete pod -n ns ${name}`))
+      .map(({ state }) => state);
+  });
+  expect(planes.length).toBeGreaterThan(50);
+  expect(states).not.toContain('ready');
+});
+
+describe('a removal', () => {
+  const record = ['none/rolling', `${OLD}/done`];
+  const cause =
+    'admission webhook "validation.kubeadmcontrolplane" denied the request: clusterConfiguration cannot be removed';
+
+  test.each<[string, string, Observed]>([
+    ['RollingOut', 'the nodes still run the policy', cluster(naming(healthy(), 'none'), { record })],
+    ['NotConsumed', 'the chart keeps the policy', cluster(healthy(), { record })],
+    [
+      'RolloutFailed',
+      'Flux has failed, and there is no Cluster',
+      cluster(undefined, { record, flux: FLUX.failed }),
+    ],
+    ['remove', 'no node runs a policy', cluster(atRest(naming(updated(), 'none')), { record })],
+  ])('%s: %s', (reason, _, given) => expect(reasonOf(given)).toBe(reason));
+
+  test.each([
+    ['on a later line', `Helm upgrade failed:\n${cause}\n\nLast Helm logs:\nmore`],
+    ['at the end of a long text', `Helm upgrade failed: ${'cannot patch: '.repeat(200)}${cause}`],
+  ])('that Flux could not apply quotes the cause %s', (_, words) => {
+    const given = cluster(healthy(), { record, flux: givenUp(words) });
+    expect(reasonOf(given)).toBe('RolloutFailed');
+    expect(messageOf(given)).toContain(`${cause}). ${RETRY('retry-1')}`);
+  });
+});
+
+test('after a rollback that a webhook caused, only the cluster of the halt is told how to let Flux try again', () => {
+  const flux = givenUp('failed calling webhook', true);
+  const haltedIn = (key: string) =>
+    messageOf(cluster(healthy(), { flux, fleet: fleet({ recorded: haltedBy(key) }) }));
+  expect(haltedIn('ns/c')).toContain('reconcile.fluxcd.io/resetAt=retry-1');
+  expect(haltedIn('ns/other')).not.toContain('resetAt');
+});

@@ -1,0 +1,265 @@
+import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
+import { readCapiCluster, type CapiCluster } from '../../../../../src/operator/plan/objects/capi-cluster.ts';
+import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
+import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
+import {
+  nodesByConditions,
+  nodesByConditionsAndMachines,
+  nodesByMachines,
+  nodesByStatefulSet,
+} from '../../../../../src/operator/plan/objects/nodes.ts';
+import { readKeptRevision, type KeptRevision } from '../../../../../src/operator/plan/objects/revision.ts';
+import type { Member } from '../../../../../src/operator/plan/rollout/fleet.ts';
+import { rolloutOf } from '../../../../../src/operator/plan/rollout/phase.ts';
+import { RevisionTally, type RevisionSummary } from '../../../../../src/operator/plan/rollout/summary.ts';
+import type { Elapsed, Evidence, Observed } from '../../../../../src/operator/plan/types.ts';
+import {
+  running,
+  stepsToRest,
+  unreachable,
+  withSpec,
+  type Plane,
+} from '../../../../support/provider/model.ts';
+import {
+  clusterStatus,
+  controlPlaneStatus,
+  listMachines,
+  statefulSetOf,
+} from '../../../../support/provider/objects.ts';
+import { hasObject, specOf, type ControlPlaneKind, type Json } from '../../../../support/provider/specs.ts';
+import * as f from '../fixtures.ts';
+
+/** Cluster `ns/c` in the rollout of an edit. Its control plane is a state of the providers' model, read as the operator reads it. */
+
+export const MINUTE = 60_000;
+export const timeAt = (minute: number): string => new Date(f.NOW + minute * MINUTE).toISOString();
+
+const POLICIES = ['Metadata', 'Request', 'RequestResponse'].map((level) => f.policy([{ level }]));
+const CONTENTS = POLICIES.map(f.accepted);
+/** The revision before the edit, the edit, and its correction. */
+export const [OLD, NEW, FIX] = CONTENTS.map(({ hash }) => hash) as [string, string, string];
+const contentOf = (hash: string) => CONTENTS.find((each) => each.hash === hash) ?? f.metadata;
+
+export const KUBEADM = 'KubeadmControlPlane';
+export const RKE2 = 'RKE2ControlPlane';
+export const K0S = 'K0sControlPlane';
+export const HOSTED = 'K0smotronControlPlane';
+export const OTHER = 'OtherControlPlane';
+
+/** Returns a healthy control plane that runs the old revision. */
+export function healthy(kind: ControlPlaneKind = KUBEADM, replicas = 3): Plane {
+  return running('c', kind, specOf(kind, 'c', replicas, OLD));
+}
+
+/** Writes a revision, or `none`, into the spec. The provider has not seen it yet. */
+export function naming(plane: Plane, hash = NEW): Plane {
+  return withSpec(plane, specOf(plane.kind, 'c', plane.replicas, hash === 'none' ? undefined : hash));
+}
+
+/** Lets the provider work until nothing changes any more. */
+export function atRest(plane: Plane, badHash?: string): Plane {
+  return stepsToRest(plane, (hash) => badHash !== undefined && hash === badHash).at(-1) ?? plane;
+}
+
+export const updated = (kind?: ControlPlaneKind): Plane => atRest(naming(healthy(kind)));
+/** The first node with the edit never starts, and the old ones keep serving. */
+export const broken = (kind?: ControlPlaneKind, replicas?: number): Plane =>
+  atRest(naming(healthy(kind, replicas)), NEW);
+export const down = (kind?: ControlPlaneKind, replicas?: number): Plane =>
+  unreachable(broken(kind, replicas));
+/** The provider has seen the correction, and still waits for the node that the edit broke. */
+export const corrected = (kind?: ControlPlaneKind, replicas?: number): Plane =>
+  atRest(naming(broken(kind, replicas), FIX), NEW);
+
+export function controlPlaneOf(plane: Plane): Json {
+  const annotations = plane.pause === 'control-plane-annotation' ? { 'cluster.x-k8s.io/paused': '' } : {};
+  return {
+    kind: plane.kind,
+    metadata: { generation: plane.desired.generation, annotations },
+    spec: plane.desired.spec,
+    status: controlPlaneStatus(plane),
+  };
+}
+
+export function evidenceOf(plane: Plane): Evidence {
+  const raw = controlPlaneOf(plane);
+  const controlPlane = readControlPlane(raw);
+  const machines = listMachines(plane).map(readMachine);
+  if (plane.kind === HOSTED)
+    return { controlPlane, nodes: nodesByStatefulSet(controlPlane, statefulSetOf(plane)) };
+  if (plane.kind === RKE2) return { controlPlane, nodes: nodesByConditionsAndMachines(raw, machines) };
+  const nodes =
+    plane.kind === K0S ? nodesByMachines(controlPlane, machines) : nodesByConditions(raw, machines);
+  return { controlPlane, nodes };
+}
+
+export function capiClusterOf(plane: Plane, parts: Json = {}): CapiCluster {
+  const annotations = plane.pause === 'cluster-annotation' ? { 'cluster.x-k8s.io/paused': '' } : {};
+  return readCapiCluster({
+    apiVersion: 'cluster.x-k8s.io/v1beta2',
+    metadata: { name: 'c', namespace: 'ns', uid: 'capi-uid', generation: 1, annotations },
+    spec: { controlPlaneRef: { kind: plane.kind, name: 'c' }, paused: plane.pause === 'spec' },
+    status: clusterStatus(plane),
+    ...parts,
+  });
+}
+
+const release = (version: number, configDigest: string, status: string) => ({
+  version,
+  configDigest,
+  status,
+});
+const attempt = { observedGeneration: 2, lastAttemptedGeneration: 2, lastAttemptedConfigDigest: 'new' };
+const ready = { type: 'Ready', status: 'True' };
+
+/** Returns the status of a HelmRelease on which Flux has given up. */
+export function givenUp(message: string, isRolledBack = false): Json {
+  const failed = release(2, 'new', 'failed');
+  return {
+    ...attempt,
+    conditions: [
+      { type: 'Stalled', status: 'True', reason: 'RetriesExceeded' },
+      { type: 'Released', status: 'False', reason: 'UpgradeFailed', message },
+      ...(isRolledBack ? [{ type: 'Remediated', status: 'True', reason: 'RollbackSucceeded' }] : []),
+    ],
+    history: isRolledBack
+      ? [release(3, 'old', 'deployed'), failed, release(1, 'old', 'superseded')]
+      : [failed, release(1, 'old', 'deployed')],
+  };
+}
+
+/** The status of the HelmRelease. The operator's write made generation 2, and release 1 is from before it. */
+export const FLUX = {
+  untried: {
+    observedGeneration: 1,
+    lastAttemptedGeneration: 1,
+    lastAttemptedConfigDigest: 'old',
+    conditions: [ready],
+    history: [release(1, 'old', 'deployed')],
+  },
+  working: { ...attempt, history: [release(1, 'old', 'deployed')] },
+  settled: {
+    ...attempt,
+    conditions: [ready],
+    history: [release(2, 'new', 'deployed'), release(1, 'old', 'superseded')],
+  },
+  failed: givenUp('denied by a webhook'),
+  timedOut: givenUp('context deadline exceeded'),
+  rolledBack: givenUp('context deadline exceeded', true),
+  restored: {},
+} satisfies Record<string, Json>;
+
+export interface Parts extends Partial<Observed> {
+  /** Entries such as `<hash>/rolling`, the newest first. Each is ten minutes older than the one before it. */
+  record?: string[];
+  /** The hash in the values, or `none`; by default that of the record. */
+  values?: string;
+  /** The hash of the policy, or `none`; by default that of the values. */
+  desired?: string;
+  flux?: Json;
+  helmReleaseParts?: f.ReleaseParts;
+  /** Annotations of the ConfigMap without their prefix. */
+  annotations?: Record<string, string>;
+  /** For how long the operator has seen this state. */
+  minutes?: number;
+}
+
+/** By default the operator wrote the edit to a healthy cluster, and Flux applied it two minutes ago. */
+export function cluster(plane: Plane | undefined, parts: Parts = {}): Observed {
+  const {
+    record = [`${NEW}/rolling`, `${OLD}/done`],
+    values: givenValues,
+    desired,
+    flux = FLUX.settled,
+    helmReleaseParts,
+    annotations,
+    minutes = 2,
+    ...rest
+  } = parts;
+  const values = givenValues ?? record[0]?.split('/')[0] ?? NEW;
+  const capiCluster = plane && capiClusterOf(plane);
+  const stored = {
+    changes: record.map((entry, index) => `${entry}/${timeAt(-10 * (index + 1))}`).join(' '),
+    well: 'true',
+    'helmrelease-before': 'hr-uid/1',
+    release: '1/1/old',
+    ...(values === 'none' && record[0]?.startsWith('none') && { 'released-at': timeAt(-10) }),
+    ...annotations,
+  };
+  const delivered = record.map((entry) => entry.slice(0, 8)).find((hash) => !hash.startsWith('none'));
+  const owner = { apiVersion: capiCluster?.apiVersion, kind: 'Cluster', name: 'c', uid: 'capi-uid' };
+  const releaseParts = { status: flux, metadata: { generation: 2 }, ...helmReleaseParts };
+  const policy = POLICIES.find((each) => f.accepted(each).hash === (desired ?? values));
+  return {
+    now: f.NOW,
+    kcmPresent: false,
+    deployment: f.deployment(policy ? { auditPolicy: 'p' } : {}),
+    ...(policy && { policy }),
+    helmRelease: values === 'none' ? f.helmRelease(releaseParts) : f.delivered(values, releaseParts),
+    configMap: f.configMap(contentOf(values === 'none' ? (delivered ?? OLD) : values), {
+      annotations: Object.fromEntries(
+        Object.entries(stored).map(([name, value]) => [`auditpolicy.dev/${name}`, value]),
+      ),
+      ...(capiCluster && { metadata: { ownerReferences: [owner] } }),
+    }),
+    keptRevisions: CONTENTS.map(({ sha256 }) => sha256),
+    ...(capiCluster && { capiCluster }),
+    ...(plane && hasObject(plane.kind) && { evidence: evidenceOf(plane) }),
+    elapsed: elapsed(minutes),
+    fleet: fleet(),
+    ...rest,
+  };
+}
+
+export function elapsed(minutes: number, updatedNodes = 0): Elapsed {
+  const ms = minutes * MINUTE;
+  return { rolloutMs: ms, obstructedMs: ms, apiServerLostMs: ms, settledMs: ms, updatedNodes };
+}
+
+/** By default no other cluster changes, and neither revision is promoted or halted. */
+export function fleet(parts: Partial<Observed['fleet']> = {}): NonNullable<Observed['fleet']> {
+  const state = { isPromoted: false };
+  return { clusters: 3, changing: 0, desired: state, recorded: state, ...parts };
+}
+
+export const PROMOTED = { isPromoted: true };
+
+/** Returns the state of a revision that broke this cluster five minutes ago. */
+export function haltedBy(key: string) {
+  const [namespace = '', name = ''] = key.split('/');
+  const halt = {
+    namespace,
+    cluster: name,
+    error: 'its API server does not answer',
+    sinceMs: f.NOW - 5 * MINUTE,
+  };
+  return { isPromoted: false, halt };
+}
+
+/** Returns the ControllerRevision of a hash with these annotations, without their prefix. */
+export function revision(hash: string, annotations: Record<string, string>, namespace = 'ns'): KeptRevision {
+  const prefixed = Object.entries(annotations).map(
+    ([name, value]) => [`auditpolicy.dev/${name}`, value] as const,
+  );
+  const name = `audit-policy-${contentOf(hash).sha256}`;
+  return readKeptRevision({ metadata: { name, namespace, annotations: Object.fromEntries(prefixed) } });
+}
+
+export function summarize(hash: string, members: Member[], marked: KeptRevision[] = []): RevisionSummary {
+  const tally = new RevisionTally(hash);
+  for (const member of members) tally.count(member, 1);
+  return tally.summarize(marked, f.settings);
+}
+
+export const phaseOf = (given: Observed): string => rolloutOf(given, f.settings).phase;
+export const planOf = (given: Observed) => planCluster(given, f.settings);
+
+export function reasonOf(given: Observed): string {
+  const { condition } = planOf(given);
+  return typeof condition === 'string' ? condition : condition.reason;
+}
+
+export function messageOf(given: Observed): string {
+  const { condition } = planOf(given);
+  return typeof condition === 'string' ? condition : condition.message;
+}

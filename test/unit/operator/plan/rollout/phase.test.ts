@@ -1,0 +1,294 @@
+import { rolloutOf } from '../../../../../src/operator/plan/rollout/phase.ts';
+import type { Observed } from '../../../../../src/operator/plan/types.ts';
+import { running, stepsToRest, unreachable, type Plane } from '../../../../support/provider/model.ts';
+import { specOf } from '../../../../support/provider/specs.ts';
+import { NOW, settings } from '../fixtures.ts';
+import {
+  FIX,
+  FLUX,
+  HOSTED,
+  K0S,
+  KUBEADM,
+  MINUTE,
+  NEW,
+  OLD,
+  OTHER,
+  RKE2,
+  atRest,
+  broken,
+  capiClusterOf,
+  cluster,
+  corrected,
+  down,
+  elapsed,
+  evidenceOf,
+  healthy,
+  naming,
+  phaseOf,
+  planOf,
+  reasonOf,
+  updated,
+  type Parts,
+} from './fixtures.ts';
+
+type Row = [phase: string, situation: string, given: Observed];
+const pastDeadline = { minutes: 30 };
+const stopped = (how: Partial<Plane>, plane = healthy()) => atRest(naming({ ...plane, ...how }));
+
+describe('the phase of a rollout', () => {
+  test.each<Row>([
+    ['rolling', 'no API server for 3 minutes', cluster(down(), { minutes: 3 })],
+    ['failed', 'no API server for 4 minutes', cluster(down(), { minutes: 4 })],
+    ['failed', 'the same under k0s, where only the probe shows it', cluster(down(K0S), { minutes: 4 })],
+    ['rolling', 'a single node is away for 14 minutes', cluster(down(HOSTED, 1), { minutes: 14 })],
+    ['failed', 'a single node is away for 15 minutes', cluster(down(HOSTED, 1), { minutes: 15 })],
+    [
+      'rolling',
+      'no API server, as before the write',
+      cluster(down(), { minutes: 20, annotations: { well: 'false' } }),
+    ],
+    [
+      'failed',
+      'Flux has rolled back, and only old nodes are left',
+      cluster(healthy(), { flux: FLUX.rolledBack }),
+    ],
+    [
+      'rolling',
+      'Flux has rolled back because of a pause',
+      cluster({ ...healthy(), pause: 'spec' }, { flux: FLUX.rolledBack }),
+    ],
+    [
+      'failed',
+      'Flux has rolled back, and the pause is one that providers ignore',
+      cluster({ ...healthy(), pause: 'cluster-annotation' }, { flux: FLUX.rolledBack }),
+    ],
+    ['rolling', 'a new node is not ready', cluster(broken(), { minutes: 29 })],
+    ['failed', 'a new node is not ready at the deadline', cluster(broken(), pastDeadline)],
+    ['rolling', 'two ready nodes have extended the deadline', cluster(broken(), { elapsed: elapsed(89, 2) })],
+    [
+      'failed',
+      'three nodes have three times 30 minutes at most',
+      cluster(broken(), { elapsed: elapsed(90, 7) }),
+    ],
+    [
+      'stuck',
+      'a node of the earlier revision blocks the correction',
+      cluster(corrected(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/failed`] }),
+    ],
+    ['done', 'all nodes run the revision', cluster(updated())],
+    ['done', 'the same, while Flux waits', cluster(updated(), { flux: FLUX.working })],
+    ['done', 'the same, although Flux has given up', cluster(updated(), { flux: FLUX.timedOut })],
+    ['notConsumed', 'the chart ignores the values', cluster(healthy())],
+    ['rolling', 'the same, but Flux has only just settled', cluster(healthy(), { minutes: 0.5 })],
+    ['applied', 'an unknown kind reports no problem', cluster(updated(OTHER))],
+    [
+      'failed',
+      'an unknown kind is not ready at the deadline',
+      cluster(atRest(unreachable(updated(OTHER))), pastDeadline),
+    ],
+    ['applied', 'there is no Cluster', cluster(undefined)],
+    ['rolling', 'Flux has not tried the values', cluster(healthy(), { flux: FLUX.untried })],
+    [
+      'stuck',
+      'Flux has not tried the values at the deadline',
+      cluster(healthy(), { ...pastDeadline, flux: FLUX.untried }),
+    ],
+    [
+      'rolling',
+      'an installation has no API server yet',
+      cluster(down(), { minutes: 29, annotations: { well: 'new' } }),
+    ],
+    [
+      'stuck',
+      'an installation exceeds the deadline',
+      cluster(down(), { ...pastDeadline, annotations: { well: 'new' } }),
+    ],
+  ])('%s: %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
+});
+
+describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
+  test.each([
+    [NEW, 3],
+    [NEW, 1],
+    ['none', 3],
+  ])('revision %s on %i nodes is done once all of them run it, and not before', (hash, replicas) => {
+    const start = naming(healthy(kind, replicas), hash);
+    const steps = [start, ...stepsToRest(start)];
+    const isDone = (plane: Plane) =>
+      phaseOf(cluster(plane, { record: [`${hash}/rolling`, `${OLD}/done`] })) === 'done';
+    const runsIt = ({ nodes }: Plane) =>
+      nodes.length === replicas &&
+      nodes.every(({ revision, state }) => state === 'ready' && (revision.hash ?? 'none') === hash);
+    expect(steps.filter((plane) => isDone(plane) && !runsIt(plane))).toEqual([]);
+    expect(steps.map(isDone).at(-1)).toBe(true);
+  });
+
+  test('a bad edit stays rolling, and fails at the deadline', () => {
+    const start = naming(healthy(kind));
+    const steps = [start, ...stepsToRest(start, (hash) => hash === NEW)];
+    expect(new Set(steps.map((plane) => phaseOf(cluster(plane))))).toEqual(new Set(['rolling']));
+    expect(phaseOf(cluster(broken(kind), pastDeadline))).toBe('failed');
+  });
+
+  const plane = naming(healthy(kind));
+  test.each<[string, Plane, Parts]>([
+    ['spec.paused', stopped({ pause: 'spec' }, healthy(kind)), {}],
+    [
+      'the pause annotation on the control plane',
+      stopped({ pause: 'control-plane-annotation' }, healthy(kind)),
+      {},
+    ],
+    ['an idle provider', stopped({ isIdle: true }, healthy(kind)), {}],
+    ['an unanswered read', plane, { evidence: { isUnanswered: true } }],
+    ['a missing permission', plane, { evidence: { missingPermission: 'get x' } }],
+    [
+      'restored objects without status',
+      plane,
+      {
+        capiCluster: capiClusterOf(plane, { status: {} }),
+        evidence: { ...evidenceOf(plane), nodes: 'silent' },
+        flux: FLUX.restored,
+      },
+    ],
+  ])('silence is neither success nor failure: %s', (_, silent, parts) => {
+    expect(phaseOf(cluster(silent, parts))).toBe('rolling');
+    expect(phaseOf(cluster(silent, { ...parts, ...pastDeadline }))).toBe('stuck');
+  });
+});
+
+describe('a control plane that cannot show its policy', () => {
+  const spec = (hash: string) => {
+    const { k0sConfigSpec, ...rest } = specOf(K0S, 'c', 3, hash);
+    return { ...rest, k0sConfigSpec: { ...(k0sConfigSpec as object), args: [] } };
+  };
+  const remote = { ...evidenceOf(updated(HOSTED)), nodes: 'unknown' } as const;
+  test.each<[string, Plane, Parts]>([
+    ['k0s without a kubelet', running('c', K0S, spec(NEW)), {}],
+    ['a hosted one in another cluster', updated(HOSTED), { evidence: remote }],
+  ])('ends as applied, and the deadline does not fail it: %s', (_, plane, parts) => {
+    expect(phaseOf(cluster(plane, parts))).toBe('applied');
+    expect(phaseOf(cluster(plane, { ...parts, minutes: 600 }))).toBe('applied');
+  });
+});
+
+describe('after a recorded phase', () => {
+  const after = (state: string, plane: Plane | undefined, parts: Parts = {}) =>
+    cluster(plane, { record: [`${NEW}/${state}`, `${OLD}/done`], ...parts });
+  const verified = { annotations: { verified: NEW } };
+  const replaced = { ...broken(), nodes: healthy().nodes };
+  test.each<Row>([
+    [
+      'done',
+      'verified, and the API server is lost later',
+      after('done', down(), { ...verified, ...pastDeadline }),
+    ],
+    [
+      'done',
+      'verified, and a later upgrade replaces the nodes',
+      after('done', broken(), { ...verified, ...pastDeadline }),
+    ],
+    ['notConsumed', 'verified, and a new chart drops the policy', after('done', healthy(), verified)],
+    [
+      'applied',
+      'applied, and the API server is lost later',
+      after('applied', unreachable(updated(OTHER)), pastDeadline),
+    ],
+    ['failed', 'failed, and the operator restarts', after('failed', broken(), { minutes: 0 })],
+    ['failed', 'failed, and a health check has removed the Machine', after('failed', replaced)],
+    [
+      'failed',
+      'failed, and the provider cannot be read',
+      after('failed', broken(), { evidence: { isUnanswered: true } }),
+    ],
+    ['failed', 'failed, and its Cluster is deleted', after('failed', undefined)],
+    [
+      'failed',
+      'failed, and Flux tries again after its rollback',
+      after('failed', naming(healthy()), { flux: FLUX.working }),
+    ],
+    [
+      'applied',
+      'failed by a rollback, and Flux succeeds later, where nothing else is seen',
+      after('failed', undefined, {
+        flux: { ...FLUX.settled, history: [{ version: 4, configDigest: 'new', status: 'deployed' }] },
+      }),
+    ],
+    ['done', 'failed, and all nodes start after all', after('failed', updated())],
+    [
+      'notConsumed',
+      'not consumed, and Flux works on another change',
+      after('notConsumed', healthy(), { flux: FLUX.working }),
+    ],
+    ['done', 'not consumed, and the chart is corrected', after('notConsumed', updated())],
+    ['stuck', 'stuck, and the operator restarts', after('stuck', stopped({ isIdle: true }), { minutes: 0 })],
+    ['rolling', 'stuck, and the provider begins', after('stuck', broken())],
+  ])('%s: %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
+});
+
+describe('without a Cluster, while Flux works on a later change', () => {
+  const release = (version: number, configDigest: string, status = 'deployed') => ({
+    version,
+    configDigest,
+    status,
+  });
+  const later = (...history: object[]) =>
+    cluster(undefined, {
+      flux: { lastAttemptedGeneration: 2, history },
+      helmReleaseParts: { metadata: { generation: 3 } },
+    });
+  const before = release(1, 'old', 'superseded');
+  test.each<Row>([
+    ['applied', 'it has deployed the revision before', later(release(2, 'new'), before)],
+    ['rolling', 'it has never deployed the revision', later(release(1, 'old'))],
+    [
+      'rolling',
+      'it has restored the old values',
+      later(release(3, 'old'), release(2, 'new', 'failed'), before),
+    ],
+  ])('%s: %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
+});
+
+describe('a control plane that has no node yet is not Succeeded', () => {
+  const installing = { record: [`${NEW}/rolling`], annotations: { well: 'new' } };
+  test.each([KUBEADM, K0S, HOSTED] as const)('%s', (kind) => {
+    const plane = naming(healthy(kind));
+    const capiCluster = capiClusterOf(plane, { status: {} });
+    const evidence = { ...evidenceOf(plane), nodes: 'silent' } as const;
+    expect(reasonOf(cluster(plane, { ...installing, capiCluster, evidence }))).toBe('RollingOut');
+    expect(reasonOf(cluster(plane, { ...installing, capiCluster, evidence, minutes: 600 }))).toBe(
+      'RollingOut',
+    );
+  });
+
+  test('a ClusterClass has not made the control plane yet', () => {
+    const capiCluster = capiClusterOf(healthy(), { spec: { topology: {} }, status: {} });
+    const given = cluster(undefined, { ...installing, capiCluster });
+    expect([phaseOf(given), reasonOf(given)]).toEqual(['rolling', 'RollingOut']);
+  });
+});
+
+test('the end of a rollout is recorded with one write, and then nothing is written or polled', () => {
+  expect(planOf(cluster(updated())).actions).toMatchObject([
+    {
+      type: 'MarkChange',
+      isVerified: true,
+      changes: [
+        { hash: NEW, state: 'done', sinceMs: NOW },
+        { hash: OLD, state: 'done', sinceMs: NOW - 20 * MINUTE },
+      ],
+    },
+  ]);
+  const plan = planOf(cluster(updated(), { record: [`${NEW}/done`], annotations: { verified: NEW } }));
+  expect(plan).toMatchObject({ actions: [], condition: { reason: 'Succeeded' } });
+  expect(plan).not.toHaveProperty('requeueAfterMs');
+});
+
+test.each<[string, number, Observed]>([
+  ['a rollout is polled', 1, cluster(broken())],
+  ['the deadline is sooner', 0.25, cluster(broken(), { minutes: 29.75 })],
+  ['the API server counts as down sooner', 0.5, cluster(down(), { minutes: 3.5 })],
+  ['a failed one is polled less often', 5, cluster(broken(), pastDeadline)],
+  ['without a Cluster, only the deadline matters', 28, cluster(undefined, { flux: FLUX.working })],
+])('requeue: %s, after %d minutes', (_, minutes, given) =>
+  expect(rolloutOf(given, settings).requeueAfterMs).toBe(minutes * MINUTE),
+);

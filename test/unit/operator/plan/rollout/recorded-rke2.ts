@@ -1,0 +1,99 @@
+import { assess } from '../../../../../src/operator/plan/state/assess.ts';
+import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
+import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
+import { nodesByConditionsAndMachines } from '../../../../../src/operator/plan/objects/nodes.ts';
+import { advance, elapsedOf, type Timers } from '../../../../../src/operator/plan/rollout/elapsed.ts';
+import { begin, keptRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
+import { rolloutReport } from '../../../../../src/operator/plan/rollout/condition.ts';
+import type { Observed, RecordWrite } from '../../../../../src/operator/plan/types.ts';
+import { rke2Timeline, type Rke2Machine, type Rke2Row } from '../../../../support/provider/recordings.ts';
+import { specOf, type Json } from '../../../../support/provider/specs.ts';
+import { NOW, settings } from '../fixtures.ts';
+import { FIX, FLUX, NEW, OLD, RKE2, capiClusterOf, cluster, healthy } from './fixtures.ts';
+
+/** No timeline has both `deadly` and `earlier`. */
+const HASHES: Record<string, string> = { one: OLD, two: NEW, deadly: FIX, earlier: FIX };
+const FLUX_STATUSES: Record<string, Json> = { True: FLUX.settled, False: FLUX.failed };
+
+/** The rollout of a cluster in one second of a recording. */
+export interface Step {
+  seconds: number;
+  row: Rke2Row;
+  phase: string;
+  message: string;
+}
+
+/**
+ * Evaluates a cluster's rollout in every second of a recording, on the quickened clock of the recorded operator. The first row
+ * counts as the installation, and each change of the values begins a rollout.
+ */
+export function replayRke2(recording: string, name: string, replicas: number, untilSeconds = 0): Step[] {
+  const { minuteSeconds, rows: all } = rke2Timeline(recording);
+  const rows = all.filter((row) => row.cluster === name);
+  const [first] = rows;
+  if (first === undefined) throw new Error(`${recording} has no cluster ${name}`);
+  const installation = { hash: HASHES[first.values] ?? 'none', state: 'rolling', sinceMs: NOW } as const;
+  let record: RecordWrite = { changes: [installation], stateBefore: 'new' };
+  let timers: Timers | undefined;
+  let previous = first;
+  const steps: Step[] = [];
+
+  const evaluate = (row: Rke2Row, seconds: number) => {
+    const ms = (seconds * 60_000) / minuteSeconds;
+    const observed = { ...observeRow(row, replicas, record), now: NOW + ms };
+    timers = advance(timers, observed, ms, settings);
+    return assess({ ...observed, ...(timers && { elapsed: elapsedOf(timers, ms) }) }, settings);
+  };
+
+  const lastSeconds = Math.max(untilSeconds, ...all.map(({ seconds }) => seconds));
+  for (let seconds = first.seconds; seconds <= lastSeconds; seconds += 1) {
+    const row = rows.findLast((each) => each.seconds <= seconds) ?? first;
+    if (row.values !== previous.values)
+      record = begin(evaluate(previous, seconds), HASHES[row.values] ?? 'none');
+    const assessment = evaluate(row, seconds);
+    const { message = '' } = rolloutReport(assessment) ?? {};
+    steps.push({ seconds, row, phase: assessment.rollout.phase, message });
+    record = { ...record, ...keptRecord(assessment) };
+    previous = row;
+  }
+  return steps;
+}
+
+/** Rebuilds the objects of a row. The Cluster was not recorded, so it repeats the conditions of the control plane. */
+function observeRow(row: Rke2Row, replicas: number, record: RecordWrite): Observed {
+  const values = HASHES[row.values] ?? 'none';
+  // For a moment after a write, the HelmRelease is still Ready with its previous values.
+  const isStale = row.flux === 'True' && row.spec !== row.values;
+  const flux = isStale ? FLUX.untried : (FLUX_STATUSES[row.flux] ?? FLUX.working);
+  const { configMap, ...base } = cluster(undefined, { record: [`${values}/rolling`], flux });
+  if (configMap === undefined) throw new Error('the fixture has no ConfigMap');
+  const spec = specOf(RKE2, 'c', replicas, HASHES[row.spec]);
+  const raw = { kind: RKE2, metadata: { generation: row.generation }, spec, status: row.status };
+  const machines = row.machines.map(buildMachine).map(readMachine);
+  const conditions = row.status.conditions.map(({ status, type }) => ({
+    type: `ControlPlane${type}`,
+    status,
+  }));
+  const status = { conditions, controlPlane: { desiredReplicas: replicas } };
+  const { changes, isVerified, stateBefore = 'healthy' } = record;
+  return {
+    ...base,
+    configMap: { ...configMap, changes, stateBefore, verified: isVerified ? values : '' },
+    capiCluster: capiClusterOf(healthy(RKE2), { status }),
+    evidence:
+      row.generation === undefined
+        ? { nodes: 'silent' }
+        : { controlPlane: readControlPlane(raw), nodes: nodesByConditionsAndMachines(raw, machines) },
+  };
+}
+
+function buildMachine({ conditions, hasNode, isDeleting, name, revision }: Rke2Machine): Json {
+  const { serverConfig } = specOf(RKE2, 'c', 1, HASHES[revision]);
+  const annotations = {
+    'controlplane.cluster.x-k8s.io/rke2-server-configuration': JSON.stringify(serverConfig),
+  };
+  return {
+    metadata: { name, annotations, ...(isDeleting && { deletionTimestamp: 'now' }) },
+    status: { conditions, ...(hasNode && { nodeRef: { name } }) },
+  };
+}

@@ -1,0 +1,388 @@
+import { clusterState } from '../../../../../src/operator/plan/status/cluster-state.ts';
+import { deriveReportedState } from '../../../../../src/cli/fleet/report-source.ts';
+import { readClusterAuditReport } from '../../../../../src/operator/plan/objects/audit-report.ts';
+import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
+import { elapsedByRecord } from '../../../../../src/operator/plan/rollout/elapsed.ts';
+import type { Observed } from '../../../../../src/operator/plan/types.ts';
+import {
+  accepted,
+  capiCluster,
+  configMap,
+  delivered,
+  deployment,
+  helmRelease,
+  deployedCluster,
+  KCM,
+  observed,
+  policy,
+  request,
+  settings,
+  SETTLED,
+  without,
+} from '../fixtures.ts';
+import { halted } from '../../../cli/halted.ts';
+
+const metadata = accepted(policy());
+const inPlace = deployedCluster(metadata);
+const ROLLING = { ...SETTLED, observedGeneration: 0, lastAttemptedGeneration: 0 };
+const FAILED = { ...SETTLED, conditions: [{ type: 'Stalled', status: 'True', reason: 'RetriesExceeded' }] };
+const MANAGED = { labels: { 'k0rdent.mirantis.com/managed': 'true' } };
+const cleared = without({ ...inPlace, deployment: deployment({}) }, 'policy');
+
+function saying(reason: string, message: string) {
+  const conditions = [
+    { type: 'ClusterAuditPolicyReady', status: 'False', reason, message, observedGeneration: 3 },
+  ];
+  return deployment({ auditPolicy: 'p' }, { conditions });
+}
+
+const cases: { state: string; given: Observed; ok: boolean; message?: string; isPruned?: true }[] = [
+  { state: 'InPlace', given: inPlace, ok: true, message: '' },
+  {
+    state: 'RollingOut',
+    given: { ...inPlace, helmRelease: delivered(metadata.hash, { status: ROLLING }) },
+    ok: false,
+  },
+  {
+    state: 'RollOutFailed',
+    given: { ...inPlace, helmRelease: delivered(metadata.hash, { status: FAILED }) },
+    ok: false,
+    message:
+      'Policy "p" (hash da099788): Flux could not roll it out (Stalled (RetriesExceeded)). Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=retry-1 reconcile.fluxcd.io/resetAt=retry-1".',
+  },
+  {
+    state: 'HelmReleaseSuspended',
+    given: { ...inPlace, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
+    ok: false,
+  },
+  { state: 'Pending', given: observed(), ok: false },
+  {
+    state: 'ChangeQueued',
+    given: observed({ deployment: saying('ChangeQueued', 'It waits for its turn.') }),
+    ok: false,
+    message: 'It waits for its turn.',
+  },
+  {
+    state: 'Pending',
+    given: observed({
+      deployment: { ...saying('ChangeQueued', 'About an older generation.'), generation: 4 },
+    }),
+    ok: false,
+  },
+  { state: 'PolicyRefused', given: observed({ policy: policy([]) }), ok: false },
+  { state: 'NoPolicy', given: without(observed({ deployment: deployment({}) }), 'policy'), ok: true },
+  {
+    state: 'InvalidReference',
+    given: without(observed({ deployment: deployment({ auditPolicyRef: 'p' }) }), 'policy'),
+    ok: false,
+    message:
+      'ClusterDeployment "c": spec has a field "auditPolicyRef", which names no policy. Write spec.auditPolicy.',
+  },
+  // The user cannot read the control plane here, but the operator could. The state comes from its condition.
+  {
+    state: 'NotConsumed',
+    given: {
+      ...inPlace,
+      deployment: saying('NotConsumed', `Policy "p" (hash ${metadata.hash}) is not in use.`),
+    },
+    ok: false,
+    message: `Policy "p" (hash ${metadata.hash}) is not in use.`,
+  },
+  { state: 'Clearing', given: cleared, ok: false },
+  {
+    state: 'HelmReleaseSuspended',
+    given: { ...cleared, helmRelease: delivered(metadata.hash, { spec: { suspend: true } }) },
+    ok: false,
+  },
+  // The ConfigMap was read before the operator recorded the removal, and the HelmRelease after it had written the values.
+  {
+    state: 'Clearing',
+    given: {
+      ...cleared,
+      configMap: configMap(metadata, {
+        annotations: { 'auditpolicy.dev/changes': `${metadata.hash}/done/2026-11-01T11:55:00Z` },
+      }),
+      helmRelease: helmRelease({ status: ROLLING }),
+    },
+    ok: false,
+  },
+  { state: 'Cleared', given: { ...cleared, helmRelease: helmRelease() }, ok: true },
+  {
+    state: 'Deleting',
+    given: { ...inPlace, deployment: { ...inPlace.deployment, deleting: true } },
+    ok: true,
+  },
+  { state: 'Impossible', given: inPlace, isPruned: true, ok: false },
+  {
+    state: 'InPlace',
+    given: { ...inPlace, kcmPresent: true, helmRelease: delivered(metadata.hash, { metadata: MANAGED }) },
+    ok: true,
+  },
+  {
+    state: 'LeftBehind',
+    given: { ...cleared, kcmPresent: true, helmRelease: delivered(metadata.hash, { metadata: MANAGED }) },
+    ok: false,
+  },
+  // The operator has stopped before it could report the halt.
+  { state: 'ChangeHalted', given: observed({ markedRevisions: [halted(metadata)] }), ok: false },
+  {
+    state: 'NotWritten',
+    given: without(
+      observed({ kcmPresent: true, helmRelease: helmRelease({ metadata: MANAGED }) }),
+      'configMap',
+    ),
+    ok: false,
+  },
+];
+
+test.each(cases)('$state', ({ given, state, ok, message, isPruned = false }) => {
+  const found = clusterState(given, settings, isPruned);
+  expect({ state: found.state, ok: found.ok }).toEqual({ state, ok });
+  expect(found.message).toBe(message ?? found.message);
+  expect(found.message === '').toBe(found.state === 'InPlace' || found.state === 'NoPolicy');
+});
+
+test.each([
+  ['rolling out, and the operator sees no nodes', { status: ROLLING }, 'True', 'True'],
+  ['rolling out, and the operator sees the nodes', { status: ROLLING }, 'Unknown', 'Unknown'],
+  ['suspended', { spec: { suspend: true } }, 'True', 'True'],
+  ['failed, which the operator has not reported yet', { status: FAILED }, 'True', 'False'],
+])('the value of ready for a HelmRelease that is %s', (_case, release, said, ready) => {
+  const conditions = [{ type: 'ClusterAuditPolicyReady', status: said, reason: 'RollingOut', message: '' }];
+  const given = {
+    ...inPlace,
+    deployment: deployment({ auditPolicy: 'p' }, { conditions }),
+    helmRelease: delivered(metadata.hash, release),
+  };
+  expect(clusterState(given, settings, false).ready).toBe(ready);
+});
+
+const UNREAD = {
+  evidence: { controlPlane: readControlPlane({}) },
+  elapsed: { rolloutMs: 60_000, obstructedMs: 0, apiServerLostMs: 0, settledMs: 60_000, updatedNodes: 0 },
+  helmRelease: delivered(metadata.hash),
+};
+
+test.each<[string, string, string, Partial<Observed>]>([
+  ['done', 'only Flux', 'InPlace', {}],
+  ['rolling', 'only Flux', 'RollingOut', {}],
+  ['applied', 'that the control plane does not read it', 'NotConsumed', UNREAD],
+])('a rollout that the operator has recorded as %s, while the user sees %s', (recorded, _, state, seen) => {
+  const conditions = [
+    {
+      type: 'ClusterAuditPolicyReady',
+      status: 'True',
+      reason: 'Succeeded',
+      message: '',
+      observedGeneration: 3,
+    },
+  ];
+  const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/${recorded}/2026-11-01T11:55:00Z` };
+  const given = {
+    ...inPlace,
+    capiCluster: { ...capiCluster(), controlPlane: { kind: 'KubeadmControlPlane', name: 'c' } },
+    deployment: deployment({ auditPolicy: 'p' }, { conditions }),
+    configMap: configMap(metadata, { annotations }),
+    helmRelease: delivered(metadata.hash, { status: ROLLING }),
+    ...seen,
+  };
+  expect(clusterState(given, settings, false).state).toBe(state);
+});
+
+test.each([
+  ['suspended', { status: ROLLING, spec: { suspend: true } }, 'Do not resume it yet'],
+  ['failed', { status: FAILED }, 'Correct the policy.'],
+])('the advice for a HelmRelease that is %s does not apply a halted revision', (_, release, advice) => {
+  const given = {
+    ...inPlace,
+    helmRelease: delivered(metadata.hash, release),
+    markedRevisions: [halted(metadata)],
+  };
+  const { message } = clusterState(given, settings, false);
+  expect(message).toContain(advice);
+  expect(message).not.toMatch(/Resume it|kubectl/);
+});
+
+test.each([
+  ['KCM', { labels: {}, metadata: { annotations: {} } }],
+  [
+    'the operator, before KCM came',
+    {
+      annotations: {
+        'auditpolicy.dev/sha256': request.sha256,
+        'auditpolicy.dev/changes': `${request.hash}/done/2026-10-01T00:00:00Z`,
+      },
+    },
+  ],
+])('beside KCM, a control plane that is down is not InPlace: a ConfigMap made by %s', (_, parts) => {
+  const given: Observed = {
+    ...inPlace,
+    kcmPresent: true,
+    configMap: configMap(metadata, parts),
+    helmRelease: delivered(metadata.hash, { metadata: MANAGED, owners: [KCM] }),
+    capiCluster: {
+      ...capiCluster(),
+      reportsNodes: true,
+      conditions: { ControlPlaneAvailable: false },
+      apiServerLost: {},
+    },
+  };
+  const found = clusterState({ ...given, elapsed: elapsedByRecord(given) }, settings, false);
+  expect(found).toMatchObject({ state: 'RollingOut', ok: false });
+  expect(found.message).toContain('Its API server does not answer.');
+});
+
+test('kubernetesVersion is the version that the control plane reports, as in the operator', () => {
+  const controlPlane = { ...readControlPlane({}), version: 'v1.36.1' };
+  expect(clusterState({ ...inPlace, evidence: { controlPlane } }, settings, false).kubernetesVersion).toBe(
+    '1.36',
+  );
+});
+
+describe('beside KCM', () => {
+  function observeReport(
+    reason: string,
+    parts: { name?: string; hash?: string; written?: string; uid?: string } = {},
+  ): Observed {
+    const { name = 'p', hash = metadata.hash, written = metadata.hash, uid = 'cd-uid' } = parts;
+    const state = reason === 'RolloutFailed' ? 'failed' : 'rolling';
+    const report = readClusterAuditReport({
+      metadata: {
+        name: 'c',
+        namespace: 'ns',
+        ownerReferences: [{ kind: 'ClusterDeployment', uid }],
+        annotations: { 'auditpolicy.dev/changes': `${metadata.hash}/${state}/2026-11-01T11:55:00Z` },
+      },
+      status: {
+        policy: { name, hash },
+        written: { hash: written },
+        conditions: [
+          { type: 'Agrees', status: 'True', reason: 'Succeeded' },
+          {
+            type: 'RolledOut',
+            status: state === 'failed' ? 'False' : 'Unknown',
+            reason,
+            message: 'Reported.',
+          },
+        ],
+      },
+    });
+    const release = delivered(metadata.hash, { metadata: MANAGED, owners: [KCM] });
+    return { ...inPlace, kcmPresent: true, helmRelease: release, report };
+  }
+
+  test.each([
+    ['RolloutFailed', 'RollOutFailed'],
+    ['RollingOut', 'RollingOut'],
+  ])("a user who sees only Flux's success gets the report's %s", (reason, state) =>
+    expect(clusterState(observeReport(reason), settings, false)).toMatchObject({
+      ok: false,
+      state,
+      message: 'Reported.',
+      rolledOut: 'no',
+      running: { hash: null },
+    }),
+  );
+
+  test.each([
+    ['another policy', { name: 'other' }],
+    ['another revision', { hash: request.hash }],
+    ['other values', { written: request.hash }],
+    ['a deleted cluster of the same name', { uid: 'other' }],
+  ])('a report about %s is ignored', (_, parts) =>
+    expect(clusterState(observeReport('RollingOut', parts), settings, false).state).toBe('InPlace'),
+  );
+
+  test("since is the time of the record, not that of KCM's last write", () =>
+    expect(clusterState(observeReport('RollingOut'), settings, false).since).toBe(
+      '2026-11-01T11:55:00.000Z',
+    ));
+
+  test('from the report alone, a changed reference is pending until the operator has seen it', () => {
+    const { report } = observeReport('RolloutFailed');
+    expect(deriveReportedState(deployment(), report).state).toBe('RollOutFailed');
+    for (const found of [report, undefined])
+      expect(deriveReportedState(deployment({ auditPolicy: 'next' }), found)).toMatchObject({
+        ok: false,
+        state: 'Pending',
+        policy: { name: 'next', hash: null },
+      });
+    expect(deriveReportedState(deployment({}), report)).toMatchObject({ ok: false, state: 'Pending' });
+    expect(deriveReportedState(deployment({}), undefined)).toMatchObject({ ok: true, state: 'NoPolicy' });
+  });
+});
+
+test('missing objects and hashes are null', () => {
+  const found = clusterState(
+    without(observed({ deployment: deployment({}) }), 'policy', 'helmRelease'),
+    settings,
+    false,
+  );
+  expect(found).toMatchObject({ policy: null, configMap: null, helmRelease: null });
+  expect(clusterState(observed({ policy: policy([]) }), settings, false).policy).toEqual({
+    name: 'p',
+    hash: null,
+  });
+});
+
+describe('the facts about the control plane', () => {
+  const factsOf = (given: Observed) => {
+    const { delivered, consumed, rolledOut, since } = clusterState(given, settings, false);
+    return { delivered, consumed, rolledOut, since };
+  };
+  const since = '2026-11-01T11:50:00.000Z';
+
+  test('are unknown without any report about the nodes', () =>
+    expect(factsOf(inPlace)).toEqual({ delivered: true, consumed: 'unknown', rolledOut: 'unknown', since }));
+
+  test('come from the annotation that the operator sets after a rollout', () => {
+    const annotations = { 'auditpolicy.dev/done': `${metadata.hash}/2026-11-01T11:55:00Z` };
+    const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
+    expect(factsOf(given)).toEqual({ delivered: true, consumed: 'yes', rolledOut: 'yes', since });
+  });
+
+  test('include the annotation that the control plane does not read the policy', () => {
+    const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/notConsumed/2026-11-01T11:55:00Z` };
+    const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
+    expect(factsOf(given)).toMatchObject({ consumed: 'no', rolledOut: 'no' });
+  });
+
+  test('include the condition of the operator about nodes that the user cannot see', () => {
+    const given = { ...inPlace, deployment: saying('RollingOut', 'Not all nodes use it yet.') };
+    expect(factsOf(given)).toMatchObject({ consumed: 'unknown', rolledOut: 'no' });
+    expect(clusterState(given, settings, false).changes[0]?.state).toBe('rolling');
+  });
+
+  test('know the deadline of the operator from its condition and annotations', () => {
+    const owners = [{ manager: 'audit-policy-operator', operation: 'Apply', time: '2026-11-01T11:00:00Z' }];
+    const rolling = delivered(metadata.hash, { status: ROLLING, owners });
+    const changeOf = (state: string) => {
+      const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/${state}/2026-11-01T11:55:00Z` };
+      const deployed = { ...inPlace, configMap: configMap(metadata, { annotations }), helmRelease: rolling };
+      const given = { ...deployed, deployment: saying('RollingOut', 'Not all nodes use it yet.') };
+      return clusterState(given, settings, false).changes[0]?.state;
+    };
+    expect(['rolling', 'stuck'].map(changeOf)).toEqual(['rolling', 'stuck']);
+  });
+
+  test('are null before the values name a policy', () =>
+    expect(factsOf(observed())).toEqual({ delivered: false, consumed: null, rolledOut: null, since: null }));
+});
+
+describe('the upgrade by Flux', () => {
+  const rollOut = (given: Observed) => clusterState(given, settings, false).helmRelease?.rollOut;
+  const rolling = { status: ROLLING };
+
+  test('is null before the operator has written the values, whatever Flux does', () => {
+    const fresh = without(observed({ helmRelease: helmRelease(rolling) }), 'configMap');
+    expect(rollOut(fresh)).toBeNull();
+    expect(rollOut({ ...fresh, configMap: configMap(metadata) })).toBeNull();
+    expect(rollOut(without({ ...fresh, deployment: deployment({}) }, 'policy'))).toBeNull();
+  });
+
+  test('is under way after a policy is added to the values or removed from them', () => {
+    expect(rollOut({ ...inPlace, helmRelease: delivered(metadata.hash, rolling) })).toBe('underWay');
+    expect(rollOut({ ...cleared, helmRelease: helmRelease(rolling) })).toBe('underWay');
+    expect(rollOut({ ...cleared, helmRelease: helmRelease() })).toBe('done');
+  });
+});

@@ -1,0 +1,112 @@
+import { ELSEWHERE } from '../../../../../src/operator/plan/objects/revision.ts';
+import { evaluatePolicyRollout } from '../../../../../src/operator/plan/status/policy-rollout.ts';
+import type { Observed } from '../../../../../src/operator/plan/types.ts';
+import * as f from '../fixtures.ts';
+import * as r from '../rollout/fixtures.ts';
+
+const { NEW, OLD } = r;
+const policy = f.policy([{ level: 'Request' }]);
+
+/** @param condition `status/reason` of the cluster's own condition */
+function cluster(condition: string, parts: r.Parts, hasClusterApi = true): Observed {
+  const [status, reason] = condition.split('/');
+  const conditions = [{ type: 'ClusterAuditPolicyReady', status, reason, observedGeneration: 3 }];
+  const spec = parts.desired === 'none' ? {} : { auditPolicy: 'p' };
+  const deployment = f.deployment(spec, { conditions });
+  return r.cluster(hasClusterApi ? r.healthy() : undefined, { desired: NEW, deployment, ...parts });
+}
+
+const done = cluster('True/Succeeded', { record: [`${NEW}/done`], annotations: { verified: NEW } });
+const failed = cluster('False/RolloutFailed', { record: [`${NEW}/failed`] });
+const keeps = (condition: string) => cluster(condition, { record: [`${OLD}/done`] });
+const unaudited = f.without(cluster('False/ChangeHalted', { values: 'none', record: [] }), 'configMap');
+const removal = (condition: string, state: string) =>
+  cluster(condition, { desired: 'none', record: [`none/${state}`, `${NEW}/done`] });
+
+function evaluate(clusters: Observed[], brokenKey?: string): string {
+  const halt = brokenKey === undefined ? undefined : r.haltedBy(brokenKey).halt;
+  const { status, reason, message } = evaluatePolicyRollout(policy, clusters, halt);
+  return `${status}/${reason}: ${message}`;
+}
+
+test.each<[string, Observed[], string]>([
+  ['no cluster', [], 'True/NoClusters: No cluster references this policy'],
+  ['all are confirmed', [done, done], `True/Succeeded: Running ${NEW} on 2 clusters`],
+  [
+    'one is rolling',
+    [done, cluster('Unknown/RollingOut', {})],
+    `Unknown/RollingOut: Rolling out ${NEW}: 1 of 2 clusters updated`,
+  ],
+  [
+    'one waits for its turn',
+    [keeps('False/ChangeQueued')],
+    `Unknown/RollingOut: Rolling out ${NEW}: 0 of 1 cluster updated`,
+  ],
+  [
+    'one has no Cluster API',
+    [done, cluster('True/Succeeded', {}, false)],
+    `Unknown/Unconfirmed: Applied ${NEW}; cannot observe the nodes of 1 of 2 clusters`,
+  ],
+  ['one has failed without a halt', [done, failed], 'False/RolloutFailed: Failed on c'],
+  [
+    'one does not read it',
+    [done, cluster('False/NotConsumed', { record: [`${NEW}/notConsumed`] })],
+    'False/NotConsumed: NotConsumed on c',
+  ],
+  [
+    'one needs manual action',
+    [done, keeps('False/FieldConflict')],
+    'False/FieldConflict: FieldConflict on c',
+  ],
+  ['a report disagrees', [keeps('False/ConfigMapDiffers')], 'False/ConfigMapDiffers: ConfigMapDiffers on c'],
+  [
+    'one is removing it',
+    [removal('Unknown/RollingOut', 'rolling')],
+    'Unknown/RollingOut: Removing the policy from 1 cluster',
+  ],
+  ['a removal has failed', [removal('False/RolloutFailed', 'failed')], 'False/RolloutFailed: Failed on c'],
+  [
+    'a removal is done',
+    [done, removal('True/Succeeded', 'done')],
+    `True/Succeeded: Running ${NEW} on 1 cluster`,
+  ],
+  [
+    'a failed cluster is being deleted',
+    [done, { ...failed, deployment: { ...failed.deployment, deleting: true } }],
+    `True/Succeeded: Running ${NEW} on 1 cluster`,
+  ],
+])('%s', (_case, clusters, expected) => expect(evaluate(clusters)).toBe(expected));
+
+test.each([
+  ['a success', keeps('True/Succeeded')],
+  ['a failure', keeps('False/RolloutFailed')],
+  ['a halt', keeps('False/ChangeHalted')],
+  ['a rejection', keeps('False/PolicyRefused')],
+  [
+    'a failure, right after the values were written',
+    cluster('False/RolloutFailed', { flux: r.FLUX.untried }),
+  ],
+])('the outdated condition of the previous revision does not count: %s', (_case, outdated) =>
+  expect(evaluate([outdated])).toMatch(/^Unknown\/RollingOut/),
+);
+
+describe('a halt', () => {
+  const waiting = keeps('False/ChangeHalted');
+
+  test('names the broken cluster, and what the others run', () =>
+    expect(evaluate([failed, waiting, waiting, unaudited], 'ns/shop-1')).toBe(
+      `False/ChangeHalted: Halted: broke shop-1; 2 clusters keep ${OLD}; 1 cluster has no policy`,
+    ));
+
+  test.each(['other/secret', `ns/${ELSEWHERE}`])('does not name a cluster of another namespace: %s', (key) =>
+    expect(evaluate([waiting], key)).toBe(
+      `False/ChangeHalted: Halted: broke a cluster in another namespace; 1 cluster keeps ${OLD}`,
+    ),
+  );
+
+  test('in another namespace does not concern a policy whose clusters are done', () =>
+    expect(evaluate([done], 'other/secret')).toMatch(/^True/));
+});
+
+test('the message stays short in a large fleet', () =>
+  expect(evaluate(Array.from({ length: 5000 }, () => failed))).toMatch(/^.{1,100} and 4990 more$/));

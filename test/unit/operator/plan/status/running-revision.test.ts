@@ -1,0 +1,41 @@
+import { listColumns } from '../../../../../src/cli/commands/status/columns.ts';
+import { clusterState } from '../../../../../src/operator/plan/status/cluster-state.ts';
+import { findRunningRevision } from '../../../../../src/operator/plan/status/running-revision.ts';
+import { readChanges } from '../../../../../src/operator/plan/objects/changes.ts';
+import { settings, steady } from '../fixtures.ts';
+
+const [OLD, NEW] = ['11111111', '22222222'];
+const base = clusterState(steady, settings, false);
+
+test.each([
+  ['a confirmed rollout', [`${NEW}/done`], 'verified', NEW],
+  ['a confirmed removal', ['none/done', `${OLD}/done`], 'verified', 'none'],
+  ['a rollout that only Flux has finished', [`${NEW}/applied`], 'hidden', `${NEW}(unconfirmed)`],
+  ["an older operator's record", [`${NEW}/done`], 'observable', `${NEW}(unconfirmed)`],
+  ['a rollout in progress', [`${NEW}/rolling`, `${OLD}/done`], 'observable', `${OLD}→${NEW}`],
+  ['a failed rollout', [`${NEW}/failed`, `${OLD}/done`], 'observable', `${OLD}→${NEW}`],
+  ['a first rollout', [`${NEW}/rolling`], 'observable', `?→${NEW}`],
+  ['a revert after a failure', [`${OLD}/rolling`, `${NEW}/failed`, `${OLD}/done`], 'observable', `?→${OLD}`],
+  ['a rollout on nodes that cannot be observed', [`${NEW}/rolling`, `${OLD}/applied`], 'hidden', 'unknown'],
+  ['a policy that is not consumed', [`${NEW}/notConsumed`], 'observable', 'unknown'],
+  ['a cluster that never had a policy', [], 'observable', '-'],
+])('column RUNNING for %s', (_, entries, nodes, cell) => {
+  const changes = readChanges(entries.map((entry) => `${entry}/2026-11-01T11:55:00Z`).join(' '));
+  const running = findRunningRevision(changes, {
+    isVerified: nodes === 'verified',
+    areNodesObservable: nodes !== 'hidden',
+  });
+  const column = listColumns(false, () => 0).find(({ header }) => header === 'RUNNING');
+  expect(column?.cell({ ...base, running })).toBe(cell);
+});
+
+test('the default table begins with the cluster and ends with the state, and -o wide keeps its columns', () => {
+  const headers = (isWide: boolean) =>
+    listColumns(isWide, () => 0)
+      .map(({ header }) => header)
+      .join();
+  expect(headers(false)).toBe('CLUSTER,RUNNING,DESIRED,AGE,STATE');
+  expect(headers(true)).toBe(
+    'CLUSTER,POLICY,HASH,CONFIGMAP,HELMRELEASE,WAVE,MODE,KUBERNETES,DELIVERED,CONSUMED,ROLLED OUT,SINCE,STATE,MESSAGE',
+  );
+});

@@ -1,0 +1,168 @@
+import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
+import { admitDeployment, type DeploymentFacts } from '../../../../src/operator/webhook/deployment.ts';
+import { summarizeRequest } from '../../../../src/operator/webhook/review.ts';
+import { create, deploymentObject, policy, update } from './requests.ts';
+
+const FACTS: DeploymentFacts = {
+  isSynced: true,
+  isKcmManaged: false,
+  target: { version: { major: 1, minor: 34 }, assumed: false },
+};
+const GOOD = policy({ rules: [{ level: 'Metadata' }] });
+const FROM_1_36 = policy({ rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] });
+const NAMES = { auditPolicy: 'baseline' };
+const ONE_NODE = { ...NAMES, config: { controlPlaneNumber: 1 } };
+
+const warningsOf = (facts: DeploymentFacts, spec: Record<string, unknown> = NAMES) => {
+  const verdict = admitDeployment(summarizeRequest(create(deploymentObject(spec))), facts);
+  expect(verdict.allowed).toBe(true);
+  return verdict.warnings;
+};
+
+test('a reference to a good policy gives no warning', () =>
+  expect(warningsOf({ ...FACTS, policy: GOOD })).toEqual([]));
+
+test('a ClusterDeployment without a reference gets no warning', () =>
+  expect(warningsOf(FACTS, {})).toEqual([]));
+
+test.each(['auditpolicy', 'AuditPolicy', 'auditPolicyRef', 'audit-policy', 'audit_policy', 'auditPolciy'])(
+  'spec.%s gets a warning that the field names no policy',
+  (field) =>
+    expect(warningsOf(FACTS, { [field]: 'baseline' })).toEqual([
+      `ClusterDeployment "edge-1": spec has a field "${field}", which names no policy. Write spec.auditPolicy.`,
+    ]),
+);
+
+test.each(['updatePolicy', 'credential', 'serviceSpec', 'policy'])('spec.%s gets no warning', (field) =>
+  expect(warningsOf(FACTS, { [field]: 'baseline' })).toEqual([]),
+);
+
+test.each([
+  ['1', []],
+  ['-20', []],
+  ['first', [expect.stringContaining('auditpolicy.dev/wave is not a whole number')]],
+  ['', [expect.stringContaining('auditpolicy.dev/wave is not a whole number')]],
+])('a wave gets a warning only if it is no whole number: "%s"', (wave, warnings) => {
+  const object = deploymentObject({}, { annotations: { 'auditpolicy.dev/wave': wave } });
+  expect(admitDeployment(summarizeRequest(create(object)), FACTS).warnings).toEqual(warnings);
+  expect(admitDeployment(summarizeRequest(update(object, object)), FACTS).warnings).toEqual([]);
+});
+
+test.each<[string, DeploymentFacts, Record<string, unknown>, string]>([
+  [
+    'a missing policy',
+    FACTS,
+    NAMES,
+    'ClusterAuditPolicy "baseline": does not exist in namespace "fleet" yet',
+  ],
+  [
+    'a refused policy',
+    { ...FACTS, policy: policy({ rules: [] }) },
+    NAMES,
+    '"baseline": invalid and not delivered. ',
+  ],
+  ['an unfit policy', { ...FACTS, policy: FROM_1_36 }, NAMES, 'not supported by kube-apiserver 1.34'],
+  ['a name that is none', FACTS, { auditPolicy: '../x' }, 'spec.auditPolicy: "../x" is not a valid name.'],
+  ['a control plane of one node', { ...FACTS, policy: GOOD }, ONE_NODE, 'The control plane has 1 node'],
+])('%s is a warning, never a refusal', (_, facts, spec, part) => {
+  expect(warningsOf(facts, spec)).toEqual([expect.stringContaining(part)]);
+});
+
+test('a warning about a cluster names it, because one command can apply many clusters', () => {
+  const object = deploymentObject(ONE_NODE, { annotations: { 'auditpolicy.dev/wave': 'first' } });
+  expect(admitDeployment(summarizeRequest(create(object)), { ...FACTS, policy: GOOD }).warnings).toEqual([
+    expect.stringMatching(/^ClusterDeployment "edge-1": Annotation /),
+    expect.stringMatching(/^ClusterDeployment "edge-1": The control plane has 1 node/),
+  ]);
+});
+
+test('the deployed size of the control plane counts, not the size in the ClusterDeployment', () => {
+  const helmRelease = readHelmRelease({ spec: { values: { controlPlaneNumber: 3 } } });
+  expect(warningsOf({ ...FACTS, policy: GOOD, helmRelease }, ONE_NODE)).toEqual([]);
+});
+
+test('no policy is reported as missing until the operator has read all policies', () =>
+  expect(warningsOf({ ...FACTS, isSynced: false })).toEqual([]));
+
+describe('an update', () => {
+  const before = deploymentObject(ONE_NODE);
+  const validate = (after: Record<string, unknown>, facts = FACTS) =>
+    admitDeployment(summarizeRequest(update(before, after)), facts).warnings;
+
+  test('that keeps the reference gets no warning', () =>
+    expect(validate(deploymentObject({ ...ONE_NODE, template: 'new' }, { generation: 2 }))).toEqual([]));
+
+  test('that keeps a misspelt field gets no warning', () => {
+    const typo = deploymentObject({ auditpolicy: 'baseline' });
+    expect(admitDeployment(summarizeRequest(update(typo, typo)), FACTS).warnings).toEqual([]);
+  });
+
+  test('that changes the reference gets all warnings', () =>
+    expect(validate(deploymentObject({ ...ONE_NODE, auditPolicy: 'other' }))).toEqual([
+      expect.stringContaining('"other": does not exist'),
+      expect.stringContaining('The control plane has 1 node'),
+    ]));
+
+  test('that changes the version gets only warnings about the policy', () => {
+    const after = deploymentObject(ONE_NODE, {
+      annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.35' },
+    });
+    expect(
+      validate(after, {
+        ...FACTS,
+        policy: FROM_1_36,
+        target: { version: { major: 1, minor: 35 }, assumed: false },
+      }),
+    ).toEqual([expect.stringContaining('not supported by kube-apiserver 1.35')]);
+  });
+
+  test('to a ClusterDeployment that is being deleted gets no warning', () => {
+    const going = deploymentObject({ auditPolicy: 'other' }, { deletionTimestamp: 'x' });
+    expect(validate(going)).toEqual([]);
+  });
+});
+
+test("an assumed version is not called the cluster's version", () => {
+  const [warning] = warningsOf({ ...FACTS, policy: FROM_1_36, target: { ...FACTS.target, assumed: true } });
+  expect(warning).toContain(
+    'whose version was not determined. The assumed kube-apiserver 1.34 would refuse it.',
+  );
+  expect(warning).not.toContain('of this cluster');
+});
+
+describe('a cluster that KCM manages', () => {
+  const KCM = { ...FACTS, isKcmManaged: true };
+
+  test.each<[string, DeploymentFacts, Record<string, unknown>, string]>([
+    ['a missing policy', KCM, NAMES, 'KCM applies nothing to this cluster, not even its deletion.'],
+    [
+      'an invalid name',
+      KCM,
+      { auditPolicy: 'A_b' },
+      'KCM applies nothing to this cluster, not even its deletion.',
+    ],
+    [
+      'an invalid policy',
+      { ...KCM, policy: policy({ rules: [] }) },
+      NAMES,
+      'invalid, but KCM delivers it anyway.',
+    ],
+    ['an unsupported policy', { ...KCM, policy: FROM_1_36 }, NAMES, 'KCM delivers it anyway'],
+  ])('%s: the warning says what KCM does', (_, facts, spec, part) =>
+    expect(warningsOf(facts, spec)).toEqual([expect.stringContaining(part)]),
+  );
+
+  test.each([
+    ['paused', 'true', 1],
+    ['paused', 'false', 0],
+    ['wave', '1', 1],
+    ['wave', 'first', 1],
+    ['change-now', 'none', 0],
+  ])('annotation %s=%s gets %i warnings, and none when it is unchanged', (name, value, count) => {
+    const object = deploymentObject({}, { annotations: { [`auditpolicy.dev/${name}`]: value } });
+    expect(admitDeployment(summarizeRequest(create(object)), KCM).warnings).toEqual(
+      Array(count).fill(expect.stringContaining(`auditpolicy.dev/${name} has no effect`)),
+    );
+    expect(admitDeployment(summarizeRequest(update(object, object)), KCM).warnings).toEqual([]);
+  });
+});

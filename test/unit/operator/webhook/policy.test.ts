@@ -1,0 +1,253 @@
+import {
+  MAX_RULES_WITHOUT_WARNING,
+  MAX_LINTED_BYTES,
+  MAX_LINTED_VALUES,
+  type PolicyFacts,
+  admitPolicy,
+} from '../../../../src/operator/webhook/policy.ts';
+import { MAX_VALUES } from '../../../../src/policy/decode/value.ts';
+import { create, policyObject, update } from './requests.ts';
+
+const FACTS: PolicyFacts = {};
+const GOOD = { rules: [{ level: 'Metadata' }] };
+const BAD = { rules: [{ level: 'Metdata' }] };
+const FROM_1_36 = { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] };
+
+const validate = (policy: unknown, facts = FACTS) => admitPolicy(create(policyObject(policy)), facts);
+
+describe('a policy that no supported kube-apiserver accepts', () => {
+  test("is refused with exactly k0rdent's message, and a suggestion", () => {
+    expect(validate(BAD)).toEqual({
+      allowed: false,
+      code: 422,
+      reason: 'Invalid',
+      message:
+        'the ClusterAuditPolicy is invalid: invalid audit policy provided: rules[0].level: Unsupported value: "Metdata": supported values: "None", "Metadata", "Request", "RequestResponse"; rules[0].level: did you mean "Metadata"?',
+      warnings: [],
+    });
+  });
+
+  test('thousands of mistakes: the message names the first, and says that there are more', () => {
+    const fields = Array.from({ length: MAX_VALUES - 100 }, (_, i) => [`user-${i}`, 1]);
+    const { code, message } = validate({ rules: [{ ...Object.fromEntries(fields), level: 'Metdata' }] });
+    expect(code).toBe(422);
+    expect(message).toMatch(/rule 1: unknown field "user-0", did you mean "users"\?.*; and more\./);
+  });
+
+  test('several mistakes: in brackets, as upstream has them', () => {
+    const { message } = validate({ rules: [{ level: 'x' }, { level: '' }] });
+    expect(message).toBe(
+      'the ClusterAuditPolicy is invalid: invalid audit policy provided: [rules[0].level: Unsupported value: "x": supported values: "None", "Metadata", "Request", "RequestResponse", rules[1].level: Required value]',
+    );
+  });
+
+  test.each([
+    ['a misspelt field', { rules: [{ level: 'None', user: ['a'] }] }, 'did you mean "users"?'],
+    ['a field one level too high', undefined, 'spec.policy'],
+    ['no rules', { rules: [] }, 'loaded illegal policy with 0 rules'],
+    ['a rule that is a text', { rules: ['None'] }, 'write level: None'],
+    [
+      'an unknown stage',
+      { rules: [{ level: 'None' }], omitStages: ['requestReceived'] },
+      '"RequestReceived"',
+    ],
+    [
+      'too large for a ConfigMap',
+      { rules: [{ level: 'None', users: Array<string>(1100).fill('a'.repeat(1000)) }] },
+      'a ConfigMap holds at most 1048576',
+    ],
+  ])('%s', (_, policy, part) => {
+    const { allowed, code, message } = validate(policy);
+    expect({ allowed, code }).toEqual({ allowed: false, code: 422 });
+    expect(message).toContain(part);
+  });
+
+  test('a typo that k0rdent accepts is denied without its prefix', () => {
+    const { message } = validate({ rules: [{ level: 'None', user: ['a'] }] });
+    expect(message).toBe('rule 1: unknown field "user", did you mean "users"?');
+  });
+
+  test('a misspelt field and a misspelt level are reported together', () => {
+    const { message } = validate({ rules: [{ level: 'Metdata', verb: ['get'] }] });
+    expect(message).toContain('rules[0].level: Unsupported value: "Metdata"');
+    expect(message).toContain('did you mean "verbs"?');
+  });
+
+  test('user input in the message is escaped and shortened', () => {
+    const { message } = validate({ rules: [{ level: `\u001b[2J\u202e${'x'.repeat(10_000)}` }] });
+    expect(message).not.toMatch(/[\u001b\u202e]/);
+    expect(message?.length).toBeLessThanOrEqual(4096);
+  });
+});
+
+describe('accepted objects', () => {
+  test('a good policy, without a warning', () =>
+    expect(validate(GOOD)).toEqual({ allowed: true, warnings: [] }));
+
+  test('an object that is being deleted, whatever it holds', () => {
+    const going = { deletionTimestamp: '2026-01-01T00:00:00Z', generation: 2 };
+    expect(admitPolicy(update(policyObject(GOOD), policyObject(BAD, going)), FACTS).allowed).toBe(true);
+  });
+
+  test('an update that does not change the spec', () => {
+    const before = policyObject(BAD);
+    expect(admitPolicy(update(before, policyObject(BAD, { labels: { a: 'b' } })), FACTS).allowed).toBe(true);
+    expect(admitPolicy(update(before, policyObject(BAD, { generation: 2 })), FACTS).allowed).toBe(false);
+  });
+
+  test('a policy with a pasted "kind" field, with a warning', () => {
+    const { allowed, warnings } = validate({ kind: 'Policy', ...GOOD });
+    expect(allowed).toBe(true);
+    expect(warnings).toEqual([expect.stringContaining('kind is ignored')]);
+  });
+});
+
+test('the response names the Kubernetes versions that reject a policy, if there are any', () => {
+  expect(validate(FROM_1_36).rejections?.map(({ version }) => version.minor)).toEqual([34, 35]);
+  expect(validate(GOOD)).not.toHaveProperty('rejections');
+});
+
+describe("a rule without conditions, which is what KCM's CRD leaves of a misspelt one", () => {
+  const pruned = {
+    rules: [{ level: 'Request', verbs: ['delete'] }, { level: 'None' }, { level: 'Metadata' }],
+  };
+
+  test('gets a warning that names the cause, also without lint', () =>
+    expect(validate(pruned, { hasKcmSchema: true }).warnings).toEqual([
+      expect.stringMatching(/^policy: rule 2 has no conditions.* --validate=false, KCM's CRD silently drops/),
+    ]));
+
+  test("gets no such warning as the last rule, or with this project's CRD", () => {
+    expect(validate(GOOD, { hasKcmSchema: true }).warnings).toEqual([]);
+    expect(validate(pruned).warnings).toEqual([]);
+  });
+});
+
+describe('a huge policy', () => {
+  test.each([
+    ['rules', { rules: Array(100_000).fill({ level: 'None' }) }],
+    ['empty rules', { rules: Array(600_000).fill(null) }],
+    ['users', { rules: [{ level: 'None', users: Array(MAX_VALUES).fill('a') }] }],
+    ['fields', Object.fromEntries(Array.from({ length: 250_000 }, (_, i) => [`k${i}`, 1]))],
+  ])('is refused with the limit: %s', (_, policy) => {
+    expect(validate(policy)).toMatchObject({
+      allowed: false,
+      message: expect.stringContaining(`more than ${MAX_VALUES} fields and list entries`) as string,
+    });
+  });
+
+  test('is accepted with a warning if only its number of rules is high', () => {
+    const rules = Array.from({ length: MAX_RULES_WITHOUT_WARNING + 1 }, () => ({ level: 'None' }));
+    expect(validate({ rules }).warnings).toEqual([
+      expect.stringContaining(`policy: ${MAX_RULES_WITHOUT_WARNING + 1} rules slow down`),
+    ]);
+    expect(validate({ rules: rules.slice(1) }).warnings).toEqual([]);
+  });
+
+  test('with thousands of mistakes is refused with one short message', () => {
+    const { allowed, message } = validate({ rules: Array(9_000).fill({ levl: 'None' }) });
+    expect(allowed).toBe(false);
+    expect(message?.length).toBeLessThanOrEqual(4096);
+    expect(message).toMatch(/; and more\.$/);
+  });
+});
+
+describe('findings of lint', () => {
+  const LINT: PolicyFacts = { ...FACTS, lint: { profiles: ['baseline'] } };
+  const UNSEEN = { rules: [{ level: 'Metadata' }, { level: 'Request', verbs: ['get'] }] };
+  const users = (count: number) => Array.from({ length: count }, (_, i) => `user-${i}`);
+
+  test('are warnings, in the words of the lint command', () => {
+    const { allowed, warnings } = validate(UNSEEN, LINT);
+    expect(allowed).toBe(true);
+    expect(warnings).toContainEqual(
+      'AP011 rule 1: rule 2 never matches, because this rule already matches every request',
+    );
+    expect(warnings.join()).not.toContain('AP009');
+  });
+
+  test('an API group that does not exist: one warning, also with lint', () => {
+    const rules = [
+      { level: 'None', resources: [{ group: 'core', resources: ['pods'] }] },
+      { level: 'Metadata' },
+    ];
+    const { allowed, warnings } = validate({ rules }, LINT);
+    expect(allowed).toBe(true);
+    expect(warnings.filter((one) => one.includes('"core"'))).toEqual([
+      'rule 1, resources[0].group: no API group is called "core", so this matches no request (did you mean ""?)',
+    ]);
+  });
+
+  test('impossible names: one warning each, but not more than ten', () => {
+    const rules = (verbs: string[]) => ({ rules: [{ level: 'None', verbs }, { level: 'Metadata' }] });
+    expect(validate(rules(['“get”']), LINT).warnings.filter((one) => one.includes('“get”'))).toEqual([
+      'rule 1, verbs[0]: no verb is called "“get”", because of the typographic quote “ (U+201C) (did you mean "get"?)',
+    ]);
+    const { warnings } = validate(rules(Array<string>(12).fill('“get”')));
+    expect(warnings).toHaveLength(11);
+    expect(warnings[10]).toBe('and 2 more. Run kubectl audit-policy lint to see all');
+  });
+
+  test.each([{ verbs: ['GET'] }, { resources: [{ resources: ['Pods'] }] }])(
+    'capital letters: one warning, also with lint: %j',
+    (rule) => {
+      const policy = { rules: [{ level: 'None', ...rule }, { level: 'Metadata' }] };
+      const isAboutIt = (warning: string) => /GET|Pods/.test(warning);
+      expect(validate(policy).warnings).toEqual([expect.stringContaining('because of the capital letter')]);
+      expect(validate(policy, LINT).warnings.filter(isAboutIt)).toEqual(validate(policy).warnings);
+    },
+  );
+
+  test('are reported only if lint is switched on', () => expect(validate(UNSEEN).warnings).toEqual([]));
+
+  test('give at most five warnings, after the warnings of the webhook itself', () => {
+    const bad = { kind: 'Policy', rules: Array(20).fill({ level: 'Request', verbs: ['edit'] }) };
+    const { warnings } = validate(bad, LINT);
+    expect(warnings).toHaveLength(6);
+    expect(warnings[0]).toContain('kind is ignored');
+    expect(warnings.slice(1).every((warning) => warning.length <= 256)).toBe(true);
+    expect(warnings[5]).toMatch(/^and \d+ more\. Run kubectl audit-policy lint to see all$/);
+  });
+
+  test('are not reported again if validation has reported the same', () => {
+    expect(validate({ kind: 'Policy', ...GOOD }, LINT).warnings.join()).not.toContain('AP001');
+  });
+
+  test('depend on the profile', () => {
+    const cis = { ...LINT, lint: { profiles: ['cis'] } } satisfies PolicyFacts;
+    const bodies = { rules: [{ level: 'Request', resources: [{ resources: ['configmaps'] }] }] };
+    expect(validate(bodies, cis).warnings.join()).toContain('AP021');
+    expect(validate(bodies, LINT).warnings.join()).not.toContain('AP021');
+  });
+
+  test('are skipped when only labels change, or when the object is being deleted', () => {
+    const before = policyObject(UNSEEN);
+    const same = update(before, policyObject(UNSEEN, { labels: { a: 'b' } }));
+    expect(admitPolicy(same, LINT).warnings).toEqual([]);
+    const going = policyObject(UNSEEN, { deletionTimestamp: 'x', generation: 2 });
+    expect(admitPolicy(update(before, going), LINT).warnings).toEqual([]);
+    const edited = update(before, policyObject(UNSEEN, { generation: 2 }));
+    expect(admitPolicy(edited, LINT).warnings).not.toEqual([]);
+  });
+
+  test.each([
+    ['entries', users(MAX_LINTED_VALUES)],
+    ['bytes', Array<string>(300).fill('a'.repeat(1000))],
+  ])('are skipped for a policy with too many %s, with a warning', (_, many) => {
+    expect(validate({ rules: [{ level: 'Request', verbs: ['edit'], users: many }] }, LINT).warnings).toEqual([
+      expect.stringContaining(
+        `lint: skipped, because the policy has more than ${MAX_LINTED_VALUES} fields and list entries, or ${MAX_LINTED_BYTES} bytes`,
+      ),
+    ]);
+  });
+
+  test('the last warning names the checks that were skipped to save time', () => {
+    const rules = Array.from({ length: 1_000 }, (_, i) => ({
+      level: i % 2 ? 'None' : 'Metadata',
+      users: [`u-${i}`],
+    }));
+    const { warnings } = validate({ rules }, LINT);
+    expect(warnings.at(-1)).toMatch(/^not checked, because it would delay the request: .*AP011/);
+    expect(warnings.length).toBeLessThanOrEqual(5);
+  });
+});

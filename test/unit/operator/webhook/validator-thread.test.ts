@@ -1,0 +1,75 @@
+import { Worker } from 'node:worker_threads';
+import { ValidatorThread } from '../../../../src/operator/webhook/validator-thread.ts';
+import { FakeClock } from '../../../support/fake-clock.ts';
+
+/** The code that a thread runs for a task. `answer` stands for the code of the program. */
+const DOES = {
+  answer: 'parentPort.postMessage("validated")',
+  hang: 'for (;;);',
+  crash: 'throw new Error("a bug")',
+  exit: 'process.exit(0)',
+  'fill the memory': 'for (const all = [];;) all.push(new Array(1e5).fill(all.length))',
+};
+
+const clock = new FakeClock();
+let validator: ValidatorThread;
+afterEach(() => validator.close());
+
+/** Starts a validator whose threads behave like this, in the order in which they start. */
+function startValidator(...does: (keyof typeof DOES | 'not start')[]): ValidatorThread {
+  validator = new ValidatorThread({
+    clock,
+    startThread: () => {
+      const next = does.shift() ?? 'answer';
+      if (next === 'not start') throw new Error('EAGAIN');
+      const code = `const { parentPort } = require('node:worker_threads');
+        parentPort.on('message', () => { ${DOES[next]} });`;
+      return new Worker(code, { eval: true, resourceLimits: { maxOldGenerationSizeMb: 16 } });
+    },
+  });
+  return validator;
+}
+
+const BODY = Buffer.from('{}');
+
+test.each(['crash', 'exit', 'fill the memory'] as const)(
+  'a thread that would %s is replaced, and only its own request is refused',
+  async (does) => {
+    startValidator(does);
+    const refused = validator.read(BODY);
+    const next = validator.read(BODY);
+    await expect(refused).rejects.toThrow('webhook: the check of the object failed. Shorten the object.');
+    expect(await next).toBe('validated');
+  },
+);
+
+test('a thread that cannot start is tried again with the next request', async () => {
+  startValidator('not start', 'crash', 'not start');
+  await expect(validator.read(BODY)).rejects.toThrow('EAGAIN');
+  const requests = [validator.read(BODY), validator.read(BODY), validator.read(BODY)];
+  const [crashed, refused, validated] = await Promise.allSettled(requests);
+  expect(crashed).toMatchObject({
+    status: 'rejected',
+    reason: { message: expect.stringContaining('failed') as string },
+  });
+  expect(refused).toMatchObject({ status: 'rejected', reason: { message: 'EAGAIN' } });
+  expect(validated).toEqual({ status: 'fulfilled', value: 'validated' });
+});
+
+test('a thread that takes too long is replaced, and only its own request is refused', async () => {
+  startValidator('hang');
+  const refused = validator.read(BODY);
+  const next = validator.read(BODY);
+  const message = 'webhook: the check of the object took longer than 5 seconds. Shorten the object.';
+  await Promise.all([expect(refused).rejects.toThrow(message), clock.advance(5_000)]);
+  expect(await next).toBe('validated');
+});
+
+test('when sixteen requests wait, a new request is refused, but not a request already read', async () => {
+  startValidator('hang');
+  const waiting = Array.from({ length: 17 }, () => validator.read(BODY));
+  await expect(validator.read(BODY)).rejects.toThrow('too many objects wait for their check. Try again.');
+  const read = validator.admitPolicy(BODY, {});
+  await Promise.all([expect(waiting[0]).rejects.toThrow('took longer'), clock.advance(5_000)]);
+  expect(await Promise.all([read, ...waiting.slice(1)])).toEqual(Array(17).fill('validated'));
+});

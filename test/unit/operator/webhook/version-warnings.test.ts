@@ -1,0 +1,126 @@
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import type { KubeClient } from '../../../../src/framework/kube/client.ts';
+import { readClusterAuditReport } from '../../../../src/operator/plan/objects/audit-report.ts';
+import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
+import { MAX_CONTROL_PLANE_READS } from '../../../../src/operator/webhook/cluster-versions.ts';
+import { summarizeRequest } from '../../../../src/operator/webhook/review.ts';
+import { reviewers } from '../../../../src/operator/webhook/reviewers.ts';
+import { localValidator } from '../../../../src/operator/webhook/validator.ts';
+import { create, deployment, policyObject } from './requests.ts';
+
+/** Which Kubernetes version the policy webhook uses for a cluster, and how many requests that takes. */
+
+const FROM_1_36 = [{ level: 'Metadata', resources: [{ group: '*' }] }];
+
+let cache: ClusterStore;
+let reads: number;
+beforeEach(() => {
+  cache = new ClusterStore();
+  reads = 0;
+});
+
+function addClusters(count: number, prefix = 'c', metadata = {}): void {
+  for (let i = 0; i < count; i += 1) {
+    const name = `${prefix}-${i}`;
+    cache.deployments.upsert(deployment(name, { resourceVersion: '1', ...metadata }));
+    cache.clusters.upsert(
+      readCapiCluster({
+        metadata: {
+          namespace: 'fleet',
+          name,
+          resourceVersion: '1',
+          labels: { 'helm.toolkit.fluxcd.io/name': name },
+        },
+        spec: { controlPlaneRef: { kind: 'K0sControlPlane', name } },
+      }),
+    );
+  }
+}
+
+/** @param version of every control plane; without one, the reads fail */
+async function admit(version?: string, rules: object[] = FROM_1_36, assumedMinor = 34) {
+  const get = () => {
+    reads += 1;
+    return version === undefined
+      ? Promise.reject(new Error('aborted'))
+      : Promise.resolve({ status: { version } });
+  };
+  const request = create(policyObject({ rules }));
+  const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request };
+  const response = await reviewers({
+    cache,
+    client: { get } as unknown as KubeClient,
+    validator: localValidator,
+    assumedVersion: { major: 1, minor: assumedMinor },
+    isSynced: () => true,
+  })
+    .get('/validate-clusterauditpolicy')
+    ?.review(summarizeRequest(request), Buffer.from(JSON.stringify(body)));
+  expect(response?.allowed).toBe(true);
+  return response?.warnings;
+}
+
+test('a control plane that supports the policy gets no warning, although the assumed version is older', async () => {
+  addClusters(1);
+  expect(await admit('v1.36.1+k0s.0')).toEqual([]);
+});
+
+test.each(['1.30', '1.35'])(
+  'clusters of version %s are named, up to ten, although the assumed version is newer',
+  async (version) => {
+    addClusters(12);
+    expect(await admit(`v${version}.1`, FROM_1_36, 36)).toEqual([
+      expect.stringContaining(
+        `not delivered to 12 of 12 clusters (c-0, c-1, c-10, c-11, c-2, c-3, c-4, c-5, c-6, c-7 and 2 more). kube-apiserver ${version} would refuse it: `,
+      ),
+    ]);
+  },
+);
+
+test('newer clusters and clusters that are being deleted are not named', async () => {
+  addClusters(1, 'old', { annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.34' } });
+  addClusters(1, 'newer');
+  addClusters(1, 'going', {
+    deletionTimestamp: 'x',
+    annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.34' },
+  });
+  expect(await admit('v1.36.0')).toEqual([
+    expect.stringContaining('not delivered to 1 of 2 clusters (old-0).'),
+  ]);
+});
+
+test('a failed read leaves the version assumed, and the warning says so', async () => {
+  addClusters(1);
+  expect(await admit()).toEqual([
+    expect.stringContaining(
+      '(c-0), whose version was not determined. The assumed kube-apiserver 1.34 would refuse it',
+    ),
+  ]);
+  expect(await admit(undefined, FROM_1_36, 36)).toEqual([]);
+});
+
+describe('a policy with thousands of clusters', () => {
+  beforeEach(() => addClusters(5_000));
+
+  test('needs no request if every version accepts it', async () => {
+    expect([await admit('v1.36.0', [{ level: 'Metadata' }]), reads]).toEqual([[], 0]);
+  });
+
+  test('needs a bounded number of requests otherwise', async () => {
+    expect(await admit('v1.36.0')).toEqual([
+      expect.stringContaining(`may not be supported by ${5_000 - MAX_CONTROL_PLANE_READS} of 5000 clusters`),
+    ]);
+    expect(reads).toBe(MAX_CONTROL_PLANE_READS);
+  });
+
+  test('needs no request if the reports have the versions', async () => {
+    for (const { name, namespace } of cache.deployments.list())
+      cache.reports.upsert(
+        readClusterAuditReport({
+          metadata: { name, namespace, resourceVersion: '1' },
+          status: { kubernetesVersion: '1.36', kubernetesVersionAssumed: false },
+        }),
+      );
+    expect([await admit('v1.34.0'), reads]).toEqual([[], 0]);
+  });
+});

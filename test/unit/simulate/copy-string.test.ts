@@ -1,8 +1,0 @@
-import { clip } from '../../../src/simulate/strings.ts';
-import { copyString } from '../../../src/text/escape.ts';
-
-test('a long text is cut with an ellipsis, and a short text keeps all its characters', () => {
-  expect(clip('x'.repeat(200))).toBe('x'.repeat(200));
-  expect(clip('x'.repeat(201))).toBe(`${'x'.repeat(199)}…`);
-  for (const text of ['', 'é💥', '\ud800', 'a\udc00\0']) expect(copyString(text)).toBe(text);
-});
