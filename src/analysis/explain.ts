@@ -3,6 +3,7 @@ import { type Decision, type RequestAttributes, compileRule, evaluate } from '..
 import type { AuditPolicy, GroupResources, PolicyRule } from '../policy/types.ts';
 import { listText } from '../text/format.ts';
 import { wholeName } from '../policy/kubernetes-api.ts';
+import { MAX_LISTED } from './diff/fields.ts';
 import { sendsObject, whyNoBody } from './recorded-bodies.ts';
 import { kindOfRequest, stagesOf } from './recorded-stages.ts';
 
@@ -56,20 +57,18 @@ interface Mismatch {
 }
 
 const FIELDS = ['users', 'userGroups', 'verbs', 'namespaces', 'resources', 'nonResourceURLs'] as const;
-/** Keeps the reason on one readable line. */
-const MAX_LISTED = 6;
 
 /**
  * Returns undefined if the rule matches. The evaluator checks each criterion as a rule of its own, so the semantics
  * exist only once.
  */
 export function firstMismatch(rule: PolicyRule, request: RequestAttributes): Mismatch | undefined {
-  const isForResources = hasItems(rule.namespaces) || hasItems(rule.resources);
+  const isForResources = Boolean(rule.namespaces?.length) || Boolean(rule.resources?.length);
   for (const field of FIELDS) {
     // kube-apiserver ignores the URLs of a rule that also has resources or namespaces.
     if (field === 'nonResourceURLs' && isForResources) continue;
     const list = rule[field];
-    if (!hasItems<string | GroupResources>(list)) continue;
+    if (!list?.length) continue;
     if (compileRule({ level: rule.level, [field]: list })(request)) continue;
     const reason = reasonFor(field, rule, request);
     const isMissingGroup = field === 'userGroups' && request.user !== null;
@@ -145,8 +144,4 @@ function list(items: readonly string[] = []): string {
   const shown = items.slice(0, MAX_LISTED).map(quote).join(', ');
   const more = items.length - MAX_LISTED;
   return more > 0 ? `${shown} and ${more} more` : shown;
-}
-
-function hasItems<T>(items: readonly T[] | undefined): items is readonly T[] {
-  return items !== undefined && items.length > 0;
 }

@@ -1,10 +1,10 @@
-import { type RequestAttributes, compilePolicy } from '../../policy/evaluate.ts';
-import { type AuditPolicy, LEVELS, type Stage } from '../../policy/types.ts';
+import { type RequestAttributes, compilePolicy, decisionsOf } from '../../policy/evaluate.ts';
+import { type AuditPolicy, levelRank, type Stage } from '../../policy/types.ts';
 import { STAGE_WITHOUT_USER } from '../recorded-stages.ts';
 import { pathOf } from '../../policy/request-path.ts';
 import { ANONYMOUS } from '../request-space/accounts.ts';
-import { type Overlap, PolicyPair } from '../request-space/pair.ts';
-import { firstFound } from '../request-space/solver.ts';
+import { PolicyPair } from '../request-space/pair.ts';
+import { type Answer, firstFound } from '../request-space/solver.ts';
 import { RequestSpace, type Witness } from '../request-space/space.ts';
 import { type Detection, compileDetection } from './detection.ts';
 import { FAMILIAR_WORDS, questionsOf, wordsOf } from './patterns.ts';
@@ -17,31 +17,20 @@ export function coveringRules(
   policy: AuditPolicy,
   detection: Detection,
 ): (rule: number, isUnauthenticated?: boolean) => boolean {
-  const ofUsers = recordsEnough(policy, detection, detection.stages);
-  const ofUnauthenticated = recordsEnough(
-    policy,
-    detection,
-    detection.stages.filter((stage) => stage === STAGE_WITHOUT_USER),
-  );
+  const { byRule } = decisionsOf(policy);
+  const checkRules = (stages: readonly Stage[]) =>
+    byRule.map(
+      ({ level, omitStages }) =>
+        levelRank(level) >= levelRank(detection.level) && stages.some((stage) => !omitStages.includes(stage)),
+    );
+  const ofUsers = checkRules(detection.stages);
+  const ofUnauthenticated = checkRules(detection.stages.filter((stage) => stage === STAGE_WITHOUT_USER));
   return (rule, isUnauthenticated = false) =>
     (isUnauthenticated ? ofUnauthenticated : ofUsers)[rule] ?? false;
 }
 
-/** Checks each rule: its level is high enough, and it keeps at least one of the stages. */
-function recordsEnough(policy: AuditPolicy, detection: Detection, stages: readonly Stage[]): boolean[] {
-  const needed = LEVELS.indexOf(detection.level);
-  return (policy.rules ?? []).map(({ level, omitStages = [] }) => {
-    const omitted = new Set([...(policy.omitStages ?? []), ...omitStages]);
-    const isRecorded = (LEVELS as readonly string[]).indexOf(level) >= needed;
-    return isRecorded && stages.some((stage) => !omitted.has(stage));
-  });
-}
-
 /** Derives the coverage from one covered and one uncovered request; undefined if there is no such request. */
-function coverageOf(
-  seen: object | undefined | 'undecided',
-  unseen: object | undefined | 'undecided',
-): Coverage {
+function coverageOf(seen: Answer<object>, unseen: Answer<object>): Coverage {
   if (seen === 'undecided' || unseen === 'undecided') return 'undecided';
   if (unseen === undefined) return 'sees';
   return seen === undefined ? 'blind' : 'partly';
@@ -98,9 +87,9 @@ interface CoverageChange {
   before: Coverage;
   after: Coverage;
   /** A request that the detection sees before the change, but not after it. */
-  lost: ChangeWitness | undefined | 'undecided';
+  lost: Answer<ChangeWitness>;
   /** A request that the detection sees only after the change. */
-  gained: ChangeWitness | undefined | 'undecided';
+  gained: Answer<ChangeWitness>;
 }
 
 /**
@@ -121,11 +110,14 @@ export function compareDetections(
   return detections.map((detection, i) => {
     const [isSeenBefore, isSeenAfter] = [coveringRules(before, detection), coveringRules(after, detection)];
     const questions = questionsOf(detection, words);
-    const find = (isWanted: (before: number, after: number, isUnauthenticated: boolean) => boolean) =>
-      firstFound(questions, ({ pattern, isUnauthenticated, except }) =>
-        pair.find({ any: [pattern], none: except }, (one, other) => isWanted(one, other, isUnauthenticated)),
+    const findChange = (wasSeen: boolean): Answer<ChangeWitness> => {
+      const found = firstFound(questions, ({ pattern, isUnauthenticated, except }) =>
+        pair.find(
+          { any: [pattern], none: except },
+          (a, b) =>
+            isSeenBefore(a, isUnauthenticated) === wasSeen && isSeenAfter(b, isUnauthenticated) !== wasSeen,
+        ),
       );
-    const readable = (found: Overlap | undefined | 'undecided'): ChangeWitness | undefined | 'undecided' => {
       if (found === undefined || found === 'undecided') return found;
       const { request } = found;
       const [before, after] = [decideBefore(request), decideAfter(request)];
@@ -137,18 +129,8 @@ export function compareDetections(
       detection,
       before: coveredBefore?.[i]?.coverage ?? 'undecided',
       after: coveredAfter?.[i]?.coverage ?? 'undecided',
-      lost: readable(
-        find(
-          (one, other, isUnauthenticated) =>
-            isSeenBefore(one, isUnauthenticated) && !isSeenAfter(other, isUnauthenticated),
-        ),
-      ),
-      gained: readable(
-        find(
-          (one, other, isUnauthenticated) =>
-            !isSeenBefore(one, isUnauthenticated) && isSeenAfter(other, isUnauthenticated),
-        ),
-      ),
+      lost: findChange(true),
+      gained: findChange(false),
     };
   });
 }

@@ -1,8 +1,9 @@
 import { type Decision, type RequestAttributes, decisionsOf } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
+import { credentialKindsOf } from '../lint/sensitive.ts';
 import { type Limits, type Overlap, PolicyPair } from '../request-space/pair.ts';
 import type { Bounds } from '../request-space/solver.ts';
-import { credentialKindsOf, possibleLeaks, type PossibleLeak } from './leaks.ts';
+import { possibleLeaks, type PossibleLeak } from './leaks.ts';
 import {
   CHANGE_KINDS,
   changeOf,

@@ -1,6 +1,6 @@
 import { KNOWN_RESOURCES, RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
-import type { AuditPolicy, GroupResources } from '../../policy/types.ts';
-import { CREDENTIAL_KINDS, credentialsAt, OPENSHIFT_KINDS, type CredentialKind } from '../lint/sensitive.ts';
+import type { GroupResources } from '../../policy/types.ts';
+import { credentialsAt, type CredentialKind } from '../lint/sensitive.ts';
 import { WITHOUT_BODIES } from '../recorded-bodies.ts';
 import { AUTHENTICATED } from '../request-space/accounts.ts';
 import type { Limits } from '../request-space/pair.ts';
@@ -11,13 +11,6 @@ import type { Outcome } from './outcome.ts';
 export interface PossibleLeak {
   credentials: CredentialKind;
   within: Limits;
-}
-
-/** Returns the kinds of credentials that the clusters of a policy have. */
-export function credentialKindsOf({ rules = [] }: AuditPolicy): readonly CredentialKind[] {
-  const groups = rules.flatMap(({ resources = [] }) => resources.map(({ group = '' }) => group));
-  const isOpenShift = groups.some((group) => group.endsWith('openshift.io'));
-  return [...CREDENTIAL_KINDS, ...(isOpenShift ? OPENSHIFT_KINDS : [])];
 }
 
 /** Returns the requests that leak if they move from one rule to another. The outcomes are those of a write. */

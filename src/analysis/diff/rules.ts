@@ -45,24 +45,18 @@ export function ruleEdits(before: readonly PolicyRule[], after: readonly PolicyR
   const inPlace = gapsBetween(kept, left).flatMap((gap) => similarPairs(before, after, gap, work));
   const elsewhere = similarPairs(before, after, without(left, inPlace), work, true);
   const gone = without(left, [...inPlace, ...elsewhere]);
+  const describeChange = (pair: Pair) => {
+    const fields = ruleChanges(before[pair.before] ?? { level: '' }, after[pair.after] ?? { level: '' });
+    return { kind: 'changed' as const, ...pair, fields };
+  };
   const edits: RuleEdit[] = [
     ...gone.before.map((index): RuleEdit => ({ kind: 'removed', before: index })),
     ...gone.after.map((index): RuleEdit => ({ kind: 'added', after: index })),
     ...moved.map((pair): RuleEdit => ({ kind: 'moved', ...pair })),
-    ...inPlace.map((pair) => changedEdit(before, after, pair)),
-    ...elsewhere.map((pair): RuleEdit => ({ ...changedEdit(before, after, pair), isMoved: true })),
+    ...inPlace.map(describeChange),
+    ...elsewhere.map((pair): RuleEdit => ({ ...describeChange(pair), isMoved: true })),
   ];
   return inOrder(edits, [...kept, ...inPlace]);
-}
-
-function changedEdit(
-  before: readonly PolicyRule[],
-  after: readonly PolicyRule[],
-  pair: Pair,
-): RuleEdit & { kind: 'changed' } {
-  const rule = (list: readonly PolicyRule[], index: number): PolicyRule => list[index] ?? { level: '' };
-  const fields = ruleChanges(rule(before, pair.before), rule(after, pair.after));
-  return { kind: 'changed', ...pair, fields };
 }
 
 interface Indices {
@@ -83,19 +77,9 @@ function without({ before, after }: Indices, pairs: readonly Pair[]): Indices {
 
 /** Pairs equal rules in order: the first with the first, the second with the second. */
 function equalPairs(before: readonly PolicyRule[], after: readonly PolicyRule[]): Pair[] {
-  const places = new Map<string, number[]>();
-  for (const [index, rule] of after.entries()) {
-    const key = keyOf(rule);
-    const known = places.get(key);
-    if (known === undefined) places.set(key, [index]);
-    else known.push(index);
-  }
-  const used = new Map<string, number>();
+  const places = Map.groupBy([...after.entries()].reverse(), ([, rule]) => keyOf(rule));
   return before.flatMap((rule, index) => {
-    const key = keyOf(rule);
-    const count = used.get(key) ?? 0;
-    used.set(key, count + 1);
-    const place = places.get(key)?.[count];
+    const [place] = places.get(keyOf(rule))?.pop() ?? [];
     return place === undefined ? [] : [{ before: index, after: place }];
   });
 }

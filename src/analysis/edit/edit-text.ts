@@ -4,7 +4,6 @@ import { isObject } from '../../api/json.ts';
 import { type Change, insertAt, replaceAt, withChanges } from '../../policy/change.ts';
 import type { PolicyContent } from '../../policy/content.ts';
 import type { Position } from '../../policy/problem.ts';
-import type { Path } from '../../policy/yaml/tree.ts';
 import {
   type Collection,
   commentsIn,
@@ -101,7 +100,7 @@ function singleSteps(change: Change): Change[] {
 }
 
 function editFor(text: string, root: Collection, change: Change): Edit | undefined {
-  const owner = nodeAt(root, change.at.slice(0, -1));
+  const owner = change.at.length < 2 ? root : root.getIn(change.at.slice(0, -1), true);
   if (!isCollection(owner)) return undefined;
   const entries = entriesOf(owner);
   const last = change.at.at(-1) ?? '';
@@ -127,10 +126,6 @@ function editFor(text: string, root: Collection, change: Change): Edit | undefin
   return (
     edit && withComments(text, entry, edit, [...commentsIn(text.slice(edit.start, edit.end)), ...comments])
   );
-}
-
-function nodeAt(root: Collection, path: Path): unknown {
-  return path.length === 0 ? root : root.getIn(path, true);
 }
 
 function quoteAt(text: string, { range }: { range: readonly number[] }): string {

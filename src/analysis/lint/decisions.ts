@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { compilePolicy, compileRule, decisionsOf } from '../../policy/evaluate.ts';
 import { knownNames, wholeName } from '../../policy/kubernetes-api.ts';
 import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
+import { CRITERIA } from '../diff/fields.ts';
 import { WITHOUT_BODIES } from '../recorded-bodies.ts';
 import { type RequestKind, stagesOf } from '../recorded-stages.ts';
 import type { Answer, Bounds } from '../request-space/solver.ts';
@@ -120,11 +121,8 @@ export function writesBodies(context: LintContext, rule: number): boolean {
 }
 
 /** Returns whether the rule asks for anything. */
-export function hasConditions(rule: PolicyRule): boolean {
-  const { users, userGroups, verbs, resources, namespaces, nonResourceURLs } = rule;
-  return [users, userGroups, verbs, resources, namespaces, nonResourceURLs].some(
-    (list) => list !== undefined && list.length > 0,
-  );
+export function hasConditions(rule: RequestPattern = {}): boolean {
+  return CRITERIA.some((field) => rule[field]?.length);
 }
 
 /** Prepares a policy for the questions of lint rules. */

@@ -13,6 +13,9 @@ export interface Fix {
   summary?: string;
 }
 
+/** Trying a fix costs about as much as linting the policy again, so the fixes for larger policies are not tried. */
+export const MAX_TRIED_RULES = 100;
+
 /** Adds values to a list, which may be missing. */
 export function addTo(at: Path, list: readonly unknown[] = [], values: readonly unknown[]): Change[] {
   if (list.length === 0) return [replaceAt(at, values)];

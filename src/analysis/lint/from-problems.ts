@@ -14,20 +14,13 @@ export function fromProblems(
   return ({ problems }) =>
     problems.filter(isMine).map((problem) => ({
       at: [],
-      ...messageOf(problem),
+      // The detail has no leading field name, unless the sentence needs it.
+      message: (problem.detail ?? problem.message).replace(/\.$/, ''),
+      isFieldNamed: problem.predicate !== undefined,
       hint: hintOf(problem),
       severity: severity ?? problem.severity,
       problem,
     }));
-}
-
-/** Removes the leading field name, unless the sentence needs it. */
-function messageOf({
-  message,
-  detail = message,
-  predicate,
-}: Problem): Pick<RawFinding, 'message' | 'isFieldNamed'> {
-  return { message: detail.replace(/\.$/, ''), isFieldNamed: predicate !== undefined };
 }
 
 /** Empty if only the reference page of the lint rule has advice. */

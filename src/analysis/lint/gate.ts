@@ -21,16 +21,12 @@ export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFind
   return state !== 'unreachable';
 }
 
-/** Trying a correction costs about as much as linting the policy again. */
-const MAX_TRIED_RULES = 100;
-
 /** Extends a correction that would write credentials into the log, for example because a misspelt `secret` begins to match. */
 export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawFinding): RawFinding {
   const { fix, ...unfixed } = finding;
   const { hint, witness } = finding;
-  const { policy, rules } = context;
-  if (fix === undefined || rules.length > MAX_TRIED_RULES) return finding;
-  const corrected = withChanges(policy, fix.changes);
+  if (fix === undefined) return finding;
+  const corrected = withChanges(context.policy, fix.changes);
   const [guard] = LINT_RULES.flatMap(({ guardFix }) => guardFix?.(context, corrected) ?? []);
   if (guard === undefined) return finding;
   const { names, guards } = guard;
@@ -56,7 +52,7 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
   const added = fix?.changes.flatMap((one) =>
     one.kind === 'insert' && one.at.length === 2 ? [one.value] : [],
   );
-  if (!fix || !added?.length || context.rules.length > MAX_TRIED_RULES) return finding;
+  if (!fix || !added?.length) return finding;
   const after = policyFacts(withChanges(context.policy, fix.changes));
   const dead = after.rules.flatMap((rule, index) => {
     const isSame = (other: unknown) => isDeepStrictEqual(other, rule);
@@ -77,9 +73,9 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
 }
 
 /** Warns a user who follows a hint by hand. A misspelt rule at level None, for example, can begin to drop access to secrets. */
-export function withLossWarning({ policy, rules }: LintContext, finding: RawFinding): RawFinding {
+export function withLossWarning({ policy }: LintContext, finding: RawFinding): RawFinding {
   const { fix, hint } = finding;
-  if (fix === undefined || rules.length > MAX_TRIED_RULES) return finding;
+  if (fix === undefined) return finding;
   const [loss, ...more] = lostEvidence(policy, withChanges(policy, fix.changes));
   if (loss === undefined) return finding;
   return { ...finding, hint: `${hint}. The policy then drops ${loss}${more.length > 0 ? ', and more' : ''}` };

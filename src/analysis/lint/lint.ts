@@ -17,9 +17,10 @@ import {
   type Profile,
   SEVERITIES,
   type Severity,
+  WHOLE_CLUSTER_PROFILES,
 } from './rule.ts';
 import { policyFacts } from './decisions.ts';
-import type { Fix } from './fix.ts';
+import { type Fix, MAX_TRIED_RULES } from './fix.ts';
 import { isRelevant, withLossWarning, withoutDeadRules, withoutLeaks } from './gate.ts';
 import { findRule, LINT_RULES } from './registry.ts';
 import { findSideEffect } from './safety.ts';
@@ -108,7 +109,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
       ...(changes && { fix: { changes } }),
     };
     const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
-    if (!isTried) return advised;
+    if (!isTried || context.rules.length > MAX_TRIED_RULES) return advised;
     const safe = withoutLeaks(context, rule, advised);
     // A repair for the minimum only inserts rules, and drops nothing.
     return rule.isMandatory ? safe : withoutDeadRules(context, withLossWarning(context, safe));
@@ -153,6 +154,7 @@ function contextOf(
     ...policyFacts(policy, space),
     problems: content.problems,
     profiles,
+    isAllowList: !WHOLE_CLUSTER_PROFILES.some((profile) => profiles.has(profile)),
     version: named ?? OLDEST_TESTED,
     isVersionNamed: named !== undefined,
     credentials,
@@ -192,6 +194,7 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
       .flatMap((place) => locate?.([...place], partOf(place))?.line ?? []);
   const owner = ruleIndex === undefined ? [] : [['rules', ruleIndex]];
   const lines = [...(position ? [position.line] : []), ...linesAt([...owner, ...alsoAt])];
+  const line = witness && lineOf(content, witness.rule);
   return {
     id: rule.id,
     severity,
@@ -201,7 +204,7 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
     ...(find.isFieldNamed && { isFieldNamed: true }),
     hint,
     ...(commandHint === undefined ? {} : { commandHint }),
-    ...(witness === undefined ? {} : { witness: located(witness, lineOf(content, witness.rule)) }),
+    ...(witness === undefined ? {} : { witness: { ...witness, ...(line !== undefined && { line }) } }),
     ...(fix === undefined ? {} : { fix }),
     ...(position === undefined ? {} : { position }),
     ignoreLines: problem?.severity === 'error' || rule.isMandatory ? [] : [...new Set(lines)],
@@ -210,10 +213,6 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
 
 function partOf(at: RawFinding['at']): 'key' | 'value' {
   return at.length === 1 ? 'key' : 'value';
-}
-
-function located(witness: Witness, line: number | undefined): Witness {
-  return line === undefined ? witness : { ...witness, line };
 }
 
 /** Extracts a short hint from a reference page, for the terminal. */

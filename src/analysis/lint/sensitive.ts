@@ -37,7 +37,7 @@ export interface CredentialKind {
  * Kinds whose bodies hold a credential in any cluster. A certificate request holds none, and the objects of secret operators hold
  * references or encrypted text.
  */
-export const CREDENTIAL_KINDS: readonly CredentialKind[] = [
+const CREDENTIAL_KINDS: readonly CredentialKind[] = [
   { name: 'secrets', resources: [{ resources: ['secrets'] }], request: true, response: true },
   {
     name: 'ServiceAccount tokens',
@@ -54,7 +54,7 @@ export const CREDENTIAL_KINDS: readonly CredentialKind[] = [
 ];
 
 /** Only clusters of OpenShift have these. Its tokens are kept as hashes. */
-export const OPENSHIFT_KINDS: readonly CredentialKind[] = [
+const OPENSHIFT_KINDS: readonly CredentialKind[] = [
   {
     name: 'OAuth clients',
     resources: [{ group: 'oauth.openshift.io', resources: ['oauthclients'] }],
@@ -62,6 +62,13 @@ export const OPENSHIFT_KINDS: readonly CredentialKind[] = [
     response: true,
   },
 ];
+
+/** Returns the kinds of credentials that the clusters of a policy have. */
+export function credentialKindsOf({ rules = [] }: AuditPolicy): readonly CredentialKind[] {
+  const groups = rules.flatMap(({ resources = [] }) => resources.map(({ group = '' }) => group));
+  const isOpenShift = groups.some((group) => group.endsWith('openshift.io'));
+  return [...CREDENTIAL_KINDS, ...(isOpenShift ? OPENSHIFT_KINDS : [])];
+}
 
 /** Selects the requests of a kind whose credential a level records; undefined if there are none. */
 export function credentialsAt(level: string, kind: CredentialKind): RequestPattern | undefined {

@@ -19,11 +19,9 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: (context) =>
-    invalidUrls(context).map((finding) =>
+    fromProblems((problem) => isInvalid(problem, 'nonResourceURLs'))(context).map((finding) =>
       finding.problem?.reason === 'ResourcesAndUrls'
         ? { ...finding, hint: 'write the URLs into a separate rule' }
         : finding,
     ),
 };
-
-const invalidUrls = fromProblems((problem) => isInvalid(problem, 'nonResourceURLs'));

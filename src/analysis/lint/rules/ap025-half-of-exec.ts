@@ -98,7 +98,7 @@ function adviceFor(
  * cluster, only a rule that names streams counts: elsewhere the rule that drops them is the mistake.
  */
 export function halfOfStreams(context: LintContext): Half | undefined {
-  const isAllowList = !WHOLE_CLUSTER_PROFILES.some((profile) => context.profiles.has(profile));
+  const { isAllowList } = context;
   for (const [rule, { level, verbs = [], resources = [] }] of context.rules.entries()) {
     const [taken, lost] = verbs.includes('create') ? ['create', 'get'] : ['get', 'create'];
     if (level === 'None' || !verbs.includes(taken) || verbs.includes(lost)) continue;
