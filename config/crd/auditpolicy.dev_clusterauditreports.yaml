@@ -92,11 +92,11 @@ spec:
                       description: The generation of the compared policy. Absent if the policy does not exist.
                     hash:
                       type: string
-                      description: First 8 hex digits of its sha256. Absent if the policy is refused.
+                      description: First 8 hex digits of its sha256. Absent if the policy is invalid.
                     rules:
                       type: integer
                       format: int64
-                      description: Number of its rules. Absent if the policy is refused.
+                      description: Number of its rules. Absent if the policy is invalid.
                 wanted:
                   type: object
                   description: >-

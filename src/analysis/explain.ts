@@ -120,7 +120,7 @@ function resourcesReason(entries: readonly GroupResources[], request: RequestAtt
   );
   if (named !== undefined)
     return name === ''
-      ? `the request names no object, but the entry requires ${listed(named.resourceNames)}`
+      ? `the request has no object name, but the entry requires ${listed(named.resourceNames)}`
       : `the name ${quote(name)} is not among ${listed(named.resourceNames)}`;
   const wanted = ofGroup.flatMap(({ resources = [] }) => resources);
   const asked = wholeName({ resource, subresource });

@@ -5,7 +5,7 @@
 const table = {
   ClusterAuditPolicyError: {
     type: 'Warning',
-    meaning: 'The named policy is missing, refused, or not supported by this cluster.',
+    meaning: 'The referenced policy is missing, invalid, or not supported by this cluster.',
   },
   AuditPolicyConfigMapError: {
     type: 'Warning',
@@ -25,7 +25,7 @@ const table = {
   },
   AuditPolicyCleared: {
     type: 'Normal',
-    meaning: 'The reference was cleared, and the values no longer name a policy.',
+    meaning: 'The reference was cleared, and the values no longer reference a policy.',
   },
   AuditPolicyConfigMapRepaired: {
     type: 'Warning',
@@ -48,7 +48,8 @@ const table = {
   },
   RolloutReverted: {
     type: 'Warning',
-    meaning: 'A revision has reached no node of this cluster, so the values name the previous one again.',
+    meaning:
+      'A revision has reached no node of this cluster, so the values reference the previous revision again.',
   },
   PolicyNotConsumed: {
     type: 'Warning',

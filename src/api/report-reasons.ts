@@ -20,13 +20,13 @@ const table = {
   Succeeded: {
     status: 'True',
     meaning:
-      'The HelmRelease values name the hash of the policy, and the ConfigMap holds its bytes. After the reference is cleared: KCM has removed both.',
+      'The HelmRelease values contain the hash of the policy, and the ConfigMap holds its bytes. After the reference is cleared: KCM has removed both.',
     remedy: '',
   },
   InvalidReference: {
     status: 'False',
     meaning: '`spec.auditPolicy` is not the name of an object in the same namespace.',
-    remedy: 'Name a ClusterAuditPolicy in the same namespace.',
+    remedy: 'Reference a ClusterAuditPolicy in the same namespace.',
   },
   PolicyNotFound: {
     status: 'False',
@@ -39,43 +39,44 @@ const table = {
     meaning:
       'kube-apiserver would not start with the policy, or would read it differently. KCM does not check all of this and may have written the policy.',
     remedy:
-      'Correct the errors that the message names, or name another policy. Do it before a control-plane node restarts.',
+      'Fix the errors that the message lists, or reference another policy. Do it before a control-plane node restarts.',
   },
   PolicyUnfit: {
     status: 'False',
     meaning: "This cluster's kube-apiserver is too old for the policy. KCM does not check for that.",
-    remedy: 'Name another policy, or upgrade the cluster first.',
+    remedy: 'Reference another policy, or upgrade the cluster first.',
   },
   NotWritten: {
     status: 'False',
     meaning:
-      'The HelmRelease values name no policy yet. KCM has not reached the cluster, has an error of its own, or is older than 1.10.',
+      'The HelmRelease values do not reference a policy yet. KCM has not reached the cluster, has an error of its own, or is older than 1.10.',
     remedy: "If it lasts, check the conditions of the ClusterDeployment and KCM's log.",
   },
   OtherContent: {
     status: 'False',
-    meaning: 'The HelmRelease values name the wrong hash or the wrong ConfigMap.',
-    remedy: 'KCM may be about to correct it. If it lasts, find the other writer of the values.',
+    meaning: 'The HelmRelease values reference the wrong hash or the wrong ConfigMap.',
+    remedy:
+      'KCM may be about to fix the values. If the problem persists, find the other writer of the values.',
   },
   ConfigMapNotFound: {
     status: 'False',
     meaning:
-      'The HelmRelease values name a ConfigMap that does not exist. Control-plane nodes that start now cannot mount it.',
+      'The HelmRelease values reference a ConfigMap that does not exist. Control-plane nodes that start now cannot mount it.',
     remedy:
       "Change an annotation of the ClusterDeployment, so that KCM creates the ConfigMap again. Then check KCM's log.",
   },
   ConfigMapDiffers: {
     status: 'False',
     meaning:
-      'The values name the right hash, but the ConfigMap holds other bytes. Control-plane nodes that start now read another policy than the running ones.',
+      'The values contain the expected hash, but the ConfigMap holds other bytes. Control-plane nodes that start now read another policy than the running ones.',
     remedy:
-      'Change an annotation of the ClusterDeployment, so that KCM corrects the ConfigMap. Find out who changed it.',
+      'Change an annotation of the ClusterDeployment, so that KCM restores the ConfigMap. Find out who changed it.',
   },
   LeftBehind: {
     status: 'False',
-    meaning: 'The cluster names no policy, but the values or the ConfigMap of one still exist.',
+    meaning: 'The cluster references no policy, but the values or the ConfigMap of one still exist.',
     remedy:
-      "If it lasts, KCM is probably 1.11.0 to 1.11.4, which lacks the permission to delete ConfigMaps, and applies no further change of the cluster. Upgrade it to 1.12, or grant the permission: see `kubectl audit-policy docs operations`. With other versions, check KCM's log.",
+      "If the problem persists, KCM is probably 1.11.0 to 1.11.4, which has no permission to delete ConfigMaps, and applies no further change of the cluster. Upgrade it to 1.12, or grant the permission: see `kubectl audit-policy docs operations`. With other versions, check KCM's log.",
   },
   NotConsumed: {
     status: 'False',
@@ -89,7 +90,7 @@ const table = {
   },
   RemoteTarget: {
     status: 'Unknown',
-    meaning: 'The values name the right hash. The ConfigMap is in another cluster and is not checked.',
+    meaning: 'The values contain the expected hash. The ConfigMap is in another cluster and is not checked.',
     remedy: '',
   },
   Forbidden: {

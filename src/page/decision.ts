@@ -59,7 +59,7 @@ export function decide(content: PolicyContent, asked: Asked): Decided {
   });
   const policy = content.accepted?.policy ?? content.running;
   if (policy === undefined)
-    return nothing('No rule yet: this policy cannot be loaded. Correct its errors first.');
+    return nothing('No rule yet: this policy cannot be loaded. Fix its errors first.');
   try {
     const { requests, notes, args } = requestsOf(asked);
     const explained = requests.map((one) => ({ ...one, explanation: explain(policy, one.request) }));
@@ -107,7 +107,7 @@ function requestsOf(asked: Asked): { requests: Sent[]; notes: string[]; args: st
   if (isEvent(request)) {
     const event = firstEventIn(request);
     if (event === undefined)
-      throw new UnclearRequest('this is no whole audit event. Paste one line of the log');
+      throw new UnclearRequest('this is not a complete audit event. Paste one line of the log');
     const isNamed = user !== '' || groups.length > 0;
     return {
       requests: [{ request: requestOfEvent(event).request }],

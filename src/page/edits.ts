@@ -24,7 +24,7 @@ export function editsOf({ before, after }: Versions): string {
     return html`<p>
       ${
         now === undefined
-          ? 'Your policy has errors. Correct them to see the difference.'
+          ? 'Your policy has errors. Fix them to see the difference.'
           : 'The policy that yours is compared with has errors. Press “Compare from here on”, and go on with yours.'
       }
     </p>`.toString();

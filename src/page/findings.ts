@@ -78,7 +78,7 @@ export function findingsOf(
     count: found.length === 0 ? 'No findings' : listText(found),
     notes,
     minimum: html`${hasMinimum && 'The findings include it.'}${
-      minimumText !== undefined && !hasMinimum && `That file is no valid minimum: ${refusalText(problems)}`
+      minimumText !== undefined && !hasMinimum && `That file is not a valid minimum: ${refusalText(problems)}`
     }`.toString(),
   };
 }

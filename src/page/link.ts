@@ -12,7 +12,7 @@ const MAX_LINK_LENGTH = 32_000;
 const MAX_UNPACKED_BYTES = 256 * 1024;
 const MAX_LINES = 10_000;
 
-/** Returns the fragment of a link, with its `#`; undefined if `unpack` would refuse it. */
+/** Returns the fragment of a link, with its `#`; undefined if `unpack` would reject it. */
 export async function pack({ text, request, user, groups }: PageState): Promise<string | undefined> {
   const json = new Blob([JSON.stringify({ text, request, user, groups })]);
   const packed = new Response(json.stream().pipeThrough(new CompressionStream('deflate')));

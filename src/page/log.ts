@@ -65,7 +65,7 @@ export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer)
     return;
   }
   if (policy === undefined) {
-    const wrong = html`<p>Your policy has errors. Correct them to see what it writes.</p>`;
+    const wrong = html`<p>Your policy has errors. Fix them to see what it writes.</p>`;
     tell(answerOf(simulate({ policies: [] }), [], wrong));
     return;
   }

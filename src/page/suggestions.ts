@@ -27,10 +27,10 @@ interface Row {
   edit?: Edit | undefined;
 }
 
-/** `Your log: 1.36 GB a day. 71 % of it is noise`. */
+/** `Your log: 1.36 GB per day. 71 % of it is noise`. */
 export function noiseHeadline({ left: { atFirst, withRules }, rules }: NoisePolicy): Html {
   const whole = totalBytes(atFirst);
-  const size = atFirst.perDay ? `${bytesText(atFirst.perDay.bytes)} a day` : bytesText(whole);
+  const size = atFirst.perDay ? `${bytesText(atFirst.perDay.bytes)} per day` : bytesText(whole);
   const share = shareText(whole - totalBytes(withRules), whole);
   const noise =
     rules.length > 0 ? html`<strong>${share}</strong> of it is noise` : 'No noise was found in it';
@@ -39,7 +39,7 @@ export function noiseHeadline({ left: { atFirst, withRules }, rules }: NoisePoli
     ${
       cost !== undefined &&
       html`<p class="lead">
-        It costs ${cost.toFixed(2)} a day, ${(cost - costLeft).toFixed(2)} of that for noise
+        It costs ${cost.toFixed(2)} per day, ${(cost - costLeft).toFixed(2)} of that for noise
       </p>`
     }`;
 }

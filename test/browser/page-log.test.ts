@@ -38,12 +38,14 @@ async function openLog(page: Page, ...files: ReturnType<typeof fileOf>[]): Promi
 test('a log alone: its size, noise and price, and a button that writes the policy of "simulate --suggest"', async () => {
   const { page, complaints } = await open();
   await openLog(page);
-  expect(await page.innerText('#headline h2')).toMatch(/^Your log: [\d.]+ GB a day. \d+\s% of it is noise$/);
+  expect(await page.innerText('#headline h2')).toMatch(
+    /^Your log: [\d.]+ GB per day. \d+\s% of it is noise$/,
+  );
   expect(await page.innerText('#log-box')).not.toMatch(/Your\spolicy|would miss/);
   const gigabytes = Number.parseFloat(await page.innerText('#headline strong'));
   await page.fill('#price', '100');
   await answered(page);
-  const [, cost] = /It costs ([\d.]+) a day/.exec(await page.innerText('#headline')) ?? [];
+  const [, cost] = /It costs ([\d.]+) per day/.exec(await page.innerText('#headline')) ?? [];
   expect(Number(cost) / 100).toBeCloseTo(gigabytes, 1);
   expect(await page.evaluate(structuralFaults)).toEqual([]);
 
@@ -145,7 +147,7 @@ test('a log of several gzip members: figures match "simulate", and "Add all" app
     });
   const { logComparison } = JSON.parse(simulate('-o', 'json')) as Simulation;
   expect(await page.innerText('#headline')).toContain(
-    `saves ${bytesText(logComparison?.saving.perDayBytes ?? 0)} a day`,
+    `saves ${bytesText(logComparison?.saving.perDayBytes ?? 0)} per day`,
   );
   const rows = await page.locator('#suggestions tbody tr').allInnerTexts();
   const printed = simulate('--suggest').matchAll(/# (.*): saves (.*)\.$/gm);
@@ -153,8 +155,8 @@ test('a log of several gzip members: figures match "simulate", and "Add all" app
 
   await page.click('#add-all');
   await answered(page);
-  expect(await page.innerText('#headline')).toMatch(/saves .* a day of this log/);
-  expect(await page.innerText('#edits-save')).toMatch(/saves .* a day against the loaded policy/);
+  expect(await page.innerText('#headline')).toMatch(/saves .* per day of this log/);
+  expect(await page.innerText('#edits-save')).toMatch(/saves .* per day against the loaded policy/);
   expect(await page.locator('#changes .lost').count()).toBe(rows.length);
   expect((await page.evaluate(lowContrasts)).low).toEqual([]);
   expect(await page.evaluate(structuralFaults)).toEqual([]);

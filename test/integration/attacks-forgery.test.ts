@@ -73,7 +73,7 @@ async function expectUntouched(before: KubeObject): Promise<void> {
   expect(after?.data).toEqual(before.data);
 }
 
-/** Checks that a foreign ConfigMap stays unchanged while its cluster names a policy, gets a NameConflict, and names no policy again. */
+/** Checks that a foreign ConfigMap stays unchanged while its cluster references a policy, gets a NameConflict, and references no policy again. */
 async function expectConflict(cluster: string, before: KubeObject): Promise<void> {
   await s.fleet.setReference(cluster, 'metadata');
   await s.waitFor(cluster, 'False', 'NameConflict', `"${cluster}-audit-policy"`);

@@ -135,15 +135,15 @@ describe('the check as its Job runs it', () => {
     await release.uninstall();
   });
 
-  test('beside KCM before 1.10 the check and the notes report that no cluster can name a policy', async () => {
+  test('beside KCM before 1.10 the check and the notes report that no cluster can reference a policy', async () => {
     await installCrdFiles(api, [join(REPO_ROOT, 'test/crds/kcm-1.9/clusterdeployments.yaml')]);
     const values = { 'webhook.enabled': false, 'crds.k0rdent': 'never' };
     await expect(release.install({ ...values, requirePolicy: true })).rejects.toThrow(
-      'requirePolicy: would refuse every new cluster',
+      'requirePolicy: would deny every new cluster',
     );
     const notes = await release.install(values);
     expect(notes).toContain(
-      'The ClusterDeployment CRD drops spec.auditPolicy, so no cluster can name a policy.',
+      'The ClusterDeployment CRD drops spec.auditPolicy, so no cluster can reference a policy.',
     );
     const hooks = manifests(
       await runHelm(['get', 'hooks', RELEASE, '-n', NAMESPACE], controlPlane.kubeconfig),
@@ -157,7 +157,7 @@ describe('the check as its Job runs it', () => {
       check: 'reference',
       status: 'info',
       message: expect.stringMatching(
-        /drops spec\.auditPolicy, so no cluster can name a policy\. Upgrade KCM/,
+        /drops spec\.auditPolicy, so no cluster can reference a policy\. Upgrade KCM/,
       ) as unknown,
     });
     const wrong = found.filter((finding) => dig(finding, 'status') === 'failed');

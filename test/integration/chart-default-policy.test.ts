@@ -122,7 +122,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
       await untilRefused('fleet');
     });
 
-    test('refuses a cluster that names no policy, or loses its reference', async () => {
+    test('refuses a cluster that references no policy, or loses its reference', async () => {
       await expect(create(cluster('empty', { auditPolicy: '' }))).rejects.toThrow(REFUSAL);
       await create(cluster('keeps', OWN));
       await expect(clear('keeps')).rejects.toThrow(REFUSAL);

@@ -249,7 +249,7 @@ describe('permissions', () => {
           : rule,
       ),
     });
-    const wrong = '✗ ServiceAccount audit-policy-system/audit-policy-operator: lacks patch helmreleases';
+    const wrong = '✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing patch helmreleases';
     await eventually(async () => {
       const ended = await runOn(operator, ['check']);
       expect({ code: ended.code, lines: lines(ended, 'lacks') }).toEqual({ code: 1, lines: [wrong] });
@@ -264,7 +264,7 @@ describe('permissions', () => {
     await api.mergePatch(clusterRoles('audit-policy-operator'), { rules: dig(role, 'rules') });
     await eventually(async () =>
       expect(lines(await kubectl(['check']), 'lacks')).toEqual([
-        '✗ ServiceAccount audit-policy-system/audit-policy-operator: lacks list machines, get statefulsets',
+        '✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing list machines, get statefulsets',
       ]),
     );
     await installRbac(api);
@@ -298,7 +298,7 @@ describe('permissions', () => {
     await api.delete(`${deployments}/small`);
     expect(ended.code).toBe(1);
     const [line = ''] = lines(ended, 'lacks');
-    expect(line).toContain('lacks all permissions in namespace "kube-system", so its clusters wait, ');
+    expect(line).toContain('is missing all permissions in namespace "kube-system", so its clusters wait, ');
     expect(line).not.toContain('in namespace "default"');
   });
 
@@ -406,7 +406,7 @@ describe('the webhook', () => {
 
   test('a working webhook passes the check, which creates no policy', async () => {
     await configure();
-    const ended = await untilSaid(`✔ webhook ${WEBHOOK}: refuses a bad policy and accepts a good one`, [
+    const ended = await untilSaid(`✔ webhook ${WEBHOOK}: denies an invalid policy and allows a valid one`, [
       '--require-webhook',
     ]);
     expect(ended.code).toBe(0);
@@ -424,7 +424,7 @@ describe('the webhook', () => {
   test('a refusal by another webhook is reported with the name of that webhook', async () => {
     await configure('somebody.else.example');
     const ended = await untilSaid(
-      `► webhook ${WEBHOOK}: not found. Something else has refused a bad policy: admission webhook "somebody.else.example"`,
+      `► webhook ${WEBHOOK}: not found. Something else denied an invalid policy: admission webhook "somebody.else.example"`,
     );
     expect(ended.code).toBe(0);
   });
@@ -448,7 +448,7 @@ describe('the webhook', () => {
       await configure(WEBHOOK, {
         clientConfig: { url: refuseAll.url.href, caBundle: Buffer.from(authority.ca).toString('base64') },
       });
-      expect((await untilSaid(`✗ webhook ${WEBHOOK}: a good policy is refused. `)).code).toBe(1);
+      expect((await untilSaid(`✗ webhook ${WEBHOOK}: a valid policy is denied. `)).code).toBe(1);
     } finally {
       await refuseAll.close();
     }

@@ -104,7 +104,7 @@ test('a plain policy file is compared with the named policy, or reported as new'
   expect(out).toContain('changed  rule 1 → rule 1 (line 3): level Metadata → Request\n');
   const unnamed = await here(file);
   expect(unnamed).toMatchObject({ code: 2, out: '' });
-  expect(unnamed.err).toContain('standard input: a policy file has no name. Name the one ClusterAuditPolicy');
+  expect(unnamed.err).toContain('standard input: a policy file has no name. Specify the ClusterAuditPolicy');
   const fresh = await here(file, ['not-there']);
   expect(fresh.code).toBe(1);
   expect(fresh.out).toContain(`${s.namespace}/not-there: new (hash `);

@@ -161,7 +161,7 @@ describe('get', () => {
     expect(await run(['get', ...login])).toEqual({
       code: 2,
       out: '',
-      err: `error: the API server at ${new URL(server).href} refuses the credentials. Renew them, or check --kubeconfig and --context.\n`,
+      err: `error: the API server at ${new URL(server).href} rejects the credentials. Renew them, or check --kubeconfig and --context.\n`,
     });
   });
 
@@ -255,7 +255,7 @@ TIME  da099788  applied by Flux
 `);
     const lost = await kubectl(['status', 'lost']);
     expect(lost.code).toBe(1);
-    expect(lost.out).toContain('├─ ✗ ClusterAuditPolicy no-such-policy: missing or refused\n');
+    expect(lost.out).toContain('├─ ✗ ClusterAuditPolicy no-such-policy: missing or invalid\n');
     expect(lost.out).toContain(`   ClusterAuditPolicy "no-such-policy": not found in namespace`);
   });
 
@@ -565,14 +565,14 @@ rules: [{level: Metadata}]
     const { code, out, err } = await runOn(sharedKubeconfig(), args, { stdin });
     expect({ code, out }).toEqual({
       code: 1,
-      out: 'No cluster names a policy, so the operator would write nothing.\n',
+      out: 'No cluster references a policy, so the operator would write nothing.\n',
     });
     expect(err).toContain(
-      'note: standard input:6: ignored, because clusters cannot name a policy file. Put it into spec.policy of a ClusterAuditPolicy.\n',
+      'note: standard input:6: ignored, because clusters cannot reference a policy file. Put it into spec.policy of a ClusterAuditPolicy.\n',
     );
     expect(err).toMatch(
       new RegExp(
-        `standard input:4:\\d+: error: .*Metdata[^]*\nClusterAuditPolicy ${empty}/nobody-names-it: refused\\. .*Metdata`,
+        `standard input:4:\\d+: error: .*Metdata[^]*\nClusterAuditPolicy ${empty}/nobody-names-it: invalid\\. .*Metdata`,
       ),
     );
   });

@@ -67,7 +67,7 @@ describe('beside KCM 1.10 or newer', () => {
       "✔ CRD clusterauditpolicies.k0rdent.mirantis.com: served; KCM's schema, which drops misspelt fields",
     );
     expect(out).toContain("✔ CRD clusterdeployments.k0rdent.mirantis.com: served; KCM's schema, ");
-    expect(out).toContain('► 2 clusters: 0 written by the operator, 2 by KCM, 0 cannot name a policy\n');
+    expect(out).toContain('► 2 clusters: 0 written by the operator, 2 by KCM, 0 cannot reference a policy\n');
     expect(out).toContain(`    observer ${namespace}/agrees\n    observer ${namespace}/differs\n`);
   });
 
@@ -78,7 +78,7 @@ describe('beside KCM 1.10 or newer', () => {
         ?.message;
     };
     expect(await version()).toBe(
-      'KCM: installed, but its version is unknown (no Management names a Release)',
+      'KCM: installed, but its version is unknown (no Management references a Release)',
     );
     const kcm = { apiVersion: 'k0rdent.mirantis.com/v1beta1', kind: 'Management', metadata: { name: 'kcm' } };
     await api.create(managements(), { ...kcm, spec: { release: 'kcm-1-10-0' } });
@@ -195,7 +195,7 @@ describe('beside KCM 1.10 or newer', () => {
     await api.create(helmReleases(namespace), releaseManifest('free'));
     await clusters.createDeployment('free', { auditPolicy: 'p' });
     expect((await run('check')).out).toContain(
-      '► 3 clusters: 1 written by the operator, 2 by KCM, 0 cannot name a policy\n',
+      '► 3 clusters: 1 written by the operator, 2 by KCM, 0 cannot reference a policy\n',
     );
     expect(rowsOf((await run('adopt --check')).out)).toContainEqual(
       expect.objectContaining({ CLUSTER: 'free', OUTLOOK: 'rolls', ROLLOUT: 'yes' }),
@@ -208,19 +208,19 @@ describe('beside KCM before 1.10', () => {
     await installCrdFiles(api, [join(REPO_ROOT, 'test/crds/kcm-1.9/clusterdeployments.yaml')]);
   });
 
-  test('check fails, because no cluster can name a policy, and advises an upgrade of KCM', async () => {
+  test('check fails, because no cluster can reference a policy, and advises an upgrade of KCM', async () => {
     const { code, out } = await run('check');
     expect(code).toBe(1);
     expect(out).toContain(
-      '✗ CRD clusterdeployments.k0rdent.mirantis.com: drops spec.auditPolicy, so no cluster can name a policy. Upgrade KCM to 1.10 or newer\n',
+      '✗ CRD clusterdeployments.k0rdent.mirantis.com: drops spec.auditPolicy, so no cluster can reference a policy. Upgrade KCM to 1.10 or newer\n',
     );
-    expect(out).toContain('✗ 3 clusters: 0 written by the operator, 0 by KCM, 3 cannot name a policy\n');
+    expect(out).toContain('✗ 3 clusters: 0 written by the operator, 0 by KCM, 3 cannot reference a policy\n');
   });
 
   test('check --accept-old-kcm reports the old KCM without a failure', async () => {
     const { out } = await run('check --accept-old-kcm');
     expect(out).toContain('► CRD clusterdeployments.k0rdent.mirantis.com: drops spec.auditPolicy');
-    expect(out).toContain('► 3 clusters: 0 written by the operator, 0 by KCM, 3 cannot name a policy\n');
+    expect(out).toContain('► 3 clusters: 0 written by the operator, 0 by KCM, 3 cannot reference a policy\n');
   });
 
   test('release refuses to run', async () => {

@@ -317,7 +317,7 @@ test('--as: the permissions of the operator are enough for a release', async () 
 test('a ConfigMap whose ClusterDeployment was deleted is reported, with the command that removes it', async () => {
   await start(['gone', 'here']);
   await s.api.delete(clusterDeployments(s.namespace, 'gone'));
-  const named = `► ${s.namespace}/gone: the ClusterDeployment was deleted, but ConfigMap "gone-audit-policy" is left. HelmRelease "gone" still names it. Remove spec.values.audit.policyRef there, wait for the rollout by Flux, and run: kubectl -n ${s.namespace} delete configmap gone-audit-policy\n`;
+  const named = `► ${s.namespace}/gone: the ClusterDeployment was deleted, but ConfigMap "gone-audit-policy" is left. HelmRelease "gone" still references it. Remove spec.values.audit.policyRef there, wait for the rollout by Flux, and run: kubectl -n ${s.namespace} delete configmap gone-audit-policy\n`;
   expect((await release(['--all', '--dry-run'])).out).toContain(named);
   expect(await release(['gone', '--yes'])).toEqual({
     code: 2,
@@ -327,7 +327,7 @@ test('a ConfigMap whose ClusterDeployment was deleted is reported, with the comm
   expect((await release(['here', '--dry-run'])).out).not.toContain('was deleted');
   await s.api.delete(helmReleases(s.namespace, 'gone'));
   expect((await release(['--all', '--dry-run'])).out).toContain(
-    `No HelmRelease names it. When no control plane mounts it, run: kubectl -n ${s.namespace} delete configmap gone-audit-policy\n`,
+    `No HelmRelease references it. When no control plane mounts it, run: kubectl -n ${s.namespace} delete configmap gone-audit-policy\n`,
   );
   expect(await s.configMap('gone')).toBeDefined();
 });
@@ -385,7 +385,7 @@ describe('clusters that release may not change', () => {
 test('usage errors: no names, both names and --all, or an unknown name', async () => {
   s = await Scenario.start('cli-release');
   await s.fleet.createDeployment('a');
-  const advice = 'given. Name the clusters, or use --all.\n';
+  const advice = 'given. Specify the clusters, or use --all.\n';
   expect(await release([])).toMatchObject({ code: 2, err: `error: no clusters ${advice}` });
   expect(await release(['a', '--all'])).toMatchObject({
     code: 2,

@@ -197,7 +197,7 @@ test('a user without access to control planes sees only the findings of the oper
   await s.api.mergePatch(`${rbac}/roles/viewer`, { rules: [{ ...rule, resources }] });
   await eventually(async () => {
     const ended = await look();
-    expect(ended.err).toMatch(/^note: you have no permission to read clusters of Cluster API\. /);
+    expect(ended.err).toMatch(/^note: you have no permission to read Cluster API Clusters\. /);
     expect(parsed(ended).clusters).toEqual(facts);
   });
 });
@@ -210,7 +210,7 @@ describe('the exit code', () => {
     expect((await status('edge-1', '--require-policy')).code).toBe(0);
   });
 
-  test('a misspelled reference is 1, although the cluster names no policy', async () =>
+  test('a misspelled reference is 1, although the cluster references no policy', async () =>
     expect((await status('typo')).code).toBe(1));
 
   test('an empty namespace is 1', async () => {
@@ -270,8 +270,8 @@ legacy   -                  -         -    NoClusterDeployment
 
 RolloutFailed: Policy "baseline" (hash 61d03756): the rollout has failed (its
   API server has not answered since 2026-01-01 00:00 UTC). The provider waits
-  for Machine "edge-3-m6" since 2026-01-01 00:00 UTC. Correct the policy. This
-  cluster gets the correction first.
+  for Machine "edge-3-m6" since 2026-01-01 00:00 UTC. Fix the policy. This
+  cluster gets the fix first.
 ChangeHalted (deaf, edge-4 and edge-5), for example deaf: ClusterAuditPolicy
   "baseline" (hash 61d03756) is halted, because it broke cluster "edge-3" (its
   API server has not answered since 2026-01-01 00:00 UTC). To go back to
@@ -284,20 +284,20 @@ ChangeHalted (deaf, edge-4 and edge-5), for example deaf: ClusterAuditPolicy
 ChangeHalted (single): ClusterAuditPolicy "baseline" (hash 61d03756) is halted,
   because it broke cluster "edge-3" (its API server has not answered since
   2026-01-01 00:00 UTC). This cluster has no audit policy, so it records
-  nothing. Correct the policy. If the policy was not the cause, end the halt:
+  nothing. Fix the policy. If the policy was not the cause, end the halt:
   repair that cluster, or retry here with
   "kubectl annotate --overwrite clusterdeployment -n fleet single auditpolicy.dev/change-now=61d03756".
 RollingOut: Policy "baseline" (hash 61d03756) is delivered. Not all
   control-plane nodes use it yet. The provider waits for Machine "edge-2-m6"
   since 2026-01-01 00:00 UTC.
 InvalidReference: ClusterDeployment "typo": spec has a field "auditpolicy",
-  which names no policy. Write spec.auditPolicy.
+  which references no policy. Write spec.auditPolicy.
 HelmReleaseNotFound: HelmRelease "waiting": not found. Policy "baseline" (hash
   61d03756) waits for this HelmRelease.
-Cleared: The cluster names no policy. ConfigMap "cleared-audit-policy" is
+Cleared: The cluster references no policy. ConfigMap "cleared-audit-policy" is
   deleted later.
 NoClusterDeployment: HelmRelease "legacy": has installed a cluster, but there is
-  no ClusterDeployment to name a policy.
+  no ClusterDeployment to reference a policy.
 
 12 clusters: 1 done, 4 ChangeHalted, 1 Cleared, 1 HelmReleaseNotFound,
 1 InvalidReference, 1 NoClusterDeployment, 1 NoPolicy, 1 RolloutFailed,

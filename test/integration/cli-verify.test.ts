@@ -372,7 +372,7 @@ test('unreachable clusters each get a reason, and do not stop the check of other
     'c-closed': expect.stringContaining('not reachable (connect ECONNREFUSED') as string,
     'd-hanging': expect.stringContaining('no answer within 10000 ms') as string,
     'e-other-ca': expect.stringContaining('not reachable (self-signed certificate') as string,
-    'f-no-login': 'the credentials of the kubeconfig are refused. Renew them.',
+    'f-no-login': 'the API server rejects the credentials in the kubeconfig. Renew them.',
     'edge-1': '',
     late: '',
   });
@@ -381,7 +381,7 @@ test('unreachable clusters each get a reason, and do not stop the check of other
 test('usage errors: no clusters, conflicting options, or an unknown cluster', async () => {
   expect(await verify()).toMatchObject({
     code: 2,
-    err: 'error: no clusters given. Name the clusters, or use --all.\n',
+    err: 'error: no clusters given. Specify the clusters, or use --all.\n',
   });
   expect(await verify('--all', '--child-kubeconfig', 'x')).toMatchObject({ code: 2 });
   expect(await verify('nowhere')).toEqual({

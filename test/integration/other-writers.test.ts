@@ -247,7 +247,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
     await s.settledWrites();
     expect(await s.hash('git-same')).toBe(METADATA);
     expect((await s.configMap('git-same'))?.data?.policy).toContain('level: Metadata');
-    // The key is no longer in the repository and the cluster names no policy, so the key is removed.
+    // The key is no longer in the repository and the cluster references no policy, so the key is removed.
     await fromGit('git-same', {});
     await s.waitForNoCondition('git-same');
     expect(await s.hash('git-same')).toBeUndefined();

@@ -22,7 +22,7 @@ const RELEASED = join(REPO_ROOT, 'test/fixtures/released/program/0.1.0-first');
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
 const OTHER = 'df0a4853';
-const UNREADABLE = 'lacks the permission to get k0scontrolplanes';
+const UNREADABLE = 'has no permission to get k0scontrolplanes';
 
 let controlPlane: ControlPlane;
 let api: Api;

@@ -30,7 +30,7 @@ test('admission drops the values: the operator reports WriteRefused and does not
   expect(await s.hash('dropped')).toBe('da099788');
 });
 
-test('the operator restores the label of a ConfigMap even while admission refuses the values', async () => {
+test('the operator restores the label of a ConfigMap even while admission rejects the values', async () => {
   await s.fleet.createPolicy('edited', METADATA_RULES);
   await s.deliver('c', 'edited');
   const allow = await deny(s.api, s.namespace, 'values', {

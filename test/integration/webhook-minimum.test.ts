@@ -41,7 +41,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
 
   /** Waits until the API server calls the webhook, because it applies a new configuration with a delay. */
   function untilAsked(): Promise<void> {
-    return eventually(async () => expect((await check()).out).toContain('refuses a bad policy'));
+    return eventually(async () => expect((await check()).out).toContain('denies an invalid policy'));
   }
 
   beforeAll(async () => {

@@ -25,7 +25,7 @@ export const CANARY_UPDATED = {
   requeue: 'after 1m',
 } as const;
 
-/** Creates a running cluster that names no policy yet. From then on, the row simulates Flux itself. */
+/** Creates a running cluster that references no policy yet. From then on, the row simulates Flux itself. */
 export async function running(
   w: World,
   kind: ControlPlaneKind = 'K0sControlPlane',

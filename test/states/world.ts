@@ -196,7 +196,7 @@ export class World {
     await this.settled();
   }
 
-  /** Creates a policy, a settled release, and a cluster that names no policy yet. */
+  /** Creates a policy, a settled release, and a cluster that references no policy yet. */
   async ready(values: Json = {}, spec: Json = {}): Promise<void> {
     await this.createPolicy();
     await this.createRelease(values, spec);

@@ -44,19 +44,19 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_PAUSED,
     BOTH,
     '`"true"`',
-    'The operator writes only the condition of the cluster. It repairs nothing, and a cleared reference stays in the values. On a policy, this is for all clusters that name it.',
+    'The operator writes only the condition of the cluster. It repairs nothing, and a cleared reference stays in the values. On a policy, this is for all clusters that reference it.',
   ],
   [
     ANNOTATION_CHANGE_NOW,
     BOTH,
     'a hash, or `none`',
-    'Starts one change now, despite the [rules of a rollout](../rollouts.md). The condition names the hash; `none` clears the policy. On a policy, this is for all clusters that name it. The annotation has no effect on other revisions, so it can stay.',
+    'Starts one change now, despite the [rules of a rollout](../rollouts.md). The condition names the hash; `none` clears the policy. On a policy, this is for all clusters that reference it. The annotation has no effect on other revisions, so it can stay.',
   ],
   [
     ANNOTATION_PROPAGATION,
     'ClusterAuditPolicy',
     '`Hold`, `Immediate`',
-    '`Hold` keeps an edit from the clusters that run an older revision. Set it in the same commit as the edit. `Immediate` changes all clusters at once, despite waves and `--max-concurrent-changes`. Any other value counts as `Hold`.',
+    '`Hold` keeps an edit from the clusters that run an older revision. Set it in the same commit as the edit. `Immediate` changes all clusters simultaneously, despite waves and `--max-concurrent-changes`. Any other value counts as `Hold`.',
   ],
   [
     ANNOTATION_WAVE,
@@ -86,7 +86,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_REQUESTED_AT,
     BOTH,
     'any new value',
-    "Flux's own annotation. The operator reads the HelmRelease, ConfigMap and policy of the cluster again. On a policy, it does so for all clusters that name it, and reports the value in `status.lastHandledReconcileAt`.",
+    "Flux's own annotation. The operator reads the HelmRelease, ConfigMap and policy of the cluster again. On a policy, it does so for all clusters that reference it, and reports the value in `status.lastHandledReconcileAt`.",
   ],
 ];
 
@@ -122,7 +122,7 @@ const BY_THE_OPERATOR: readonly Row[] = [
     ANNOTATION_REFUSED_BY,
     'ConfigMap',
     '`<chart>@<version>`',
-    'The chart whose values schema refuses the reference.',
+    'The chart whose values schema rejects the reference.',
   ],
   [
     ANNOTATION_BEFORE,

@@ -8,7 +8,7 @@ const DESCRIBES = '# --';
 
 const KCM_COMES_LATER = `## If KCM comes later
 
-KCM refuses every change of a ClusterDeployment without a template, also of \`spec.auditPolicy\` (\`spec.template: Required value\`). So first name a template in each cluster of your own, here or in Git:
+KCM denies every change of a ClusterDeployment without a template, also of \`spec.auditPolicy\` (\`spec.template: Required value\`). So first name a template in each cluster of your own, here or in Git:
 
 \`\`\`console
 $ kubectl patch clusterdeployment edge-1 -n fleet --type merge -p '{"spec": {"template": "own", "config": {}}}'

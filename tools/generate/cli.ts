@@ -45,14 +45,14 @@ const STATES: Readonly<Record<string, string>> = {
     'The operator has not written the policy yet, or has not updated the report that you read. If this lasts, run `check`.',
   RollOutFailed:
     'The spelling of `RolloutFailed` in JSON and YAML. Tables use the spelling of the condition.',
-  NoPolicy: 'The ClusterDeployment names no policy.',
-  Clearing: 'It names no policy any more, and the values or the control-plane nodes still have one.',
+  NoPolicy: 'The ClusterDeployment references no policy.',
+  Clearing: 'It references no policy any more, and the values or the control-plane nodes still have one.',
   Cleared: 'The removal has ended. The ConfigMap is kept for a while.',
   ControlPlaneUnreadable:
     'Flux has applied the values, but you cannot read the control plane, and the operator has not confirmed the rollout.',
   Deleting: 'The ClusterDeployment is being deleted.',
   Impossible: 'KCM is older than 1.10 and drops the reference.',
-  NoClusterDeployment: 'A HelmRelease has installed the cluster, and nothing can name a policy.',
+  NoClusterDeployment: 'A HelmRelease has installed the cluster, and nothing can reference a policy.',
 };
 
 const COMMANDS = await loadCommands();
@@ -84,7 +84,7 @@ export function cliPage(): string {
     ),
     '`running` is the revision on the control-plane nodes, and is null if the cluster never had a policy. Its `hash` is set only after a finished rollout, and is `none` after a removal. While a rollout is unfinished or has failed, `confidence` is `changing`, `to` is its revision, and `from` is the previous revision if all nodes ran that.',
     'Beside KCM, a user who may not list HelmReleases gets `status` from the ClusterDeployments and their reports. `halts` and `helmRelease.rollOut` are then null, and `--minimum` does not work.',
-    `In ${code('rollouts')}, ${code('wave')} is null only when all clusters are done. ${code('heldUpBy')} names the clusters that have failed, wait for a person or are changing, in this order. It has two more states: ${code('stuck')} after the deadline, and ${code('soaks')}.`,
+    `In ${code('rollouts')}, ${code('wave')} is null only when all clusters are done. ${code('heldUpBy')} names the clusters that have failed, need manual action or are changing, in this order. It has two more states: ${code('stuck')} after the deadline, and ${code('soaks')}.`,
     `${code('halts')} has every halt in the namespaces that were read, even if no cluster waits for it. With cluster names or a selector, it has only the halts of their policies. It is null if you may not read ControllerRevisions. ${code('broke')} is null if the namespace of the broken cluster was not read, or is deleted. A halt alone does not change the exit code.`,
     table(
       [code('endsBy'), 'When', code('command')],

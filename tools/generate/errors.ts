@@ -13,7 +13,7 @@ export function errorsPage(): string {
       Object.entries(PROBLEMS).map(([name, meaning]) => [code(name), meaning]),
     ),
     '## Answers of the API server',
-    `The log has the code of a failed request (${code('err.code')}). If a user can correct the problem, it becomes the reason of the [condition](conditions.md).`,
+    `The log has the code of a failed request (${code('err.code')}). If a user can fix the problem, it becomes the reason of the [condition](conditions.md).`,
     table(
       ['Code', 'HTTP', 'What the operator does'],
       [

@@ -21,7 +21,7 @@ export function metricsPage(): string {
   return page(
     'Metrics and alerts',
     `src/framework/observability/metrics.ts and ${ALERTS}`,
-    `The operator serves ${code('/metrics')} on port 8080, without login. ${code('networkPolicy.metricsFrom')} of the chart limits who may read it. No label names a cluster or a user. While a Pod is not ready, ${code('/readyz')} on port 8081 says why.`,
+    `The operator serves ${code('/metrics')} on port 8080, without login. ${code('networkPolicy.metricsFrom')} of the chart limits who may read it. No label identifies a cluster or a user. While a Pod is not ready, ${code('/readyz')} on port 8081 says why.`,
     '## Alerts',
     `The chart installs them with ${code('metrics.prometheusRule.enabled')}.`,
     table(

@@ -55,7 +55,7 @@
     severity: warning
   annotations:
     summary: More than 100 objects have waited for audit-policy-operator for 30 minutes.
-    description: Metric audit_policy_requests_total shows refused and unanswered requests. Check the load of the API server.
+    description: Metric audit_policy_requests_total shows rejected and unanswered requests. Check the load of the API server.
 - alert: AuditPolicyTampering
   # increase() misses a repair before the first scrape of a new Pod, so the second term looks for a new series.
   # Beside KCM the operator repairs nothing. The state must last there, because the cache can lag behind KCM's writes.

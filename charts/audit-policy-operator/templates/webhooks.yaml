@@ -1,4 +1,4 @@
-{{- /* In a dry run, the operator writes no certificate. The API server would not trust the webhook, and would refuse every policy. */}}
+{{- /* In a dry run, the operator writes no certificate. The API server would not trust the webhook, and would deny every policy. */}}
 {{- if and .Values.webhook.enabled (not .Values.manager.dryRun) }}
 {{- $fullname := include "audit-policy-operator.fullname" . }}
 {{- $service := dict "name" (printf "%s-webhook" $fullname) "namespace" .Release.Namespace "port" 443 }}

@@ -12,7 +12,7 @@ export function idleDemands({ policy, reasons }: Minimum): string[] {
     if (level === 'None') return [];
     const reach = space.reach(index);
     const subject = `${ruleText(index)} ("${reasons[index] ?? ''}") requires nothing`;
-    if (reach.state === 'empty') return `${subject}, because it matches no request. Correct its names`;
+    if (reach.state === 'empty') return `${subject}, because it matches no request. Fix its names`;
     if (reach.state !== 'unreachable') return [];
     const lower = reach.coveredBy.find((by) => levelRank(rules[by]?.level ?? 'None') < levelRank(level));
     return lower === undefined ? [] : `${subject}, because ${ruleText(lower)} comes first. Move it up`;

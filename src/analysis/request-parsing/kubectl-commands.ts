@@ -151,7 +151,7 @@ function create(line: KubectlCommand): Step[] {
   if (url !== undefined) return url;
   if (line.flags.has('filename')) return targets(line).map((target) => step(line, 'create', target));
   const [type, ...names] = line.args;
-  if (type === undefined) throw new UnclearRequest('nothing to create. Name a type, or use -f FILE');
+  if (type === undefined) throw new UnclearRequest('nothing to create. Specify a type, or use -f FILE');
   if (type === 'token') {
     const account = { ...collection('serviceaccounts'), name: names[0] ?? EACH_NAME };
     return [step(line, 'create', account, { subresource: 'token' })];
@@ -340,7 +340,7 @@ function reconcileRbac(line: KubectlCommand): Step[] {
     return [
       read,
       // The roleRef of a binding is immutable.
-      ...(isBinding ? [step(line, 'delete', one, { note: 'if the binding names another role' })] : []),
+      ...(isBinding ? [step(line, 'delete', one, { note: 'if the binding references another role' })] : []),
       ...(ensuresNamespace
         ? [
             prerequisite(line, 'get', namespace, 'before the object is created'),

@@ -42,7 +42,10 @@ export interface RequestNote {
   missing?: 'user' | 'apiGroup';
 }
 
-const COMMAND_HINTS = { user: 'Name that user with --user', apiGroup: 'Name another group with --api-group' };
+const COMMAND_HINTS = {
+  user: 'Name that user with --user',
+  apiGroup: 'Specify another group with --api-group',
+};
 
 /** Joins a note and its hint. The default hints name the options of the command line. */
 export function noteText({ message, missing }: RequestNote, hints = COMMAND_HINTS): string {
@@ -88,7 +91,7 @@ interface DescribedTarget {
 
 function resourceTarget(spec: RequestSpec): DescribedTarget {
   const { verb = '', resource = '', apiGroup, namespace = '' } = spec;
-  if (resource === '') throw new UnclearRequest('no resource given. Name a resource or a URL');
+  if (resource === '') throw new UnclearRequest('no resource given. Specify a resource or a URL');
   if (verb === '') throw new UnclearRequest('no verb given. Name one, such as get or create');
   const found = findResource(resource, apiGroup);
   if (found.subresource !== '' && spec.subresource !== undefined && spec.subresource !== found.subresource)

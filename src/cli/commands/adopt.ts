@@ -41,7 +41,7 @@ Examples:
   $ ${name} adopt --check -A
   $ ${name} adopt --check -A -f policies/
 
-Plans every cluster that names a policy, as the operator would. OUTLOOK is:
+Plans every cluster that references a policy, as the operator would. OUTLOOK is:
   nothing      no change
   condition    only the condition is written
   configMap    the ConfigMap is written or adopted, without a rollout
@@ -51,7 +51,7 @@ Plans every cluster that names a policy, as the operator would. OUTLOOK is:
   refused      the operator refuses the change, or KCM finds no policy
   observer     KCM writes the policy, and the operator only reports; ROLLOUT
                says whether the files of -f would make KCM start one
-  impossible   KCM is older than 1.10, so the cluster cannot name a policy
+  impossible   KCM is older than 1.10, so the cluster cannot reference a policy
 Before the CRDs of this project are installed, -f is the only source of
 policies.
 Exit code: 0 no rollout and nothing refused, 1 a rollout (now or later), or
@@ -163,7 +163,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
 function reportIgnored({ policies, barePolicies }: Manifests, io: Io): number {
   for (const place of barePolicies)
     io.err(
-      `note: ${printableLine(place)}: ignored, because clusters cannot name a policy file. Put it into spec.policy of a ClusterAuditPolicy.\n`,
+      `note: ${printableLine(place)}: ignored, because clusters cannot reference a policy file. Put it into spec.policy of a ClusterAuditPolicy.\n`,
     );
   const refused = [...policies.values()].filter(({ content }) => content.accepted === undefined);
   for (const { key, source, content } of refused) {
@@ -196,7 +196,7 @@ function print(
     });
   if (!isTable) return;
   for (const change of references) io.out(`\n${formatReferenceChange(change)}`);
-  if (impacts.length === 0) io.out('No cluster names a policy, so the operator would write nothing.\n');
+  if (impacts.length === 0) io.out('No cluster references a policy, so the operator would write nothing.\n');
   else io.out(`\n${summaryText(impacts.length, summary)}\n`);
 }
 

@@ -172,7 +172,7 @@ async function filterLogs(
       const { lacksRequestBody = false, lacksResponseBody = false } = outcomeOf(event, decision) ?? {};
       const { verb, resource } = event.request;
       if (lacksRequestBody || lacksResponseBody)
-        lacking = `The recording policy lacks bodies that ${ruleText(decision.rule)} of ${title} wants, such as those of ${verb} ${resource}.`;
+        lacking = `The recording policy omits bodies that ${ruleText(decision.rule)} of ${title} wants, such as those of ${verb} ${resource}.`;
     },
     damaged: (problem: string, [text, encoding]: Decoded = ['', 'utf8']): void => {
       if (damaged++ === 0) first = problem;

@@ -44,10 +44,10 @@ Examples:
       | ${name} render --policy-only -
 
 Prints the ConfigMap and the server-side apply of the HelmRelease values for
-each ClusterDeployment that names a policy. The command needs no management
+each ClusterDeployment that references a policy. The command needs no management
 cluster. It assumes that each cluster has a HelmRelease. Notes go to standard
 error.
-Exit code: 0 success, 1 a policy is missing or refused (a note names the
+Exit code: 0 success, 1 a policy is missing or invalid (a note names the
 cluster), 2 wrong usage or unusable input.`;
 
 /** `render`: applies the operator's plan to files. */
@@ -109,7 +109,7 @@ function writePolicy(
     io.err(formatProblems(source, refusals));
     if (accepted !== undefined)
       io.err(
-        `Kubernetes ${formatVersion(version)} refuses this policy. Set --assume-kubernetes-version if the cluster has a newer one.\n`,
+        `Kubernetes ${formatVersion(version)} rejects this policy. Set --assume-kubernetes-version if the cluster has a newer one.\n`,
       );
     return EXIT.problems;
   }
@@ -148,7 +148,7 @@ function report(clusters: readonly RenderedCluster[], io: Io): void {
     for (const note of notes) io.err(`${deployment.key}: ${printableLine(note)}\n`);
   }
   if (clusters.every(({ documents, notes }) => documents.length + notes.length === 0))
-    io.err('nothing to write, because no cluster names a policy\n');
+    io.err('nothing to write, because no cluster references a policy\n');
 }
 
 /** The writes for one cluster, or the reason why there are none. */
@@ -158,7 +158,7 @@ export interface RenderedCluster {
   documents: object[];
   /** Problems, removals and warnings, for people. */
   notes: string[];
-  /** The policy is missing or refused, or the cluster is not supported. */
+  /** The policy is missing or invalid, or the cluster is not supported. */
   isRefused: boolean;
   /** The refused policy, and its problems for this cluster. */
   blamed?: { policy: SourcedPolicy; problems: readonly Problem[] };

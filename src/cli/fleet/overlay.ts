@@ -173,7 +173,7 @@ function ofPolicyFile(
   const [name] = names;
   if (name === undefined || names.length > 1 || found > 1) {
     throw new UsageError(
-      `${checked.source.name}: a policy file has no name. Name the one ClusterAuditPolicy that it changes, and give no other file: -f policy.yaml -n fleet baseline.`,
+      `${checked.source.name}: a policy file has no name. Specify the ClusterAuditPolicy that it changes, and give no other file: -f policy.yaml -n fleet baseline.`,
     );
   }
   const { accepted, problems, locate } = checked;

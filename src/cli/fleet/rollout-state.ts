@@ -7,7 +7,7 @@ import { FAILED_STATE } from '../../operator/plan/status/state-names.ts';
 export interface RolloutState {
   namespace: string;
   policy: string;
-  /** Null while the policy is missing or refused. */
+  /** Null while the policy is missing or invalid. */
   hash: string | null;
   /** Clusters that name the policy, and those of them that have it. */
   clusters: number;
@@ -15,7 +15,7 @@ export interface RolloutState {
   /** The lowest wave that can still change or soaks, else the lowest that is not done. Null only when all clusters are done. */
   wave: number | null;
   lastWave: number | null;
-  /** Clusters that the others wait for, or that wait for a person; the worst first. */
+  /** Clusters that the others wait for, or that need manual action; the worst first. */
   heldUpBy: readonly { cluster: string; state: string }[];
 }
 
@@ -61,7 +61,7 @@ function stateIn({ changes: [last], ok, state }: ClusterState): string {
 
 function holdersAmong(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
   const hasBroken = open.some(({ state }) => state === FAILED_STATE);
-  // Halted clusters wait for the broken one. If that is not among them, they wait for a person.
+  // Halted clusters wait for the broken one. If that is not among them, they need manual action.
   const waitsForOthers = ({ state }: ClusterState) => (state === HALTED ? hasBroken : QUEUED.includes(state));
   return open
     .filter((cluster) => !waitsForOthers(cluster))
@@ -69,7 +69,7 @@ function holdersAmong(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
     .toSorted((a, b) => rank(a.state) - rank(b.state));
 }
 
-/** Failures come first, then clusters that wait for a person, then those that finish by themselves. */
+/** Failures come first, then clusters that need manual action, then those that finish by themselves. */
 function rank(state: string): number {
   return state === FAILED_STATE ? 0 : [...CHANGING, SOAKS].indexOf(state) + 2;
 }

@@ -143,7 +143,7 @@ export async function withSession<T>(
     if (!isKubeError(error)) throw error;
     if (error.code === 'Unauthorized')
       throw new UsageError(
-        `the API server at ${address} refuses the credentials. Renew them, or check --kubeconfig and --context.`,
+        `the API server at ${address} rejects the credentials. Renew them, or check --kubeconfig and --context.`,
       );
     const advice = error.status === undefined ? ' Check --kubeconfig and --context.' : '';
     throw new UsageError(`${error.message.replace(/\.$/, '')}.${advice}`);

@@ -65,13 +65,13 @@ export function rewrite(path: string, before: string, after: string): Promise<vo
   return accessing(path, async () => {
     if (!(await stat(path)).isFile())
       throw new UsageError(
-        `${printableLine(path)}: is no regular file. Pass its text on standard input, with -.`,
+        `${printableLine(path)}: is not a regular file. Pass its text on standard input, with -.`,
       );
     const file = await open(path, 'r+');
     try {
       if (!(await file.readFile()).equals(Buffer.from(before)))
         throw new UsageError(
-          `${printableLine(path)}: has changed since it was read, and was not corrected. Run the command again.`,
+          `${printableLine(path)}: has changed since it was read, and was not fixed. Run the command again.`,
         );
       const { bytesWritten } = await file.write(after, 0);
       if (bytesWritten < Buffer.byteLength(after)) {
@@ -101,12 +101,12 @@ export async function requireTarget(path: string, inputs: readonly string[]): Pr
   const target = await found(path);
   if (target === undefined) return;
   if (!target.isFile())
-    throw new UsageError(`--report ${printableLine(path)}: is no regular file. Name another one.`);
+    throw new UsageError(`--report ${printableLine(path)}: is not a regular file. Specify another file.`);
   for (const input of inputs) {
     const other = await found(input);
     if (other?.dev === target.dev && other.ino === target.ino)
       throw new UsageError(
-        `--report ${printableLine(path)}: is an input of this command. Name another file.`,
+        `--report ${printableLine(path)}: is an input of this command. Specify another file.`,
       );
   }
 }

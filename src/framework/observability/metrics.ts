@@ -21,7 +21,7 @@ const SECONDS = [0.01, 0.1, 1, 10, 60];
 
 /**
  * Defines all metrics of the process.
- * No label names a cluster or a user, and only the namespaces of `--watch-namespace` are named. The number of series therefore does not grow with the
+ * No label identifies a cluster or a user, and only the namespaces of `--watch-namespace` are named. The number of series therefore does not grow with the
  * fleet, and a reader of the metrics learns no names.
  */
 export class Metrics {

@@ -23,7 +23,7 @@ const MIN_WATCH_MS = 1000;
 /**
  * Reads one watch stream until the server ends it. No callback runs after it has settled.
  * @throws WatchStalledError after a silence
- * @throws WatchEndedEarlyError if the stream ended at once without an event
+ * @throws WatchEndedEarlyError if the stream ended immediately without an event
  * @throws the signal's reason, or the error of the watch or of `onEvent`
  */
 export async function runWatchStream(options: WatchStreamOptions): Promise<void> {
@@ -87,6 +87,6 @@ export async function runWatchStream(options: WatchStreamOptions): Promise<void>
     signal.removeEventListener('abort', onAbort);
   }
   if (events === 0 && clock.monotonic() - startedAt < MIN_WATCH_MS) {
-    throw new WatchEndedEarlyError('watch: ended at once without an event');
+    throw new WatchEndedEarlyError('watch: ended immediately without an event');
   }
 }

@@ -26,7 +26,7 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
   ],
   [
     /\bclass_uid\b/,
-    'These are events in OCSF, the format of Amazon Security Lake, which lacks fields that policies match. Take the audit log of EKS from CloudWatch Logs.',
+    'These are events in OCSF, the format of Amazon Security Lake, which omits fields that policies match. Take the audit log of EKS from CloudWatch Logs.',
   ],
   [
     /\beventSource\W{1,6}\w[\w.]*\.amazonaws\.com\b/,
@@ -43,7 +43,7 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
   ],
   [
     /kind\W{1,6}(?:ClusterAudit)?Policy\b/,
-    'This is an audit policy. Name it by -f, and audit logs without it.',
+    'This is an audit policy. Pass it with -f, and audit logs without -f.',
     'policy',
   ],
   [

@@ -73,7 +73,7 @@ export function restoredEvent(found: JsonObject): EventLine {
     } else if (kind === 'list') event[field] = listOf(value);
     else if (kind === 'time' && typeof value === 'string') event[field] = restoredTime(value);
     else if (isOfKind(value, kind)) event[field] = value;
-    else throw new UnreadableEvent(`its ${field} is no ${kind}`);
+    else throw new UnreadableEvent(`its ${field} is not a${kind === 'object' ? 'n' : ''} ${kind}`);
   }
   if (event.verb === undefined) throw new UnreadableEvent('it has no verb');
   if (!event.requestURI && !event.objectRef) throw new UnreadableEvent('it has no requestURI');

@@ -63,7 +63,7 @@ export function bars(writers: readonly Writer[]): Html {
       { title: 'Size', cell: ({ result }) => bar(result, max, isPolicyLowerBound(result)) },
       { title: 'Writes', isNumber: true, cell: ({ result }) => amountText(result) },
       results.some(({ costPerDay }) => costPerDay !== undefined) && {
-        title: 'Price a day',
+        title: 'Price per day',
         isNumber: true,
         cell: ({ result }) =>
           result.costPerDay !== undefined && `${policyPrecision(result)}${result.costPerDay.toFixed(2)}`,
@@ -101,7 +101,7 @@ export function key(kind: string, text: string): Html {
 /** By the day if the log has timestamps, otherwise for the whole log. */
 function amountText(result: PolicyResult): string {
   const amount = `${policyPrecision(result)}${bytesText(result.perDay?.bytes ?? totalBytes(result))}`;
-  return result.perDay === undefined ? amount : `${amount} a day`;
+  return result.perDay === undefined ? amount : `${amount} per day`;
 }
 
 /** The width of an open end, in percent. */

@@ -30,7 +30,8 @@ export interface PolicyText {
 const MAX_RULES = 100;
 const MAX_FINDINGS = 100;
 /** The section on the log says once how to name that policy. */
-const LOWER_BOUNDS = 'The log lacks what its own policy left out, so the figures are lower bounds.';
+const LOWER_BOUNDS =
+  'The log is missing the requests that its own policy omitted, so the figures are lower bounds.';
 
 /** Lists the rules of each policy with their source and the findings of lint. */
 export function rules(policies: readonly PolicyResult[], texts: readonly PolicyText[], names: Names): Html {

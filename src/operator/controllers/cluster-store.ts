@@ -90,7 +90,7 @@ export class ClusterStore {
     return this.crd(MANAGEMENTS)?.served === true && this.crd(CLUSTER_DEPLOYMENTS)?.keepsAuditPolicy === true;
   }
 
-  /** Reports whether the ClusterDeployment CRD drops `spec.auditPolicy` (KCM before 1.10), so that no cluster can name a policy. */
+  /** Reports whether the ClusterDeployment CRD drops `spec.auditPolicy` (KCM before 1.10), so that no cluster can reference a policy. */
   get referenceIsPruned(): boolean {
     return this.crd(CLUSTER_DEPLOYMENTS)?.keepsAuditPolicy === false;
   }

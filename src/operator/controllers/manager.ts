@@ -190,7 +190,7 @@ const MODES = {
   writer: 'KCM is not installed: the operator delivers the policies of all clusters',
   observer: 'KCM is installed: the operator only observes the clusters whose HelmReleases KCM manages',
   impossible:
-    'the ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10), so no cluster can name a policy. Upgrade KCM to 1.10 or newer',
+    'the ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10), so no cluster can reference a policy. Upgrade KCM to 1.10 or newer',
 } as const;
 
 /** Logs the mode that the CRDs allow, now and after each change: KCM may be installed, upgraded or removed. */

@@ -54,13 +54,13 @@ export function sentences(...parts: readonly (string | undefined)[]): string {
 
 /** Explains a reference that cannot be the name of a policy. */
 export function notAnObjectName(auditPolicy: string): string {
-  return `spec.auditPolicy is ${quoted(auditPolicy)}, which is not an object name. Name a ClusterAuditPolicy in the same namespace.`;
+  return `spec.auditPolicy is ${quoted(auditPolicy)}, which is not an object name. Reference a ClusterAuditPolicy in the same namespace.`;
 }
 
 /** Warns about a field of the ClusterDeployment that looks like a misspelled reference; undefined if there is none. */
 export function misspelledReference({ misspelled, name }: Observed['deployment']): string | undefined {
   if (misspelled === undefined) return undefined;
-  return `ClusterDeployment "${name}": spec has a field ${quoted(misspelled)}, which names no policy. Write spec.auditPolicy.`;
+  return `ClusterDeployment "${name}": spec has a field ${quoted(misspelled)}, which references no policy. Write spec.auditPolicy.`;
 }
 
 /** Warns about an annotation that is no wave; undefined if it is one. */

@@ -73,7 +73,7 @@ export interface Evidence {
 
 /** Durations by the monotonic clock of this process. They begin again after a restart. */
 export interface Elapsed {
-  /** Since the present values were seen, or since the control plane began to act on them. */
+  /** Since the current values were seen, or since the control plane began to act on them. */
   rolloutMs: number;
   /** Since a problem of the cluster itself has stopped the rollout; 0 without one. */
   obstructedMs: number;
@@ -214,7 +214,7 @@ export interface FailedCheck {
 /** The writes for one cluster, and its report. */
 export interface Plan {
   actions: readonly Action[];
-  /** `keep` leaves the present condition. `remove` is for a cluster that names no policy. */
+  /** `keep` leaves the present condition. `remove` is for a cluster that references no policy. */
   condition: ClusterCondition | 'keep' | 'remove';
   /** Why a change waits while the condition stays. */
   heldBy?: Reason;

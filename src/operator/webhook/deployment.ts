@@ -92,7 +92,7 @@ function policyWarnings(deployment: ClusterDeployment, name: string, facts: Depl
   const unsupported = unsupportedMessage(name, accepted, target);
   if (unsupported === undefined) return [];
   const warning = target.assumed
-    ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(target.version)} would refuse it. ${refusalText(accepted.problemsFor(target.version))}`
+    ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(target.version)} would reject it. ${refusalText(accepted.problemsFor(target.version))}`
     : unsupported;
   return [sentences(warning, isKcmManaged ? KCM_DELIVERS_ANYWAY : undefined)];
 }

@@ -54,7 +54,7 @@ export function warnAboutVersions(
     const finding = isAssumed
       ? `may not be supported by ${which}, whose version was not determined. The assumed kube-apiserver ${version}`
       : `${hasKcm ? 'not supported by' : 'not delivered to'} ${which}. kube-apiserver ${version}`;
-    const warning = `ClusterAuditPolicy "${policy}": ${finding} would refuse it: ${first.problem}`;
+    const warning = `ClusterAuditPolicy "${policy}": ${finding} would reject it: ${first.problem}`;
     return hasKcm ? [warning, `ClusterAuditPolicy "${policy}": ${KCM_DELIVERS_ANYWAY}`] : [warning];
   });
 }

@@ -46,7 +46,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
 
   test('a running webhook passes the check, which creates no policy', async () => {
     const ended = await untilSaid(
-      '✔ webhook policies.auditpolicy.dev: refuses a bad policy and accepts a good one\n',
+      '✔ webhook policies.auditpolicy.dev: denies an invalid policy and allows a valid one\n',
     );
     expect(ended.code).toBe(0);
     expect(await stage.api.list(auditPolicies('default'))).toEqual([]);

@@ -192,7 +192,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
         expect(response.status).toBe(201);
         expect(warningsOf(response)).toEqual([
           expect.stringContaining(
-            'ClusterAuditPolicy "newest": may not be supported by 1 of 2 clusters (too-old), whose version was not determined. The assumed kube-apiserver 1.34 would refuse it: rule 1, resources[0].group: Invalid value: "*"',
+            'ClusterAuditPolicy "newest": may not be supported by 1 of 2 clusters (too-old), whose version was not determined. The assumed kube-apiserver 1.34 would reject it: rule 1, resources[0].group: Invalid value: "*"',
           ),
         ]);
       });
@@ -287,7 +287,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
 
     test('with a misspelled reference: the warning names the field', async () => {
       expect(warningsOf(await createCluster('typo', { 'audit-policy': 'baseline' }))).toEqual([
-        'ClusterDeployment "typo": spec has a field "audit-policy", which names no policy. Write spec.auditPolicy.',
+        'ClusterDeployment "typo": spec has a field "audit-policy", which references no policy. Write spec.auditPolicy.',
       ]);
     });
 
@@ -321,14 +321,14 @@ export function describeValidation(getStage: () => WebhookStage): void {
     });
   });
 
-  test('the webhook check succeeds: the webhook refuses a bad policy and accepts a good one', async () => {
+  test('the webhook check succeeds: the webhook denies an invalid policy and allows a valid one', async () => {
     const own = createTestClient(stage.kubeconfig);
     try {
       expect(await checkWebhook(own.client, { namespace, requireWebhook: true })).toEqual([
         {
           check: 'webhook',
           status: 'ok',
-          message: 'webhook policies.auditpolicy.dev: refuses a bad policy and accepts a good one',
+          message: 'webhook policies.auditpolicy.dev: denies an invalid policy and allows a valid one',
         },
       ]);
     } finally {

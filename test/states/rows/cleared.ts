@@ -106,7 +106,7 @@ export const clearedRows = rowsOf({ group }, [
   },
   {
     id: 'named-again',
-    given: 'The cluster names a policy again before the retention has passed.',
+    given: 'The cluster references a policy again before the retention has passed.',
     arrange: (w) => cleared(w),
     act: (w) => w.setReference(),
     ...CREATED,
@@ -130,7 +130,7 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'named-again-empty',
     given:
-      'The cluster names a policy again. The values are empty, but their creator still owns the empty map.',
+      'The cluster references a policy again. The values are empty, but their creator still owns the empty map.',
     arrange: async (w) => {
       await cleared(w, {});
       expect((await w.release()).spec?.values ?? {}).toEqual({});
@@ -184,7 +184,7 @@ export const clearedRows = rowsOf({ group }, [
   },
   {
     id: 'named-again-rolling',
-    given: 'The cluster names a policy again while Flux rolls out the values without one.',
+    given: 'The cluster references a policy again while Flux rolls out the values without one.',
     arrange: clearedUnsettled,
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'RollInProgress' },

@@ -206,7 +206,7 @@ export const concurrency = rowsOf({ group }, [
   },
   {
     id: 'not-held-first',
-    given: 'A cluster names a policy on hold for the first time. `Hold` delays only edits.',
+    given: 'A cluster references a policy on hold for the first time. `Hold` delays only edits.',
     arrange: async (w) => {
       await w.createPolicy(w.first, HOLD);
       await w.createRelease({ other: 1 });

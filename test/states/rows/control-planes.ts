@@ -130,7 +130,7 @@ export const controlPlanes = rowsOf({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'NotConsumed' },
     message:
-      'K0sControlPlane "not-consumed-edited": it has no audit-policy-file. The chart of the cluster does not use audit.policyRef. See "kubectl audit-policy docs control-planes". ClusterAuditPolicy "not-consumed-edited-policy" (hash <hash>) waits until this is corrected. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> not-consumed-edited auditpolicy.dev/change-now=<hash>". Hash <deployed> stays deployed.',
+      'K0sControlPlane "not-consumed-edited": it has no audit-policy-file. The chart of the cluster does not use audit.policyRef. See "kubectl audit-policy docs control-planes". ClusterAuditPolicy "not-consumed-edited-policy" (hash <hash>) waits until this is fixed. To change this cluster now, run "kubectl annotate --overwrite clusterdeployment -n <namespace> not-consumed-edited auditpolicy.dev/change-now=<hash>". Hash <deployed> stays deployed.',
     requeue: 'after 5m',
   },
   {
@@ -252,7 +252,7 @@ export const controlPlanes = rowsOf({ group }, [
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'RollInProgress' },
     message:
-      'ClusterAuditPolicy "no-permission-policy" (hash <hash>) waits until the control plane can be read. K0sControlPlane "no-permission": the operator lacks the permission to list machines.cluster.x-k8s.io. Add it to the operator\'s role. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "no-permission-policy" (hash <hash>) waits until the control plane can be read. K0sControlPlane "no-permission": the operator has no permission to list machines.cluster.x-k8s.io. Add it to the operator\'s role. Hash <deployed> stays deployed.',
     requeue: 'after 1m',
   },
   {

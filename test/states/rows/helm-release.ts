@@ -171,7 +171,7 @@ export const helmReleaseRows = rowsOf({ group }, [
   },
   {
     id: 'release-pending',
-    given: 'Someone edits the policy while Flux has not tried the present values of the HelmRelease.',
+    given: 'Someone edits the policy while Flux has not tried the current values of the HelmRelease.',
     arrange: pending,
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'HelmReleasePending' },
@@ -221,7 +221,7 @@ export const helmReleaseRows = rowsOf({ group }, [
     writes: ['patch ControllerRevision', 'patch ConfigMap', 'status'],
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
-      'Policy "remediated-policy" (hash <deployed>): the rollout has failed (Flux has rolled it back). Flux says: Stalled (RetriesExceeded): Helm upgrade failed for release <namespace>/remediated: timed out waiting for the condition. If the nodes only need more time, raise spec.timeout of HelmRelease "remediated". Correct the policy. This cluster gets the correction first.',
+      'Policy "remediated-policy" (hash <deployed>): the rollout has failed (Flux has rolled it back). Flux says: Stalled (RetriesExceeded): Helm upgrade failed for release <namespace>/remediated: timed out waiting for the condition. If the nodes only need more time, raise spec.timeout of HelmRelease "remediated". Fix the policy. This cluster gets the fix first.',
     events: ['Warning RolloutFailed'],
     verify: async (w) => {
       const { status } = await w.release();
@@ -232,7 +232,7 @@ export const helmReleaseRows = rowsOf({ group }, [
   {
     id: 'values-refused',
     given:
-      'The values schema of the chart refuses `audit.policyRef`, so every later upgrade would fail, too.',
+      'The values schema of the chart rejects `audit.policyRef`, so every later upgrade would fail, too.',
     arrange: async (w) => {
       await w.ready();
       w.pauseFlux();
@@ -243,7 +243,7 @@ export const helmReleaseRows = rowsOf({ group }, [
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
     condition: { status: 'False', reason: 'ValuesRefused' },
     message:
-      'Chart "strict@1.0.0": its values schema refuses audit.policyRef, so every upgrade of this cluster would fail. It says: at \'/audit\': additional properties \'policyRef\' not allowed. Allow the key in values.schema.json of the chart: see "kubectl audit-policy docs control-planes".',
+      'Chart "strict@1.0.0": its values schema rejects audit.policyRef, so every upgrade of this cluster would fail. It says: at \'/audit\': additional properties \'policyRef\' not allowed. Allow the key in values.schema.json of the chart: see "kubectl audit-policy docs control-planes".',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
     deployed: 'nothing',

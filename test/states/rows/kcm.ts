@@ -71,7 +71,7 @@ async function seesReferences(w: World): Promise<void> {
 export const kcm = rowsOf({ group, stage }, [
   {
     id: 'managed',
-    given: 'KCM manages the HelmRelease, and the cluster names a policy.',
+    given: 'KCM manages the HelmRelease, and the cluster references a policy.',
     arrange: async (w) => {
       await w.createPolicy();
       await w.createRelease({}, {}, MANAGED);
@@ -117,7 +117,7 @@ export const kcm = rowsOf({ group, stage }, [
   {
     id: 'older-kcm',
     given:
-      'KCM is downgraded to a version before 1.10, whose ClusterDeployment drops `spec.auditPolicy`. Nobody knows any more which cluster names a policy.',
+      'KCM is downgraded to a version before 1.10, whose ClusterDeployment drops `spec.auditPolicy`. Nobody knows any more which cluster references a policy.',
     arrange: deliveredByUs,
     act: olderKcm,
   },

@@ -6,7 +6,7 @@ const group = 'Something is missing';
 export const missing = rowsOf({ group }, [
   {
     id: 'no-policy',
-    given: 'The cluster names a policy that does not exist.',
+    given: 'The cluster references a policy that does not exist.',
     arrange: (w) => w.createRelease(),
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'PolicyNotFound' },

@@ -78,7 +78,7 @@ export const nodes = rowsOf({ group }, [
     ...FAILED,
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
-      'Policy "deadline-exceeded-policy" (hash <deployed>): the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "deadline-exceeded-m3" since <time>. Correct the policy. This cluster gets the correction first.',
+      'Policy "deadline-exceeded-policy" (hash <deployed>): the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "deadline-exceeded-m3" since <time>. Fix the policy. This cluster gets the fix first.',
   },
   {
     id: 'superseded',
@@ -128,7 +128,7 @@ export const nodes = rowsOf({ group }, [
     ...FAILED,
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
-      'Policy "api-server-lost-policy" (hash <deployed>): the rollout has failed (its API server has not answered since <time>). The provider waits for Machine "api-server-lost-m3" since <time>. Correct the policy. This cluster gets the correction first.',
+      'Policy "api-server-lost-policy" (hash <deployed>): the rollout has failed (its API server has not answered since <time>). The provider waits for Machine "api-server-lost-m3" since <time>. Fix the policy. This cluster gets the fix first.',
   },
   {
     id: 'only-api-server-lost',
@@ -152,7 +152,7 @@ export const nodes = rowsOf({ group }, [
     act: (w) => w.later(2),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
-      'Policy "provider-idle-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. K0sControlPlane "provider-idle" names it, but its provider has not begun. Check that the provider runs.',
+      'Policy "provider-idle-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. K0sControlPlane "provider-idle" references it, but its provider has not started the rollout. Check that the provider runs.',
     requeue: 'after 1m',
   },
   {

@@ -72,7 +72,7 @@ export const otherWriters = rowsOf({ group }, [
     act: (w) => applied(w, { audit: { policyRef: { hash: 'deadbeef' } } }, true),
     condition: { status: 'False', reason: 'FieldConflict' },
     message:
-      'HelmRelease "taken-by-force": spec.values.audit.policyRef is owned by "kustomize-controller". Remove it from its source, such as a manifest in Git. ConfigMap "taken-by-force-audit-policy": lacks the revision that another writer has named in the HelmRelease values. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
+      'HelmRelease "taken-by-force": spec.values.audit.policyRef is owned by "kustomize-controller". Remove it from its source, such as a manifest in Git. ConfigMap "taken-by-force-audit-policy": does not contain the revision that another writer referenced in the HelmRelease values. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
     deployed: 'other',
@@ -189,7 +189,7 @@ export const otherWriters = rowsOf({ group }, [
       ),
     condition: { status: 'False', reason: 'FieldConflict' },
     message:
-      'HelmRelease "other-hash-by-update": spec.values.audit.policyRef is owned by "other-writer". Remove it from its source, such as a manifest in Git. ConfigMap "other-hash-by-update-audit-policy": lacks the revision that another writer has named in the HelmRelease values. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
+      'HelmRelease "other-hash-by-update": spec.values.audit.policyRef is owned by "other-writer". Remove it from its source, such as a manifest in Git. ConfigMap "other-hash-by-update-audit-policy": does not contain the revision that another writer referenced in the HelmRelease values. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
     deployed: 'other',

@@ -19,7 +19,7 @@ export const refused = rowsOf({ group }, [
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
-      'ClusterAuditPolicy "has-errors-policy": refused. rule 1: unknown field "user", did you mean "users"?',
+      'ClusterAuditPolicy "has-errors-policy": invalid. rule 1: unknown field "user", did you mean "users"?',
     events: ['Warning ClusterAuditPolicyError'],
     deployed: 'nothing',
   },
@@ -30,7 +30,7 @@ export const refused = rowsOf({ group }, [
     act: (w) => w.editPolicy(TYPO),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
-      'ClusterAuditPolicy "edited-into-errors-policy": refused. rule 1: unknown field "user", did you mean "users"? Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "edited-into-errors-policy": invalid. rule 1: unknown field "user", did you mean "users"? Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
@@ -51,7 +51,7 @@ export const refused = rowsOf({ group }, [
     act: (w) => w.editPolicy([]),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
-      'ClusterAuditPolicy "no-rules-policy": refused. rules: loaded illegal policy with 0 rules… Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "no-rules-policy": invalid. rules: loaded illegal policy with 0 rules… Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
@@ -61,7 +61,7 @@ export const refused = rowsOf({ group }, [
     act: (w) => w.editPolicy([{ level: 'Metadata', users: [`robot-{{ 6*7${'+0'.repeat(150)} }}`] }]),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
-      'ClusterAuditPolicy "template-syntax-policy": refused. rule 1, users[0] contains "{{", which cloud-init would run as Jinja template code on control-plane nodes. Remove it. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "template-syntax-policy": invalid. rule 1, users[0] contains "{{", which cloud-init would run as Jinja template code on control-plane nodes. Remove it. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
@@ -71,7 +71,7 @@ export const refused = rowsOf({ group }, [
     act: (w) => w.editPolicy([{ level: 'Metadata', users: manyUsers() }]),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
-      'ClusterAuditPolicy "too-large-policy": refused. the rendered policy has 1155088 bytes; a ConfigMap holds at most 1048576: shorten it. Hash <deployed> stays deployed.',
+      'ClusterAuditPolicy "too-large-policy": invalid. the rendered policy has 1155088 bytes; a ConfigMap holds at most 1048576: shorten it. Hash <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
   },
   {
@@ -145,7 +145,7 @@ export const refused = rowsOf({ group }, [
     act: (w) => w.createDeployment({ auditPolicy: 'other-namespace/policy' }),
     condition: { status: 'False', reason: 'InvalidReference' },
     message:
-      'ClusterDeployment "no-name": spec.auditPolicy is "other-namespace/policy", which is not an object name. Name a ClusterAuditPolicy in the same namespace.',
+      'ClusterDeployment "no-name": spec.auditPolicy is "other-namespace/policy", which is not an object name. Reference a ClusterAuditPolicy in the same namespace.',
     events: ['Warning ClusterAuditPolicyError'],
     deployed: 'nothing',
   },

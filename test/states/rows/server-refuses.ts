@@ -129,7 +129,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
       'status',
     ],
     condition: { status: 'False', reason: 'WriteRefused' },
-    message: 'HelmRelease "change-freeze": the write was refused. …change freeze',
+    message: 'HelmRelease "change-freeze": the write was rejected. …change freeze',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
   },
@@ -144,7 +144,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
     condition: { status: 'False', reason: 'WriteRefused' },
     message:
-      'HelmRelease "values-not-kept": the write was refused. A mutating webhook or admission policy does not keep spec.values.audit.policyRef as it is written.',
+      'HelmRelease "values-not-kept": the write was rejected. A mutating webhook or admission policy does not keep spec.values.audit.policyRef as it is written.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
     deployed: 'nothing',

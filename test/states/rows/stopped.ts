@@ -80,7 +80,7 @@ export const stopped = rowsOf({ group }, [
   },
   {
     id: 'paused-nothing',
-    given: 'A paused cluster names no policy and has none.',
+    given: 'A paused cluster references no policy and has none.',
     arrange: (w) => w.ready(),
     act: (w) => w.annotateDeployment(PAUSED),
     condition: 'none',

@@ -256,7 +256,7 @@ export const tampered = rowsOf({ group }, [
     act: (w) => w.api.delete(w.paths.configMap),
     condition: { status: 'False', reason: 'WriteRefused' },
     message:
-      'ConfigMap "kept-copy-damaged-audit-policy": the write was refused. ControllerRevision "audit-policy-<sha256>" is deleted, or its content was changed.',
+      'ConfigMap "kept-copy-damaged-audit-policy": the write was rejected. ControllerRevision "audit-policy-<sha256>" is deleted, or its content was changed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'after 5m',
     deployed: 'hash only',

@@ -265,7 +265,7 @@ test.each<[string, string[], string]>([
   ],
   ['one file', [OLD], 'diff needs two files, the old and the new one (1 is given). Use -f'],
   ['three', [OLD, NEW, OLD], '(3 are given)'],
-  ['standard input twice', ['-', '-'], 'both policies are -. Name a file for one of them.'],
+  ['standard input twice', ['-', '-'], 'both policies are -. Specify a file for one of them.'],
   [
     '--all without files',
     ['--all'],
@@ -288,5 +288,5 @@ test('usage: a file with two policies', async () => {
   const two = folder.write('two.yaml', `${policy('a')}---\n${policy('b')}`);
   const { code, err } = await diff(two, NEW);
   expect(code).toBe(2);
-  expect(err).toContain(`${two}: has 2 policies. Name a file with one.`);
+  expect(err).toContain(`${two}: has 2 policies. Specify a file with one policy.`);
 });

@@ -377,7 +377,7 @@ test.each<[string, string[], string]>([
   [
     'no policy',
     ['explain', '--url', '/x'],
-    'name the policy with -f: audit-policy-operator explain -f policy.yaml --url /x',
+    'specify the policy with -f: audit-policy-operator explain -f policy.yaml --url /x',
   ],
   [
     'no request',
@@ -423,7 +423,7 @@ test.each<[string, string[], string]>([
   [
     'a policy without -f',
     ['explain', 'b.yaml', '--', 'kubectl', 'get', 'pods', '-n', 'prod'],
-    'name the policy with -f: audit-policy-operator explain -f b.yaml -- kubectl get pods -n prod\n',
+    'specify the policy with -f: audit-policy-operator explain -f b.yaml -- kubectl get pods -n prod\n',
   ],
   [
     'a command before the own options',

@@ -198,7 +198,7 @@ describe('a policy', () => {
     const { code, err } = await filter(['-f', bodies], { stdin });
     expect({ code, err }).toEqual({
       code: 0,
-      err: `The recording policy lacks bodies that rule 1 of ${bodies} wants, such as those of create configmaps.\n`,
+      err: `The recording policy omits bodies that rule 1 of ${bodies} wants, such as those of create configmaps.\n`,
     });
     expect((await filter(['-f', METADATA], { stdin })).err).toBe('');
   });

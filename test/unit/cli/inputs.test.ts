@@ -9,7 +9,7 @@ const good = folder.write('good/policy.yaml', policy('good'));
 
 describe.each(['validate', 'render', 'lint'])('%s: unusable input', (command) => {
   const rows: [what: string, args: string[], message: string][] = [
-    ['no file at all', [], 'error: no file given. Name a file, a folder, or - for standard input.\n'],
+    ['no file at all', [], 'error: no file given. Specify a file, a folder, or - for standard input.\n'],
     ['a file that is not there', ['nowhere.yaml'], 'error: nowhere.yaml: no such file or folder.\n'],
     ['a file below a file', [`${good}/x`], `error: ${good}/x: a part of the path is not a folder.\n`],
     ['standard input without anything', ['-'], 'error: standard input is empty.\n'],
@@ -121,7 +121,10 @@ items:
     const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, null, 2);
     expect(stdin.length).toBeGreaterThan(1024 * 1024);
     const { code, err } = await run(['render', '-'], { stdin });
-    expect({ code, err }).toEqual({ code: 0, err: 'nothing to write, because no cluster names a policy\n' });
+    expect({ code, err }).toEqual({
+      code: 0,
+      err: 'nothing to write, because no cluster references a policy\n',
+    });
   });
 
   test('a ClusterDeployment of another API group is ignored', async () => {

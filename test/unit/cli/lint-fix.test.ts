@@ -189,7 +189,7 @@ test('a file that cannot be written does not stop the others', async () => {
     writeFile(pipe, WRONG),
   ]);
   expect({ code, text: read(file) }).toEqual({ code: 2, text: RIGHT });
-  expect(err).toContain('pipe.yaml: is no regular file');
+  expect(err).toContain('pipe.yaml: is not a regular file');
 });
 
 test('a correction that would add an error is left', async () => {

@@ -57,7 +57,7 @@ test('a wave that soaks holds up the next one', () => {
   ]);
 });
 
-test('a rollout is held up by broken clusters first, then by those that wait for a person, then by changing ones', () => {
+test('a rollout is held up by broken clusters first, then by those that need manual action, then by changing ones', () => {
   const states = [
     'RollingOut',
     'Paused',

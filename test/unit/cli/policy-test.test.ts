@@ -186,7 +186,7 @@ test('a policy that kube-apiserver of that version refuses fails every test', as
   expect(out).toContain(`${any}:4:`);
   expect(out).toContain('error: rule 1, resources[0].group: Invalid value: "*"');
   expect(out).toContain(
-    `  FAILED  a secret\n          ${path}:7: ${any}: ClusterAuditPolicy any: refused. rule 1, resources[0].group (line 4): Invalid value`,
+    `  FAILED  a secret\n          ${path}:7: ${any}: ClusterAuditPolicy any: invalid. rule 1, resources[0].group (line 4): Invalid value`,
   );
   expect(out).toMatch(/\n2 tests, 2 failed\n$/);
   const junit = await run(['test', path, '-o', 'junit']);
@@ -206,7 +206,11 @@ test.each<[string, string, string]>([
   ],
   ['another kind', policy('x'), ':2:7: error: kind: expected "PolicyTest", found "ClusterAuditPolicy"'],
   ['no policy there', file(PASSES, 'policy: gone.yaml'), 'gone.yaml: no such file or folder.'],
-  ['two policies there', file(PASSES, 'policy: two.yaml'), 'two.yaml has 2 policies. Name a file with one.'],
+  [
+    'two policies there',
+    file(PASSES, 'policy: two.yaml'),
+    'two.yaml has 2 policies. Specify a file with one policy.',
+  ],
   ['no policy in it', file(PASSES, 'policy: objects.yaml'), 'no audit policy found'],
   [
     'an unclear request',

@@ -136,9 +136,9 @@ test('a refused policy: its name, the first errors, and the number of others', (
   });
   const warning = problem({ severity: 'warning' });
   expect(refusedText('policy.yaml', [warning, one])).toBe(
-    'policy.yaml: refused. rule 2, verbs (line 4): expected a list.',
+    'policy.yaml: invalid. rule 2, verbs (line 4): expected a list.',
   );
   expect(refusedText('policy.yaml', [one, problem(), problem(), problem(), problem()])).toBe(
-    'policy.yaml: refused. rule 2, verbs (line 4): expected a list; wrong; wrong; and 2 more.',
+    'policy.yaml: invalid. rule 2, verbs (line 4): expected a list; wrong; wrong; and 2 more.',
   );
 });

@@ -55,8 +55,8 @@ describe('messages about a cluster', () => {
       'standard input:4:39: error: rule 1: unknown field "user", did you mean "users"?',
       ' 4 | spec: {policy: {rules: [{level: None, user: [x]}]}}',
       '   |                                       ^',
-      'fleet/a: PolicyRefused: ClusterAuditPolicy "typo": refused. rule 1 (line 4): unknown field "user", did you mean "users"?',
-      'fleet/b: PolicyRefused: ClusterAuditPolicy "typo": refused. rule 1 (line 4): unknown field "user", did you mean "users"?',
+      'fleet/a: PolicyRefused: ClusterAuditPolicy "typo": invalid. rule 1 (line 4): unknown field "user", did you mean "users"?',
+      'fleet/b: PolicyRefused: ClusterAuditPolicy "typo": invalid. rule 1 (line 4): unknown field "user", did you mean "users"?',
       '',
     ]);
   });
@@ -128,7 +128,10 @@ describe('messages about a cluster', () => {
   test('a cleared reference: a policyRef that names another ConfigMap stays', async () => {
     const foreign = REF.replace('c-audit-policy', 'mine');
     const { code, err } = await render(cluster('c', '{}'), release('c', `{values: ${foreign}}`));
-    expect({ code, err }).toEqual({ code: 0, err: 'nothing to write, because no cluster names a policy\n' });
+    expect({ code, err }).toEqual({
+      code: 0,
+      err: 'nothing to write, because no cluster references a policy\n',
+    });
   });
 
   test('a policy that is already deployed is rendered as well', async () => {
@@ -174,7 +177,7 @@ describe('--policy-only', () => {
     const anyGroup = policy('any', '[{level: Metadata, resources: [{group: "*"}]}]');
     const old = await print(anyGroup);
     expect(old).toMatchObject({ code: 1, out: '' });
-    expect(old.err).toContain('Kubernetes 1.34 refuses this policy. Set --assume-kubernetes-version if');
+    expect(old.err).toContain('Kubernetes 1.34 rejects this policy. Set --assume-kubernetes-version if');
     expect(await print(anyGroup, '--assume-kubernetes-version=1.36')).toMatchObject({ code: 0, err: '' });
   });
 

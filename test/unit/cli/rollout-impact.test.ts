@@ -69,7 +69,7 @@ test('the message names KCM as the writer of the HelmRelease values', () => {
   expect(forecast(byKcm(metadata.hash, {}, 1))?.message).toContain('The control plane has 1 node');
 });
 
-test('a cluster that names no policy has no rollout impact', () => {
+test('a cluster that references no policy has no rollout impact', () => {
   expect(forecast(without({ ...observed(), deployment: deployment({}) }, 'policy'))).toBeUndefined();
 });
 

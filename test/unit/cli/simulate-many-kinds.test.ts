@@ -90,7 +90,9 @@ describe('an account with one large activity and many small ones of several verb
 
   test('gets a reason instead of a rule if it can be a person', async () => {
     const out = await simulate('--suggest', writeLog('person.log', [...TOOLS, ...spread('ci@example.com')]));
-    expect(out).toMatch(/# +ci@example\.com .* 300 kinds, 50 % \(74 % in total\): .*this can be a person/);
+    expect(out).toMatch(
+      /# +ci@example\.com .* 300 kinds, 50 % \(74 % in total\): .*this may be a human user/,
+    );
     expect(out).not.toContain('users: [ci@');
   });
 });

@@ -103,7 +103,7 @@ async function writes(policy: string, log = LOG): Promise<number | undefined> {
 test('--suggest without a policy prints a policy that keeps the events of people', async () => {
   const { code, out, err } = await simulate('--suggest', LOG);
   expect({ code, err }).toEqual({ code: 0, err: '' });
-  expect(out).toMatch(/^ {2}# ops:operator-0 and 9 more update leases: saves .* MB a day, 7\d %\.$/m);
+  expect(out).toMatch(/^ {2}# ops:operator-0 and 9 more update leases: saves .* MB per day, 7\d %\.$/m);
   expect(await writes(folder.write('suggested.yaml', out))).toBe(5);
   expect((await run(['lint', '--fail-on', 'error', folder.write('suggested.yaml', out)])).code).toBe(0);
 });
@@ -142,7 +142,7 @@ test('--suggest begins with the stage to omit, and reports refused requests that
   const log = folder.write('stages.log', textOf(twice));
   const { out } = await simulate('--suggest', '-f', policy, '--recorded-with', policy, log);
   expect(out).toMatch(
-    /^ *# First, set omitStages: \[RequestReceived\] in .*, at line 3\.\n *# It saves .* a day, 49 %/,
+    /^ *# First, set omitStages: \[RequestReceived\] in .*, at line 3\.\n *# It saves .* per day, 49 %/,
   );
   expect(out).toMatch(/ci:bot get deployments: saves .* 51 %\. It also drops 1 denied request of this log\./);
   expect(out).not.toContain('drop no denied request');

@@ -72,12 +72,12 @@ describe('one policy is compared with the log', () => {
     const report = `${folder.path}/report.html`;
     const { out } = await simulate('-f', NO_LEASES, '--price-per-gb', '1000', '--report', report, PROVIDED);
     expect(out).toMatch(
-      /no-leases\.yaml saves 1\.\d+ MB a day of this log, 9\d %\n {2}Saves about 5\d\.\d\d a month/,
+      /no-leases\.yaml saves 1\.\d+ MB per day of this log, 9\d %\n {2}Saves about 5\d\.\d\d a month/,
     );
     expect(out).toMatch(/would miss:\n.*\n +3 +patch deployments\.apps +Request → Metadata \(rule 2\)/);
     const page = readFileSync(report, 'utf8').replace(/<[^>]*>/g, '');
     expect(page).toMatch(
-      /no-leases\.yaml saves 1\.\d+ MB a day of this log, 9\d %\s+Saves about 5\d\.\d\d a month/,
+      /no-leases\.yaml saves 1\.\d+ MB per day of this log, 9\d %\s+Saves about 5\d\.\d\d a month/,
     );
     expect(page).toContain('An investigation would miss 3 requests');
   });
@@ -89,7 +89,7 @@ describe('one policy is compared with the log', () => {
       { level: 'RequestResponse' },
     );
     expect((await simulate('-f', policy, PROVIDED)).out).toMatch(
-      /of this log, \d+ %, in a collector; an API server would also write ≈ .* that the log lacks/,
+      /of this log, \d+ %, in a collector; an API server would also write ≈ .* missing from the log/,
     );
   });
 });
@@ -99,8 +99,10 @@ describe('--suggest without a policy', () => {
     const { out } = await simulate('--suggest', PROVIDED);
     const whole = readFileSync(PROVIDED).length;
     const share = 1 - (await filteredBytes(folder.write('suggested.yaml', out), PROVIDED)) / whole;
-    expect(out).toMatch(new RegExp(`This policy saves .* a day, ${(share * 100).toFixed(0)} % of this log`));
-    expect(out).toMatch(/ci:operator update leases: saves .* a day, 8\d %/);
+    expect(out).toMatch(
+      new RegExp(`This policy saves .* per day, ${(share * 100).toFixed(0)} % of this log`),
+    );
+    expect(out).toMatch(/ci:operator update leases: saves .* per day, 8\d %/);
     expect(out).toMatch(/records no bodies.*\n# +patch deployments\.apps, 3 requests: an investigation/);
   });
 

@@ -24,7 +24,7 @@ spec:
       additionalPrinterColumns:
         - name: Ready
           type: string
-          description: True if the policy is accepted. A refused policy is delivered to no cluster.
+          description: True if the policy is accepted. An invalid policy is delivered to no cluster.
           jsonPath: .status.conditions[?(@.type=="Ready")].status
         - name: Rules
           type: integer
@@ -47,7 +47,7 @@ spec:
           jsonPath: .metadata.creationTimestamp
         - name: Message
           type: string
-          description: The errors of a refused policy.
+          description: The errors of an invalid policy.
           priority: 1
           jsonPath: .status.conditions[?(@.type=="Ready")].message
         - name: Rolled Out
@@ -214,17 +214,17 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Number of rules. Absent while the policy is refused.
+                  description: Number of rules. Absent while the policy is invalid.
                 hash:
                   type: string
                   pattern: ^[0-9a-f]{8}$
                   description:
                     First 8 hex digits of sha256, as in the HelmRelease values and the file name. Absent while the
-                    policy is refused.
+                    policy is invalid.
                 sha256:
                   type: string
                   pattern: ^[0-9a-f]{64}$
-                  description: SHA-256 of the exact bytes that the clusters get, in hex. Absent while the policy is refused.
+                  description: SHA-256 of the exact bytes that the clusters get, in hex. Absent while the policy is invalid.
                 clusters:
                   type: integer
                   format: int32
@@ -243,9 +243,9 @@ spec:
                 conditions:
                   type: array
                   description:
-                    Ready is True if the policy is accepted. Stalled is True while a refused policy waits for a
-                    correction, and otherwise absent. RolledOut is True when all control-plane nodes run this
-                    revision, False when its rollout has failed or is halted, and otherwise Unknown.
+                    Ready is True if the policy is accepted. Stalled is True while an invalid policy waits for a fix,
+                    and otherwise absent. RolledOut is True when all control-plane nodes run this revision,
+                    False when its rollout has failed or is halted, and otherwise Unknown.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

@@ -111,7 +111,7 @@ function adviseRepair(
   const missing = findMissingRules(minimum, policy, index, broken);
   if (missing.length === 0)
     return {
-      hint: 'correct the name in the example. lint does not know it, so it cannot insert a rule for it',
+      hint: 'fix the name in the example. lint cannot insert a rule for an unknown name',
     };
   const levels = [...new Set(shortfalls.map(({ wanted }) => wanted))].join(' or ');
   const count = missing.length > 1 ? 'rules' : 'a rule';

@@ -62,7 +62,7 @@ export async function checkDefinitions(client: KubeClient, isOldKcmFine = false)
         ? ok('reference', `CRD ${crd}: keeps spec.auditPolicy`)
         : (isOldKcmFine ? info : failed)(
             'reference',
-            `CRD ${crd}: drops spec.auditPolicy, so no cluster can name a policy. Upgrade KCM to 1.10 or newer`,
+            `CRD ${crd}: drops spec.auditPolicy, so no cluster can reference a policy. Upgrade KCM to 1.10 or newer`,
           ),
     );
   }
@@ -198,7 +198,7 @@ export async function checkKcm(client: KubeClient, { hasManagements }: Definitio
       (raw) => stringAt(raw, 'status', 'release') ?? stringAt(raw, 'spec', 'release') ?? '',
     );
     const name = names.find((one) => one !== '');
-    if (name === undefined) return unknown('no Management names a Release');
+    if (name === undefined) return unknown('no Management references a Release');
     const version = stringAt(await client.find(kinds.RELEASES, { name }), 'spec', 'version');
     if (version === undefined) return unknown(`Release "${name}" has none`);
     const found = `KCM ${version} (Release "${name}")`;

@@ -67,7 +67,7 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
         CHECK,
         `${title}: has none of the permissions that the operator needs. Install the operator, or use --operator-name`,
       );
-    return failed(CHECK, `${title}: lacks ${missing.join(', ')}`);
+    return failed(CHECK, `${title}: is missing ${missing.join(', ')}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     return unseen(

@@ -128,14 +128,14 @@ async function readTwo(
     );
   }
   if (before === '-' && after === '-')
-    throw new UsageError('both policies are -. Name a file for one of them.');
+    throw new UsageError('both policies are -. Specify a file for one of them.');
   return [await readOne(before, kubernetesVersion, io), await readOne(after, kubernetesVersion, io)];
 }
 
 async function readOne(path: string, version: KubernetesVersion | undefined, io: Io): Promise<CheckedPolicy> {
   const [policy, ...more] = await readPolicies([path], version, io);
   if (policy === undefined || more.length > 0) {
-    throw new UsageError(`${path}: has ${more.length + 1} policies. Name a file with one.`);
+    throw new UsageError(`${path}: has ${more.length + 1} policies. Specify a file with one policy.`);
   }
   return policy;
 }

@@ -197,7 +197,7 @@ function checkCommandLine(program: string, [command = '', ...words]: readonly st
   if (!own.some((word) => /^(?:-v?f|--filename(?:=|$))/.test(word))) {
     const file = own.findIndex((word, i) => !word.startsWith('-') && !isValueOf(own[i - 1]));
     throw reject(
-      'name the policy with -f',
+      'specify the policy with -f',
       file < 0 ? ['-f', 'policy.yaml', ...own] : own.toSpliced(file, 0, '-f'),
     );
   }

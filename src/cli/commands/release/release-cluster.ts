@@ -176,7 +176,7 @@ const SETTINGS = { ...DEFAULT_SETTINGS, configMapRetentionMs: 0 };
 /** The conditions that end by themselves, and what the command says while it waits. */
 const WAITS: Partial<Record<Reason, string>> = {
   RollInProgress: 'an earlier rollout has not finished',
-  HelmReleasePending: 'Flux has not tried the present values',
+  HelmReleasePending: 'Flux has not tried the current values',
   RollingOut: 'the removal has not reached all control-plane nodes',
 };
 

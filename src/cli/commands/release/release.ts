@@ -87,7 +87,7 @@ export function addRelease(program: Command, io: Io, finish: Finish): void {
     .action(async (names: string[], options: Options) => {
       if ((options.all === true) === names.length > 0)
         throw new UsageError(
-          `${names.length === 0 ? 'no clusters given' : 'both names and --all given'}. Name the clusters, or use --all.`,
+          `${names.length === 0 ? 'no clusters given' : 'both names and --all given'}. Specify the clusters, or use --all.`,
         );
       finish(await withSession(options, io, (session) => release(session, names, options, io)));
     });

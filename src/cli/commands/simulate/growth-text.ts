@@ -31,13 +31,13 @@ export function growthText(growth: Growth, changes: readonly GrowthRow[][], most
     return `${who(items)} ${kinds(items)}${total}`;
   };
   const { shown, hidden } = selectTopRows(changes, mostRows, (some) => Math.abs(changeOf(sumOfRates(some))));
-  const table = new Table(['BYTES A DAY', 'CHANGE', 'EVENTS A DAY', 'WHO DOES WHAT'], 2).indented([
+  const table = new Table(['BYTES PER DAY', 'CHANGE', 'EVENTS PER DAY', 'WHO DOES WHAT'], 2).indented([
     ...shown.map((row) => cells(sumOfRates(row.items), describe(row))),
     ...(hidden.length > 0 ? [cells(sumOfRates(hidden.flat()), count(hidden.length, 'more row'))] : []),
   ]);
   const files = listText(since.files);
   const lines = [
-    `Compared with ${files}: ${bytesText(before.bytes)} → ${bytesText(after.bytes)} a day, ${factorText(growth)}`,
+    `Compared with ${files}: ${bytesText(before.bytes)} → ${bytesText(after.bytes)} per day, ${factorText(growth)}`,
     ...dayNotes(since).map((note) => `${files}: ${note}`),
   ];
   return `${lines.map(printableLine).join('\n  ')}\n${table}\n`;

@@ -158,7 +158,7 @@ function rulesTable(policy: PolicyResult, names: Names): string {
         describeRule(rule.rule),
       ];
     });
-  return new Table(['RULE', 'LEVEL', 'EVENTS', 'BYTES', 'SHARE', 'A DAY', 'MOSTLY'], GAP).indented(rows);
+  return new Table(['RULE', 'LEVEL', 'EVENTS', 'BYTES', 'SHARE', 'PER DAY', 'MOSTLY'], GAP).indented(rows);
 }
 
 /** Names the None rules that have no events because the log was recorded without their requests. */

@@ -112,7 +112,7 @@ export function overBudget({ policies, log }: Simulation, budget: number | undef
       return true;
     }
     const precision = 'rules' in writer ? policyPrecision(writer) : '';
-    const written = `${(perDay.bytes / GB).toPrecision(3)} GB a day`;
+    const written = `${(perDay.bytes / GB).toPrecision(3)} GB per day`;
     if (perDay.bytes > most) {
       say(
         `writes ${precision === '≈ ' ? precision : ''}${written}, more than the ${budget} of --budget-gb-day`,

@@ -102,8 +102,8 @@ function volumeOf({ events, bytes }: Volume, marks: Marks): string {
 function dayLines({ perDay, costPerDay, ...kept }: DailyOutput, marks: Marks): string[] {
   if (perDay === undefined) return [];
   const { retentionDays, retentionLimit, keep } = kept;
-  const cost = costPerDay === undefined ? '' : `; costs ${marks.bytes}${costPerDay.toFixed(2)} a day`;
-  const lines = [`a day: ${volumeOf(perDay, marks)}${marks.bodies}${cost}`];
+  const cost = costPerDay === undefined ? '' : `; costs ${marks.bytes}${costPerDay.toFixed(2)} per day`;
+  const lines = [`per day: ${volumeOf(perDay, marks)}${marks.bodies}${cost}`];
   const [most, least] = { '≥ ': ['at most ', 'at least '], '≈ ': ['≈ ', '≈ '], '': ['', ''] }[marks.bytes];
   if (retentionDays !== undefined)
     lines.push(

@@ -85,7 +85,7 @@ async function fetchMinimums({ client }: Session, namespace: string): Promise<Mi
   const subject = `--minimum: ConfigMap ${namespace}/${MINIMUM_CONFIG_MAP}`;
   const configMap = await client.find(CONFIG_MAPS, { namespace, name: MINIMUM_CONFIG_MAP });
   if (configMap === undefined)
-    throw new UsageError(`${subject} not found. Name a file, or set --operator-namespace.`);
+    throw new UsageError(`${subject} not found. Specify a file, or set --operator-namespace.`);
   const { minimums, problems } = readMinimumFile(toYaml([configMap as object]));
   if (minimums.length === 0 && problems.length > 0) {
     // The lines of the problems are those of a text that the user never sees.

@@ -10,7 +10,7 @@ import { createFleetSource, type Source } from '../../fleet/show.ts';
 import { UsageError, type Io } from '../../io.ts';
 
 const CLUSTERS_UNREADABLE =
-  'note: you have no permission to read clusters of Cluster API. Clusters without a ClusterDeployment are missing, and more facts are unknown.\n';
+  'note: you have no permission to read Cluster API Clusters. Clusters without a ClusterDeployment are missing, and more facts are unknown.\n';
 
 const REPORTS_ONLY =
   'note: you have no permission to list HelmReleases, ConfigMaps or policies. This status is from the ClusterAuditReports, and is current only while the operator runs.\n';

@@ -44,7 +44,7 @@ With -o wide:
 If neither you nor the operator can see the nodes, ask the API servers: run
 verify. The operator need not run, unless you may only read its reports.
 For the fields of -o json and -o yaml, run "${name} docs cli".
-Exit code: 0 every cluster that names a policy has it, 1 one lacks it, a removal
+Exit code: 0 every cluster that references a policy has it, 1 one lacks it, a removal
 has not ended, a name was not found, or there is no cluster, 2 wrong usage, or
 the management cluster is not readable.
 --minimum checks the policy that a cluster runs: during a rollout, the old and
@@ -73,7 +73,7 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
         'with --watch: stop when every cluster has its policy, or after this time',
       ).argParser(parseDuration),
     )
-    .option('--require-policy', 'fail if a cluster names no policy')
+    .option('--require-policy', 'fail if a cluster references no policy')
     .addOption(
       new Option(
         '--minimum [file]',

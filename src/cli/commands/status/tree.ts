@@ -49,7 +49,7 @@ const ROLL_OUT: Readonly<Record<RollOut, string>> = {
 const MODES: Readonly<Record<Mode, string>> = {
   writer: 'managed by the operator',
   observer: 'managed by KCM',
-  impossible: 'cannot name a policy',
+  impossible: 'cannot reference a policy',
 };
 
 /** Returns one cluster as a tree: the hash at each step of the delivery, then the reason why it is not complete. */
@@ -122,7 +122,7 @@ function listSteps(cluster: ClusterState): Step[] {
       ? { isRight: true, text: 'ClusterAuditPolicy: none' }
       : {
           isRight: desired !== null,
-          text: `ClusterAuditPolicy ${policy.name}: ${desired === null ? 'missing or refused' : `hash ${desired}`}`,
+          text: `ClusterAuditPolicy ${policy.name}: ${desired === null ? 'missing or invalid' : `hash ${desired}`}`,
         },
     {
       isRight: policy === null ? isCleared : isDesired(configMap?.hash),

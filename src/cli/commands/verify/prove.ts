@@ -68,9 +68,9 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
     live: null,
     apiServers: [],
   };
-  if (cluster.policy === null) return { ...proof, reason: 'it names no policy. Set spec.auditPolicy.' };
+  if (cluster.policy === null) return { ...proof, reason: 'it references no policy. Set spec.auditPolicy.' };
   if (observed === undefined || accepted === undefined)
-    return { ...proof, reason: `ClusterAuditPolicy "${cluster.policy.name}" is missing or refused.` };
+    return { ...proof, reason: `ClusterAuditPolicy "${cluster.policy.name}" is missing or invalid.` };
   try {
     const writtenMs = await writtenTime(client, cluster, accepted.hash);
     if (Number.isFinite(writtenMs)) proof.writtenAt = new Date(writtenMs).toISOString();
@@ -130,7 +130,7 @@ function reasonOf(error: unknown): string {
   const { code, message } = error;
   if (code === 'Aborted')
     return `the API servers have not all answered within ${TIMEOUT_SECONDS} s. Try again.`;
-  if (code === 'Unauthorized') return 'the credentials of the kubeconfig are refused. Renew them.';
+  if (code === 'Unauthorized') return 'the API server rejects the credentials in the kubeconfig. Renew them.';
   const hint = code === 'Forbidden' ? ' config/verify in the repository has the roles that you need.' : '';
   return `${message.replace(/\.$/, '')}.${hint}`;
 }

@@ -79,7 +79,7 @@ export function addVerify(program: Command, io: Io, finish: Finish): void {
         .argument('[clusters...]', 'verify these clusters')
         .option(
           '--all',
-          'verify all clusters of the namespace that name a policy, or of all namespaces with -A',
+          'verify all clusters of the namespace that reference a policy, or of all namespaces with -A',
         )
         .option(
           '--child-kubeconfig <file>',
@@ -93,10 +93,10 @@ export function addVerify(program: Command, io: Io, finish: Finish): void {
       const { all = false, allNamespaces, childKubeconfig: file, kuberc, output } = options;
       if (all === names.length > 0)
         throw new UsageError(
-          `${names.length === 0 ? 'no clusters given' : 'both names and --all given'}. Name the clusters, or use --all.`,
+          `${names.length === 0 ? 'no clusters given' : 'both names and --all given'}. Specify the clusters, or use --all.`,
         );
       if (file !== undefined && names.length !== 1)
-        throw new UsageError('--child-kubeconfig needs exactly one cluster. Name it.');
+        throw new UsageError('--child-kubeconfig needs exactly one cluster. Specify its name.');
       const access =
         file === undefined
           ? undefined

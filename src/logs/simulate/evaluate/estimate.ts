@@ -31,7 +31,7 @@ export interface RuleEstimate extends Pick<BodiesEstimate, 'usual' | 'cut' | 'us
 /** Returns whether the log lacks the event of a request at an earlier stage. */
 export type LacksStage = (row: Row, stage: 'RequestReceived' | 'ResponseStarted') => boolean;
 
-/** Without the recording policy, only a stage that the log lacks completely counts as omitted. */
+/** Without the recording policy, only a stage missing from the log completely counts as omitted. */
 export function missingStages(rows: readonly Row[], recorder: Evaluator | undefined): LacksStage {
   if (recorder !== undefined) return ({ request }, stage) => recorder(request).omitStages.includes(stage);
   const isMissing = {

@@ -54,7 +54,7 @@ export function logNotes(log: LogSummary, hasOptions = true): string[] {
   const counts: readonly [number, string][] = [
     [duplicates, 'came twice and counted once'],
     [ambiguous, 'had an objectRef that contradicts the URI. The URI counts'],
-    [truncated, 'lacked bodies that were too large for the API server or a collector'],
+    [truncated, 'had no bodies because the bodies were too large for the API server or a collector'],
   ];
   return [
     fields.length > 0 && `Events were taken out of ${listText(fields)}.`,
@@ -69,7 +69,7 @@ export function logNotes(log: LogSummary, hasOptions = true): string[] {
 
 export function recorderNote({ recordedWith, recorded }: LogSummary, hasOptions = true): string {
   if (recordedWith === undefined)
-    return `All figures are lower bounds, because the log lacks what its policy left out.${hasOptions ? ' Name that policy by --recorded-with.' : ''}`;
+    return `All figures are lower bounds, because the log is missing what its policy omitted.${hasOptions ? ' Specify that policy with --recorded-with.' : ''}`;
   const { title, disagreeing, example } = recordedWith;
   if (disagreeing === 0) return `Recorded with ${title}.`;
   const where = example === undefined ? '' : `, the first at ${example.file}:${example.line}`;

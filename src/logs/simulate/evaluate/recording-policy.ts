@@ -130,7 +130,7 @@ function unrecordedParts(wanted: Decision, recorded: Decision): [Unknown['reason
 export const UNKNOWN_RECORDING_POLICY: Unknown = {
   reason: 'recorder',
   message:
-    'The policy that recorded the log is not known (--recorded-with). The log lacks what it left out, so the figures are lower bounds.',
+    'The policy that recorded the log is not known (--recorded-with). The log is missing what that policy omitted, so the figures are lower bounds.',
 };
 
 /** @param isCounted whether usual sizes stand for them */

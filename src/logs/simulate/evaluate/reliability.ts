@@ -11,7 +11,7 @@ function hasMissingRequests({ unknown }: RuleResult): boolean {
   return unknown.some(({ reason }) => reason === 'unrecorded' || reason === 'recorder');
 }
 
-/** The policy would write requests that the log lacks. */
+/** The policy would write requests missing from the log. */
 export function writesMissingRequests({ rules }: PolicyResult): boolean {
   return rules.some((rule) => rule.level !== 'None' && hasMissingRequests(rule));
 }

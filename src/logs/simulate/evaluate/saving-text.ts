@@ -26,7 +26,7 @@ export function savingText(
   const [name, other] = [names[to] ?? '', names[from] ?? ''];
   const [usual, cut] = [usualBodies.from + usualBodies.to, unknownBodies.from + unknownBodies.to];
   const addsRequests = !isComplete && isKnownToAddRequests(policies[to]);
-  const lacking = addsRequests ? ', without requests that the log lacks' : ', as far as this log shows';
+  const lacking = addsRequests ? ', without requests missing from the log' : ', as far as this log shows';
   const missing = isComplete ? '' : lacking;
   // "Saves 100 %" would praise a policy that switches auditing off.
   if (policies[to] !== undefined && totalBytes(policies[to]) === 0)
@@ -37,7 +37,8 @@ export function savingText(
 
   const mark = precisionOf(false, isEstimated);
   const size = (part: number): string =>
-    mark + (perDayBytes === undefined ? bytesText(part) : `${bytesText((part * perDayBytes) / bytes)} a day`);
+    mark +
+    (perDayBytes === undefined ? bytesText(part) : `${bytesText((part * perDayBytes) / bytes)} per day`);
   if (isOpen(saving))
     return {
       before: `${name} writes between `,
@@ -91,7 +92,7 @@ export function isOpen({ lowBytes, highBytes }: Saving): boolean {
  */
 export function bodiesText(usual: number, cut: number): string {
   const assumed = `, if ${count(usual, 'body', 'bodies')} of unknown size ${usual === 1 ? 'is' : 'are'} as large as usual`;
-  return `${usual > 0 ? assumed : ''}${cut > 0 ? `, without ${count(cut, 'body', 'bodies')} that the log lacks` : ''}`;
+  return `${usual > 0 ? assumed : ''}${cut > 0 ? `, without ${count(cut, 'body', 'bodies')} missing from the log` : ''}`;
 }
 
 /**
@@ -108,7 +109,7 @@ export function logSavingText({ saving }: Comparison, policy: PolicyResult, name
   if (bytes <= 0) return { before: `${name} saves `, amount: 'nothing', after: ` of this log${limit}` };
   return {
     before: `${name} saves `,
-    amount: perDayBytes === undefined ? bytesText(bytes) : `${bytesText(perDayBytes)} a day`,
+    amount: perDayBytes === undefined ? bytesText(bytes) : `${bytesText(perDayBytes)} per day`,
     after: ` of this log, ${shareText(share, 1)}${added === undefined ? '' : ','}${limit}`,
   };
 }
@@ -117,13 +118,13 @@ export function logSavingText({ saving }: Comparison, policy: PolicyResult, name
 function addedText(policy: PolicyResult): string | undefined {
   const { estimated, perDay, unknownBodies } = policy;
   const share = estimated.bytes / totalBytes(policy);
-  const size = perDay ? `${bytesText(perDay.bytes * share)} a day` : bytesText(estimated.bytes);
+  const size = perDay ? `${bytesText(perDay.bytes * share)} per day` : bytesText(estimated.bytes);
   const parts = [
     estimated.bytes > 0 && `≈ ${size} of bodies or stages`,
     unknownBodies > 0 && count(unknownBodies, 'large body', 'large bodies'),
     isKnownToAddRequests(policy) && 'requests',
   ].filter((part) => part !== false);
-  return parts.length === 0 ? undefined : `${listText(parts)} that the log lacks`;
+  return parts.length === 0 ? undefined : `${listText(parts)} missing from the log`;
 }
 
 /** Returns `patch deployments.apps`, or `patch deployments.apps (dry run)`. */

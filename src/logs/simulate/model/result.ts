@@ -212,7 +212,7 @@ export interface Keep {
   diskBytes: number;
 }
 
-/** Output that the log lacks, estimated from similar events in the log. */
+/** Output missing from the log, estimated from similar events in the log. */
 export interface Estimate extends Volume {
   /** The 95 % interval of the bytes. Bodies of usual size count from nothing to twice. */
   lowBytes: number;

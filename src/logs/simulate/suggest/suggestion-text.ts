@@ -14,7 +14,7 @@ export function refusedText({ activities }: Suggestion): string {
   return refused === 0 ? '' : ` It also drops ${count(refused, 'denied request')} of this log.`;
 }
 
-/** `1.05 GB a day, 76 %`, of what the policy writes without the rules. */
+/** `1.05 GB per day, 76 %`, of what the policy writes without the rules. */
 export function savedText(rules: readonly RuleResult[], whole: PolicyResult): string {
   const sum = (part: (rule: RuleResult) => number) => rules.reduce((all, rule) => all + part(rule), 0);
   const mark = precisionOf(false, sum(({ estimated }) => estimated.bytes) > 0);
@@ -70,8 +70,8 @@ export function alsoDroppedText({ left, bodies }: NoisePolicy): string[] {
   ];
 }
 
-/** `1.05 GB a day, 76 %`; without timestamps `20 MB of this log, 76 %`. */
+/** `1.05 GB per day, 76 %`; without timestamps `20 MB of this log, 76 %`. */
 function amountText(bytes: number, perDay: number, whole: number): string {
-  const volume = perDay > 0 ? `${bytesText(perDay)} a day` : `${bytesText(bytes)} of this log`;
+  const volume = perDay > 0 ? `${bytesText(perDay)} per day` : `${bytesText(bytes)} of this log`;
   return `${volume}, ${shareText(bytes, whole)}`;
 }

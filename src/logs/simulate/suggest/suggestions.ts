@@ -46,13 +46,13 @@ function reasonsIn(activities: readonly Activity[]): (activity: Activity) => str
     if (requester === 'person')
       return (
         reasonOf({ ...activity, requester: 'workload' }) ??
-        `this can be a person. If it is a program, add - ${JSON.stringify(ruleFor([activity]))}`
+        `this may be a human user. If it is a program, add - ${JSON.stringify(ruleFor([activity]))}`
       );
     if (request.user === null) return 'these are failed logins';
     // A denial among many kinds shows where the permissions of the account end.
     const isSpread = (byAccount.get(who)?.length ?? 0) >= MANY_ACTIVITIES;
     if (evidence > (isSpread ? 0 : seen.events * MAX_REFUSED_SHARE))
-      return `${count(evidence, 'request was', 'requests were')} refused`;
+      return `${count(evidence, 'request was', 'requests were')} denied`;
     const significance = significanceOf(request, requester);
     if (significance === 'noise') return undefined;
     if (significance === 'evidence' && (!isChange(request) || isSensitive(request)))

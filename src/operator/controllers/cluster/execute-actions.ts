@@ -30,7 +30,7 @@ export async function executeActions(
   const explain = (error: unknown, action: Action): WriteFailure => {
     const failure = explainFailure(error, action, deployment.name);
     if (failure === undefined) throw error;
-    logger.warn({ cluster: deployment.key, action: action.type, err: error }, 'write refused');
+    logger.warn({ cluster: deployment.key, action: action.type, err: error }, 'write rejected');
     return failure;
   };
   const values = actions.find((action) => action.type === 'SetPolicyRef');

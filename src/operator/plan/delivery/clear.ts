@@ -18,7 +18,7 @@ import type { Action, Plan, RecordWrite } from '../types.ts';
 const NOTHING: Plan = { actions: [], condition: 'remove', events: [] };
 
 /**
- * Plans a cluster whose deployment names no policy. The values are cleared first. The ConfigMap is deleted once that rollout has
+ * Plans a cluster whose deployment references no policy. The values are cleared first. The ConfigMap is deleted once that rollout has
  * succeeded and the retention has passed, so nothing is removed that may still be in use.
  */
 export function planClear(cluster: Assessment): Plan {

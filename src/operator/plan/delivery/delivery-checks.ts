@@ -160,7 +160,7 @@ export function valuesRefused(chart: string, words?: string): FailedCheck {
   return {
     reason: 'ValuesRefused',
     message: sentences(
-      `Chart ${quoted(chart)}: its values schema refuses audit.policyRef, so every upgrade of this cluster would fail.`,
+      `Chart ${quoted(chart)}: its values schema rejects audit.policyRef, so every upgrade of this cluster would fail.`,
       said,
       'Allow the key in values.schema.json of the chart: see "kubectl audit-policy docs control-planes".',
     ),

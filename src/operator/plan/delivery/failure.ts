@@ -65,6 +65,6 @@ function describe({ kind, name, message, fields, owners }: WriteFailure): string
     case 'Forbidden':
       return `${name}: the operator is not allowed to write it. ${message}`;
     case 'WriteRefused':
-      return `${name}: the write was refused. ${message}`;
+      return `${name}: the write was rejected. ${message}`;
   }
 }

@@ -59,7 +59,7 @@ export function notConsumed(cluster: Assessment, change: Change): FailedCheck | 
     reason: 'NotConsumed',
     message: sentences(
       whyNotConsumed(cluster),
-      `${named(change)} waits until this is corrected.`,
+      `${named(change)} waits until this is fixed.`,
       changeNowAdvice(cluster, change),
     ),
   };

@@ -63,7 +63,7 @@ function damageOf({ configMap, helmRelease }: Assessment): string {
   const isIntact =
     annotatedSha256 !== undefined && holdsExactly(configMap, annotatedSha256) && configMap.labelled;
   return isIntact && !hasOwnHash(helmRelease)
-    ? 'lacks the revision that another writer has named in the HelmRelease values'
+    ? 'does not contain the revision that another writer referenced in the HelmRelease values'
     : 'changed by another writer';
 }
 

@@ -42,7 +42,7 @@ function verdict({ reason, message }: Finding, isDesired: boolean): Verdict {
 }
 
 const KCM_FAULT =
-  'If this lasts, KCM lacks the permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further change of this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
+  'If this persists, KCM has no permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further change of this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
 
 function leftBehind({ configMap, deployment, helmRelease }: Assessment): Finding {
   const left: string[] = [];
@@ -54,13 +54,13 @@ function leftBehind({ configMap, deployment, helmRelease }: Assessment): Finding
       reason: 'Succeeded',
       message: 'KCM has removed the policy from the values, and deleted its ConfigMap.',
     };
-  const found = `ClusterDeployment "${deployment.name}": names no policy, but KCM has left ${left.join(' and ')}.`;
+  const found = `ClusterDeployment "${deployment.name}": references no policy, but KCM has left ${left.join(' and ')}.`;
   // KCM deletes the ConfigMap before it writes the values.
   const fault = helmRelease?.policyRef && configMap ? KCM_FAULT : undefined;
   return { reason: 'LeftBehind', message: sentences(found, fault) };
 }
 
-/** Explains a wrong reference, or a missing or refused policy. */
+/** Explains a wrong reference, or a missing or invalid policy. */
 function withoutPolicy(cluster: Assessment, auditPolicy: string): Finding {
   const { deployment, policy } = cluster;
   const written = whatKcmWrote(cluster);
@@ -93,7 +93,7 @@ function compare(cluster: Assessment, { hash, sha256 }: AcceptedPolicy, unreadab
   const release = `HelmRelease "${deployment.name}"`;
   const name = configMapName(deployment.name);
   const ours = `ConfigMap "${name}"`;
-  const named = `The values of ${release} name the right hash ${hash}.`;
+  const named = `The values of ${release} contain the expected hash ${hash}.`;
 
   if (helmRelease?.policyRef === undefined) {
     const problem =

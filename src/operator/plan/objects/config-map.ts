@@ -76,7 +76,7 @@ export interface PolicyConfigMap extends ObjectMeta {
   verified?: string;
   /** Flux' release before the last write of the values. Absent if an older operator wrote them. */
   release?: Release;
-  /** The chart whose values schema refuses the reference: `<chart>@<version>`. */
+  /** The chart whose values schema rejects the reference: `<chart>@<version>`. */
   refusedBy?: string;
   /** None when someone has added very many. */
   owners: readonly FoundOwner[];

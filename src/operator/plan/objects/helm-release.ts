@@ -52,7 +52,7 @@ export interface HelmRelease extends ObjectMeta {
   isRemediated?: true;
   /** The last value of annotation `reconcile.fluxcd.io/resetAt` that Flux has acted on. */
   lastReset?: string;
-  /** An attempt with the present values has failed, even if another one runs now. */
+  /** An attempt with the current values has failed, even if another one runs now. */
   hasFailedBefore?: true;
   /** The last generation that Flux has tried; 0 for none. */
   attemptedGeneration: number;

@@ -36,7 +36,7 @@ export interface RolloutReport {
   isRepeated?: true;
 }
 
-/** Describes the rollout of the present values; undefined if it has succeeded, or if there is nothing to see of it. */
+/** Describes the rollout of the current values; undefined if it has succeeded, or if there is nothing to see of it. */
 export function rolloutReport(cluster: Assessment): RolloutReport | undefined {
   const { deployment, helmRelease, rollout } = cluster;
   const { nodes, phase, record, spec } = rollout;
@@ -139,10 +139,10 @@ function failureAdvice(cluster: Assessment): (string | undefined)[] {
   const isRolledBack = flux === 'rolledBack' && nodes !== 'down';
   const correct =
     record?.hash === NO_POLICY
-      ? 'Repair the cluster, or name a policy again.'
+      ? 'Repair the cluster, or reference a policy again.'
       : isRolledBack && isOwnRollback(cluster)
         ? 'The cause is in this HelmRelease, not in the policy.'
-        : `${correctionAdvice(cluster)} This cluster gets the correction first.`;
+        : `${correctionAdvice(cluster)} This cluster gets the fix first.`;
   if (helmRelease?.suspended && !hasFluxApplied(cluster))
     return [nodeSentence(cluster), correct, suspendedSentence(cluster)];
   if (helmRelease?.failure === undefined) return [nodeSentence(cluster), correct];
@@ -180,8 +180,8 @@ export function isOwnRollback({ configMap, fleet, helmRelease }: Assessment): bo
 /** Says how to replace a bad revision. KCM's CRD allows no edit. */
 export function correctionAdvice({ arePoliciesImmutable }: Assessment): string {
   return arePoliciesImmutable
-    ? 'Write a corrected policy under a new name, and name it in spec.auditPolicy.'
-    : 'Correct the policy.';
+    ? 'Create a fixed policy under a new name, and reference it in spec.auditPolicy.'
+    : 'Fix the policy.';
 }
 
 function fluxAdvice(cluster: Assessment): (string | undefined)[] {
@@ -203,7 +203,7 @@ export function whyNotConsumed(cluster: Assessment): string {
   if (rollout.flux === 'rolledBack') return `Flux has rolled it back (${helmRelease?.failure ?? ''}).`;
   const hash = rollout.record?.hash ?? NO_POLICY;
   if (hash === NO_POLICY)
-    return `${controlPlaneName(cluster)}: it still names the old policy file. Check the chart of the cluster.`;
+    return `${controlPlaneName(cluster)}: it still references the old policy file. Check the chart of the cluster.`;
   const reading = readingOf(cluster, hash);
   return typeof reading === 'object' ? reading.missing : 'The control plane does not read the policy.';
 }

@@ -25,7 +25,7 @@ export interface Member {
   /** The kind of its control plane; empty without Cluster API. */
   kind: string;
   visibility: Visibility;
-  /** The revision that it should run; undefined while its policy is missing or refused. */
+  /** The revision that it should run; undefined while its policy is missing or invalid. */
   desired: string | undefined;
   /** It does not have the desired revision, and will get it without a person's help. */
   isWaiting: boolean;
@@ -51,7 +51,7 @@ export interface Planned {
   deadlineMs?: number;
 }
 
-/** Returns the hash that a cluster should run, or `none`; undefined while its policy is missing or refused. */
+/** Returns the hash that a cluster should run, or `none`; undefined while its policy is missing or invalid. */
 export function desiredHash(observed: Pick<Observed, 'deployment' | 'policy'>): string | undefined {
   return observed.deployment.auditPolicy === undefined ? NO_POLICY : acceptedPolicy(observed)?.hash;
 }

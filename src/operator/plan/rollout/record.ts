@@ -144,7 +144,7 @@ export function hasFluxApplied(observed: Observed): boolean {
   return deployed.version > release.version && deployed.digest !== release.digest;
 }
 
-/** Whether Flux has failed with the present values, and has restored the release from before the operator's write. */
+/** Whether Flux has failed with the current values, and has restored the release from before the operator's write. */
 export function isRolledBack(observed: Observed): boolean {
   const { failure, isRemediated, newest, uid } = observed.helmRelease ?? {};
   if (failure === undefined || newest === undefined || newest.isAttempt) return false;

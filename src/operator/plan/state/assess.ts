@@ -30,7 +30,7 @@ export interface Assessment extends Observed {
   /** The other cluster or namespace that the release goes to, in words. */
   remoteTarget: string | undefined;
 
-  /** The policy that the deployment names, unless it is missing or refused. */
+  /** The policy that the deployment names, unless it is missing or invalid. */
   desired: AcceptedPolicy | undefined;
   /** The reference in the values. The control plane runs the revision with its hash. */
   deployed: DeployedPolicyRef | undefined;

@@ -134,7 +134,7 @@ export function whyUnread(seen: Seen): string | undefined {
   if (audit === undefined)
     return `${subject}: a kind that the operator does not read. Run kubectl audit-policy verify to ask its API servers.`;
   if (missingPermission !== undefined)
-    return `${subject}: the operator lacks the permission to ${missingPermission}. Add it to the operator's role.`;
+    return `${subject}: the operator has no permission to ${missingPermission}. Add it to the operator's role.`;
   if (!isVersionUnknown) return undefined;
   return `${subject}: not served in a version that the operator reads (${audit.versions.join(', ')}). Upgrade the operator or the provider.`;
 }

@@ -23,7 +23,7 @@ export function isObserver({
   return kcmPresent && (helmRelease === undefined || helmRelease.managedByKcm);
 }
 
-/** Returns the policy that the deployment names, unless it is missing or refused. */
+/** Returns the policy that the deployment names, unless it is missing or invalid. */
 export function acceptedPolicy({ policy }: Pick<Observed, 'policy'>): AcceptedPolicy | undefined {
   return policy?.content.accepted;
 }

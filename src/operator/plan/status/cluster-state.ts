@@ -22,7 +22,7 @@ import { CONTROL_PLANE_UNREADABLE, isResultUnread } from './unread-control-plane
 /** The writer of a cluster: the operator (`writer`), KCM (`observer`), or none, because the CRD drops the reference (`impossible`). */
 export type Mode = 'writer' | 'observer' | 'impossible';
 
-/** The progress of Flux with the present values. */
+/** The progress of Flux with the current values. */
 export type RollOut = 'done' | 'underWay' | 'failed' | 'suspended';
 
 /** The delivery of a policy to one cluster; the shape of `-o json`. `OBJECTS` in tools/generate/cli.ts documents its fields. */
@@ -43,7 +43,7 @@ export interface ClusterState extends ControlPlaneFacts {
   message: string;
   /** The policy is checked for this version; empty without a ClusterDeployment. */
   kubernetesVersion: string;
-  /** Null when the cluster names no policy; the hash is null while the policy is missing or refused. */
+  /** Null when the cluster references no policy; the hash is null while the policy is missing or invalid. */
   policy: { name: string; hash: string | null } | null;
   configMap: { name: string; hash: string | null } | null;
   /** `rollOut` is null when the values name no policy and never did. */
@@ -109,7 +109,7 @@ export function strayState({ name, namespace, policyRef }: HelmRelease): Cluster
     ok: true,
     ready: null,
     state: 'NoClusterDeployment',
-    message: `HelmRelease "${name}": has installed a cluster, but there is no ClusterDeployment to name a policy.`,
+    message: `HelmRelease "${name}": has installed a cluster, but there is no ClusterDeployment to reference a policy.`,
     kubernetesVersion: '',
     policy: null,
     configMap: null,
@@ -204,7 +204,7 @@ function evaluateByFlux(cluster: Assessment): Verdict {
 
 const IN_PLACE: Verdict = { ok: true, state: 'InPlace', message: '' };
 
-/** Evaluates a cluster that names no policy: the operator's objects are being removed, or there are none. */
+/** Evaluates a cluster that references no policy: the operator's objects are being removed, or there are none. */
 function evaluateCleared(cluster: Assessment): Verdict {
   const { deployed, deployment, ownership, rollout } = cluster;
   const misspelled = misspelledReference(deployment);
@@ -215,7 +215,7 @@ function evaluateCleared(cluster: Assessment): Verdict {
   const found = reportedProblem(cluster) ?? (typeof condition === 'string' ? undefined : problem(condition));
   if (found !== undefined) return asRemoval(found);
   if (deployed !== undefined) {
-    const message = `The cluster names no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
+    const message = `The cluster references no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
     return actions.every(isRecord) ? NO_POLICY : { ok: false, state: 'Clearing', message };
   }
   // The ConfigMap may have been read before the operator's writes and the values after them. Then the phase is that of the policy.
@@ -224,9 +224,9 @@ function evaluateCleared(cluster: Assessment): Verdict {
     return {
       ok: false,
       state: 'Clearing',
-      message: 'The cluster names no policy. Flux has not finished its removal.',
+      message: 'The cluster references no policy. Flux has not finished its removal.',
     };
-  const message = `The cluster names no policy. ConfigMap "${configMapName(deployment.name)}" is deleted later.`;
+  const message = `The cluster references no policy. ConfigMap "${configMapName(deployment.name)}" is deleted later.`;
   return { ok: true, state: 'Cleared', message };
 }
 
@@ -268,7 +268,7 @@ function describeAction(action: Action): string {
     case 'MarkChange':
       return `record the phase of hash ${action.changes[0]?.hash ?? ''}`;
     case 'MarkRefused':
-      return `record that chart ${action.chart} refuses the values`;
+      return `record that chart ${action.chart} rejects the values`;
     case 'MarkBroken':
       return `record the result of hash ${action.sha256.slice(0, 8)}`;
     case 'MarkCanary':

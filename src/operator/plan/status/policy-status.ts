@@ -116,14 +116,14 @@ export function planAcceptance(policy: ClusterAuditPolicy): ConditionContent[] {
   if (accepted === undefined) {
     return [
       condition('Ready', 'False', 'Refused', refusalText(content.problems)),
-      condition('Stalled', 'True', 'Refused', 'No cluster gets this policy until its errors are corrected.'),
+      condition('Stalled', 'True', 'Refused', 'No cluster gets this policy until its errors are fixed.'),
     ];
   }
   const notes = problems.filter(({ severity }) => severity === 'warning').map(problemText);
   if (propagationOf(policy) === 'Hold') notes.push(`Edits are held back. ${holdSentence(policy)}`);
   if (policy.soakMs === undefined)
     notes.push(
-      `Annotation ${ANNOTATION_SOAK} is not a duration, so the next wave starts at once. Write it like 30m.`,
+      `Annotation ${ANNOTATION_SOAK} is not a duration, so the next wave starts immediately. Write it like 30m.`,
     );
   const { rules, hash } = accepted;
   const summary = `${rules} ${rules === 1 ? 'rule' : 'rules'}, hash ${hash}.`;

@@ -132,7 +132,7 @@ test.each<[string, Partial<PolicyRule>, RequestAttributes, string]>([
     'no name',
     { resources: [{ resources: ['pods'], resourceNames: ['db'] }] },
     LIST,
-    'resources: the request names no object, but the entry requires "db"',
+    'resources: the request has no object name, but the entry requires "db"',
   ],
   [
     'many',

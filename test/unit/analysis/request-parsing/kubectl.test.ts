@@ -296,7 +296,7 @@ test.each<[string, string[]]>([
   [
     'kubectl get widgets',
     [
-      '"widgets" is not a built-in resource. It is used as written, in the core group. Name another group with --api-group',
+      '"widgets" is not a built-in resource. It is used as written, in the core group. Specify another group with --api-group',
     ],
   ],
   ['kubectl get pods', []],

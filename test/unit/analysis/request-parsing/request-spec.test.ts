@@ -60,7 +60,7 @@ test.each<[RequestSpec, string, string[]]>([
     { verb: 'list', resource: 'widgets', namespace: 'a' },
     `${WHO} verb=list widgets namespace=a`,
     [
-      '"widgets" is not a built-in resource. It is used as written, in the core group. Name another group with --api-group',
+      '"widgets" is not a built-in resource. It is used as written, in the core group. Specify another group with --api-group',
     ],
   ],
   [

@@ -58,7 +58,7 @@ test('a missing policy text is an error', () => {
 describe('the headline', () => {
   test('for a comparison: the difference, its uncertainty, its price and the lost requests', () => {
     expect(textOf(render())).toMatch(
-      /next\.yaml writes ≈ 1\.16 GB a day less than now\.yaml, 73 %, if 214 bodies of unknown size are as large as usual Saves about 17\.\d\d a month at 0\.50 per GB An investigation would miss [\d,]+ requests, and 1 of Falco's rules sees less\./,
+      /next\.yaml writes ≈ 1\.16 GB per day less than now\.yaml, 73 %, if 214 bodies of unknown size are as large as usual Saves about 17\.\d\d a month at 0\.50 per GB An investigation would miss [\d,]+ requests, and 1 of Falco's rules sees less\./,
     );
     expect(render()).toMatch(/<h1>next\.yaml writes <strong>[^<]*<\/strong>[^<]*unknown size[^<]*<\/h1>/);
   });
@@ -69,7 +69,7 @@ describe('the headline', () => {
     const more = { bytes: -2e9, share: -0.5, perDayBytes: -1e9, isEstimated: false };
     const saving = { ...comparison.saving, ...more, usualBodies: { from: 0, to: 0 } };
     expect(textOf(render({ comparisons: [{ ...comparison, saving }] }))).toContain(
-      'next.yaml writes 1 GB a day more than now.yaml, 50 %',
+      'next.yaml writes 1 GB per day more than now.yaml, 50 %',
     );
   });
 
@@ -80,7 +80,7 @@ describe('the headline', () => {
     }));
     const text = textOf(render({ comparisons }));
     expect(text).toMatch(
-      /next\.yaml writes between ≈ 1 GB a day more and ≈ 500 MB a day less than now\.yaml, depending on the size of 214 bodies An investigation/,
+      /next\.yaml writes between ≈ 1 GB per day more and ≈ 500 MB per day less than now\.yaml, depending on the size of 214 bodies An investigation/,
     );
   });
 
@@ -100,14 +100,18 @@ describe('the headline', () => {
   });
 
   test('for one policy: its size and the size of the log', () => {
-    expect(pageOfFirst(1)).toMatch(/now\.yaml writes 1\.59 GB a day .* the log as recorded 1\.59 GB a day/);
+    expect(pageOfFirst(1)).toMatch(
+      /now\.yaml writes 1\.59 GB per day .* the log as recorded 1\.59 GB per day/,
+    );
   });
 
   test('without a policy: the growth of the log, which is no lower bound', () => {
     const unknown = { recordedWith: undefined } as unknown as Partial<LogSummary>;
     expect(pageOfFirst(1, unknown)).toContain('All figures are lower bounds');
     expect(pageOfFirst(0, unknown)).not.toContain('All figures are lower bounds');
-    expect(pageOfFirst(0)).toMatch(/The log grows by 1\.59 GB a day .* carol@example\.org < 0\.1 % 4 events/);
+    expect(pageOfFirst(0)).toMatch(
+      /The log grows by 1\.59 GB per day .* carol@example\.org < 0\.1 % 4 events/,
+    );
   });
 });
 
@@ -163,7 +167,7 @@ test('a log without timestamps has no figures per day', () => {
   const text = textOf(render({ log: { ...log, timeline }, policies: [], comparisons: [] }, []));
   expect(text).toContain('The log has 1.59 GB');
   expect(text).toContain('The events have no timestamps');
-  expect(text).not.toContain('a day,');
+  expect(text).not.toContain('per day,');
 });
 
 test('unknown numbers are not shown as NaN, undefined or null', () => {

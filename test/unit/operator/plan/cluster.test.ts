@@ -289,7 +289,7 @@ const rows: Row[] = [
     state: 'the reference is long and no object name: the message quotes its beginning',
     given: observed({ deployment: deployment({ auditPolicy: `A/${'x'.repeat(100)}` }) }),
     condition: 'False InvalidReference',
-    message: `ClusterDeployment "c": spec.auditPolicy is "A/${'x'.repeat(78)}", which is not an object name. Name a ClusterAuditPolicy in the same namespace.`,
+    message: `ClusterDeployment "c": spec.auditPolicy is "A/${'x'.repeat(78)}", which is not an object name. Reference a ClusterAuditPolicy in the same namespace.`,
     events: ['ClusterAuditPolicyError'],
   },
   {

@@ -5,7 +5,7 @@ import { deployment } from './fixtures.ts';
 test('a misspelled reference is named, with the right field', () => {
   expect(misspelledReference(deployment())).toBeUndefined();
   expect(misspelledReference({ ...deployment(), misspelled: 'auditpolicy' })).toBe(
-    'ClusterDeployment "c": spec has a field "auditpolicy", which names no policy. Write spec.auditPolicy.',
+    'ClusterDeployment "c": spec has a field "auditpolicy", which references no policy. Write spec.auditPolicy.',
   );
 });
 

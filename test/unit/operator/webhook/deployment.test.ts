@@ -26,10 +26,10 @@ test('a ClusterDeployment without a reference gets no warning', () =>
   expect(warningsOf(FACTS, {})).toEqual([]));
 
 test.each(['auditpolicy', 'AuditPolicy', 'auditPolicyRef', 'audit-policy', 'audit_policy', 'auditPolciy'])(
-  'spec.%s gets a warning that the field names no policy',
+  'spec.%s gets a warning that the field references no policy',
   (field) =>
     expect(warningsOf(FACTS, { [field]: 'baseline' })).toEqual([
-      `ClusterDeployment "edge-1": spec has a field "${field}", which names no policy. Write spec.auditPolicy.`,
+      `ClusterDeployment "edge-1": spec has a field "${field}", which references no policy. Write spec.auditPolicy.`,
     ]),
 );
 
@@ -125,7 +125,7 @@ describe('an update', () => {
 test("an assumed version is not called the cluster's version", () => {
   const [warning] = warningsOf({ ...FACTS, policy: FROM_1_36, target: { ...FACTS.target, assumed: true } });
   expect(warning).toContain(
-    'whose version was not determined. The assumed kube-apiserver 1.34 would refuse it.',
+    'whose version was not determined. The assumed kube-apiserver 1.34 would reject it.',
   );
   expect(warning).not.toContain('of this cluster');
 });

@@ -71,7 +71,7 @@ test.each(['1.30', '1.35'])(
     addClusters(12);
     expect(await admit(`v${version}.1`, FROM_1_36, 36)).toEqual([
       expect.stringContaining(
-        `not delivered to 12 of 12 clusters (c-0, c-1, c-10, c-11, c-2, c-3, c-4, c-5, c-6, c-7 and 2 more). kube-apiserver ${version} would refuse it: `,
+        `not delivered to 12 of 12 clusters (c-0, c-1, c-10, c-11, c-2, c-3, c-4, c-5, c-6, c-7 and 2 more). kube-apiserver ${version} would reject it: `,
       ),
     ]);
   },
@@ -93,7 +93,7 @@ test('a failed read leaves the version assumed, and the warning says so', async 
   addClusters(1);
   expect(await admit()).toEqual([
     expect.stringContaining(
-      '(c-0), whose version was not determined. The assumed kube-apiserver 1.34 would refuse it',
+      '(c-0), whose version was not determined. The assumed kube-apiserver 1.34 would reject it',
     ),
   ]);
   expect(await admit(undefined, FROM_1_36, 36)).toEqual([]);

@@ -116,7 +116,7 @@ describe('a rule', () => {
     });
   });
 
-  test('events of stages that the log lacks are estimated', () => {
+  test('events of stages missing from the log are estimated', () => {
     const { policies } = simulate([event(), event()], {
       policies: [CATCH_ALL, { ...CATCH_ALL, omitStages: ['RequestReceived'] }],
     });

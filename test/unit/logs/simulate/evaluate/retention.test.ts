@@ -9,7 +9,7 @@ test.each([
   ['age', { maxSize: 100, maxBackup: 9, maxAge: 7 }, { retentionDays: 7, retentionLimit: 'age' }],
   ['age', { maxAge: 7 }, { retentionDays: 7, retentionLimit: 'age' }],
   ['nothing', { maxSize: 100 }, {}],
-] as const)('%s limits the log of 100 MB a day that has %j', (_, limits, expected) => {
+] as const)('%s limits the log of 100 MB per day that has %j', (_, limits, expected) => {
   expect(retentionOf(100 * MB, limits)).toEqual(expected);
 });
 

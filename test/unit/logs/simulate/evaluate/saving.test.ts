@@ -28,7 +28,7 @@ function compare(lines: Json[], from: PolicyRule[], to: PolicyRule[], recordedWi
 }
 
 describe('a saving', () => {
-  test('is known to the byte, though both policies want a body that the log lacks', () => {
+  test('is known to the byte, though both policies want a body missing from the log', () => {
     const leases = times(3, lease);
     const { saving } = compare(
       [...leases, event({ verb: 'update' })],

@@ -42,7 +42,7 @@ describe('a refused write', () => {
       'HelmRelease "c": a field is owned by another manager. Remove it from its source, such as a manifest in Git.',
     ],
     [failing('Forbidden'), 'HelmRelease "c": the operator is not allowed to write it. the words'],
-    [failing('WriteRefused'), 'HelmRelease "c": the write was refused. the words'],
+    [failing('WriteRefused'), 'HelmRelease "c": the write was rejected. the words'],
   ])('becomes the condition and an Event, and is retried (%#)', ({ condition, ...plan }, message) => {
     expect(condition).toMatchObject({ type: 'ClusterAuditPolicyReady', status: 'False', message });
     expect(plan).toEqual({

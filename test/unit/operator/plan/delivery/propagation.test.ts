@@ -115,7 +115,7 @@ describe('a restore that was killed between its two writes', () => {
   });
 });
 
-test('a restored ConfigMap names no policy if its policy is unknown', () => {
+test('a restored ConfigMap references no policy if its policy is unknown', () => {
   const [create] = planCluster(without(edited('Hold'), 'configMap'), settings).actions;
   expect(create).toMatchObject({ type: 'CreateConfigMap', content: { sha256: before.sha256 } });
   expect(create).not.toHaveProperty('policy');

@@ -255,13 +255,13 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     'a control plane that its provider configures',
     kcmCluster({ capiCluster: managed }),
     'NotConsumed',
-    ['AWSManagedControlPlane "eks"', 'The values of HelmRelease "c" name the right hash'],
+    ['AWSManagedControlPlane "eks"', 'The values of HelmRelease "c" contain the expected hash'],
   ],
   [
     'a control plane that reads the policy, and records nothing',
     kcmCluster(readWith(`/etc/policy-${content.hash}.yaml`)),
     'NothingRecorded',
-    ['neither audit-log-path nor', 'The values of HelmRelease "c" name the right hash'],
+    ['neither audit-log-path nor', 'The values of HelmRelease "c" contain the expected hash'],
   ],
 ];
 

@@ -30,7 +30,7 @@ import {
 const POLICY = `Policy "p" (hash ${NEW})`;
 const RESUME = `"kubectl patch helmrelease -n ns c --type=merge -p 'spec: {suspend: false}'"`;
 const ROLLING = `${POLICY} is delivered. Not all control-plane nodes use it yet.`;
-const FIRST = 'This cluster gets the correction first.';
+const FIRST = 'This cluster gets the fix first.';
 const RETRY = (value: string) =>
   `Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=${value} reconcile.fluxcd.io/resetAt=${value}".`;
 const pastDeadline = { minutes: 30 };
@@ -59,7 +59,7 @@ test.each<[string, Observed, string]>([
   [
     'an idle provider',
     cluster(naming(healthy())),
-    `${ROLLING} KubeadmControlPlane "c" names it, but its provider has not begun. Check that the provider runs.`,
+    `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not started the rollout. Check that the provider runs.`,
   ],
   [
     'suspended',
@@ -79,7 +79,7 @@ test.each<[string, Observed, string]>([
         missingPermission: 'list machines.cluster.x-k8s.io',
       },
     }),
-    `${ROLLING} The state of its nodes is unknown. K0sControlPlane "c": the operator lacks the permission to list machines.cluster.x-k8s.io. Add it to the operator's role.`,
+    `${ROLLING} The state of its nodes is unknown. K0sControlPlane "c": the operator has no permission to list machines.cluster.x-k8s.io. Add it to the operator's role.`,
   ],
   [
     'a silent provider',
@@ -94,17 +94,17 @@ test.each<[string, Observed, string]>([
   [
     'the deadline',
     cluster(broken(), pastDeadline),
-    `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Correct the policy. ${FIRST}`,
+    `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Fix the policy. ${FIRST}`,
   ],
   [
     'policies cannot be edited',
     cluster(broken(), { ...pastDeadline, arePoliciesImmutable: true }),
-    `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Write a corrected policy under a new name, and name it in spec.auditPolicy. ${FIRST}`,
+    `the rollout has failed (it has not finished in 30 minutes). The provider waits for Machine "c-m3". Create a fixed policy under a new name, and reference it in spec.auditPolicy. ${FIRST}`,
   ],
   [
     'a rollback after a timeout',
     cluster(healthy(), { flux: FLUX.rolledBack }),
-    `the rollout has failed (Flux has rolled it back). Flux says: Stalled (RetriesExceeded): context deadline exceeded. If the nodes only need more time, raise spec.timeout of HelmRelease "c". Correct the policy. ${FIRST}`,
+    `the rollout has failed (Flux has rolled it back). Flux says: Stalled (RetriesExceeded): context deadline exceeded. If the nodes only need more time, raise spec.timeout of HelmRelease "c". Fix the policy. ${FIRST}`,
   ],
   [
     'a timeout',
@@ -124,7 +124,7 @@ test.each<[string, Observed, string]>([
   [
     'no retry of a halted revision',
     cluster(healthy(), { flux: FLUX.failed, ...halted }),
-    'Flux could not roll it out (Stalled (RetriesExceeded): denied by a webhook). Correct the policy.',
+    'Flux could not roll it out (Stalled (RetriesExceeded): denied by a webhook). Fix the policy.',
   ],
 ])('RolloutFailed: %s', (_, given, message) =>
   expect(planOf(given).condition).toMatchObject({

@@ -76,7 +76,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     given: without(observed({ deployment: deployment({ auditPolicyRef: 'p' }) }), 'policy'),
     ok: false,
     message:
-      'ClusterDeployment "c": spec has a field "auditPolicyRef", which names no policy. Write spec.auditPolicy.',
+      'ClusterDeployment "c": spec has a field "auditPolicyRef", which references no policy. Write spec.auditPolicy.',
   },
   // The user cannot read the control plane here, but the operator could. The state comes from its condition.
   {
@@ -191,7 +191,7 @@ test.each<[string, string, string, Partial<Observed>]>([
 
 test.each([
   ['suspended', { status: ROLLING, spec: { suspend: true } }, 'Do not resume it yet'],
-  ['failed', { status: FAILED }, 'Correct the policy.'],
+  ['failed', { status: FAILED }, 'Fix the policy.'],
 ])('the advice for a HelmRelease that is %s does not apply a halted revision', (_, release, advice) => {
   const given = {
     ...inPlace,

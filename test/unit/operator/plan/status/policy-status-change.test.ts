@@ -90,7 +90,7 @@ test('a refused policy has the conditions Ready=False and Stalled=True', () =>
       type: 'Stalled',
       status: 'True',
       reason: 'Refused',
-      message: 'No cluster gets this policy until its errors are corrected.',
+      message: 'No cluster gets this policy until its errors are fixed.',
       lastTransitionTime: '2026-11-01T12:00:00Z',
       observedGeneration: 4,
     },
