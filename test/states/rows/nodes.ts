@@ -152,7 +152,7 @@ export const nodes = rowsOf({ group }, [
     act: (w) => w.later(2),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
-      'Policy "provider-idle-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. K0sControlPlane "provider-idle" references it, but its provider has not started the rollout. Check that the provider runs.',
+      'Policy "provider-idle-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. K0sControlPlane "provider-idle" references it, but its provider has not begun. Check that the provider runs.',
     requeue: 'after 1m',
   },
   {

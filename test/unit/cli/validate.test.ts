@@ -188,7 +188,7 @@ describe('the Kubernetes version', () => {
 test('YAML that only Kubernetes reads is accepted with a warning', async () => {
   const stdin = `%YAML 1.1\n---\n${POLICY_FILE}- level: !!str None\n  users: ["a\nb"]\n`;
   const { code, out } = await run(['validate', '-'], { stdin });
-  expect(out).toMatch(/^standard input:\d+:1: warning: programs for current YAML .*: indent the line/);
+  expect(out).toMatch(/^standard input:\d+:1: warning: YAML 1\.2 parsers .*: indent the line/);
   expect(out).toContain('1 policy checked, 0 invalid');
   expect(code).toBe(0);
 });

@@ -30,7 +30,7 @@ test('the findings include a minimum, and an invalid one is named', () => {
   expect(withMinimum('# Everything.\n- level: Metadata\n').findings).toContain(
     'The minimum requires Metadata',
   );
-  expect(withMinimum('- level: Loud\n').minimum).toContain('no valid minimum');
+  expect(withMinimum('- level: Loud\n').minimum).toContain('not a valid minimum');
 });
 
 test('the minimum can be the manifest of its ConfigMap', () => {

@@ -44,9 +44,9 @@ With -o wide:
 If neither you nor the operator can see the nodes, ask the API servers: run
 verify. The operator need not run, unless you may only read its reports.
 For the fields of -o json and -o yaml, run "${name} docs cli".
-Exit code: 0 every cluster that references a policy has it, 1 one lacks it, a removal
-has not ended, a name was not found, or there is no cluster, 2 wrong usage, or
-the management cluster is not readable.
+Exit code: 0 every cluster has the policy that it references, 1 a policy is not
+in place, a removal has not finished, a name was not found, or there is no
+cluster, 2 wrong usage, or the management cluster is not readable.
 --minimum checks the policy that a cluster runs: during a rollout, the old and
 the new one. "not verified" means that Flux has applied a policy that meets the
 minimum, but the nodes are not visible. The exit code is 1 for FAIL and UNKNOWN.

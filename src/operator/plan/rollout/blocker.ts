@@ -100,7 +100,7 @@ export function whyUnknown(cluster: Assessment): string {
 }
 
 export function idleSentence(cluster: Assessment): string {
-  const idle = `${controlPlaneName(cluster)} references it, but its provider has not started the rollout. Check that the provider runs.`;
+  const idle = `${controlPlaneName(cluster)} references it, but its provider has not begun. Check that the provider runs.`;
   return sentences(idle, wakeAdvice(cluster));
 }
 

@@ -204,10 +204,10 @@ test('a field of a wrong type is converted, or the event is refused with the rea
   const { events, damaged } = find(wrong.map((one) => JSON.stringify({ ...EVENT, ...one })).join('\n'));
   expect(events).toEqual([]);
   expect(damaged.map(([, message]) => message.replace('the audit event is unusable: ', ''))).toEqual([
-    'its user is no object',
-    'its user is no object',
+    'its user is not an object',
+    'its user is not an object',
     'its user has no username',
-    'its annotations is no object',
+    'its annotations is not an object',
   ]);
 });
 

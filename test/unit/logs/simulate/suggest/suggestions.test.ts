@@ -129,7 +129,7 @@ test.each<[string, Json, string]>([
   ['secrets', { user: bot, requestURI: api('secrets') }, 'an investigation asks for it'],
   ['deletions', { user: bot, verb: 'delete' }, 'an investigation asks for it'],
   ['new pods', { user: bot, verb: 'create' }, 'it changes objects'],
-  ['refusals', { user: bot, responseStatus: { code: 403 } }, '30 requests were refused'],
+  ['refusals', { user: bot, responseStatus: { code: 403 } }, '30 requests were denied'],
   ['a proxy', { user: bot, impersonatedUser: { username: 'jane' } }, 'the account acts for others'],
 ])('%s: no rule drops these requests, and the reason is given', (_, fields, reason) => {
   expect(kept(times(30, { requestURI: api('pods'), ...fields }))).toEqual([expect.stringContaining(reason)]);

@@ -235,7 +235,7 @@ const ROWS: [title: string, observed: Observed, reason: string, words: string[]]
     'LeftBehind',
     [
       'hash "da099788" in the values of HelmRelease "c" and ConfigMap "c-audit-policy"',
-      'KCM lacks the permission to delete ConfigMaps (1.11.0 to 1.11.4)',
+      'KCM has no permission to delete ConfigMaps (1.11.0 to 1.11.4)',
       'Upgrade KCM to 1.12',
     ],
   ],

@@ -53,7 +53,7 @@ test.each<[string, string, boolean]>([
 ])('after release %s, a rollback with "%s" halts the revision: %s', (release, error, isHalted) => {
   const given = cluster(healthy(), { flux: givenUp(error, true), annotations: { release } });
   expect(writes(given).includes('MarkBroken')).toBe(isHalted);
-  expect(messageOf(given).includes('Correct the policy')).toBe(isHalted);
+  expect(messageOf(given).includes('Fix the policy')).toBe(isHalted);
 });
 
 describe('a running cluster without a policy, whose promoted revision is halted', () => {

@@ -59,7 +59,7 @@ test.each<[string, Observed, string]>([
   [
     'an idle provider',
     cluster(naming(healthy())),
-    `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not started the rollout. Check that the provider runs.`,
+    `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not begun. Check that the provider runs.`,
   ],
   [
     'suspended',
