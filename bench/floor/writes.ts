@@ -5,7 +5,7 @@ import {
   K0RDENT_API_VERSION,
   configMapName,
 } from '../../src/api/names.ts';
-import { configMapBody, policyRefApply } from '../../src/operator/plan/manifests.ts';
+import { buildConfigMap, buildPolicyRefApply } from '../../src/operator/plan/manifests.ts';
 import { readClusterDeployment } from '../../src/operator/plan/objects/cluster-deployment.ts';
 import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import type { KubeObject } from '../../test/support/api.ts';
@@ -50,7 +50,7 @@ export function coldWrites(
       path: `${configMaps(namespace)}?${MANAGER}`,
       contentType: 'application/json',
       body: JSON.stringify(
-        configMapBody(readClusterDeployment(deployment), {
+        buildConfigMap(readClusterDeployment(deployment), {
           yaml: policy.yaml,
           sha256: policy.sha256,
           owner,
@@ -98,6 +98,6 @@ function policyRefWrite(release: KubeObject, policy: BenchPolicy): BareRequest {
     method: 'PATCH',
     path: `${helmReleases(namespace, name)}?${MANAGER}`,
     contentType: APPLY,
-    body: JSON.stringify(policyRefApply(readHelmRelease(release), policy.hash)),
+    body: JSON.stringify(buildPolicyRefApply(readHelmRelease(release), policy.hash)),
   };
 }

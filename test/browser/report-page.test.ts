@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { readMinimum } from '../../src/analysis/minimum/minimum.ts';
-import { tableOf } from '../../src/cli/fleet/compliance-table.ts';
-import { demandsOf } from '../../src/cli/fleet/compliance.ts';
+import { buildMinimumTable } from '../../src/cli/fleet/compliance-table.ts';
+import { evaluateRequirements } from '../../src/cli/fleet/compliance.ts';
 import type { RunningCluster } from '../../src/cli/fleet/running-policy.ts';
 import { renderMinimum } from '../../src/logs/report/minimum.ts';
 import { renderReport } from '../../src/logs/report/report.ts';
@@ -157,7 +157,11 @@ test.each([390, 1280])("at %i px the auditor's page is readable, and names stay 
     cluster('lab', { evidence: 'none', revisions: [] }),
   ];
   const minimum = readMinimum(readFileSync('examples/minimum.yaml', 'utf8')).minimum!;
-  const html = renderMinimum(tableOf(demandsOf(minimum, clusters), clusters, ''), 'minimum.yaml', ABOUT);
+  const html = renderMinimum(
+    buildMinimumTable(evaluateRequirements(minimum, clusters), clusters, ''),
+    'minimum.yaml',
+    ABOUT,
+  );
   const { page, complaints } = await browser.open(html, { viewport: { width, height: 844 } });
   expect(await page.locator('h1').innerText()).toMatch(/^FAIL: 1 of 3 clusters/);
   expect(await page.locator('body').innerText()).toContain('<img src=x');

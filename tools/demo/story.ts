@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { LONE_NODE_DOWN_MS } from '../../src/operator/plan/defaults.ts';
+import { SINGLE_NODE_DOWN_MS } from '../../src/operator/plan/defaults.ts';
 import { asString, dig } from '../../test/support/json.ts';
 import { auditPolicies, clusterDeployments } from '../../test/support/kinds.ts';
 import { type Cluster, SECRET } from './cluster.ts';
@@ -111,7 +111,7 @@ async function haltBadEdit(play: Play, policy: string, goodHash: string): Promis
   // Edits that users make with --keep must work.
   fleet.shouldCrash = (hash) => hash === crash?.hash;
   terminal.claim('The API server of shop-1 is down.', crash?.state === 'crashed' && !canary.isRunning());
-  const wait = LONE_NODE_DOWN_MS / 60_000;
+  const wait = SINGLE_NODE_DOWN_MS / 60_000;
   terminal.say(
     `The operator waits ${wait} minutes for it to come back. The demo shortens that to ${wait} seconds.`,
   );

@@ -2,14 +2,14 @@ import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { refusedText } from '../../policy/problem.ts';
 import { count } from '../../text/format.ts';
-import { explainRejectedEdit, listPolicyObjects, overlay } from '../fleet/overlay.ts';
-import { readFleet, requireKind, selectedKeys, CLUSTERS_HINT } from '../fleet/read-fleet.ts';
-import { clusterImpact, formatRollout, type ClusterImpact } from '../fleet/rollout-impact.ts';
+import { explainRejectedEdit, listPolicyObjects, applyOverlay } from '../fleet/overlay.ts';
+import { readFleet, requireKind, listSelectedKeys, CLUSTERS_HINT } from '../fleet/read-fleet.ts';
+import { forecastImpact, formatRolloutCell, type ClusterImpact } from '../fleet/rollout-impact.ts';
 import {
   addOutputOption,
   addScopeOptions,
-  forecastSettings,
-  scopeOf,
+  buildForecastSettings,
+  resolveNamespace,
   withSession,
   type OutputFormat,
   type ScopeOptions,
@@ -17,7 +17,7 @@ import {
 } from '../fleet/session.ts';
 import { addAssumedVersionOption, type AssumedVersionOption, collect } from '../input/options.ts';
 import { orDash, Printer, type View } from '../fleet/printer.ts';
-import { elsewhere } from '../fleet/selection.ts';
+import { suggestOtherNamespaces } from '../fleet/selection.ts';
 import { readInputs } from '../input/files.ts';
 import { readManifests, type Manifests } from '../input/manifests.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';
@@ -66,7 +66,7 @@ const IMPACTS: View<ClusterImpact> = {
     { header: 'DEPLOYED', cell: ({ inPlace }) => orDash(inPlace) },
     { header: 'DESIRED', cell: ({ wanted }) => orDash(wanted) },
     { header: 'OUTLOOK', cell: ({ outlook }) => outlook },
-    { header: 'ROLLOUT', cell: formatRollout },
+    { header: 'ROLLOUT', cell: formatRolloutCell },
     { header: 'REASON', isWide: true, cell: ({ reason }) => orDash(reason) },
     { header: 'MESSAGE', cell: ({ message }) => message },
   ],
@@ -122,19 +122,21 @@ interface Forecast {
 }
 
 async function forecast(session: Session, options: Options, io: Io): Promise<Forecast> {
-  const namespace = scopeOf(options, session);
+  const namespace = resolveNamespace(options, session);
   const manifests = await manifestsOf(options, namespace ?? session.namespace, io);
   const refused = manifests === undefined ? 0 : reportIgnored(manifests, io);
   const fleet = await readFleet(session, { namespace });
   const { cache } = fleet;
   if ((manifests?.deployments.size ?? 0) === 0)
     requireKind(fleet, CLUSTER_DEPLOYMENTS, `${CLUSTERS_HINT}. Or give ClusterDeployments with -f`);
-  const { changed, references, rejected } = overlay(fleet, manifests ? listPolicyObjects(manifests) : [], [
-    ...(manifests?.deployments.values() ?? []),
-  ]);
+  const { changed, references, rejected } = applyOverlay(
+    fleet,
+    manifests ? listPolicyObjects(manifests) : [],
+    [...(manifests?.deployments.values() ?? [])],
+  );
   for (const key of rejected) io.err(`${printableLine(explainRejectedEdit(key))}\n`);
-  const keys = await selectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, options.selector);
-  const settings = forecastSettings(options);
+  const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, options.selector);
+  const settings = buildForecastSettings(options);
   const { referenceIsPruned } = cache;
   const selected = [...cache.deployments.keys()]
     .filter((key) => keys === undefined || keys.has(key))
@@ -142,13 +144,13 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
     .sort();
   const impacts = (await fleet.observe(selected)).flatMap(
     (observed) =>
-      clusterImpact(observed, {
+      forecastImpact(observed, {
         settings,
         referenceIsPruned,
         isChanged: changed.has(observed.deployment.key),
       }) ?? [],
   );
-  const hint = await elsewhere(
+  const hint = await suggestOtherNamespaces(
     session,
     CLUSTER_DEPLOYMENTS,
     { ...options, namespace },
@@ -190,7 +192,7 @@ function print(
   const summary = summarize(impacts);
   const isTable = options.output === undefined || options.output === 'wide';
   if (impacts.length > 0 || !isTable)
-    new Printer(IMPACTS, options, io).all(impacts, {
+    new Printer(IMPACTS, options, io).printAll(impacts, {
       references: references.map(referenceChangeJson),
       summary,
     });

@@ -4,7 +4,7 @@ import { PRESETS } from '../../analysis/presets/all.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
 import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
-import { scopeOf, withSession, type ScopeOptions } from '../fleet/session.ts';
+import { resolveNamespace, withSession, type ScopeOptions } from '../fleet/session.ts';
 import type { Io } from '../io.ts';
 import { GUIDES } from './docs.ts';
 import { KINDS } from './get.ts';
@@ -83,7 +83,7 @@ async function objectsOf(command: Command, words: readonly string[], io: Io): Pr
       listAll(
         session.client,
         kind === 'policies' ? CLUSTER_AUDIT_POLICIES : CLUSTER_DEPLOYMENTS,
-        { namespace: scopeOf(options, session), labelSelector: options.selector },
+        { namespace: resolveNamespace(options, session), labelSelector: options.selector },
         (raw) => readObjectMeta(raw).name,
         { signal: AbortSignal.timeout(MAX_WAIT_MS) },
       ),

@@ -2,13 +2,13 @@ import type { Command } from 'commander';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import { readFleet, requireKind, CLUSTERS_HINT, POLICIES_HINT } from '../fleet/read-fleet.ts';
-import { forecastSettings, scopeOf, withSession } from '../fleet/session.ts';
+import { buildForecastSettings, resolveNamespace, withSession } from '../fleet/session.ts';
 import { selectPolicies, type PolicyState } from '../fleet/policy-state.ts';
 import { orDash, type View } from '../fleet/printer.ts';
-import { elsewhere, missingNames, selectClusters } from '../fleet/selection.ts';
+import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../fleet/selection.ts';
 import { formatState } from '../../operator/plan/status/state-names.ts';
 import { addShowOptions, createFleetSource, show, type ShowOptions } from '../fleet/show.ts';
-import type { Named } from '../fleet/follow.ts';
+import type { NamespacedName } from '../fleet/follow.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';
 
 const help = (name: string) => `
@@ -86,12 +86,12 @@ export function addGet(program: Command, io: Io, finish: Finish): void {
       const kind = KINDS[kindName];
       if (kind === undefined) throw new UsageError(`unknown kind "${kindName}". Use policies or clusters.`);
       const found = await withSession(options, io, async (session) => {
-        const namespace = scopeOf(options, session);
+        const namespace = resolveNamespace(options, session);
         const fleet = await readFleet(session, { namespace, isReadOnly: true });
         if (kind === 'policies') requireKind(fleet, CLUSTER_AUDIT_POLICIES, POLICIES_HINT);
         else requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
         const selection = { ...options, namespace, names };
-        const items: readonly Named[] =
+        const items: readonly NamespacedName[] =
           kind === 'policies'
             ? await show(
                 POLICIES,
@@ -101,7 +101,9 @@ export function addGet(program: Command, io: Io, finish: Finish): void {
               )
             : await show(
                 CLUSTERS,
-                createFleetSource(fleet, () => selectClusters(fleet, selection, forecastSettings(options))),
+                createFleetSource(fleet, () =>
+                  selectClusters(fleet, selection, buildForecastSettings(options)),
+                ),
                 options,
                 io,
               );
@@ -109,10 +111,10 @@ export function addGet(program: Command, io: Io, finish: Finish): void {
         return {
           items,
           where: namespace === undefined ? 'any namespace' : `namespace "${namespace}"`,
-          hint: await elsewhere(session, resource, selection, items),
+          hint: await suggestOtherNamespaces(session, resource, selection, items),
         };
       });
-      const missing = missingNames(names, found.items);
+      const missing = listMissingNames(names, found.items);
       for (const name of missing) io.err(`${kind} "${name}" not found in ${found.where}\n`);
       if (found.items.length === 0 && names.length === 0) io.err(`no ${kind} in ${found.where}\n`);
       io.err(found.hint);

@@ -2,14 +2,14 @@ import { Option, type Command } from 'commander';
 import { configMapName, FIELD_MANAGER } from '../../api/names.ts';
 import { endsAlone } from '../../api/reasons.ts';
 import { planCluster } from '../../operator/plan/cluster.ts';
-import { acceptedPolicy, desiredOwner } from '../../operator/plan/state/deployed-state.ts';
-import { configMapBody, policyRefApply } from '../../operator/plan/manifests.ts';
+import { getAcceptedPolicy, chooseOwner } from '../../operator/plan/state/deployed-state.ts';
+import { buildConfigMap, buildPolicyRefApply } from '../../operator/plan/manifests.ts';
 import type { ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
 import { readHelmRelease, type HelmRelease } from '../../operator/plan/objects/helm-release.ts';
 import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
-import { quorumWarning } from '../../operator/plan/messages.ts';
+import { describeQuorumRisk } from '../../operator/plan/messages.ts';
 import type { Observed, Plan } from '../../operator/plan/types.ts';
-import { targetVersion } from '../../operator/plan/state/version.ts';
+import { determineTargetVersion } from '../../operator/plan/state/version.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../../policy/decode/policy.ts';
 import { formatVersion, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Problem } from '../../policy/problem.ts';
@@ -180,7 +180,7 @@ function renderCluster(
     deployment,
     ...(policy === undefined ? {} : { policy }),
     helmRelease,
-    keptRevisions: [],
+    storedRevisions: [],
   };
   const plan = planCluster(observed, { ...DEFAULT_SETTINGS, assumedVersion, rollDeadlineMs: 0 });
   const { condition } = plan;
@@ -188,7 +188,8 @@ function renderCluster(
   const isRefused =
     typeof condition !== 'string' && condition.status === 'False' && !endsAlone(condition.reason);
   const problems =
-    policy && blame(policy, reason, targetVersion({ deployment, helmRelease }, assumedVersion).version);
+    policy &&
+    blame(policy, reason, determineTargetVersion({ deployment, helmRelease }, assumedVersion).version);
   return {
     deployment,
     documents: reason === 'Succeeded' ? wholeState(observed, helmRelease) : [],
@@ -215,20 +216,20 @@ function asFromFile(
 
 /** Returns both documents, even if the files contain one of them already. */
 function wholeState(observed: Observed, helmRelease: HelmRelease): object[] {
-  const desired = acceptedPolicy(observed);
+  const desired = getAcceptedPolicy(observed);
   if (desired === undefined) return [];
   const { policy } = observed;
-  const owner = desiredOwner(observed);
+  const owner = chooseOwner(observed);
   const { yaml, sha256, hash } = desired;
   return [
-    configMapBody(observed.deployment, {
+    buildConfigMap(observed.deployment, {
       yaml,
       sha256,
       owner,
       changes: [],
       ...(policy === undefined ? {} : { policy: policy.name }),
     }),
-    policyRefApply(helmRelease, hash),
+    buildPolicyRefApply(helmRelease, hash),
   ];
 }
 
@@ -255,6 +256,8 @@ function removalNote({ actions }: Plan, { name, policyRef }: HelmRelease): strin
 }
 
 function rollNote({ actions }: Plan, observed: Observed): string[] {
-  const warning = actions.some(({ type }) => type === 'SetPolicyRef') ? quorumWarning(observed) : undefined;
+  const warning = actions.some(({ type }) => type === 'SetPolicyRef')
+    ? describeQuorumRisk(observed)
+    : undefined;
   return warning === undefined ? [] : [`warning: ${warning}`];
 }

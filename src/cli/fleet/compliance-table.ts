@@ -2,12 +2,19 @@ import type { MinimumTable } from '../../logs/report/minimum.ts';
 import { count, timeText } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
 import { printableLine } from '../output/terminal.ts';
-import { merged, summaryOf, type Demand, type Finding, type Result, type Summary } from './compliance.ts';
+import {
+  mergeFindings,
+  summarizeCompliance,
+  type RequirementResult,
+  type Finding,
+  type Result,
+  type Summary,
+} from './compliance.ts';
 import { wrap } from '../output/wrap.ts';
-import { GAP } from './overview.ts';
+import { COLUMN_GAP } from './overview.ts';
 import type { Revision, RunningCluster } from './running-policy.ts';
 
-const WORDS: Readonly<Record<Result, string>> = {
+const RESULT_LABELS: Readonly<Record<Result, string>> = {
   broken: 'fail',
   noPolicy: 'fail',
   unknown: 'unknown',
@@ -19,39 +26,41 @@ const WORDS: Readonly<Record<Result, string>> = {
  * Words the table, for the terminal and for the page.
  * @param scope says which clusters were read, unless they are all
  */
-export function tableOf(
-  demands: readonly Demand[],
+export function buildMinimumTable(
+  requirements: readonly RequirementResult[],
   clusters: readonly RunningCluster[],
   scope: string,
 ): MinimumTable {
   // These findings would be repeated under every demand.
   const isGeneral = ({ cause }: Finding) => cause === null;
-  const findings = demands.flatMap((demand) => demand.findings);
-  const notKept = new Set(findings.flatMap((finding) => finding.clusters));
-  const keyOf = ({ namespace, name }: RunningCluster): string => `${namespace}/${name}`;
-  const keptWithNotes = clusters.filter((cluster) => cluster.note !== '' && !notKept.has(keyOf(cluster)));
+  const findings = requirements.flatMap((requirement) => requirement.findings);
+  const notPassing = new Set(findings.flatMap((finding) => finding.clusters));
+  const toKey = ({ namespace, name }: RunningCluster): string => `${namespace}/${name}`;
+  const passingWithNotes = clusters.filter(
+    (cluster) => cluster.note !== '' && !notPassing.has(toKey(cluster)),
+  );
   return {
-    headline: formatHeadline(summaryOf(demands, clusters.length), scope),
-    demands: demands.map((demand) => ({
-      result: WORDS[demand.result],
-      kept: `${demand.kept} of ${clusters.length}`,
-      since: demand.kept === 0 ? '-' : sinceText(demand.since),
-      reason: `${demand.reason}${demand.isWarning ? ' (warn)' : ''}`,
-      findings: demand.findings.flatMap(causeLines),
+    headline: formatHeadline(summarizeCompliance(requirements, clusters.length), scope),
+    demands: requirements.map((requirement) => ({
+      result: RESULT_LABELS[requirement.result],
+      kept: `${requirement.kept} of ${clusters.length}`,
+      since: requirement.kept === 0 ? '-' : formatSince(requirement.since),
+      reason: `${requirement.reason}${requirement.isWarning ? ' (warn)' : ''}`,
+      findings: requirement.findings.flatMap(describeCause),
     })),
     notes: [
-      ...merged(findings.filter(isGeneral)).map(
+      ...mergeFindings(findings.filter(isGeneral)).map(
         (each) =>
-          `${each.result === 'noPolicy' ? 'no policy' : WORDS[each.result]}: ${each.clusters.join(', ')}${each.message && `: ${each.message}`}`,
+          `${each.result === 'noPolicy' ? 'no policy' : RESULT_LABELS[each.result]}: ${each.clusters.join(', ')}${each.message && `: ${each.message}`}`,
       ),
-      ...[...Map.groupBy(keptWithNotes, ({ note }) => note)].map(
-        ([note, some]) => `${some.map(keyOf).join(', ')}: pass, ${note}`,
+      ...[...Map.groupBy(passingWithNotes, ({ note }) => note)].map(
+        ([note, group]) => `${group.map(toKey).join(', ')}: pass, ${note}`,
       ),
     ],
     clusters: clusters.map(({ namespace, name, evidence, revisions, since, note }) => ({
       name: `${namespace}/${name}`,
-      policy: revisions.map(revisionText).join(', ') || (evidence === 'none' ? 'none' : 'unknown'),
-      since: evidence === 'none' ? '-' : sinceText(since),
+      policy: revisions.map(formatRevision).join(', ') || (evidence === 'none' ? 'none' : 'unknown'),
+      since: evidence === 'none' ? '-' : formatSince(since),
       note,
     })),
   };
@@ -59,38 +68,38 @@ export function tableOf(
 
 function formatHeadline(summary: Summary, scope: string): string {
   const { result, clusters, kept, broken, noPolicy, unknown, unconfirmed } = summary;
-  const clause = (number: number, singular: string, plural: string) =>
+  const formatClause = (number: number, singular: string, plural: string) =>
     number === 0 ? [] : [`${number} ${number === 1 ? singular : plural}`];
   const others = [
-    ...clause(broken, 'records too little', 'record too little'),
-    ...clause(noPolicy, 'has no policy', 'have no policy'),
-    ...clause(unknown, 'is unknown', 'are unknown'),
-    ...clause(unconfirmed, 'is not verified', 'are not verified'),
+    ...formatClause(broken, 'records too little', 'record too little'),
+    ...formatClause(noPolicy, 'has no policy', 'have no policy'),
+    ...formatClause(unknown, 'is unknown', 'are unknown'),
+    ...formatClause(unconfirmed, 'is not verified', 'are not verified'),
   ];
   const share = `${kept} of ${count(clusters, 'cluster')} ${kept === 1 ? 'meets' : 'meet'} the minimum${scope}`;
-  return `${WORDS[result].toUpperCase()}: ${share}.${others.length > 0 ? ` ${others.join(', ')}.` : ''}`;
+  return `${RESULT_LABELS[result].toUpperCase()}: ${share}.${others.length > 0 ? ` ${others.join(', ')}.` : ''}`;
 }
 
-function causeLines({ cause, clusters, message }: Finding): string[] {
+function describeCause({ cause, clusters, message }: Finding): string[] {
   if (cause === null) return [];
-  const revision = revisionText({ hash: cause.hash, name: cause.policy });
+  const revision = formatRevision({ hash: cause.hash, name: cause.policy });
   const rule = cause.rule === null ? 'no rule matches' : `rule ${cause.rule}`;
   return [`${clusters.join(', ')}: ${revision}, ${rule}${message && `; ${message}`}`, cause.example];
 }
 
-function revisionText({ hash, name }: Omit<Revision, 'policy'>): string {
+function formatRevision({ hash, name }: Omit<Revision, 'policy'>): string {
   return name === null ? `revision ${hash}` : `policy ${name} (hash ${hash})`;
 }
 
-function sinceText(since: string | null): string {
+function formatSince(since: string | null): string {
   return since === null ? 'unknown' : timeText(Date.parse(since));
 }
 
-export function tableText({ headline, demands, notes }: MinimumTable): string {
-  const [header, ...rows] = new Table(['RESULT', 'PASSING', 'SINCE', 'REQUIREMENT'], GAP)
-    .withHeader(demands.map(({ result, kept, since, reason }) => [result, kept, since, reason]))
+export function formatMinimumTable({ headline, demands: requirements, notes }: MinimumTable): string {
+  const [header, ...rows] = new Table(['RESULT', 'PASSING', 'SINCE', 'REQUIREMENT'], COLUMN_GAP)
+    .withHeader(requirements.map(({ result, kept, since, reason }) => [result, kept, since, reason]))
     .split('\n');
-  const body = demands.map(
+  const body = requirements.map(
     ({ findings }, index) =>
       `${rows[index]}\n${findings.map((line) => `    ${printableLine(line)}\n`).join('')}`,
   );

@@ -18,7 +18,7 @@ export interface Finding {
 }
 
 /** One rule of a minimum across the fleet; the shape of `-o json`. */
-export interface Demand {
+export interface RequirementResult {
   rule: number;
   reason: string;
   isWarning: boolean;
@@ -31,20 +31,20 @@ export interface Demand {
 }
 
 /** Evaluates each demand by the revisions that the clusters run. Pure. */
-export function demandsOf(
+export function evaluateRequirements(
   minimum: Minimum,
   clusters: readonly RunningCluster[],
   search: typeof belowMinimum = belowMinimum,
-): Demand[] {
+): RequirementResult[] {
   const policies = new Set(
     clusters.flatMap(({ revisions }) => revisions.flatMap(({ policy }) => policy ?? [])),
   );
   const searched = new Map([...policies].map((policy) => [policy, search(minimum, policy)]));
   return (minimum.policy.rules ?? []).flatMap(({ level }, index) => {
     if (level === 'None') return [];
-    const all = clusters.map((cluster) => ({ cluster, findings: findingsOf(cluster, index, searched) }));
+    const all = clusters.map((cluster) => ({ cluster, findings: listFindings(cluster, index, searched) }));
     const times = all.filter(({ findings }) => findings.length === 0).map(({ cluster }) => cluster.since);
-    const findings = merged(all.flatMap((each) => each.findings));
+    const findings = mergeFindings(all.flatMap((each) => each.findings));
     return {
       rule: index + 1,
       reason: minimum.reasons[index] ?? '',
@@ -57,9 +57,9 @@ export function demandsOf(
   });
 }
 
-function findingsOf(
+function listFindings(
   { namespace, name, evidence, note, revisions }: RunningCluster,
-  demand: number,
+  requirement: number,
   searched: ReadonlyMap<AuditPolicy, MinimumResult>,
 ): Finding[] {
   const finding = (result: Finding['result'], message: string, cause: Finding['cause'] = null) => [
@@ -67,7 +67,7 @@ function findingsOf(
   ];
   const results = revisions.map((each) => ({ ...each, found: each.policy && searched.get(each.policy) }));
   const broken = results.flatMap(({ hash, name: policy, found }) => {
-    const shortfall = found?.shortfalls.find((each) => each.demand === demand);
+    const shortfall = found?.shortfalls.find((each) => each.demand === requirement);
     if (shortfall === undefined) return [];
     const rule = shortfall.rule < 0 ? null : shortfall.rule + 1;
     return finding('broken', note, { policy, hash, rule, example: exampleText(shortfall) });
@@ -84,7 +84,7 @@ function findingsOf(
 }
 
 /** Joins findings that differ only in their cluster, and puts the worst first. */
-export function merged(findings: readonly Finding[]): Finding[] {
+export function mergeFindings(findings: readonly Finding[]): Finding[] {
   const groups = Map.groupBy(findings, ({ result, message, cause }) =>
     JSON.stringify([result, message, cause]),
   );
@@ -98,9 +98,9 @@ export function merged(findings: readonly Finding[]): Finding[] {
 export type Summary = { result: Result; clusters: number } & Record<Result, number>;
 
 /** Counts each cluster once, by its worst result. */
-export function summaryOf(demands: readonly Demand[], clusters: number): Summary {
+export function summarizeCompliance(requirements: readonly RequirementResult[], clusters: number): Summary {
   const worst = new Map<string, Result>();
-  for (const finding of merged(demands.flatMap(({ findings }) => findings)).reverse())
+  for (const finding of mergeFindings(requirements.flatMap(({ findings }) => findings)).reverse())
     for (const cluster of finding.clusters) worst.set(cluster, finding.result);
   const counts = { kept: clusters - worst.size, broken: 0, noPolicy: 0, unknown: 0, unconfirmed: 0 };
   for (const result of worst.values()) counts[result] += 1;

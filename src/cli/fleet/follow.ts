@@ -5,14 +5,14 @@ import { isKubeError } from '../../framework/kube/errors.ts';
 import type { Fleet } from './read-fleet.ts';
 
 /** Changes come in bursts: a rollout touches several objects of each cluster. */
-const QUIET_MS = 300;
-const LOOK_MS = 50;
-const AGAIN_MS = 5000;
+const DEBOUNCE_MS = 300;
+const SYNC_POLL_MS = 50;
+const RETRY_MS = 5000;
 /** Control planes are not watched, and soaks end without an event. */
 const RECHECK_MS = 30_000;
 
 /** A cluster or a policy. */
-export interface Named {
+export interface NamespacedName {
   namespace: string;
   name: string;
 }
@@ -20,22 +20,22 @@ export interface Named {
 /**
  * Keeps a fleet up to date until `signal` is aborted, and reports the items that are new or have changed.
  * @param known the items before
- * @param itemsOf returns the present items
+ * @param readItems returns the present items
  * @param onChange gets the changed items, and all
  */
-export async function follow<T extends Named>(
+export async function follow<T extends NamespacedName>(
   fleet: Fleet,
   known: readonly T[],
-  itemsOf: (fleet: Fleet) => Promise<readonly T[]>,
+  readItems: (fleet: Fleet) => Promise<readonly T[]>,
   onChange: (changed: readonly T[], all: readonly T[]) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const { cache, namespace, session } = fleet;
-  const before = new Map(known.map((item) => [keyOf(item), item]));
-  let touched: () => void = () => undefined;
-  signal.addEventListener('abort', () => touched(), { once: true });
-  mapObservedKinds(cache, (_, store) => store.subscribe(() => touched()));
-  cache.crds.subscribe(() => touched());
+  const before = new Map(known.map((item) => [toKey(item), item]));
+  let wake: () => void = () => undefined;
+  signal.addEventListener('abort', () => wake(), { once: true });
+  mapObservedKinds(cache, (_, store) => store.subscribe(() => wake()));
+  cache.crds.subscribe(() => wake());
   const { createLogger } = await import('../../framework/observability/logger.ts');
   const reflectors = new Reflectors(cache, {
     client: session.client,
@@ -47,24 +47,24 @@ export async function follow<T extends Named>(
   const watching = reflectors.run(signal);
   await waitForFirstLists(fleet, signal);
   while (!signal.aborted) {
-    const change = new Promise<void>((resolve) => (touched = resolve));
+    const change = new Promise<void>((resolve) => (wake = resolve));
     try {
-      const items = await itemsOf(fleet);
-      const news = items.filter((item) => !isDeepStrictEqual(item, before.get(keyOf(item))));
+      const items = await readItems(fleet);
+      const changed = items.filter((item) => !isDeepStrictEqual(item, before.get(toKey(item))));
       const isSmaller = items.length < before.size;
       before.clear();
-      for (const item of items) before.set(keyOf(item), item);
-      if (news.length > 0 || isSmaller) onChange(news, items);
+      for (const item of items) before.set(toKey(item), item);
+      if (changed.length > 0 || isSmaller) onChange(changed, items);
     } catch (error) {
       // Tried again, as the watches are.
       if (!isKubeError(error)) throw error;
-      await session.clock.sleep(AGAIN_MS, signal).catch(() => undefined);
+      await session.clock.sleep(RETRY_MS, signal).catch(() => undefined);
       continue;
     }
-    const recheck = session.clock.setTimeout(touched, RECHECK_MS);
+    const recheck = session.clock.setTimeout(wake, RECHECK_MS);
     await change;
     recheck.cancel();
-    await session.clock.sleep(QUIET_MS, signal).catch(() => undefined);
+    await session.clock.sleep(DEBOUNCE_MS, signal).catch(() => undefined);
   }
   await watching;
 }
@@ -81,9 +81,9 @@ async function waitForFirstLists(fleet: Fleet, signal: AbortSignal): Promise<voi
       ([{ plural }], store) => store.resourceVersion === undefined && !skipped.includes(plural),
     ).includes(true);
   while (!signal.aborted && isPending())
-    await fleet.session.clock.sleep(LOOK_MS, signal).catch(() => undefined);
+    await fleet.session.clock.sleep(SYNC_POLL_MS, signal).catch(() => undefined);
 }
 
-function keyOf({ namespace, name }: Named): string {
+function toKey({ namespace, name }: NamespacedName): string {
   return `${namespace}/${name}`;
 }

@@ -1,11 +1,11 @@
 import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { ANNOTATION_BROKE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
 import { ELSEWHERE, type Halt, type KeptRevision } from '../../operator/plan/objects/revision.ts';
-import { changeNowCommand } from '../../operator/plan/rollout/commands.ts';
-import { isBrokenBy, recordOf } from '../../operator/plan/rollout/record.ts';
+import { formatChangeNowCommand } from '../../operator/plan/rollout/commands.ts';
+import { isBrokenBy, readRolloutRecord } from '../../operator/plan/rollout/record.ts';
 import { findHalt } from '../../operator/plan/rollout/summary.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
-import type { Named } from './follow.ts';
+import type { NamespacedName } from './follow.ts';
 import type { Fleet } from './read-fleet.ts';
 
 /** A halt that is in effect; the shape of `-o json`. */
@@ -14,9 +14,9 @@ export interface HaltState {
   /** Null for a halt of version 0.1.0. */
   since: string | null;
   /** The policies that currently render the revision. */
-  policies: readonly Named[];
+  policies: readonly NamespacedName[];
   /** Null if only a copy was read: the namespace of the broken cluster is deleted, or was not read. */
-  broke: (Named & { error: string }) | null;
+  broke: (NamespacedName & { error: string }) | null;
   /** `repair` while the broken cluster has the revision, `changeNow` if another cluster waits for it, otherwise `removal`. */
   endsBy: 'repair' | 'changeNow' | 'removal';
   /** Null for `repair`. */
@@ -67,11 +67,11 @@ async function describeHalt(
       .sort((a, b) => a.key.localeCompare(b.key))
       .map((policy) => ({ namespace: policy.namespace, name: policy.name })),
     broke: cluster === ELSEWHERE ? null : { namespace, name: cluster, error },
-    ...(await findWayOut(fleet, clusters, sha256, halt)),
+    ...(await findRemedy(fleet, clusters, sha256, halt)),
   };
 }
 
-async function findWayOut(
+async function findRemedy(
   fleet: Fleet,
   clusters: readonly ClusterState[],
   sha256: string,
@@ -79,19 +79,20 @@ async function findWayOut(
 ): Promise<Pick<HaltState, 'endsBy' | 'command'>> {
   const hash = sha256.slice(0, 8);
   const [broken] = await fleet.observe([`${halt.namespace}/${halt.cluster}`]);
-  const record = broken && isBrokenBy(broken, halt) ? recordOf(broken) : undefined;
+  const record = broken && isBrokenBy(broken, halt) ? readRolloutRecord(broken) : undefined;
   if (record?.hash === hash && !record.isDisplaced) return { endsBy: 'repair', command: null };
   const waiting = clusters.find(({ policy, state }) => state === 'ChangeHalted' && policy?.hash === hash);
   const deployment = waiting && fleet.cache.deployments.get(`${waiting.namespace}/${waiting.name}`);
-  if (deployment) return { endsBy: 'changeNow', command: changeNowCommand(deployment, hash).slice(1, -1) };
-  return { endsBy: 'removal', command: removalCommand(fleet, sha256, halt) };
+  if (deployment)
+    return { endsBy: 'changeNow', command: formatChangeNowCommand(deployment, hash).slice(1, -1) };
+  return { endsBy: 'removal', command: formatRemovalCommand(fleet, sha256, halt) };
 }
 
 /**
  * The remaining annotation broke-at marks the end of the halt, also for its copies in other namespaces. The broken cluster must also
  * give up its place as the canary: if it is deleted, the other clusters would wait with `CanaryDeleted` instead.
  */
-function removalCommand({ cache }: Fleet, sha256: string, { cluster, namespace }: Halt): string {
+function formatRemovalCommand({ cache }: Fleet, sha256: string, { cluster, namespace }: Halt): string {
   const name = revisionName(sha256);
   const isCanary = cache.revisions.get(`${namespace}/${name}`)?.canary?.key === `${namespace}/${cluster}`;
   return `kubectl annotate controllerrevision -n ${namespace} ${name} ${ANNOTATION_BROKE}-${isCanary ? ` ${ANNOTATION_CANARY}-` : ''}`;

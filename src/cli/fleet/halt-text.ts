@@ -2,7 +2,7 @@ import { isObjectName } from '../../api/names.ts';
 import { HIDDEN_CLUSTER } from '../../operator/plan/objects/revision.ts';
 import { timeText } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
-import type { Named } from './follow.ts';
+import type { NamespacedName } from './follow.ts';
 import type { HaltState } from './halt-state.ts';
 
 const MAX_NAMED_POLICIES = 3;
@@ -16,15 +16,16 @@ export function formatHalts(
   isAcrossNamespaces = false,
   hasMessages = false,
 ): string {
-  const qualify = ({ name, namespace }: Named) => quote(isAcrossNamespaces ? `${namespace}/${name}` : name);
+  const qualify = ({ name, namespace }: NamespacedName) =>
+    quote(isAcrossNamespaces ? `${namespace}/${name}` : name);
   const describeUsed = (halt: HaltState): string => {
     const { broke, hash, policies } = halt;
     const names = policies.slice(0, MAX_NAMED_POLICIES).map(qualify).join(', ');
     const more = policies.length - MAX_NAMED_POLICIES;
     const subject = `${policies.length === 1 ? 'policy' : 'policies'} ${names}${more > 0 ? ` and ${more} more` : ''}`;
-    const cluster = broke ? `cluster ${qualify(broke)} (${defuse(broke.error)})` : HIDDEN_CLUSTER;
-    const wayOut = describeWayOut(halt, isAcrossNamespaces, hasMessages);
-    return `Halted: ${subject} (hash ${hash})${formatSince(halt)}. It broke ${cluster}.${wayOut}`;
+    const cluster = broke ? `cluster ${qualify(broke)} (${replaceQuotes(broke.error)})` : HIDDEN_CLUSTER;
+    const remedy = describeRemedy(halt, isAcrossNamespaces, hasMessages);
+    return `Halted: ${subject} (hash ${hash})${formatSince(halt)}. It broke ${cluster}.${remedy}`;
   };
   const describeUnused = (halt: HaltState): string => {
     const allow = halt.endsBy === 'removal' ? ` To allow it again, run "${halt.command ?? ''}".` : '';
@@ -39,7 +40,7 @@ export function formatHalts(
     .join('');
 }
 
-function describeWayOut(halt: HaltState, isAcrossNamespaces: boolean, hasMessages: boolean): string {
+function describeRemedy(halt: HaltState, isAcrossNamespaces: boolean, hasMessages: boolean): string {
   const command = `"${halt.command ?? ''}"`;
   switch (halt.endsBy) {
     case 'repair':
@@ -61,10 +62,10 @@ function formatSince({ since }: HaltState): string {
 }
 
 /** A tenant may have written the text of a halt, which must not look like a command of ours. */
-function defuse(text: string): string {
+function replaceQuotes(text: string): string {
   return text.replaceAll('"', "'");
 }
 
 function quote(name: string): string {
-  return name.split('/').every(isObjectName) ? `"${name}"` : `'${defuse(name)}'`;
+  return name.split('/').every(isObjectName) ? `"${name}"` : `'${replaceQuotes(name)}'`;
 }

@@ -43,7 +43,7 @@ export interface Overlay {
  * Puts the policies and ClusterDeployments of files into a fleet, as if they had been applied. An existing object keeps its uid, its status
  * and the annotations that the file does not have. HelmReleases of files are ignored: the deployed ones decide what rolls.
  */
-export function overlay(
+export function applyOverlay(
   { cache }: Pick<Fleet, 'cache'>,
   policies: readonly DesiredPolicy[],
   deployments: readonly ClusterDeployment[],
@@ -61,7 +61,7 @@ export function overlay(
     .sort((a, b) => (a.deployment.key < b.deployment.key ? -1 : 1));
   const isImmutable = cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true;
   const rejected = new Set<string>();
-  const written = new Map<string, CheckedPolicy>();
+  const changedPolicies = new Map<string, CheckedPolicy>();
   for (const { key, object, checked } of policies) {
     const before = cache.policies.get(key);
     const isEdit =
@@ -70,21 +70,21 @@ export function overlay(
       rejected.add(key);
       continue;
     }
-    if (isEdit || before === undefined) written.set(key, checked);
+    if (isEdit || before === undefined) changedPolicies.set(key, checked);
     applyPolicy(cache, object);
   }
   for (const deployment of deployments) {
     const before = cache.deployments.get(deployment.key);
     cache.deployments.remove(deployment.key);
-    cache.deployments.upsert(before === undefined ? deployment : applied(before, deployment));
+    cache.deployments.upsert(before === undefined ? deployment : mergeDeployment(before, deployment));
   }
   const references = moved.map(({ deployment, from }) => {
     const { key, namespace, name } = deployment;
     const to = readReference(deployment);
-    const file = to && written.get(`${namespace}/${to.name}`);
+    const file = to && changedPolicies.get(`${namespace}/${to.name}`);
     return { key, namespace, name, from, to: to && file ? { ...to, file } : to };
   });
-  const users = [...written.keys()].flatMap((key) => cache.deployments.byIndex('policy', key));
+  const users = [...changedPolicies.keys()].flatMap((key) => cache.deployments.byIndex('policy', key));
   return { rejected, references, changed: new Set([...references, ...users].map(({ key }) => key)) };
 }
 
@@ -94,7 +94,7 @@ export function explainRejectedEdit(key: string): string {
 }
 
 /** Returns a ClusterDeployment as it would be after its manifest was applied. */
-function applied(before: ClusterDeployment, file: ClusterDeployment): ClusterDeployment {
+function mergeDeployment(before: ClusterDeployment, file: ClusterDeployment): ClusterDeployment {
   const { uid, resourceVersion, conditionCount, conditionIndex, condition, region, statusVersion } = before;
   const { annotatedVersion, changeNow } = before;
   return {
@@ -131,7 +131,7 @@ export interface DesiredPolicy {
  * @param names of policies that the files must have
  * @throws UsageError for neither a policy nor a ClusterDeployment, a policy file without a name, or a missing name
  */
-export function desiredPolicies(
+export function readDesiredPolicies(
   inputs: readonly Input[],
   manifests: Manifests,
   namespace: string,
@@ -146,7 +146,7 @@ export function desiredPolicies(
   if (!hasObjects && bare.length === 0)
     throw new UsageError(`${files}: no audit policy found (kind ClusterAuditPolicy or Policy).`);
   const [only] = bare;
-  if (only !== undefined) return [ofPolicyFile(only, bare.length + objects.length, namespace, names)];
+  if (only !== undefined) return [fromPolicyFile(only, bare.length + objects.length, namespace, names)];
   const missing = names.find((name) => !objects.some((object) => object.name === name));
   if (missing !== undefined) throw new UsageError(`${files}: no ClusterAuditPolicy "${missing}" found.`);
   return objects;
@@ -164,7 +164,7 @@ export function listPolicyObjects({ policies }: Manifests): DesiredPolicy[] {
     });
 }
 
-function ofPolicyFile(
+function fromPolicyFile(
   checked: CheckedPolicy,
   found: number,
   namespace: string,
@@ -190,7 +190,7 @@ export type DeployedPolicy =
   | { state: 'refused'; policy: ClusterAuditPolicy }
   | { state: 'accepted'; accepted: AcceptedPolicy };
 
-export function deployedPolicy({ cache }: Fleet, key: string): DeployedPolicy {
+export function findDeployedPolicy({ cache }: Fleet, key: string): DeployedPolicy {
   const policy = cache.policies.get(key);
   if (policy === undefined) return { state: 'missing' };
   const { accepted } = policy.content;

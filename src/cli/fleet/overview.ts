@@ -11,7 +11,7 @@ import { formatRollout, groupByPolicy, summarizeRollout } from './rollout-state.
 import { FAILED_STATE } from '../../operator/plan/status/state-names.ts';
 
 /** Spaces between columns. */
-export const GAP = 2;
+export const COLUMN_GAP = 2;
 
 /**
  * Names the clusters whose rollout has failed, and then each halt.
@@ -24,12 +24,12 @@ export function formatFailures(
   isAcrossNamespaces = false,
   hasMessages = false,
 ): string {
-  const nameOf = (cluster: ClusterState) => qualifyName(cluster, isAcrossNamespaces);
+  const formatName = (cluster: ClusterState) => qualifyName(cluster, isAcrossNamespaces);
   const failed = clusters.filter(({ state }) => state === FAILED_STATE);
   const failures =
     hasMessages && failed.length > 0
-      ? [`Failed: the rollout on ${listText(failed.map(nameOf))}.`]
-      : failed.map((cluster) => `Failed: ${nameOf(cluster)}. ${cluster.message}`);
+      ? [`Failed: the rollout on ${listText(failed.map(formatName))}.`]
+      : failed.map((cluster) => `Failed: ${formatName(cluster)}. ${cluster.message}`);
   const halted = clusters.filter(
     ({ policy, state }) => state === 'ChangeHalted' && halts.every(({ hash }) => hash !== policy?.hash),
   );
@@ -44,20 +44,20 @@ export function formatFailures(
  * Returns a table for each policy, below its rollout, and then each message once.
  * @param columns the last one is the state; the messages name the clusters when there is no room for it
  */
-export function overview(
+export function formatOverview(
   clusters: readonly ClusterState[],
   columns: readonly Column<ClusterState>[],
   isAcrossNamespaces = false,
   halts: readonly HaltState[] = [],
 ): string {
-  const whole = fittedTable(clusters, columns);
+  const whole = fitTable(clusters, columns);
   const hasStates = whole.width <= MAX_COLUMNS;
-  const { print } = hasStates ? whole : fittedTable(clusters, columns.slice(0, -1));
+  const { print } = hasStates ? whole : fitTable(clusters, columns.slice(0, -1));
   const sections = groupByPolicy(clusters).map((group) => {
     const rollout = summarizeRollout(group);
     const heading =
       rollout === undefined
-        ? withoutPolicy(group, isAcrossNamespaces)
+        ? formatNoPolicyHeading(group, isAcrossNamespaces)
         : formatRollout(rollout, isAcrossNamespaces);
     return `${heading}${print(group)}`;
   });
@@ -67,19 +67,19 @@ export function overview(
 }
 
 /** Prints some of the clusters at a time, in columns that fit all of them. */
-function fittedTable(clusters: readonly ClusterState[], columns: readonly Column<ClusterState>[]) {
+function fitTable(clusters: readonly ClusterState[], columns: readonly Column<ClusterState>[]) {
   const headers = columns.map(({ header }) => header);
-  const table = new Table(headers, GAP);
-  const rowsOf = (group: readonly ClusterState[]) =>
+  const table = new Table(headers, COLUMN_GAP);
+  const toRows = (group: readonly ClusterState[]) =>
     group.map((cluster) => columns.map(({ cell }) => cell(cluster)));
-  const lines = table.withHeader(rowsOf(clusters)).split('\n');
+  const lines = table.withHeader(toRows(clusters)).split('\n');
   return {
     width: lines.reduce((width, line) => Math.max(width, displayWidth(line)), 0),
-    print: (group: readonly ClusterState[]) => table.more([headers, ...rowsOf(group)]),
+    print: (group: readonly ClusterState[]) => table.more([headers, ...toRows(group)]),
   };
 }
 
-function withoutPolicy(group: readonly ClusterState[], isAcrossNamespaces: boolean): string {
+function formatNoPolicyHeading(group: readonly ClusterState[], isAcrossNamespaces: boolean): string {
   const where = isAcrossNamespaces ? ` in ${group[0]?.namespace ?? ''}` : '';
   return wrap(`No policy${where}: ${count(group.length, 'cluster')}.`);
 }

@@ -4,12 +4,12 @@ import { findPolicyClusters } from '../../operator/controllers/cluster/observe.t
 import { isObserver } from '../../operator/plan/state/deployed-state.ts';
 import type { ClusterAuditPolicy } from '../../operator/plan/objects/audit-policy.ts';
 import { evaluatePolicyRollout } from '../../operator/plan/status/policy-rollout.ts';
-import { countClusters, planAcceptance, propagationOf } from '../../operator/plan/status/policy-status.ts';
+import { countClusters, planAcceptance, getPropagation } from '../../operator/plan/status/policy-status.ts';
 import type { Observed } from '../../operator/plan/types.ts';
 import { findRevisionState } from '../../operator/plan/status/halts.ts';
-import { selectedKeys, type Fleet } from './read-fleet.ts';
+import { listSelectedKeys, type Fleet } from './read-fleet.ts';
 import { findCurrentRolledOut } from '../../operator/plan/status/reported-condition.ts';
-import { byKey, isSelected, type Selection } from './selection.ts';
+import { compareByKey, isSelected, type Selection } from './selection.ts';
 
 /** A policy, and the number of its clusters; the shape of `-o json`. */
 export interface PolicyState {
@@ -34,11 +34,18 @@ export interface PolicyState {
 /** Returns the policies of a selection, sorted by namespace and name. */
 export async function selectPolicies(fleet: Fleet, selection: Selection): Promise<PolicyState[]> {
   const { cache, session } = fleet;
-  const keys = await selectedKeys(session, CLUSTER_AUDIT_POLICIES, selection.namespace, selection.selector);
-  const policies = cache.policies.list().filter(isSelected(selection, keys)).sort(byKey);
+  const keys = await listSelectedKeys(
+    session,
+    CLUSTER_AUDIT_POLICIES,
+    selection.namespace,
+    selection.selector,
+  );
+  const policies = cache.policies.list().filter(isSelected(selection, keys)).sort(compareByKey);
   const states: PolicyState[] = [];
   for (const policy of policies)
-    states.push(policyState(fleet, policy, await fleet.observe(findPolicyClusters(cache, policy.key))));
+    states.push(
+      evaluatePolicyState(fleet, policy, await fleet.observe(findPolicyClusters(cache, policy.key))),
+    );
   return states;
 }
 
@@ -58,7 +65,7 @@ function withoutDelays(policy: ClusterAuditPolicy): ClusterAuditPolicy {
   return copy;
 }
 
-function policyState(
+function evaluatePolicyState(
   { cache }: Fleet,
   policy: ClusterAuditPolicy,
   observed: readonly Observed[],
@@ -69,8 +76,8 @@ function policyState(
     cache.kcmPresent && all.every(isObserver) ? withoutDelays(policy) : policy,
   );
   const { accepted } = policy.content;
-  const marked = cache.revisions.byIndex('markedInNamespace', policy.namespace);
-  const halt = accepted && findRevisionState(accepted.hash, marked).halt;
+  const annotated = cache.revisions.byIndex('markedInNamespace', policy.namespace);
+  const halt = accepted && findRevisionState(accepted.hash, annotated).halt;
   const { status, reason, message } = evaluatePolicyRollout(policy, all, halt);
   return {
     namespace: policy.namespace,
@@ -80,7 +87,7 @@ function policyState(
     sha256: accepted?.sha256 ?? null,
     rules: accepted?.rules ?? null,
     ...countClusters(all),
-    propagation: propagationOf(policy),
+    propagation: getPropagation(policy),
     paused: policy.paused,
     message: condition?.message ?? '',
     rolledOut: { status, reason, message },

@@ -2,7 +2,7 @@ import type { Io } from '../io.ts';
 import { Table } from '../output/table.ts';
 import { printableJson, toJson } from '../output/terminal.ts';
 import { toYaml } from '../output/yaml.ts';
-import type { Named } from './follow.ts';
+import type { NamespacedName } from './follow.ts';
 import type { OutputFormat } from './session.ts';
 
 /** The presentation of one kind of items. */
@@ -23,7 +23,7 @@ export interface Column<T> {
   cell: (item: T) => string;
 }
 
-export interface Shape {
+export interface PrintOptions {
   output?: OutputFormat;
   /** Adds a column for the namespace. */
   allNamespaces?: boolean;
@@ -32,7 +32,7 @@ export interface Shape {
 }
 
 /** Prints items, and later the changed ones below them. */
-export class Printer<T extends Named> {
+export class Printer<T extends NamespacedName> {
   readonly #view: View<T>;
   readonly #io: Io;
   readonly #output: OutputFormat;
@@ -40,7 +40,7 @@ export class Printer<T extends Named> {
   readonly #table: Table;
   readonly #hasHeaders: boolean;
 
-  constructor(view: View<T>, { output = 'table', allNamespaces, headers = true }: Shape, io: Io) {
+  constructor(view: View<T>, { output = 'table', allNamespaces, headers = true }: PrintOptions, io: Io) {
     this.#hasHeaders = headers;
     this.#view = view;
     this.#io = io;
@@ -57,7 +57,7 @@ export class Printer<T extends Named> {
   }
 
   /** @param extra more fields of the object in JSON and YAML */
-  all(items: readonly T[], extra: object = {}): void {
+  printAll(items: readonly T[], extra: object = {}): void {
     const whole = { [this.#view.list]: items, ...extra };
     switch (this.#output) {
       case 'json': {
@@ -69,11 +69,11 @@ export class Printer<T extends Named> {
         return;
       }
       case 'name': {
-        this.changed(items);
+        this.printChanged(items);
         return;
       }
       default: {
-        const table = this.#table.withHeader(this.#rows(items));
+        const table = this.#table.withHeader(this.#toRows(items));
         this.#io.out(this.#hasHeaders ? table : table.slice(table.indexOf('\n') + 1));
         return;
       }
@@ -81,7 +81,7 @@ export class Printer<T extends Named> {
   }
 
   /** Prints one line or one document for each item. */
-  changed(items: readonly T[]): void {
+  printChanged(items: readonly T[]): void {
     switch (this.#output) {
       case 'json':
         for (const item of items) this.#io.out(`${printableJson(JSON.stringify(item))}\n`);
@@ -93,11 +93,11 @@ export class Printer<T extends Named> {
         for (const { name } of items) this.#io.out(`${this.#view.resource}/${name}\n`);
         return;
       default:
-        this.#io.out(this.#table.more(this.#rows(items)));
+        this.#io.out(this.#table.more(this.#toRows(items)));
     }
   }
 
-  #rows(items: readonly T[]): string[][] {
+  #toRows(items: readonly T[]): string[][] {
     return items.map((item) => this.#columns.map(({ cell }) => cell(item)));
   }
 }

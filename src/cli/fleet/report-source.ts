@@ -17,9 +17,9 @@ import {
   toPastChange,
   type ControlPlaneFacts,
 } from '../../operator/plan/status/control-plane-facts.ts';
-import { isReportAboutReference } from '../../operator/plan/status/reported-condition.ts';
+import { isReportCurrent } from '../../operator/plan/status/reported-condition.ts';
 import { findRunningRevision } from '../../operator/plan/status/running-revision.ts';
-import { byKey, isSelected, type Selection } from './selection.ts';
+import { compareByKey, isSelected, type Selection } from './selection.ts';
 import type { Session } from './session.ts';
 import type { Source } from './show.ts';
 import { toState } from '../../operator/plan/status/state-names.ts';
@@ -41,7 +41,7 @@ export function createReportSource(
     const reportsByKey = new Map(reports.map((report) => [report.key, report]));
     return deployments
       .filter(isSelected(selection, undefined))
-      .sort(byKey)
+      .sort(compareByKey)
       .map((deployment) => adjust(deriveReportedState(deployment, reportsByKey.get(deployment.key))));
   };
   return {
@@ -74,16 +74,16 @@ export function deriveReportedState(
   report: ClusterAuditReport | undefined,
 ): ClusterState {
   const { auditPolicy, name, namespace, wave } = deployment;
-  const isCurrent = report !== undefined && isReportAboutReference({ deployment, report });
-  const field = (...path: string[]) => stringAt(report, 'status', ...path) ?? null;
+  const isCurrent = report !== undefined && isReportCurrent({ deployment, report });
+  const readField = (...path: string[]) => stringAt(report, 'status', ...path) ?? null;
   const verdict =
     report === undefined && auditPolicy === undefined
       ? NO_POLICY
       : evaluate(deployment, isCurrent ? report : undefined);
-  const configMap = field('written', 'configMap', 'name');
-  const [desired, written] = [isCurrent ? field('policy', 'hash') : null, field('written', 'hash')];
+  const configMap = readField('written', 'configMap', 'name');
+  const [desired, deployed] = [isCurrent ? readField('policy', 'hash') : null, readField('written', 'hash')];
   const isDelivered =
-    desired !== null && written === desired && field('written', 'configMap', 'hash') === desired;
+    desired !== null && deployed === desired && readField('written', 'configMap', 'hash') === desired;
   const ready =
     verdict.state === 'RollingOut' ? (deployment.condition?.status ?? 'True') : verdict.ok ? 'True' : 'False';
   return {
@@ -92,12 +92,13 @@ export function deriveReportedState(
     mode: 'observer',
     ...verdict,
     ready: auditPolicy === undefined ? null : ready,
-    kubernetesVersion: field('kubernetesVersion') ?? '',
+    kubernetesVersion: readField('kubernetesVersion') ?? '',
     policy: auditPolicy === undefined ? null : { name: auditPolicy, hash: desired },
-    configMap: configMap === null ? null : { name: configMap, hash: field('written', 'configMap', 'hash') },
-    helmRelease: { name, hash: written, rollOut: null },
+    configMap:
+      configMap === null ? null : { name: configMap, hash: readField('written', 'configMap', 'hash') },
+    helmRelease: { name, hash: deployed, rollOut: null },
     ...NO_FACTS,
-    ...(report && readRecordedFacts(report, written !== null)),
+    ...(report && readRecordedFacts(report, deployed !== null)),
     delivered: auditPolicy === undefined ? null : isDelivered,
     wave,
   };

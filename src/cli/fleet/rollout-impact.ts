@@ -1,14 +1,14 @@
-import { assess } from '../../operator/plan/state/assess.ts';
+import { assessCluster } from '../../operator/plan/state/assess.ts';
 import { evaluateReport } from '../../operator/plan/kcm/audit-report-verdict.ts';
 import { planCluster } from '../../operator/plan/cluster.ts';
-import { deployedPolicyRef, isObserver } from '../../operator/plan/state/deployed-state.ts';
+import { findDeployedRef, isObserver } from '../../operator/plan/state/deployed-state.ts';
 import { isManaged } from '../../operator/plan/state/control-plane.ts';
-import { controlPlaneNumber, quorumWarning, sentences } from '../../operator/plan/messages.ts';
-import { rolloutImpact, type Outlook } from '../../operator/plan/status/rollout-impact.ts';
+import { getControlPlaneSize, describeQuorumRisk, joinSentences } from '../../operator/plan/messages.ts';
+import { classifyPlan, type Outlook } from '../../operator/plan/status/rollout-impact.ts';
 import type { Observed, OptionalPart, Plan, PlanSettings } from '../../operator/plan/types.ts';
-import { unsupportedMessage } from '../../operator/plan/state/version.ts';
+import { describeUnsupportedPolicy } from '../../operator/plan/state/version.ts';
 import { describeActions } from '../../operator/plan/status/cluster-state.ts';
-import type { Observation } from './read-fleet.ts';
+import type { ObservedCluster } from './read-fleet.ts';
 
 /** The effect of the present or future policies on one cluster; the shape of `-o json`. */
 export interface ClusterImpact {
@@ -45,23 +45,26 @@ const PRUNED: Effect = {
 };
 
 /** Returns the effect that the operator or KCM would have on a cluster. Undefined if it references no policy and nothing is removed. Pure. */
-export function clusterImpact(observed: Observation, options: ForecastOptions): ClusterImpact | undefined {
+export function forecastImpact(
+  observed: ObservedCluster,
+  options: ForecastOptions,
+): ClusterImpact | undefined {
   const { deployment, policy } = observed;
   const effect = forecastEffect(observed, options);
   if (effect === undefined) return undefined;
-  const inPlace = deployedPolicyRef(observed)?.hash ?? null;
-  const wanted = policy?.content.accepted?.hash ?? null;
+  const inPlace = findDeployedRef(observed)?.hash ?? null;
+  const desired = policy?.content.accepted?.hash ?? null;
   // If the values stay, nothing rolls whatever was not read. The report never decides about a write.
-  const unread = inPlace === wanted ? [] : observed.unread.filter((part) => part !== 'report');
-  const doubt = `This forecast may be wrong, because ${unread.includes('controlPlane') ? 'the control plane' : 'the ControllerRevisions'} could not be read.`;
+  const unread = inPlace === desired ? [] : observed.unread.filter((part) => part !== 'report');
+  const caveat = `This forecast may be wrong, because ${unread.includes('controlPlane') ? 'the control plane' : 'the ControllerRevisions'} could not be read.`;
   return {
     namespace: deployment.namespace,
     name: deployment.name,
     policy: deployment.auditPolicy ?? null,
     inPlace,
-    wanted,
+    wanted: desired,
     ...effect,
-    message: unread.length > 0 && !effect.willRoll ? sentences(effect.message, doubt) : effect.message,
+    message: unread.length > 0 && !effect.willRoll ? joinSentences(effect.message, caveat) : effect.message,
     unread,
   };
 }
@@ -73,13 +76,13 @@ function forecastEffect(observed: Observed, options: ForecastOptions): Effect | 
   const byKcm = isChanged && isObserver(observed) ? forecastKcm(observed, settings) : undefined;
   if (byKcm !== undefined) return byKcm;
   const plan = planWithReason(observed, settings);
-  const isRemovalHeld = deployedPolicyRef(observed) !== undefined && typeof plan.condition !== 'string';
+  const isRemovalHeld = findDeployedRef(observed) !== undefined && typeof plan.condition !== 'string';
   if (!hasReference && plan.actions.length === 0 && !isRemovalHeld) return undefined;
-  const { outlook, willRoll, reason = null, message, warning } = rolloutImpact(observed, plan);
-  const words = message ?? DEFAULTS[outlook] ?? `Would ${describeActions(plan.actions)}.`;
+  const { outlook, willRoll, reason = null, message, warning } = classifyPlan(observed, plan);
+  const description = message ?? DEFAULT_MESSAGES[outlook] ?? `Would ${describeActions(plan.actions)}.`;
   // The message about a suspended HelmRelease has the warning already.
   const needsWarning = warning !== undefined && reason !== 'HelmReleaseSuspended';
-  return { outlook, willRoll, reason, message: needsWarning ? `${words} ${warning}` : words };
+  return { outlook, willRoll, reason, message: needsWarning ? `${description} ${warning}` : description };
 }
 
 /** The operator keeps its last condition while some changes wait. Such a plan would look as if there was nothing to do. */
@@ -93,7 +96,7 @@ function planWithReason(observed: Observed, settings: PlanSettings): Plan {
 
 /** KCM writes a change immediately, and checks only that the policy exists. Undefined if it would write nothing. */
 function forecastKcm(observed: Observed, settings: PlanSettings): Effect | undefined {
-  const cluster = assess(observed, settings);
+  const cluster = assessCluster(observed, settings);
   const { deployed, deployment, desired, helmRelease, policy } = cluster;
   const { auditPolicy, deleting, dryRun } = deployment;
   if (auditPolicy !== undefined && policy === undefined) {
@@ -109,11 +112,12 @@ function forecastKcm(observed: Observed, settings: PlanSettings): Effect | undef
   const effect = { outlook: 'observer', reason: null } as const;
   if (isManaged(observed))
     return { ...effect, willRoll: false, message: `${write} This control plane does not read them.` };
-  const unsupported = policy && desired && unsupportedMessage(policy.name, desired, cluster.settledTarget);
-  return { ...effect, willRoll: true, message: sentences(write, unsupported, cluster.quorumWarning) };
+  const unsupported =
+    policy && desired && describeUnsupportedPolicy(policy.name, desired, cluster.settledTarget);
+  return { ...effect, willRoll: true, message: joinSentences(write, unsupported, cluster.quorumWarning) };
 }
 
-const DEFAULTS: Partial<Record<Outlook, string>> = {
+const DEFAULT_MESSAGES: Partial<Record<Outlook, string>> = {
   nothing: 'The desired policy is deployed.',
   condition: 'The desired policy is deployed. The operator would write only the condition.',
   observer: 'KCM writes the audit policy of this cluster. The operator would only report.',
@@ -128,19 +132,22 @@ export interface EditImpact extends ClusterImpact {
 }
 
 /** Returns the effect of edited files on a cluster. Pure. */
-export function editImpact(observed: Observation, options: ForecastOptions): EditImpact | undefined {
-  const impact = clusterImpact(observed, options);
+export function forecastEditImpact(
+  observed: ObservedCluster,
+  options: ForecastOptions,
+): EditImpact | undefined {
+  const impact = forecastImpact(observed, options);
   return (
     impact && {
       ...impact,
-      nodes: controlPlaneNumber(observed) ?? null,
-      isRisky: impact.willRoll && quorumWarning(observed) !== undefined,
+      nodes: getControlPlaneSize(observed) ?? null,
+      isRisky: impact.willRoll && describeQuorumRisk(observed) !== undefined,
     }
   );
 }
 
 /** Returns the cell of column ROLLOUT. */
-export function formatRollout({ outlook, willRoll }: ClusterImpact): string {
+export function formatRolloutCell({ outlook, willRoll }: ClusterImpact): string {
   if (!willRoll) return 'no';
   return outlook === 'waits' ? 'later' : 'yes';
 }

@@ -38,7 +38,7 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
   // Nobody waits for the soak of the last ones.
   const open = done === group.length ? [] : group.filter(({ ok, soaksUntil }) => !ok || soaksUntil !== null);
   const active = open.filter((cluster) =>
-    [...CHANGING, ...QUEUED, 'CanaryDeleted', SOAKS].includes(stateIn(cluster)),
+    [...CHANGING, ...QUEUED, 'CanaryDeleted', SOAKS].includes(getRolloutStatus(cluster)),
   );
   const waves = (active.length > 0 ? active : open).map(({ wave }) => wave);
   return {
@@ -49,23 +49,23 @@ export function summarizeRollout(group: readonly ClusterState[]): RolloutState |
     done,
     wave: open.length === 0 ? null : Math.min(...waves),
     lastWave: open.length === 0 ? null : Math.max(...group.map(({ wave }) => wave)),
-    heldUpBy: holdersAmong(open),
+    heldUpBy: listBlockers(open),
   };
 }
 
 /** Returns the state of an unfinished cluster within the rollout of its policy. */
-function stateIn({ changes: [last], ok, state }: ClusterState): string {
+function getRolloutStatus({ changes: [last], ok, state }: ClusterState): string {
   if (ok) return SOAKS;
   return last?.state === STUCK && CHANGING.includes(state) ? STUCK : state;
 }
 
-function holdersAmong(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
+function listBlockers(open: readonly ClusterState[]): RolloutState['heldUpBy'] {
   const hasBroken = open.some(({ state }) => state === FAILED_STATE);
   // Halted clusters wait for the broken one. If that is not among them, they need manual action.
   const waitsForOthers = ({ state }: ClusterState) => (state === HALTED ? hasBroken : QUEUED.includes(state));
   return open
     .filter((cluster) => !waitsForOthers(cluster))
-    .map((cluster) => ({ cluster: cluster.name, state: stateIn(cluster) }))
+    .map((cluster) => ({ cluster: cluster.name, state: getRolloutStatus(cluster) }))
     .toSorted((a, b) => rank(a.state) - rank(b.state));
 }
 
@@ -91,11 +91,11 @@ export function formatRollout(rollout: RolloutState, isAcrossNamespaces = false)
     wave === null || (wave === 0 && lastWave === 0)
       ? ''
       : ` Now in wave ${wave}${wave === lastWave ? '' : `, the last is ${lastWave ?? ''}`}.`;
-  const named = (what: string, states: readonly string[]): string => {
+  const formatGroup = (what: string, states: readonly string[]): string => {
     const [first, ...more] = heldUpBy.filter(({ state }) => states.includes(state));
     if (first === undefined) return '';
     return ` ${what}: ${first.cluster}${more.length === 0 ? '' : ` and ${more.length} more`}.`;
   };
-  const changing = named('Changing', CHANGING);
-  return wrap(`${progress}${waves}${changing}${named('Soaking', [SOAKS])}`);
+  const changing = formatGroup('Changing', CHANGING);
+  return wrap(`${progress}${waves}${changing}${formatGroup('Soaking', [SOAKS])}`);
 }

@@ -3,11 +3,11 @@ import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../api/kind
 import { POLICY_KEY } from '../../api/names.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import {
-  missingBackend,
-  nodesOf,
-  readingOf,
+  describeMissingBackend,
+  getReportedNodes,
+  checkPolicyMounted,
   VISIBILITY,
-  visibilityOf,
+  determineVisibility,
 } from '../../operator/plan/state/control-plane.ts';
 import { isFinished, NO_POLICY, type RecordEntry } from '../../operator/plan/objects/changes.ts';
 import type { Observed } from '../../operator/plan/types.ts';
@@ -20,7 +20,7 @@ import { formatState } from '../../operator/plan/status/state-names.ts';
 import { CONTROL_PLANE_UNREADABLE } from '../../operator/plan/status/unread-control-plane.ts';
 
 /** The policy that the API servers of a cluster run, which need not be the one that the cluster names. */
-export interface Running {
+export interface RunningPolicy {
   /**
    * - `confirmed`: every node runs one of `hashes`
    * - `unconfirmed`: Flux has applied them, but the nodes cannot be seen
@@ -38,19 +38,20 @@ export interface Running {
 }
 
 /** The control plane as this user sees it now. The rollout record does not follow later changes by others. */
-export interface Sight {
+export interface NodeStatus {
   nodes: 'current' | 'outdated' | 'unseen';
   hasLog: boolean;
   /** Whether it reads the file of a revision. */
   reads: (hash: string) => boolean;
 }
 
-function sightOf(observed: Observed | undefined): Sight {
-  const nodes = observed && visibilityOf(observed) === VISIBILITY.policy ? nodesOf(observed) : undefined;
+function readNodeStatus(observed: Observed | undefined): NodeStatus {
+  const nodes =
+    observed && determineVisibility(observed) === VISIBILITY.policy ? getReportedNodes(observed) : undefined;
   return {
     nodes: nodes === undefined ? 'unseen' : nodes.hasOutdated ? 'outdated' : 'current',
-    hasLog: observed === undefined || missingBackend(observed) === undefined,
-    reads: (hash) => observed !== undefined && readingOf(observed, hash) === 'reads',
+    hasLog: observed === undefined || describeMissingBackend(observed) === undefined,
+    reads: (hash) => observed !== undefined && checkPolicyMounted(observed, hash) === 'reads',
   };
 }
 
@@ -58,10 +59,18 @@ function sightOf(observed: Observed | undefined): Sight {
  * Decides which revisions a cluster runs. Pure.
  * @param recorded the newest entry of the rollout record, as it is stored
  */
-export function runningOf(cluster: ClusterState, sight: Sight, recorded?: RecordEntry): Running {
+export function determineRunningPolicy(
+  cluster: ClusterState,
+  status: NodeStatus,
+  recorded?: RecordEntry,
+): RunningPolicy {
   const { changes, configMap, consumed, delivered, helmRelease, mode, policy, rolledOut } = cluster;
   const state = formatState(cluster.state);
-  const running = (evidence: Running['evidence'], note: string, hashes: string[] = []): Running => ({
+  const running = (
+    evidence: RunningPolicy['evidence'],
+    note: string,
+    hashes: string[] = [],
+  ): RunningPolicy => ({
     evidence,
     hashes,
     since: null,
@@ -73,10 +82,10 @@ export function runningOf(cluster: ClusterState, sight: Sight, recorded?: Record
     return running('none', policy === null ? '' : `policy ${policy.name} is not delivered (${state})`);
   if (consumed === null) return running('unknown', 'its policy does not come from a ClusterAuditPolicy');
   // Until Flux has applied the values, the control plane reads the previous revision.
-  const isBehind = changes[0]?.state === 'rolling' && sight.reads(changes[1]?.hash ?? NO_POLICY);
+  const isBehind = changes[0]?.state === 'rolling' && status.reads(changes[1]?.hash ?? NO_POLICY);
   if (consumed === 'no' && !isBehind)
     return running('unknown', 'its control plane does not read the delivered policy');
-  if (!sight.hasLog || state === 'NothingRecorded')
+  if (!status.hasLog || state === 'NothingRecorded')
     return running('noLog', 'its API servers have neither a log file nor an audit webhook', [hash]);
   if (configMap?.hash !== hash || changes[0]?.hash !== hash)
     return running('unknown', 'its ConfigMap and its HelmRelease values disagree');
@@ -93,10 +102,10 @@ export function runningOf(cluster: ClusterState, sight: Sight, recorded?: Record
       'you cannot read its control plane, and the operator has not confirmed it',
       hashes,
     );
-  if (consumed === 'unknown' || sight.nodes === 'unseen' || changes[last]?.state !== 'done')
+  if (consumed === 'unknown' || status.nodes === 'unseen' || changes[last]?.state !== 'done')
     return running('unconfirmed', 'the policy on its nodes cannot be seen (run verify)', hashes);
   if (rolledOut !== 'yes') return running('confirmed', `its rollout has not finished (${state})`, hashes);
-  if (sight.nodes === 'outdated')
+  if (status.nodes === 'outdated')
     return running('unknown', 'not all its nodes have the current spec of the control plane', hashes);
   // Beside KCM, the operator misses the rollouts that happen while it is down, so an entry may be that of an earlier one.
   const isRecorded = mode === 'writer' && recorded?.hash === hash && recorded.state === 'done';
@@ -118,14 +127,17 @@ export interface Revision {
   policy: AuditPolicy | undefined;
 }
 
-export interface RunningCluster extends Omit<Running, 'hashes'> {
+export interface RunningCluster extends Omit<RunningPolicy, 'hashes'> {
   namespace: string;
   name: string;
   revisions: readonly Revision[];
 }
 
 /** Reads the revisions that each cluster runs: from a policy with the same bytes, from its ConfigMap, or from the stored copy. */
-export async function readRunning(fleet: Fleet, states: readonly ClusterState[]): Promise<RunningCluster[]> {
+export async function readRunningPolicies(
+  fleet: Fleet,
+  states: readonly ClusterState[],
+): Promise<RunningCluster[]> {
   const { cache, session } = fleet;
   const bySha256 = new Map(
     cache.policies
@@ -148,15 +160,19 @@ export async function readRunning(fleet: Fleet, states: readonly ClusterState[])
     return policy;
   };
   const clusters: RunningCluster[] = [];
-  const keys = states.map((one) => `${one.namespace}/${one.name}`);
-  const seen = new Map(
-    (await fleet.observe(keys, { withNodes: true })).map((one) => [one.deployment.key, one]),
+  const keys = states.map((each) => `${each.namespace}/${each.name}`);
+  const observedByKey = new Map(
+    (await fleet.observe(keys, { withNodes: true })).map((each) => [each.deployment.key, each]),
   );
   for (const state of states) {
     const { namespace, name } = state;
-    const observed = seen.get(`${namespace}/${name}`);
+    const observed = observedByKey.get(`${namespace}/${name}`);
     const configMap = observed?.configMap;
-    const { hashes, ...running } = runningOf(state, sightOf(observed), configMap?.changes[0]);
+    const { hashes, ...running } = determineRunningPolicy(
+      state,
+      readNodeStatus(observed),
+      configMap?.changes[0],
+    );
     const revisions: Revision[] = [];
     for (const hash of hashes) {
       const isNewest = hash === state.configMap?.hash;

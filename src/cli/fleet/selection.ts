@@ -1,13 +1,17 @@
 import { CLUSTER_DEPLOYMENTS, type Resource } from '../../api/kinds.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
-import { sentences } from '../../operator/plan/messages.ts';
+import { joinSentences } from '../../operator/plan/messages.ts';
 import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
 import type { PlanSettings } from '../../operator/plan/types.ts';
-import { clusterState, strayState, type ClusterState } from '../../operator/plan/status/cluster-state.ts';
-import type { Named } from './follow.ts';
+import {
+  evaluateClusterState,
+  buildOrphanState,
+  type ClusterState,
+} from '../../operator/plan/status/cluster-state.ts';
+import type { NamespacedName } from './follow.ts';
 import { describeForeignHalt } from '../../operator/plan/status/halts.ts';
-import { selectedKeys, type Fleet } from './read-fleet.ts';
+import { listSelectedKeys, type Fleet } from './read-fleet.ts';
 import type { Session } from './session.ts';
 
 export interface Selection {
@@ -24,24 +28,24 @@ export async function selectClusters(
   settings: PlanSettings,
 ): Promise<ClusterState[]> {
   const { cache, session } = fleet;
-  const keys = await selectedKeys(session, CLUSTER_DEPLOYMENTS, selection.namespace, selection.selector);
-  const found = cache.deployments.list().filter(isSelected(selection, keys)).sort(byKey);
+  const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, selection.namespace, selection.selector);
+  const found = cache.deployments.list().filter(isSelected(selection, keys)).sort(compareByKey);
   const observed = await fleet.observe(found.map(({ key }) => key));
   return observed
-    .map((each) => clusterState(each, settings, cache.referenceIsPruned))
+    .map((each) => evaluateClusterState(each, settings, cache.referenceIsPruned))
     .map((state) => {
       const hash = state.policy?.hash;
       if (state.state !== 'ChangeHalted' || !hash) return state;
-      const marked = cache.revisions.byIndex('markedWithHash', hash).sort(byKey);
+      const annotated = cache.revisions.byIndex('markedWithHash', hash).sort(compareByKey);
       return {
         ...state,
-        message: sentences(state.message, describeForeignHalt(state.namespace, hash, marked)),
+        message: joinSentences(state.message, describeForeignHalt(state.namespace, hash, annotated)),
       };
     });
 }
 
 /** Returns the HelmReleases of a selection that have installed a cluster and belong to no ClusterDeployment. */
-export function selectStrays({ cache }: Fleet, selection: Selection): ClusterState[] {
+export function selectOrphans({ cache }: Fleet, selection: Selection): ClusterState[] {
   // Labels select ClusterDeployments.
   if (selection.selector !== undefined) return [];
   const keys = new Set(cache.clusters.list().map(({ deploymentKey }) => deploymentKey));
@@ -49,8 +53,8 @@ export function selectStrays({ cache }: Fleet, selection: Selection): ClusterSta
     .list()
     .filter(({ key }) => keys.has(key) && cache.deployments.get(key) === undefined)
     .filter(isSelected(selection, undefined))
-    .sort(byKey)
-    .map(strayState);
+    .sort(compareByKey)
+    .map(buildOrphanState);
 }
 
 export function isSelected({ names }: Selection, keys: ReadonlySet<string> | undefined) {
@@ -58,7 +62,7 @@ export function isSelected({ names }: Selection, keys: ReadonlySet<string> | und
     (keys === undefined || keys.has(key)) && (names.length === 0 || names.includes(name));
 }
 
-export function byKey(a: { key: string }, b: { key: string }): number {
+export function compareByKey(a: { key: string }, b: { key: string }): number {
   return a.key < b.key ? -1 : 1;
 }
 
@@ -66,11 +70,11 @@ export function byKey(a: { key: string }, b: { key: string }): number {
  * Tells a user who has looked into an empty namespace which others have such objects. Empty if there are none, or if the user may not
  * list them.
  */
-export async function elsewhere(
+export async function suggestOtherNamespaces(
   { client }: Session,
   kind: Resource,
   { namespace, selector }: Omit<Selection, 'names'>,
-  found: readonly Named[],
+  found: readonly NamespacedName[],
 ): Promise<string> {
   if (namespace === undefined || selector !== undefined || found.length > 0) return '';
   try {
@@ -92,6 +96,6 @@ export async function elsewhere(
 const MAX_NAMESPACES = 5;
 
 /** Returns the names that were not found. */
-export function missingNames(names: readonly string[], found: readonly { name: string }[]): string[] {
+export function listMissingNames(names: readonly string[], found: readonly { name: string }[]): string[] {
   return names.filter((name) => !found.some((item) => item.name === name));
 }

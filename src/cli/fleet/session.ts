@@ -93,7 +93,7 @@ function parseSelector(text: string): string {
 }
 
 /** Returns the operator's defaults, but without a limit on rollouts, because a forecast covers every cluster. */
-export function forecastSettings({ assumeKubernetesVersion }: AssumedVersionOption): PlanSettings {
+export function buildForecastSettings({ assumeKubernetesVersion }: AssumedVersionOption): PlanSettings {
   return {
     ...DEFAULT_SETTINGS,
     assumedVersion: assumeKubernetesVersion,
@@ -124,7 +124,7 @@ export async function withSession<T>(
   work: (session: Session) => Promise<T>,
 ): Promise<T> {
   const { HttpTransport } = await import('../../framework/kube/http-transport.ts');
-  const connection = impersonated(options, await connect(options, io));
+  const connection = applyImpersonation(options, await connect(options, io));
   const clock = new ServerClock(systemClock);
   const transport = new HttpTransport({
     connection,
@@ -136,7 +136,7 @@ export async function withSession<T>(
     timeoutMs: options.requestTimeout === 0 ? undefined : options.requestTimeout,
   });
   const client = new KubeClient({ transport, fieldManager: FIELD_MANAGER });
-  const address = addressOf(connection);
+  const address = formatAddress(connection);
   try {
     return await work({ client, clock, address, namespace: connection.namespace ?? 'default' });
   } catch (error) {
@@ -186,18 +186,18 @@ async function requireCredentials(connection: Connection): Promise<void> {
   }
 }
 
-function impersonated({ as, asGroup = [] }: ConnectionOptions, connection: Connection): Connection {
+function applyImpersonation({ as, asGroup = [] }: ConnectionOptions, connection: Connection): Connection {
   if (as === undefined && asGroup.length > 0) throw new UsageError('--as-group needs --as.');
   return as === undefined ? connection : withImpersonation(connection, { user: as, groups: asGroup });
 }
 
 /** Returns the URL without the user and password that it may have. */
-export function addressOf({ server }: Connection): string {
+export function formatAddress({ server }: Connection): string {
   return server.origin + server.pathname;
 }
 
 /** Returns the chosen namespace; undefined for all of them. */
-export function scopeOf(
+export function resolveNamespace(
   { namespace, allNamespaces }: ScopeOptions,
   session: Pick<Session, 'namespace'>,
 ): string | undefined {

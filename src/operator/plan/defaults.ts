@@ -18,5 +18,5 @@ export const DEFAULT_SETTINGS: PlanSettings = {
 export const MAX_REWRITES = 2;
 
 /** How long an API server may be unreachable during a rollout before it counts as down. A single node is unreachable while it is replaced. */
-export const DOWN_MS = 4 * MINUTE_MS;
-export const LONE_NODE_DOWN_MS = 15 * MINUTE_MS;
+export const API_SERVER_DOWN_MS = 4 * MINUTE_MS;
+export const SINGLE_NODE_DOWN_MS = 15 * MINUTE_MS;

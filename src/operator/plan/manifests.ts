@@ -23,7 +23,7 @@ import {
   revisionName,
 } from '../../api/names.ts';
 import type { ClusterDeployment } from './objects/cluster-deployment.ts';
-import { foreignOwners, secondOwner } from './state/deployed-state.ts';
+import { listForeignOwners, buildSecondOwner } from './state/deployed-state.ts';
 import { changesText } from './objects/changes.ts';
 import { HEALTH_VALUES, type FoundOwner, type Owner, type PolicyConfigMap } from './objects/config-map.ts';
 import type { HelmRelease } from './objects/helm-release.ts';
@@ -41,14 +41,14 @@ export interface DesiredConfigMap extends Omit<ConfigMapWrite, 'content'> {
 }
 
 /** Makes the ConfigMap of a deployment. `data.policy` has exactly the bytes that KCM writes. */
-export function configMapBody(deployment: ClusterDeployment, desired: DesiredConfigMap): object {
+export function buildConfigMap(deployment: ClusterDeployment, desired: DesiredConfigMap): object {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: {
       name: configMapName(deployment.name),
       namespace: deployment.namespace,
-      ...ours(deployment, desired),
+      ...buildMetadata(deployment, desired),
     },
     data: { [POLICY_KEY]: desired.yaml },
   };
@@ -58,13 +58,13 @@ export function configMapBody(deployment: ClusterDeployment, desired: DesiredCon
  * Makes a merge patch that corrects our ConfigMap, for exactly the version that was read. Labels and annotations of others stay. Other keys
  * of the data are removed, since the control plane may mount them all.
  */
-export function configMapPatch(
+export function buildConfigMapPatch(
   configMap: PolicyConfigMap,
   deployment: ClusterDeployment,
   desired: DesiredConfigMap,
 ): object {
   const { sha256, yaml, owner } = desired;
-  const { annotations, labels } = ours(deployment, desired);
+  const { annotations, labels } = buildMetadata(deployment, desired);
   return {
     metadata: {
       resourceVersion: configMap.resourceVersion,
@@ -74,14 +74,14 @@ export function configMapPatch(
         [ANNOTATION_REVERTED]: null,
         // A new change begins.
         ...(desired.stateBefore === undefined ? {} : { [ANNOTATION_REFUSED_BY]: null }),
-        ...outdatedAnnotations(configMap, desired),
+        ...clearOldRecord(configMap, desired),
         ...annotations,
       },
-      ownerReferences: ownerReferences(deployment, owner, foreignOwners(configMap)),
+      ownerReferences: buildOwnerReferences(deployment, owner, listForeignOwners(configMap)),
     },
     ...(configMap.sha256 === sha256 && configMap.extraKeys.length === 0
       ? {}
-      : { data: { ...nulls(configMap.extraKeys), [POLICY_KEY]: yaml } }),
+      : { data: { ...toNullEntries(configMap.extraKeys), [POLICY_KEY]: yaml } }),
     ...(configMap.extraBinaryKeys.length > 0 ? { binaryData: null } : {}),
   };
 }
@@ -90,16 +90,16 @@ export function configMapPatch(
  * Makes a JSON patch that removes everything of others as well, for a ConfigMap that they have made too large. Only KCM's owner
  * reference to the ClusterDeployment stays.
  */
-export function configMapReset(
+export function buildConfigMapReset(
   configMap: PolicyConfigMap,
   deployment: ClusterDeployment,
   desired: DesiredConfigMap,
 ): object[] {
   const { resourceVersion, extraBinaryKeys } = configMap;
-  const keptOwners = foreignOwners(configMap).filter(({ uid }) => uid === deployment.uid);
+  const retainedOwners = listForeignOwners(configMap).filter(({ uid }) => uid === deployment.uid);
   return [
     { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion },
-    ...Object.entries(ours(deployment, desired, keptOwners)).map(([key, value]) => ({
+    ...Object.entries(buildMetadata(deployment, desired, retainedOwners)).map(([key, value]) => ({
       op: 'add',
       path: `/metadata/${key}`,
       value,
@@ -110,49 +110,57 @@ export function configMapReset(
 }
 
 /** Restores our label on the version that was read, and changes nothing else. */
-export function labelPatch({ uid, resourceVersion }: PolicyConfigMap): object {
+export function buildLabelPatch({ uid, resourceVersion }: PolicyConfigMap): object {
   return { metadata: { uid, resourceVersion, labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER } } };
 }
 
 /** Removes all finalizers of a ConfigMap that is being replaced. The uid protects the new one. */
-export function unfinalizedPatch({ uid }: PolicyConfigMap): object {
+export function buildFinalizerRemoval({ uid }: PolicyConfigMap): object {
   return { metadata: { uid, finalizers: null } };
 }
 
-function ours(deployment: ClusterDeployment, desired: DesiredConfigMap, keptOwners: FoundOwner[] = []) {
+function buildMetadata(
+  deployment: ClusterDeployment,
+  desired: DesiredConfigMap,
+  retainedOwners: FoundOwner[] = [],
+) {
   const { sha256, owner, policy, delivered } = desired;
   return {
     labels: { [LABEL_MANAGED_BY]: FIELD_MANAGER },
     annotations: {
       ...(deployment.uid ? { [ANNOTATION_DEPLOYMENT_UID]: deployment.uid } : {}),
       ...(policy === undefined ? {} : { [ANNOTATION_POLICY]: policy }),
-      ...revertsAnnotation(desired),
-      ...recordAnnotations(desired),
+      ...formatReverts(desired),
+      ...formatRecord(desired),
       [ANNOTATION_SHA256]: delivered ?? sha256,
     },
-    ...(owner.uid ? { ownerReferences: ownerReferences(deployment, owner, keptOwners) } : {}),
+    ...(owner.uid ? { ownerReferences: buildOwnerReferences(deployment, owner, retainedOwners) } : {}),
   };
 }
 
 /** A Cluster gets no second owner beside it, because `clusterctl move` follows owner references and does not move ClusterDeployments. */
-function ownerReferences(deployment: ClusterDeployment, owner: Owner, foreign: FoundOwner[]): object[] {
+function buildOwnerReferences(deployment: ClusterDeployment, owner: Owner, foreign: FoundOwner[]): object[] {
   const needsSecondOwner =
     owner.kind === 'HelmRelease' &&
     deployment.uid !== '' &&
     foreign.every(({ uid }) => uid !== deployment.uid);
-  return [...foreign.map(({ raw }) => raw), owner, ...(needsSecondOwner ? [secondOwner(deployment)] : [])];
+  return [
+    ...foreign.map(({ raw }) => raw),
+    owner,
+    ...(needsSecondOwner ? [buildSecondOwner(deployment)] : []),
+  ];
 }
 
-function revertsAnnotation({ reverts }: RecordWrite): Record<string, string> {
+function formatReverts({ reverts }: RecordWrite): Record<string, string> {
   return reverts ? { [ANNOTATION_REVERTED]: `${reverts.helmReleaseUid}/${reverts.count}` } : {};
 }
 
-function nulls(keys: readonly string[]): Record<string, null> {
+function toNullEntries(keys: readonly string[]): Record<string, null> {
   return Object.fromEntries(keys.map((key) => [key, null]));
 }
 
 /** Returns the annotations of a rollout record. A finished rollout is also written as version 0.1.0 reads it. */
-function recordAnnotations(record: RecordWrite): Record<string, string> {
+function formatRecord(record: RecordWrite): Record<string, string> {
   const { before, changes, isVerified, release, stateBefore } = record;
   const [last] = changes;
   if (last === undefined) return {};
@@ -175,23 +183,23 @@ function recordAnnotations(record: RecordWrite): Record<string, string> {
  * Removes the annotations of an earlier record, unless the new record writes them again. A rollout that an older operator began has no
  * release. Its verification is tied to the generation alone, so that it expires when that operator writes the values again.
  */
-function outdatedAnnotations(
+function clearOldRecord(
   { before, release }: PolicyConfigMap,
   { isVerified }: RecordWrite,
 ): Record<string, string | null> {
   const generation = isVerified ? String(before?.generation ?? 0) : null;
   return {
-    ...nulls([ANNOTATION_DONE, ANNOTATION_VERIFIED]),
+    ...toNullEntries([ANNOTATION_DONE, ANNOTATION_VERIFIED]),
     ...(release ? {} : { [ANNOTATION_RELEASE]: generation }),
   };
 }
 
 /** Writes the rollout record into exactly the version of the ConfigMap that was read. */
-export function changePatch(configMap: PolicyConfigMap, record: RecordWrite): object {
-  return annotationPatch(configMap, {
-    ...outdatedAnnotations(configMap, record),
-    ...revertsAnnotation(record),
-    ...recordAnnotations(record),
+export function buildRecordPatch(configMap: PolicyConfigMap, record: RecordWrite): object {
+  return buildAnnotationPatch(configMap, {
+    ...clearOldRecord(configMap, record),
+    ...formatReverts(record),
+    ...formatRecord(record),
   });
 }
 
@@ -199,7 +207,7 @@ export function changePatch(configMap: PolicyConfigMap, record: RecordWrite): ob
  * Marks a ConfigMap that the values no longer name, in exactly the version that was read. From now on only our label and the uid of the
  * deployment show that it is ours, so they are written again.
  */
-export function releasedPatch(
+export function buildReleasedPatch(
   configMap: PolicyConfigMap,
   deployment: ClusterDeployment,
   { releasedAt, ...record }: RecordWrite & { releasedAt: string },
@@ -211,15 +219,15 @@ export function releasedPatch(
       annotations: {
         [ANNOTATION_DEPLOYMENT_UID]: deployment.uid,
         [ANNOTATION_RELEASED_AT]: releasedAt,
-        ...outdatedAnnotations(configMap, record),
-        ...recordAnnotations(record),
+        ...clearOldRecord(configMap, record),
+        ...formatRecord(record),
       },
     },
   };
 }
 
 /** Changes annotations of exactly the version that was read. */
-export function annotationPatch(
+export function buildAnnotationPatch(
   { resourceVersion, uid }: ObjectMeta,
   annotations: Record<string, string | null>,
 ): object {
@@ -230,31 +238,35 @@ export function annotationPatch(
 const MAX_HALT_LENGTH = 256;
 
 /** Records on a kept revision that it has broken a cluster or, without a halt, when the halt ended. */
-export function haltPatch(revision: KeptRevision, halt?: Required<Halt>, endedMs?: number): object {
+export function buildHaltPatch(revision: KeptRevision, halt?: Required<Halt>, endedMs?: number): object {
   const text = ({ cluster, error }: Halt) => JSON.stringify({ [cluster]: error });
-  const cut = halt && {
+  const truncated = halt && {
     ...halt,
     error: halt.error.slice(0, MAX_HALT_LENGTH - text({ ...halt, error: '' }).length),
   };
   const atMs = halt?.sinceMs ?? endedMs;
-  return annotationPatch(revision, {
-    [ANNOTATION_BROKE]: cut ? text(cut) : null,
+  return buildAnnotationPatch(revision, {
+    [ANNOTATION_BROKE]: truncated ? text(truncated) : null,
     [ANNOTATION_BROKE_AT]: atMs === undefined ? null : new Date(atMs).toISOString(),
   });
 }
 
 /** Names the canary on a kept revision, or removes the name. */
-export function canaryPatch(revision: KeptRevision, canary?: Canary): object {
+export function buildCanaryPatch(revision: KeptRevision, canary?: Canary): object {
   const text = canary && [canary.key, canary.uid, canary.kind].filter(Boolean).join('/');
-  return annotationPatch(revision, { [ANNOTATION_CANARY]: text ?? null });
+  return buildAnnotationPatch(revision, { [ANNOTATION_CANARY]: text ?? null });
 }
 
 /**
  * Makes the server-side apply of the reference, with our three keys only. Because of the uid, the API server answers 409 instead of
  * creating a deleted release. A resourceVersion limits the apply to the version that was read.
  */
-export function policyRefApply(helmRelease: HelmRelease, hash: string, resourceVersion?: string): object {
-  const { metadata, ...identity } = helmReleaseIdentity(helmRelease);
+export function buildPolicyRefApply(
+  helmRelease: HelmRelease,
+  hash: string,
+  resourceVersion?: string,
+): object {
+  const { metadata, ...identity } = identifyHelmRelease(helmRelease);
   return {
     ...identity,
     metadata: { ...metadata, ...(resourceVersion === undefined ? {} : { resourceVersion }) },
@@ -265,11 +277,11 @@ export function policyRefApply(helmRelease: HelmRelease, hash: string, resourceV
 }
 
 /** Makes the server-side apply that gives up our keys: it names none. */
-export function policyRefRelease(helmRelease: HelmRelease): object {
-  return helmReleaseIdentity(helmRelease);
+export function buildEmptyApply(helmRelease: HelmRelease): object {
+  return identifyHelmRelease(helmRelease);
 }
 
-function helmReleaseIdentity({ name, namespace, uid }: HelmRelease) {
+function identifyHelmRelease({ name, namespace, uid }: HelmRelease) {
   return {
     apiVersion: HELM_RELEASE_API_VERSION,
     kind: 'HelmRelease',
@@ -278,7 +290,7 @@ function helmReleaseIdentity({ name, namespace, uid }: HelmRelease) {
 }
 
 /** Makes the JSON patch that removes a reference of another manager, from exactly the version that was read. */
-export function policyRefRemoval({ uid, resourceVersion }: HelmRelease): object[] {
+export function buildPolicyRefRemoval({ uid, resourceVersion }: HelmRelease): object[] {
   return [
     { op: 'test', path: '/metadata/uid', value: uid },
     { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion },
@@ -287,7 +299,7 @@ export function policyRefRemoval({ uid, resourceVersion }: HelmRelease): object[
 }
 
 /** Makes the second copy of a policy. It has no owner, so it outlives every ConfigMap that uses it. */
-export function revisionBody(namespace: string, sha256: string, yaml: string): object {
+export function buildRevision(namespace: string, sha256: string, yaml: string): object {
   return {
     apiVersion: 'apps/v1',
     kind: 'ControllerRevision',

@@ -9,7 +9,7 @@ import type { PolicyRefOwner } from './objects/managed-fields.ts';
 import type { ClusterCondition, Observed, PlannedEvent } from './types.ts';
 
 /** Makes the condition of a deployment, for its present generation. */
-export function clusterCondition(
+export function buildClusterCondition(
   { deployment }: Pick<Observed, 'deployment'>,
   status: ConditionContent['status'],
   reason: Reason,
@@ -25,7 +25,7 @@ export function clusterCondition(
 }
 
 /** Returns the event for a new condition, and none for an unchanged one. */
-export function eventOnChange(
+export function planEventOnChange(
   { deployment }: Pick<Observed, 'deployment'>,
   condition: ConditionContent,
   reason: EventReason,
@@ -38,50 +38,50 @@ export function eventOnChange(
 }
 
 /** Returns the event for a rollout that has just failed, or that the control plane does not use. */
-export function problemEvents(
+export function planProblemEvents(
   cluster: Pick<Observed, 'deployment'>,
   condition: ClusterCondition | 'keep',
 ): PlannedEvent[] {
   if (condition === 'keep' || condition.status !== 'False') return [];
   const reason = condition.reason === 'RolloutFailed' ? 'RolloutFailed' : 'PolicyNotConsumed';
-  return eventOnChange(cluster, condition, reason);
+  return planEventOnChange(cluster, condition, reason);
 }
 
 /** Joins sentences, and omits undefined ones. */
-export function sentences(...parts: readonly (string | undefined)[]): string {
+export function joinSentences(...parts: readonly (string | undefined)[]): string {
   return parts.filter((part) => part !== undefined).join(' ');
 }
 
 /** Explains a reference that cannot be the name of a policy. */
-export function notAnObjectName(auditPolicy: string): string {
+export function describeInvalidReference(auditPolicy: string): string {
   return `spec.auditPolicy is ${quoted(auditPolicy)}, which is not an object name. Reference a ClusterAuditPolicy in the same namespace.`;
 }
 
 /** Warns about a field of the ClusterDeployment that looks like a misspelled reference; undefined if there is none. */
-export function misspelledReference({ misspelled, name }: Observed['deployment']): string | undefined {
+export function describeMisspelledField({ misspelled, name }: Observed['deployment']): string | undefined {
   if (misspelled === undefined) return undefined;
   return `ClusterDeployment "${name}": spec has a field ${quoted(misspelled)}, which references no policy. Write spec.auditPolicy.`;
 }
 
 /** Warns about an annotation that is no wave; undefined if it is one. */
-export function unreadableWave({ wave }: Observed['deployment']): string | undefined {
+export function describeInvalidWave({ wave }: Observed['deployment']): string | undefined {
   if (wave !== LAST_WAVE) return undefined;
   return `Annotation ${ANNOTATION_WAVE} is not a whole number, so this cluster changes after all others. Write it like "1".`;
 }
 
 /** Names field managers, each once. */
-export function nameOwners(owners: readonly Pick<PolicyRefOwner, 'manager'>[]): string {
+export function formatManagers(owners: readonly Pick<PolicyRefOwner, 'manager'>[]): string {
   return [...new Set(owners.map(({ manager }) => `"${manager}"`))].join(', ');
 }
 
 type ControlPlane = Pick<Observed, 'deployment' | 'helmRelease' | 'capiCluster' | 'evidence'>;
 
 /** Returns the number of control-plane nodes: from Cluster API, else from the values, else from the deployment. */
-export function controlPlaneNumber(cluster: ControlPlane): number | undefined {
-  const { capiCluster, deployment, evidence, helmRelease } = cluster;
+export function getControlPlaneSize(cluster: ControlPlane): number | undefined {
+  const { capiCluster, deployment, controlPlaneStatus, helmRelease } = cluster;
   return (
     capiCluster?.nodes.desired ??
-    evidence?.controlPlane?.nodes ??
+    controlPlaneStatus?.controlPlane?.nodes ??
     helmRelease?.controlPlaneNumber ??
     deployment.controlPlaneNumber
   );
@@ -91,14 +91,14 @@ export function controlPlaneNumber(cluster: ControlPlane): number | undefined {
  * Warns about control planes whose rollout can cost etcd its quorum. With one node, a rollout goes through two members; an even number
  * tolerates no more failures than one node less. Hosted control planes keep their etcd elsewhere.
  */
-export function quorumWarning(cluster: ControlPlane): string | undefined {
+export function describeQuorumRisk(cluster: ControlPlane): string | undefined {
   if (isHosted(cluster) || isManaged(cluster)) return undefined;
-  const nodes = controlPlaneNumber(cluster);
+  const nodes = getControlPlaneSize(cluster);
   if (nodes === undefined || nodes < 1 || (nodes > 1 && nodes % 2 === 1)) return undefined;
   const size = nodes === 1 ? '1 node' : `${nodes} nodes, an even number`;
   return `The control plane has ${size}, so etcd can lose its quorum during a rollout. See "kubectl audit-policy docs rollouts" before the next change.`;
 }
 
-export function staysDeployedText(hash: string): string {
+export function describeRetainedHash(hash: string): string {
   return `Hash ${hash} stays deployed.`;
 }

@@ -36,7 +36,7 @@ export interface Observed {
   /** Beside KCM, the report holds the rollout record. */
   report?: ClusterAuditReport;
   /** Its control plane, when it was read. */
-  evidence?: Evidence;
+  controlPlaneStatus?: ControlPlaneStatus;
   /** Absent when no time was measured: then no deadline is exceeded. */
   elapsed?: Elapsed;
   /** The other clusters; absent when they do not matter. */
@@ -44,9 +44,9 @@ export interface Observed {
   /** This process has sent values of this cluster without a confirmation that they were written. */
   isValuesWriteUnfinished?: boolean;
   /** The sha256 of each revision that is kept in the namespace. */
-  keptRevisions: readonly string[];
+  storedRevisions: readonly string[];
   /** Those of them that have a halt or a canary. */
-  markedRevisions?: readonly KeptRevision[];
+  annotatedRevisions?: readonly KeptRevision[];
   /**
    * The parts that a command could not read. They may exist although their fields are absent, so their absence proves no success. The
    * operator does not set this: it waits until it can list every kind, and `evidence` has its other failures.
@@ -58,7 +58,7 @@ export interface Observed {
 export type OptionalPart = 'cluster' | 'controlPlane' | 'report' | 'revisions';
 
 /** The control plane of a cluster as it was last read. */
-export interface Evidence {
+export interface ControlPlaneStatus {
   /** Absent when the object does not exist or cannot be read. */
   controlPlane?: ControlPlane;
   /** Absent when the nodes were not read. */

@@ -4,9 +4,9 @@ import { readRunningVersion } from '../controllers/cluster/control-plane-reader.
 import { findCapiCluster } from '../controllers/cluster/observe.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isObserver } from '../plan/state/deployed-state.ts';
-import { hasEvidence } from '../plan/state/control-plane.ts';
+import { isReadableKind } from '../plan/state/control-plane.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
-import { targetVersion, type TargetVersion } from '../plan/state/version.ts';
+import { determineTargetVersion, type TargetVersion } from '../plan/state/version.ts';
 import { parseKubernetesVersion, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { PolicyCluster } from './version-warnings.ts';
 
@@ -35,7 +35,7 @@ export async function readClusterVersion(
   const runningVersion =
     cluster && (await readRunningVersion(client, cluster, signal).catch(() => undefined));
   const helmRelease = cache.helmReleases.get(deployment.key);
-  return targetVersion({ deployment, helmRelease, runningVersion }, assumedVersion);
+  return determineTargetVersion({ deployment, helmRelease, runningVersion }, assumedVersion);
 }
 
 /** Returns the clusters that reference a policy, with their versions. Reports need no request, so they come first. */
@@ -50,7 +50,10 @@ export function readPolicyClusters(options: VersionReaderOptions, policy: string
       reads += 1;
       return await readClusterVersion(options, deployment, signal);
     }
-    return targetVersion({ deployment, helmRelease: cache.helmReleases.get(deployment.key) }, assumedVersion);
+    return determineTargetVersion(
+      { deployment, helmRelease: cache.helmReleases.get(deployment.key) },
+      assumedVersion,
+    );
   };
   return Promise.all(
     cache.deployments
@@ -71,7 +74,7 @@ export function isKcmManaged(cache: ClusterStore, { key }: ClusterDeployment): b
 
 function findReadableCluster(cache: ClusterStore, { key }: ClusterDeployment) {
   const capiCluster = findCapiCluster(cache, key);
-  return capiCluster !== undefined && hasEvidence({ capiCluster }) ? capiCluster : undefined;
+  return capiCluster !== undefined && isReadableKind({ capiCluster }) ? capiCluster : undefined;
 }
 
 function readReportedVersion(cache: ClusterStore, { key }: ClusterDeployment): KubernetesVersion | undefined {

@@ -3,9 +3,14 @@ import { quoted } from '../../text/escape.ts';
 import type { ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import type { HelmRelease } from '../plan/objects/helm-release.ts';
-import { misspelledReference, quorumWarning, sentences, unreadableWave } from '../plan/messages.ts';
+import {
+  describeMisspelledField,
+  describeQuorumRisk,
+  joinSentences,
+  describeInvalidWave,
+} from '../plan/messages.ts';
 import { refusalText } from '../../policy/problem.ts';
-import { type TargetVersion, unsupportedMessage } from '../plan/state/version.ts';
+import { type TargetVersion, describeUnsupportedPolicy } from '../plan/state/version.ts';
 import { formatVersion } from '../../policy/kubernetes-version.ts';
 import { type AdmissionResponse, type RequestSummary, allow } from './review.ts';
 import { warnAboutIgnoredDelays } from './rollout-annotations.ts';
@@ -36,8 +41,8 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentFacts)
   const { auditPolicy } = deployment;
   if (deployment.deleting) return allow();
   const misspelled =
-    deployment.misspelled === before.misspelled ? undefined : misspelledReference(deployment);
-  const badWave = deployment.wave === before.wave ? undefined : unreadableWave(deployment);
+    deployment.misspelled === before.misspelled ? undefined : describeMisspelledField(deployment);
+  const badWave = deployment.wave === before.wave ? undefined : describeInvalidWave(deployment);
   const warnings = [
     ...(misspelled === undefined ? [] : [misspelled]),
     ...(facts.isKcmManaged
@@ -47,7 +52,7 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentFacts)
   if (auditPolicy === undefined || !isPolicyChange(request)) return allow(warnings);
   const isNewReference = auditPolicy !== before.auditPolicy;
   const { helmRelease } = facts;
-  const quorum = quorumWarning({ deployment, ...(helmRelease ? { helmRelease } : {}) });
+  const quorum = describeQuorumRisk({ deployment, ...(helmRelease ? { helmRelease } : {}) });
   return allow([
     ...warnings,
     ...policyWarnings(deployment, auditPolicy, facts),
@@ -67,7 +72,7 @@ function policyWarnings(deployment: ClusterDeployment, name: string, facts: Depl
   if (!isObjectName(name))
     return named(
       deployment,
-      sentences(
+      joinSentences(
         `spec.auditPolicy: ${quoted(name)} is not a valid name.`,
         isKcmManaged ? 'KCM applies nothing to this cluster, not even its deletion.' : undefined,
         'Use the name of a ClusterAuditPolicy in the same namespace.',
@@ -89,10 +94,10 @@ function policyWarnings(deployment: ClusterDeployment, name: string, facts: Depl
     const state = isKcmManaged ? 'invalid, but KCM delivers it anyway' : 'invalid and not delivered';
     return [`${subject}: ${state}. ${refusalText(problems)}`];
   }
-  const unsupported = unsupportedMessage(name, accepted, target);
+  const unsupported = describeUnsupportedPolicy(name, accepted, target);
   if (unsupported === undefined) return [];
   const warning = target.assumed
     ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(target.version)} would reject it. ${refusalText(accepted.problemsFor(target.version))}`
     : unsupported;
-  return [sentences(warning, isKcmManaged ? KCM_DELIVERS_ANYWAY : undefined)];
+  return [joinSentences(warning, isKcmManaged ? KCM_DELIVERS_ANYWAY : undefined)];
 }

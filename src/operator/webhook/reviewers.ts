@@ -3,7 +3,7 @@ import type { ClusterStore } from '../controllers/cluster-store.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS, NAMESPACES } from '../../api/kinds.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
-import { targetVersion } from '../plan/state/version.ts';
+import { determineTargetVersion } from '../plan/state/version.ts';
 import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Validator } from './validator.ts';
 import { type AdmissionResponse, type RequestSummary, allow, isBeingDeleted } from './review.ts';
@@ -94,7 +94,7 @@ export function reviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewe
       isKcmManaged: isKcmManaged(cache, object),
       target: needsVersion
         ? await readClusterVersion(options, object)
-        : targetVersion({ deployment: object, helmRelease }, assumedVersion),
+        : determineTargetVersion({ deployment: object, helmRelease }, assumedVersion),
       ...(named ? { policy: named } : {}),
       ...(helmRelease ? { helmRelease } : {}),
     });

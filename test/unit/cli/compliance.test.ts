@@ -1,8 +1,12 @@
 import { belowMinimum } from '../../../src/analysis/minimum/search.ts';
-import { clusterState, type ClusterState } from '../../../src/operator/plan/status/cluster-state.ts';
-import { tableOf } from '../../../src/cli/fleet/compliance-table.ts';
-import { demandsOf, summaryOf } from '../../../src/cli/fleet/compliance.ts';
-import { runningOf, type RunningCluster, type Sight } from '../../../src/cli/fleet/running-policy.ts';
+import { evaluateClusterState, type ClusterState } from '../../../src/operator/plan/status/cluster-state.ts';
+import { buildMinimumTable } from '../../../src/cli/fleet/compliance-table.ts';
+import { evaluateRequirements, summarizeCompliance } from '../../../src/cli/fleet/compliance.ts';
+import {
+  determineRunningPolicy,
+  type RunningCluster,
+  type NodeStatus,
+} from '../../../src/cli/fleet/running-policy.ts';
 import type { Phase } from '../../../src/operator/plan/objects/changes.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { edited, metadata, observed, request, settings, steady } from '../operator/plan/fixtures.ts';
@@ -15,8 +19,8 @@ describe('the revisions that a cluster runs', () => {
   const changes = (...entries: [string, Phase][]) => ({
     changes: entries.map(([each, state]) => ({ hash: each, state, since: JUNE })),
   });
-  const seen: Sight = { nodes: 'current', hasLog: true, reads: (each) => each === hash };
-  const applied = clusterState(steady, settings, false);
+  const seen: NodeStatus = { nodes: 'current', hasLog: true, reads: (each) => each === hash };
+  const applied = evaluateClusterState(steady, settings, false);
   const done: ClusterState = { ...applied, consumed: 'yes', rolledOut: 'yes', ...changes([hash, 'done']) };
   const rolling = (...earlier: [string, Phase][]): ClusterState => ({
     ...done,
@@ -27,7 +31,12 @@ describe('the revisions that a cluster runs', () => {
   test.each<[string, ClusterState, string, string[]]>([
     ['all nodes have the policy', done, 'confirmed', [hash]],
     ['only Flux can be seen', applied, 'unconfirmed', [hash]],
-    ['an edit is not delivered yet', clusterState(edited, settings, false), 'unconfirmed', [request.hash]],
+    [
+      'an edit is not delivered yet',
+      evaluateClusterState(edited, settings, false),
+      'unconfirmed',
+      [request.hash],
+    ],
     [
       'an edit is refused',
       { ...done, delivered: false, policy: { name: 'p', hash: null } },
@@ -46,33 +55,36 @@ describe('the revisions that a cluster runs', () => {
     ['the control plane takes no policy', { ...done, consumed: 'no' }, 'unknown', []],
     ['the ConfigMap was changed', { ...done, configMap: { name: 'c', hash: 'other' } }, 'unknown', []],
     ['the HelmRelease is missing', { ...done, helmRelease: null }, 'unknown', []],
-    ['the policy was never delivered', clusterState(observed(), settings, false), 'none', []],
+    ['the policy was never delivered', evaluateClusterState(observed(), settings, false), 'none', []],
     ['the policy is being removed', { ...done, policy: null }, 'none', []],
   ])('%s', (_, cluster, evidence, hashes) =>
-    expect(runningOf(cluster, seen)).toMatchObject({ evidence, hashes }),
+    expect(determineRunningPolicy(cluster, seen)).toMatchObject({ evidence, hashes }),
   );
 
-  test.each<[string, Partial<Sight>, string]>([
+  test.each<[string, Partial<NodeStatus>, string]>([
     ['the user cannot see the nodes', { nodes: 'unseen' }, 'unconfirmed'],
     ['the provider has outdated nodes', { nodes: 'outdated' }, 'unknown'],
     ['the API servers write no log', { hasLog: false }, 'noLog'],
   ])('a finished rollout is not enough if %s', (_, sight, evidence) =>
-    expect(runningOf(done, { ...seen, ...sight })).toMatchObject({ evidence, since: null }),
+    expect(determineRunningPolicy(done, { ...seen, ...sight })).toMatchObject({ evidence, since: null }),
   );
 
   test('before Flux has applied an edit, the cluster counts by both revisions', () => {
     const cluster: ClusterState = { ...rolling(['a', 'done']), consumed: 'no' };
     const behind = { ...seen, reads: (each: string) => each === 'a' };
-    expect(runningOf(cluster, behind)).toMatchObject({ evidence: 'confirmed', hashes: [hash, 'a'] });
-    expect(runningOf(cluster, { ...seen, reads: () => false }).evidence).toBe('unknown');
+    expect(determineRunningPolicy(cluster, behind)).toMatchObject({
+      evidence: 'confirmed',
+      hashes: [hash, 'a'],
+    });
+    expect(determineRunningPolicy(cluster, { ...seen, reads: () => false }).evidence).toBe('unknown');
   });
 
   test('the time is known only if the operator has recorded the end of this rollout', () => {
     const recorded = { hash, state: 'done', sinceMs: Date.parse(MAY) } as const;
-    expect(runningOf(done, seen, recorded).since).toBe(MAY);
-    expect(runningOf(done, seen, { ...recorded, state: 'rolling' }).since).toBeNull();
-    expect(runningOf({ ...done, mode: 'observer' }, seen, recorded).since).toBeNull();
-    expect(runningOf(applied, seen, recorded).since).toBeNull();
+    expect(determineRunningPolicy(done, seen, recorded).since).toBe(MAY);
+    expect(determineRunningPolicy(done, seen, { ...recorded, state: 'rolling' }).since).toBeNull();
+    expect(determineRunningPolicy({ ...done, mode: 'observer' }, seen, recorded).since).toBeNull();
+    expect(determineRunningPolicy(applied, seen, recorded).since).toBeNull();
   });
 });
 
@@ -94,20 +106,20 @@ describe('the demands', () => {
     ...parts,
   });
   const headline = (...clusters: RunningCluster[]) =>
-    tableOf(demandsOf(minimum, clusters), clusters, '').headline;
+    buildMinimumTable(evaluateRequirements(minimum, clusters), clusters, '').headline;
 
   test('an exemption is no demand, and a demand is kept since the latest rollout', () => {
-    expect(demandsOf(minimum, [cluster('a', { since: JUNE }), cluster('b')])).toEqual([
+    expect(evaluateRequirements(minimum, [cluster('a', { since: JUNE }), cluster('b')])).toEqual([
       { rule: 2, reason: 'secrets', isWarning: false, result: 'kept', kept: 2, since: JUNE, findings: [] },
     ]);
-    expect(demandsOf(minimum, [cluster('a', { since: null }), cluster('b')])).toMatchObject([
+    expect(evaluateRequirements(minimum, [cluster('a', { since: null }), cluster('b')])).toMatchObject([
       { since: null },
     ]);
   });
 
   test('one revision of a rollout breaks a demand, and clusters with the same cause share a finding', () => {
     const clusters = ['a', 'b'].map((name) => cluster(name, { revisions: [good, bad] }));
-    expect(demandsOf(minimum, clusters)).toMatchObject([
+    expect(evaluateRequirements(minimum, clusters)).toMatchObject([
       {
         kept: 0,
         findings: [{ result: 'broken', clusters: ['ns/a', 'ns/b'], cause: { hash: 'bad', rule: 1 } }],
@@ -117,8 +129,17 @@ describe('the demands', () => {
 
   test('an undecided search keeps nothing, but what it has found is broken', () => {
     const undecided: typeof belowMinimum = (...args) => ({ ...belowMinimum(...args), isUndecided: true });
-    const demands = demandsOf(minimum, [cluster('a'), cluster('b', { revisions: [bad] })], undecided);
-    expect(summaryOf(demands, 2)).toMatchObject({ result: 'broken', kept: 0, broken: 1, unknown: 1 });
+    const demands = evaluateRequirements(
+      minimum,
+      [cluster('a'), cluster('b', { revisions: [bad] })],
+      undecided,
+    );
+    expect(summarizeCompliance(demands, 2)).toMatchObject({
+      result: 'broken',
+      kept: 0,
+      broken: 1,
+      unknown: 1,
+    });
   });
 
   test.each<[Partial<RunningCluster>, string]>([
@@ -138,7 +159,7 @@ describe('the demands', () => {
 
   test('a cluster that keeps the minimum but is about to change has a note', () => {
     const clusters = [cluster('a'), cluster('b', { note: 'its rollout has not finished' })];
-    expect(tableOf(demandsOf(minimum, clusters), clusters, '').notes).toEqual([
+    expect(buildMinimumTable(evaluateRequirements(minimum, clusters), clusters, '').notes).toEqual([
       'ns/b: pass, its rollout has not finished',
     ]);
   });

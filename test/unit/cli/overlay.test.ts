@@ -1,4 +1,4 @@
-import { listPolicyObjects, overlay } from '../../../src/cli/fleet/overlay.ts';
+import { listPolicyObjects, applyOverlay } from '../../../src/cli/fleet/overlay.ts';
 import { readManifests } from '../../../src/cli/input/manifests.ts';
 import { ClusterStore } from '../../../src/operator/controllers/cluster-store.ts';
 import { readClusterAuditPolicy } from '../../../src/operator/plan/objects/audit-policy.ts';
@@ -16,7 +16,7 @@ kind: ClusterAuditPolicy
 metadata: {name: baseline}
 spec: {policy: {rules: [{level: Metadata}]}}
 `;
-  overlay(
+  applyOverlay(
     fleet,
     listPolicyObjects(readManifests([{ name: 'baseline.yaml', text, isNamed: true }], 'fleet')),
     [],
@@ -33,7 +33,7 @@ test('a ClusterDeployment keeps its annotations when a file changes its referenc
   cache.deployments.upsert(
     readClusterDeployment({ metadata: { ...metadata, annotations }, spec: { auditPolicy: 'old' } }),
   );
-  const { references } = overlay(
+  const { references } = applyOverlay(
     { cache },
     [],
     [readClusterDeployment({ metadata, spec: { auditPolicy: 'new' } })],

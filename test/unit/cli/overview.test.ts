@@ -1,10 +1,10 @@
 import type { ClusterState } from '../../../src/operator/plan/status/cluster-state.ts';
 import type { HaltState } from '../../../src/cli/fleet/halt-state.ts';
-import { formatFailures, overview } from '../../../src/cli/fleet/overview.ts';
+import { formatFailures, formatOverview } from '../../../src/cli/fleet/overview.ts';
 import { listRollouts } from '../../../src/cli/fleet/rollout-state.ts';
 import { planCluster } from '../../../src/operator/plan/cluster.ts';
 import { readObjectMeta } from '../../../src/operator/plan/objects/object-meta.ts';
-import { changeNowCommand, resumeCommand } from '../../../src/operator/plan/rollout/commands.ts';
+import { formatChangeNowCommand, formatResumeCommand } from '../../../src/operator/plan/rollout/commands.ts';
 import { edited, others, settings } from '../operator/plan/fixtures.ts';
 
 const COLUMNS = [
@@ -99,7 +99,7 @@ test('clusters that have missed their deadline are named as stuck, and not as ch
   const heldUpBy = stuck.map(({ name }) => ({ cluster: name, state: 'stuck' }));
   expect(listRollouts([...stuck, queued('b', { wave: 1 })])).toMatchObject([{ wave: 1, heldUpBy }]);
   expect(listRollouts(stuck)).toMatchObject([{ wave: 0, heldUpBy }]);
-  expect(overview(stuck, COLUMNS)).not.toContain('Changing');
+  expect(formatOverview(stuck, COLUMNS)).not.toContain('Changing');
 });
 
 test('the wave is the lowest that can still change, and null only when all clusters are done', () => {
@@ -115,7 +115,7 @@ test('the first line names the failed clusters, and each error is printed once, 
   const failed = ['b', 'd'].map((name) =>
     cluster(name, { state: 'RollOutFailed', message: `Error of ${name}.` }),
   );
-  const text = overview([cluster('a'), ...failed, cluster('c', { state: 'RollingOut' })], COLUMNS);
+  const text = formatOverview([cluster('a'), ...failed, cluster('c', { state: 'RollingOut' })], COLUMNS);
   expect(text.split('\n').slice(0, 3)).toEqual([
     'Failed: the rollout on b and d.',
     '',
@@ -134,45 +134,45 @@ test('the heading of a watch includes the error, because no messages follow', ()
 
 test('the first line names a halted policy if the user may not read the halt', () => {
   const halted = ['a', 'c'].map((name) => cluster(name, { state: 'ChangeHalted', message: 'Any text.' }));
-  expect(overview(halted, COLUMNS).split('\n').slice(0, 2)).toEqual([
+  expect(formatOverview(halted, COLUMNS).split('\n').slice(0, 2)).toEqual([
     'Halted: policy "p" (hash 11111111).',
     '',
   ]);
 });
 
 test('a finished rollout is held up by no cluster', () =>
-  expect(overview([cluster('a', { soaksUntil: '2026-11-01T12:00:00.000Z' })], COLUMNS)).toBe(
+  expect(formatOverview([cluster('a', { soaksUntil: '2026-11-01T12:00:00.000Z' })], COLUMNS)).toBe(
     'p (hash 11111111): 1 of 1 cluster done.\nCLUSTER  STATE\na        InPlace\n',
   ));
 
 test('clusters that wait for the same cause share the message of the first', () =>
-  expect(overview([queued('a'), queued('b')], COLUMNS)).toContain(
+  expect(formatOverview([queued('a'), queued('b')], COLUMNS)).toContain(
     '\n\nChangeQueued, for example a: HelmRelease "a": it waits.\n',
   ));
 
 test('where one state has several causes, each note names its clusters', () => {
-  const text = overview([queued('a'), queued('b', { message: 'Other.', wave: 1 })], COLUMNS, true);
+  const text = formatOverview([queued('a'), queued('b', { message: 'Other.', wave: 1 })], COLUMNS, true);
   expect(text).toContain('ChangeQueued (fleet/a): HelmRelease "a": it waits.\n');
   expect(text).toContain('ChangeQueued (fleet/b): Other.\n');
 });
 
 test('a message is printed unchanged, with its hashes', () => {
   const message = 'Policy "p" (hash 11111111) waits. Hash 22222222 stays deployed.';
-  expect(overview([queued('a', { message })], COLUMNS)).toContain(`ChangeQueued: ${message}\n`);
+  expect(formatOverview([queued('a', { message })], COLUMNS)).toContain(`ChangeQueued: ${message}\n`);
 });
 
 test('one state has ten notes at most', () => {
   const clusters = Array.from({ length: 12 }, (_, index) =>
     cluster(`c${index}`, { state: 'NotConsumed', message: `Cause ${index}.` }),
   );
-  expect(overview(clusters, COLUMNS)).toMatch(
+  expect(formatOverview(clusters, COLUMNS)).toMatch(
     /Cause 9\.\nNotConsumed: -o wide has the messages of 2 more clusters\.\n$/,
   );
 });
 
 test('with very long names, the messages name the clusters, and lines fit 80 columns', () => {
   const long = 'x'.repeat(70);
-  const text = overview([queued(long), cluster('a')], COLUMNS);
+  const text = formatOverview([queued(long), cluster('a')], COLUMNS);
   expect(text).not.toContain('STATE');
   expect(text).toContain(`ChangeQueued\n  (${long}):\n`);
   expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
@@ -187,7 +187,7 @@ test('a command stays whole on one line, with the name of its cluster and any ha
       message: `Cluster "${name}": hash 11111111 waits. Delete it with "${commandOf(name)}". Then wait.`,
     }),
   );
-  const lines = overview(blocked, COLUMNS).split('\n');
+  const lines = formatOverview(blocked, COLUMNS).split('\n');
   expect(lines).toContain('RollingOut (a): Cluster "a": hash 11111111 waits. Delete it with');
   expect(lines.filter((line) => line.length > 80)).toEqual(
     ['a', 'b'].map((name) => `  "${commandOf(name)}".`),
@@ -198,12 +198,12 @@ test('a halt that stops the same policy in many namespaces is announced once', (
   const message =
     'ClusterAuditPolicy "p" is halted, because it broke cluster "x/b" (it is gone). Correct it.';
   const halted = ['y', 'z'].map((namespace) => cluster('a', { namespace, state: 'ChangeHalted', message }));
-  expect(overview(halted, COLUMNS, true).split('\n')[1]).toBe('');
+  expect(formatOverview(halted, COLUMNS, true).split('\n')[1]).toBe('');
 });
 
 test.each([
-  ['change-now', (metadata: object) => changeNowCommand(readObjectMeta({ metadata }), '11111111')],
-  ['resume', (metadata: object) => resumeCommand(readObjectMeta({ metadata }))],
+  ['change-now', (metadata: object) => formatChangeNowCommand(readObjectMeta({ metadata }), '11111111')],
+  ['resume', (metadata: object) => formatResumeCommand(readObjectMeta({ metadata }))],
 ])(
   '1,000 clusters in several namespaces share one note, with the %s command of the first',
   (_name, commandFor) => {
@@ -211,7 +211,7 @@ test.each([
       const [name, namespace] = [`c${index}`, `team-${index % 3}`];
       return queued(name, { namespace, message: `It waits. Run ${commandFor({ name, namespace })}.` });
     });
-    expect(overview(clusters, COLUMNS, true).split('\n\n').at(-1)).toBe(
+    expect(formatOverview(clusters, COLUMNS, true).split('\n\n').at(-1)).toBe(
       `ChangeQueued, for example team-0/c0: It waits. Run\n  ${commandFor({ name: 'c0', namespace: 'team-0' })}.\n`,
     );
   },
@@ -228,7 +228,7 @@ describe('a halt', () => {
   };
   const waiting = cluster('a', { state: 'ChangeHalted', message: 'It is halted. Run the command.' });
   const headline = (parts: Partial<HaltState>, isAcrossNamespaces = false) =>
-    overview([waiting], COLUMNS, isAcrossNamespaces, [{ ...halt, ...parts }])
+    formatOverview([waiting], COLUMNS, isAcrossNamespaces, [{ ...halt, ...parts }])
       .split('\n\n')[0]
       ?.replaceAll('\n  ', ' ');
 

@@ -92,10 +92,12 @@ test.each(rows)('%s', (_, given, expected) => {
 
 test('nobody is told to resume a HelmRelease that would apply a halted revision', () => {
   const suspended = delivered(metadata.hash, { status: ROLLING, spec: { suspend: true } });
-  expect(planRelease({ ...inPlace, helmRelease: suspended, markedRevisions: [halted(metadata)] })).toEqual({
-    type: 'left',
-    why: expect.stringContaining(
-      'is suspended. Do not resume it yet: Flux would apply hash da099788',
-    ) as unknown,
-  });
+  expect(planRelease({ ...inPlace, helmRelease: suspended, annotatedRevisions: [halted(metadata)] })).toEqual(
+    {
+      type: 'left',
+      why: expect.stringContaining(
+        'is suspended. Do not resume it yet: Flux would apply hash da099788',
+      ) as unknown,
+    },
+  );
 });

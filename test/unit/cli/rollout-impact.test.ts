@@ -1,4 +1,4 @@
-import { editImpact } from '../../../src/cli/fleet/rollout-impact.ts';
+import { forecastEditImpact } from '../../../src/cli/fleet/rollout-impact.ts';
 import type { Observed } from '../../../src/operator/plan/types.ts';
 import {
   accepted,
@@ -29,7 +29,7 @@ const byKcm = (hash: string, parts: Partial<Observed> = {}, nodes = 3): Observed
 });
 const wanted = accepted(policy([{ level: 'Request' }])).hash;
 const forecast = (cluster: Observed) =>
-  editImpact({ ...cluster, unread: [] }, { settings, referenceIsPruned: false, isChanged: true });
+  forecastEditImpact({ ...cluster, unread: [] }, { settings, referenceIsPruned: false, isChanged: true });
 const withNodes = (nodes: number): Observed => ({
   ...edited,
   deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: nodes } }),

@@ -8,7 +8,7 @@ import {
 import { WATCHED_DEFINITIONS } from '../../../operator/controllers/watched-kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import type { OperatorPlace } from '../../fleet/operator.ts';
+import type { OperatorLocation } from '../../fleet/operator.ts';
 import { failed, ok, unseen, type Finding } from './finding.ts';
 
 const CHECK = 'rbac';
@@ -34,7 +34,7 @@ export interface PermissionsOptions {
   account: Account;
   /** The ServiceAccount that runs this command, if any: it may always ask for its own permissions. */
   self: Account | undefined;
-  operator: OperatorPlace;
+  operator: OperatorLocation;
   /** The namespaces that the operator works in; all when empty. */
   namespaces: readonly string[];
 }

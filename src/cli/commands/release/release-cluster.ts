@@ -6,13 +6,13 @@ import { refresh, refreshDeployment } from '../../../operator/controllers/cluste
 import { RolloutTimers } from '../../../operator/controllers/cluster/timers.ts';
 import { writeCondition } from '../../../operator/controllers/cluster/write-status.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import { assess } from '../../../operator/plan/state/assess.ts';
+import { assessCluster } from '../../../operator/plan/state/assess.ts';
 import { planCluster } from '../../../operator/plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
-import { isObserver, ownership } from '../../../operator/plan/state/deployed-state.ts';
-import { isRecord } from '../../../operator/plan/delivery/failure.ts';
+import { isObserver, determineOwnership } from '../../../operator/plan/state/deployed-state.ts';
+import { isRecordWrite } from '../../../operator/plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
-import { obstacleOf } from '../../../operator/plan/rollout/blocker.ts';
+import { describeBlocker } from '../../../operator/plan/rollout/blocker.ts';
 import type { Action, Observed } from '../../../operator/plan/types.ts';
 import { describeActions } from '../../../operator/plan/status/cluster-state.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
@@ -193,12 +193,12 @@ export function planRelease(observed: Observed): Step {
   const { configMap, helmRelease } = cleared;
   const { actions: planned, condition } = planCluster(cleared, SETTINGS);
   // Phases and halts are the operator's to record: it measures the deadlines.
-  const actions = planned.filter((action) => !isRecord(action));
+  const actions = planned.filter((action) => !isRecordWrite(action));
   if (actions.length > 0) return { type: 'write', actions };
   if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
     const why = WAITS[condition.reason];
     if (why !== undefined && !helmRelease?.suspended) {
-      const obstacle = obstacleOf(assess(cleared, SETTINGS));
+      const obstacle = describeBlocker(assessCluster(cleared, SETTINGS));
       return { type: 'wait', why: obstacle === undefined ? why : `${why}. ${obstacle}` };
     }
     return { type: condition.reason === 'RolloutFailed' ? 'failed' : 'left', why: condition.message };
@@ -211,7 +211,7 @@ export function planRelease(observed: Observed): Step {
     };
   }
   if (configMap === undefined || helmRelease === undefined || helmRelease.deleting) return { type: 'done' };
-  if (ownership(configMap, cleared) !== 'ours') {
+  if (determineOwnership(configMap, cleared) !== 'ours') {
     return { type: 'done', note: `ConfigMap "${name}" stays, because the operator does not own it` };
   }
   if (configMap.deleting) return { type: 'wait', why: `ConfigMap "${name}" is being deleted` };

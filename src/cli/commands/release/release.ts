@@ -8,14 +8,14 @@ import {
   forEachLimit,
   readFleet,
   requireKind,
-  selectedKeys,
+  listSelectedKeys,
   CLUSTERS_HINT,
   type Fleet,
 } from '../../fleet/read-fleet.ts';
-import { elsewhere } from '../../fleet/selection.ts';
+import { suggestOtherNamespaces } from '../../fleet/selection.ts';
 import {
   addScopeOptions,
-  scopeOf,
+  resolveNamespace,
   withSession,
   type ScopeOptions,
   type Session,
@@ -99,13 +99,13 @@ async function release(
   options: Options,
   io: Io,
 ): Promise<ExitCode> {
-  const namespace = scopeOf(options, session);
+  const namespace = resolveNamespace(options, session);
   const fleet = await readFleet(session, { namespace });
   requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
   // Skipped with -l: the labels of a deleted ClusterDeployment are unknown.
   if (options.selector === undefined) for (const line of describeOrphans(fleet.cache, names)) io.out(line);
   const all = fleet.cache.deployments.list();
-  const hint = await elsewhere(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all);
+  const hint = await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all);
   const clusters = await chosen(fleet, names, options, hint);
   const todo = clusters.filter((observed) => !isDone(observed)).sort(halfDoneFirst);
   for (const observed of clusters) {
@@ -132,7 +132,7 @@ async function chosen(
   const { cache, namespace, session } = fleet;
   if (cache.referenceIsPruned)
     throw new UsageError('the ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM.');
-  const keys = await selectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, selector);
+  const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, selector);
   const all = cache.deployments.list().filter(({ key }) => keys === undefined || keys.has(key));
   const missing = names.filter((name) => !all.some((deployment) => deployment.name === name));
   if (missing.length > 0) throw new UsageError(`cluster not found: ${missing.join(', ')}. ${hint}`.trimEnd());

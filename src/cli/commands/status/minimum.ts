@@ -6,13 +6,13 @@ import { MINIMUM_CONFIG_MAP } from '../../../api/names.ts';
 import { placedProblemText } from '../../../policy/problem.ts';
 import { renderMinimum } from '../../../logs/report/minimum.ts';
 import { summarize } from '../../../text/format.ts';
-import { tableOf, tableText } from '../../fleet/compliance-table.ts';
-import { demandsOf, summaryOf } from '../../fleet/compliance.ts';
+import { buildMinimumTable, formatMinimumTable } from '../../fleet/compliance-table.ts';
+import { evaluateRequirements, summarizeCompliance } from '../../fleet/compliance.ts';
 import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
-import { USUAL_NAMESPACE } from '../../fleet/operator.ts';
+import { DEFAULT_OPERATOR_NAMESPACE } from '../../fleet/operator.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
-import { readRunning, type RunningCluster } from '../../fleet/running-policy.ts';
-import { missingNames, type Selection } from '../../fleet/selection.ts';
+import { readRunningPolicies, type RunningCluster } from '../../fleet/running-policy.ts';
+import { listMissingNames, type Selection } from '../../fleet/selection.ts';
 import type { Session } from '../../fleet/session.ts';
 import { type ShowOptions } from '../../fleet/show.ts';
 import { readMinimums } from '../../input/minimum.ts';
@@ -41,21 +41,23 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<S
   if (path === undefined) return undefined;
   if (output === 'name' || output === 'wide') throw new UsageError(`--minimum has no -o ${output}.`);
   if (report !== undefined) await requireTarget(report, path === true ? [] : [path]);
-  const namespace = options.operatorNamespace ?? USUAL_NAMESPACE;
+  const namespace = options.operatorNamespace ?? DEFAULT_OPERATOR_NAMESPACE;
   const source = path === true ? `ConfigMap ${namespace}/${MINIMUM_CONFIG_MAP}` : path;
   const fromFile = path === true ? undefined : requireUsable(await readMinimums(path, io), source);
   return async (fleet, states, selection) => {
     const minimums = fromFile ?? requireUsable(await fetchMinimums(fleet.session, namespace), source);
-    const running = [...(await readRunning(fleet, states)), ...unlisted(fleet, states, selection)];
-    const demands = minimums.flatMap((minimum) => demandsOf(minimum, running));
-    const summary = summaryOf(demands, running.length);
-    const table = tableOf(demands, running, scopeText(fleet, selection));
+    const running = [...(await readRunningPolicies(fleet, states)), ...unlisted(fleet, states, selection)];
+    const demands = minimums.flatMap((minimum) => evaluateRequirements(minimum, running));
+    const summary = summarizeCompliance(demands, running.length);
+    const table = buildMinimumTable(demands, running, scopeText(fleet, selection));
     const clusters = running.map(({ revisions, ...cluster }) => ({
       ...cluster,
       revisions: revisions.map(({ name, hash }) => ({ policy: name, hash })),
     }));
     const whole = { summary, demands, clusters };
-    io.out(output === 'json' ? toJson(whole) : output === 'yaml' ? toYaml([whole]) : tableText(table));
+    io.out(
+      output === 'json' ? toJson(whole) : output === 'yaml' ? toYaml([whole]) : formatMinimumTable(table),
+    );
     if (report !== undefined) {
       const { address, clock } = fleet.session;
       const about = { program: `audit-policy-operator ${VERSION}`, atMs: clock.now() };
@@ -73,7 +75,7 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<S
 /** @throws UsageError if every policy would meet the minimum, or one of its requirements */
 function requireUsable(minimums: Minimum[], source: string): Minimum[] {
   const subject = `--minimum ${printableLine(source)}`;
-  if (minimums.flatMap((minimum) => demandsOf(minimum, [])).length === 0)
+  if (minimums.flatMap((minimum) => evaluateRequirements(minimum, [])).length === 0)
     throw new UsageError(`${subject}: requires nothing. Add a rule above level None.`);
   const [idle] = minimums.flatMap(idleDemands);
   if (idle !== undefined) throw new UsageError(`${subject}: ${idle}.`);
@@ -112,7 +114,7 @@ function unlisted(
       name: one.name,
       note: 'it has no ClusterDeployment',
     })),
-    ...missingNames(names, states).map((name) => ({ namespace, name, note: 'it was not found' })),
+    ...listMissingNames(names, states).map((name) => ({ namespace, name, note: 'it was not found' })),
   ].map((cluster) => ({ ...cluster, evidence: 'unknown', since: null, revisions: [] }));
 }
 

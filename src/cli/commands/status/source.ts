@@ -4,7 +4,7 @@ import type { PlanSettings } from '../../../operator/plan/types.ts';
 import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
 import { CLUSTERS_HINT, isServed, readFleet, requireKind, type Fleet } from '../../fleet/read-fleet.ts';
 import { createReportSource } from '../../fleet/report-source.ts';
-import { selectClusters, selectStrays, type Selection } from '../../fleet/selection.ts';
+import { selectClusters, selectOrphans, type Selection } from '../../fleet/selection.ts';
 import type { Session } from '../../fleet/session.ts';
 import { createFleetSource, type Source } from '../../fleet/show.ts';
 import { UsageError, type Io } from '../../io.ts';
@@ -44,7 +44,7 @@ export async function openFleet(
   const read = async () =>
     [
       ...(await selectClusters(fleet, selection, settings)),
-      ...(hasStrays ? selectStrays(fleet, selection) : []),
+      ...(hasStrays ? selectOrphans(fleet, selection) : []),
     ].map(adjust);
   return { ...createFleetSource(fleet, read), fleet };
 }

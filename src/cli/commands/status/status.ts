@@ -4,12 +4,12 @@ import type { ClusterState } from '../../../operator/plan/status/cluster-state.t
 import { listHalts, type HaltState } from '../../fleet/halt-state.ts';
 import { formatHalts } from '../../fleet/halt-text.ts';
 import { formatNotes } from '../../fleet/notes.ts';
-import { operatorNamespaceOption } from '../../fleet/operator.ts';
-import { formatFailures, GAP, overview } from '../../fleet/overview.ts';
+import { createOperatorNamespaceOption } from '../../fleet/operator.ts';
+import { formatFailures, COLUMN_GAP, formatOverview } from '../../fleet/overview.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
 import { formatRollout, listRollouts } from '../../fleet/rollout-state.ts';
-import { elsewhere, missingNames } from '../../fleet/selection.ts';
-import { forecastSettings, scopeOf, withSession } from '../../fleet/session.ts';
+import { suggestOtherNamespaces, listMissingNames } from '../../fleet/selection.ts';
+import { buildForecastSettings, resolveNamespace, withSession } from '../../fleet/session.ts';
 import { addShowOptions, show, type Extras } from '../../fleet/show.ts';
 import { parseDuration } from '../../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
@@ -80,7 +80,7 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
         'show which clusters meet this minimum (default: ConfigMap audit-policy-minimum)',
       ).conflicts(['watch', 'headers']),
     )
-    .addOption(operatorNamespaceOption('with --minimum: read the ConfigMap'))
+    .addOption(createOperatorNamespaceOption('with --minimum: read the ConfigMap'))
     .option('--report <file>', 'with --minimum: write an HTML page, too')
     .addHelpText('after', help(io.programName))
     .action(async (names: string[], options: StatusOptions) => {
@@ -94,20 +94,20 @@ export function addStatus(program: Command, io: Io, finish: Finish): void {
 async function runStatus(names: readonly string[], options: StatusOptions, io: Io): Promise<boolean> {
   const showMinimum = await prepareMinimum(options, io);
   return withSession(options, io, async (session) => {
-    const namespace = scopeOf(options, session);
+    const namespace = resolveNamespace(options, session);
     const selection = { ...options, namespace, names };
     const sourceOptions: SourceOptions = {
       selection,
-      settings: forecastSettings(options),
+      settings: buildForecastSettings(options),
       // A HelmRelease is not a ClusterDeployment, which is what `-o name` prints.
       hasStrays: options.output !== 'name',
       adjust: (state) => (options.requirePolicy && state.policy === null ? { ...state, ok: false } : state),
     };
     const reportMissing = async (items: readonly ClusterState[]): Promise<void> => {
       const where = namespace === undefined ? 'any namespace' : `namespace "${namespace}"`;
-      for (const name of missingNames(names, items)) io.err(`cluster "${name}" not found in ${where}\n`);
+      for (const name of listMissingNames(names, items)) io.err(`cluster "${name}" not found in ${where}\n`);
       if (items.length === 0 && names.length === 0) io.err(`no cluster in ${where}\n`);
-      io.err(await elsewhere(session, CLUSTER_DEPLOYMENTS, selection, items));
+      io.err(await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, selection, items));
     };
     if (showMinimum) {
       const { fleet, read } = await openFleet(session, sourceOptions, io);
@@ -129,7 +129,7 @@ async function runStatus(names: readonly string[], options: StatusOptions, io: I
 }
 
 function isComplete(names: readonly string[], items: readonly ClusterState[]): boolean {
-  return items.length > 0 && missingNames(names, items).length === 0 && items.every(({ ok }) => ok);
+  return items.length > 0 && listMissingNames(names, items).length === 0 && items.every(({ ok }) => ok);
 }
 
 /** Prints the clusters as an overview, as trees, or in the format of `-o` and `--watch`. Returns their last states. */
@@ -145,7 +145,12 @@ async function showClusters(
   if (fleet?.unreadable.includes(CONTROLLER_REVISIONS.plural)) io.err(HALTS_UNREADABLE);
   const columns = listColumns(output === 'wide', () => clock.now());
   if (output !== undefined || watch || !headers) {
-    const view = { list: 'clusters', resource: 'clusterdeployment.k0rdent.mirantis.com', gap: GAP, columns };
+    const view = {
+      list: 'clusters',
+      resource: 'clusterdeployment.k0rdent.mirantis.com',
+      gap: COLUMN_GAP,
+      columns,
+    };
     const extras: Extras<ClusterState> = {
       summary: async (all) => ({
         summary: summarize(all),
@@ -162,7 +167,7 @@ async function showClusters(
   const halts = (await selectHalts(fleet, all, isSelection)) ?? [];
   const parts =
     names.length === 0 && all.length > 0
-      ? [overview(all, columns, allNamespaces, halts)]
+      ? [formatOverview(all, columns, allNamespaces, halts)]
       : [formatHalts(halts, allNamespaces, true), ...all.map(formatTree)];
   io.out(parts.filter((part) => part !== '').join('\n'));
   return all;

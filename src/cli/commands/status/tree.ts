@@ -3,9 +3,9 @@ import type { Reason } from '../../../api/reasons.ts';
 import type { ReportReason } from '../../../api/report-reasons.ts';
 import type { Phase } from '../../../operator/plan/objects/changes.ts';
 import { timeText } from '../../../text/format.ts';
-import type { ClusterState, Mode, RollOut } from '../../../operator/plan/status/cluster-state.ts';
-import type { Seen } from '../../../operator/plan/status/control-plane-facts.ts';
-import { GAP } from '../../fleet/overview.ts';
+import type { ClusterState, Mode, FluxProgress } from '../../../operator/plan/status/cluster-state.ts';
+import type { TriState } from '../../../operator/plan/status/control-plane-facts.ts';
+import { COLUMN_GAP } from '../../fleet/overview.ts';
 import { formatState } from '../../../operator/plan/status/state-names.ts';
 import { Table } from '../../output/table.ts';
 import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
@@ -39,7 +39,7 @@ interface Step {
   text: string;
 }
 
-const ROLL_OUT: Readonly<Record<RollOut, string>> = {
+const ROLL_OUT: Readonly<Record<FluxProgress, string>> = {
   done: 'finished by Flux',
   underWay: 'in progress',
   failed: 'failed',
@@ -87,10 +87,10 @@ function formatHistory({ changes }: ClusterState): string {
     const isReplaced = index > 0 && state === 'rolling';
     return [timeText(Date.parse(since)), hash, isReplaced ? 'superseded' : CHANGES[state]];
   });
-  return `\n${new Table(['SINCE', 'HASH', 'POLICY'], GAP).withHeader(rows)}`;
+  return `\n${new Table(['SINCE', 'HASH', 'POLICY'], COLUMN_GAP).withHeader(rows)}`;
 }
 
-const NODES: Readonly<Record<Seen, string>> = {
+const NODES: Readonly<Record<TriState, string>> = {
   yes: ', on all nodes',
   no: ', but not on all nodes yet',
   unknown: ', but its nodes cannot be observed',

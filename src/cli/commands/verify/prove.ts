@@ -5,12 +5,12 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import type { Connection } from '../../../framework/kube/connection.ts';
 import { isKubeError, KubeError } from '../../../framework/kube/errors.ts';
 import { secretConnection } from '../../../framework/kube/secret-kubeconfig.ts';
-import { acceptedPolicy, remoteTarget } from '../../../operator/plan/state/deployed-state.ts';
+import { getAcceptedPolicy, findRemoteTarget } from '../../../operator/plan/state/deployed-state.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { ClusterState } from '../../../operator/plan/status/cluster-state.ts';
 import type { Fleet } from '../../fleet/read-fleet.ts';
-import { addressOf } from '../../fleet/session.ts';
+import { formatAddress } from '../../fleet/session.ts';
 import { VERSION } from '../../io.ts';
 import { inspectApiServers, type Inspection } from './api-servers.ts';
 import { apiServerVerdict, clusterVerdict, type ApiServer, type Verdict } from './verdict.ts';
@@ -51,7 +51,7 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
   const { client, clock } = fleet.session;
   const { namespace, name } = cluster;
   const [observed] = await fleet.observe([`${namespace}/${name}`]);
-  const accepted = observed && acceptedPolicy(observed);
+  const accepted = observed && getAcceptedPolicy(observed);
   const proof: Proof = {
     namespace,
     name,
@@ -75,7 +75,7 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
     const writtenMs = await writtenTime(client, cluster, accepted.hash);
     if (Number.isFinite(writtenMs)) proof.writtenAt = new Date(writtenMs).toISOString();
     const { connection, kubeconfig } = access ?? (await accessBySecret(client, observed));
-    Object.assign(proof, { kubeconfig, server: addressOf(connection) });
+    Object.assign(proof, { kubeconfig, server: formatAddress(connection) });
     const { method, live, apiServers } = await inspectApiServers(
       connection,
       `${FIELD_MANAGER}/${VERSION}`,
@@ -115,7 +115,7 @@ async function accessBySecret(client: KubeClient, observed: Observed): Promise<A
   const { namespace, name } = observed.deployment;
   const secret = { namespace, name: `${observed.capiCluster?.name ?? name}-kubeconfig` };
   const kubeconfig = `Secret "${namespace}/${secret.name}"`;
-  const elsewhere = remoteTarget(observed);
+  const elsewhere = findRemoteTarget(observed);
   const value =
     elsewhere === undefined ? stringAt(await client.find(SECRETS, secret), 'data', 'value') : undefined;
   if (value === undefined) {

@@ -2,21 +2,21 @@ import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { count, timeText } from '../../../text/format.ts';
-import { GAP } from '../../fleet/overview.ts';
+import { COLUMN_GAP } from '../../fleet/overview.ts';
 import { wrap } from '../../output/wrap.ts';
 import { CLUSTERS_HINT, forEachLimit, readFleet, requireKind } from '../../fleet/read-fleet.ts';
 import {
   addOutputOption,
   addScopeOptions,
   connect,
-  scopeOf,
+  resolveNamespace,
   withSession,
   type OutputFormat,
   type ScopeOptions,
   type Session,
 } from '../../fleet/session.ts';
 import { orDash, Printer, type View } from '../../fleet/printer.ts';
-import { elsewhere, missingNames, selectClusters } from '../../fleet/selection.ts';
+import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../fleet/selection.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';
 import type { Result } from './verdict.ts';
@@ -53,7 +53,7 @@ cluster is not readable.`;
 const VIEW: View<Proof> = {
   list: 'clusters',
   resource: 'clusterdeployment.k0rdent.mirantis.com',
-  gap: GAP,
+  gap: COLUMN_GAP,
   columns: [
     { header: 'CLUSTER', cell: ({ name }) => name },
     { header: 'POLICY', cell: ({ policy }) => orDash(policy) },
@@ -110,13 +110,13 @@ export function addVerify(program: Command, io: Io, finish: Finish): void {
       const proofs = await withSession(options, io, (session) =>
         proveAll(session, names, options, access, io),
       );
-      if (proofs.length > 0 || output !== undefined) new Printer(VIEW, options, io).all(proofs);
+      if (proofs.length > 0 || output !== undefined) new Printer(VIEW, options, io).printAll(proofs);
       if (proofs.length > 0 && output === undefined) {
         const notes = proofs.map((proof) => noteOf(proof, allNamespaces)).join('');
         io.out(`${notes === '' ? '' : `\n${notes}`}\n${summary(proofs)}`);
       }
       const isProven = proofs.every(({ result }) => result === 'enforced');
-      const isComplete = proofs.length > 0 && missingNames(names, proofs).length === 0;
+      const isComplete = proofs.length > 0 && listMissingNames(names, proofs).length === 0;
       finish(isProven && isComplete ? EXIT.ok : EXIT.problems);
     });
 }
@@ -128,16 +128,16 @@ async function proveAll(
   access: Access | undefined,
   io: Io,
 ): Promise<Proof[]> {
-  const namespace = scopeOf(options, session);
+  const namespace = resolveNamespace(options, session);
   const fleet = await readFleet(session, { namespace, isReadOnly: true });
   requireKind(fleet, CLUSTER_DEPLOYMENTS, CLUSTERS_HINT);
   const found = await selectClusters(fleet, { ...options, namespace, names }, DEFAULT_SETTINGS);
   const clusters = found.filter(({ policy }) => options.all !== true || policy !== null);
   const where = namespace === undefined ? 'any namespace' : `namespace "${namespace}"`;
-  for (const name of missingNames(names, found)) io.err(`cluster "${name}" not found in ${where}\n`);
+  for (const name of listMissingNames(names, found)) io.err(`cluster "${name}" not found in ${where}\n`);
   if (options.all === true && clusters.length === 0) io.err(`no cluster with a policy in ${where}\n`);
   const all = fleet.cache.deployments.list();
-  io.err(await elsewhere(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all));
+  io.err(await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all));
   if (access !== undefined && clusters.length > 1)
     throw new UsageError(
       '--child-kubeconfig needs exactly one cluster, but several namespaces have this one. Choose one with -n.',

@@ -5,20 +5,20 @@ import type { KubeClient, WriteResult } from '../../../framework/kube/client.ts'
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { holdsExactly } from '../../plan/state/deployed-state.ts';
 import {
-  annotationPatch,
-  canaryPatch,
-  changePatch,
-  configMapBody,
-  configMapPatch,
-  configMapReset,
-  haltPatch,
-  labelPatch,
-  policyRefApply,
-  policyRefRelease,
-  policyRefRemoval,
-  releasedPatch,
-  revisionBody,
-  unfinalizedPatch,
+  buildAnnotationPatch,
+  buildCanaryPatch,
+  buildRecordPatch,
+  buildConfigMap,
+  buildConfigMapPatch,
+  buildConfigMapReset,
+  buildHaltPatch,
+  buildLabelPatch,
+  buildPolicyRefApply,
+  buildEmptyApply,
+  buildPolicyRefRemoval,
+  buildReleasedPatch,
+  buildRevision,
+  buildFinalizerRemoval,
   type DesiredConfigMap,
 } from '../../plan/manifests.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
@@ -122,7 +122,7 @@ export class Applier {
         return this.#keepRevision(namespace, action.sha256, action.yaml);
       case 'CreateConfigMap': {
         const yaml = await this.#yamlOf(action.content, namespace, signal);
-        const body = configMapBody(deployment, desiredConfigMap(action, yaml));
+        const body = buildConfigMap(deployment, desiredConfigMap(action, yaml));
         this.#cacheConfigMap(await this.#client.create(CONFIG_MAPS, configMap, body, { signal }));
         return;
       }
@@ -136,11 +136,15 @@ export class Applier {
         return;
       }
       case 'MarkReleased':
-        return this.#annotate(action.configMap, releasedPatch(action.configMap, deployment, action), signal);
+        return this.#annotate(
+          action.configMap,
+          buildReleasedPatch(action.configMap, deployment, action),
+          signal,
+        );
       case 'MarkChange':
-        return this.#annotate(action.configMap, changePatch(action.configMap, action), signal);
+        return this.#annotate(action.configMap, buildRecordPatch(action.configMap, action), signal);
       case 'MarkRefused': {
-        const patch = annotationPatch(action.configMap, { [ANNOTATION_REFUSED_BY]: action.chart });
+        const patch = buildAnnotationPatch(action.configMap, { [ANNOTATION_REFUSED_BY]: action.chart });
         return this.#annotate(action.configMap, patch, signal);
       }
       case 'MarkBroken':
@@ -148,11 +152,11 @@ export class Applier {
         return this.#markRevision(
           namespace,
           action,
-          (kept) => haltPatch(kept, action.halt, action.endedMs),
+          (kept) => buildHaltPatch(kept, action.halt, action.endedMs),
           signal,
         );
       case 'MarkCanary':
-        return this.#markRevision(namespace, action, (kept) => canaryPatch(kept, action.canary), signal);
+        return this.#markRevision(namespace, action, (kept) => buildCanaryPatch(kept, action.canary), signal);
       case 'DeleteConfigMap':
         return this.#deleteConfigMap(action, signal);
       case 'SetPolicyRef':
@@ -161,12 +165,12 @@ export class Applier {
         this.#unfinished.delete(deployment.key);
         return;
       case 'ReleasePolicyRef': {
-        const body = policyRefRelease(action.helmRelease);
+        const body = buildEmptyApply(action.helmRelease);
         this.#cacheHelmRelease(await this.#client.apply(HELM_RELEASES, helmRelease, body, { signal }));
         return;
       }
       case 'RemovePolicyRef': {
-        const patch = policyRefRemoval(action.helmRelease);
+        const patch = buildPolicyRefRemoval(action.helmRelease);
         this.#cacheHelmRelease(await this.#client.jsonPatch(HELM_RELEASES, helmRelease, patch, { signal }));
       }
     }
@@ -198,18 +202,18 @@ export class Applier {
     signal: AbortSignal,
   ): Promise<WriteResult> {
     const reset = () => {
-      const patch = configMapReset(configMap, deployment, desired);
+      const patch = buildConfigMapReset(configMap, deployment, desired);
       return this.#client.jsonPatch(CONFIG_MAPS, configMap, patch, { signal });
     };
     try {
       // A merge patch can remove only the keys that are known.
       if (configMap.extraKeys.length === MAX_EXTRA_KEYS) return await reset();
-      const patch = configMapPatch(configMap, deployment, desired);
+      const patch = buildConfigMapPatch(configMap, deployment, desired);
       return await this.#client.mergePatch(CONFIG_MAPS, configMap, patch, { signal });
     } catch (error) {
       // It had lost our label before it was deleted, so no watch showed that.
       if (isKubeError(error, 'NotFound')) {
-        const body = configMapBody(deployment, desired);
+        const body = buildConfigMap(deployment, desired);
         return await this.#client.create(CONFIG_MAPS, configMap, body, { signal });
       }
       if (!isKubeError(error, 'Invalid', 'TooLarge')) throw error;
@@ -226,7 +230,7 @@ export class Applier {
       const { uid, resourceVersion, hasFinalizers } = await this.#labelled(configMap, signal);
       await this.#client.delete(CONFIG_MAPS, configMap, { uid, resourceVersion, signal });
       if (toMakeRoom === true && hasFinalizers)
-        await this.#client.mergePatch(CONFIG_MAPS, configMap, unfinalizedPatch(configMap), { signal });
+        await this.#client.mergePatch(CONFIG_MAPS, configMap, buildFinalizerRemoval(configMap), { signal });
     } catch (error) {
       if (!isKubeError(error, 'NotFound')) throw error;
     }
@@ -235,7 +239,7 @@ export class Applier {
   /** Restores our label if someone has removed it: the operator's admission policy allows no deletion without it. */
   async #labelled(configMap: PolicyConfigMap, signal: AbortSignal): Promise<PolicyConfigMap> {
     if (configMap.labelled) return configMap;
-    const patch = labelPatch(configMap);
+    const patch = buildLabelPatch(configMap);
     const { sent, object } = await this.#client.mergePatch(CONFIG_MAPS, configMap, patch, { signal });
     return sent ? readPolicyConfigMap(object) : configMap;
   }
@@ -270,12 +274,17 @@ export class Applier {
   ): Promise<WriteResult> {
     const options = { signal, serverDryRun };
     const force = () => {
-      const body = policyRefApply(helmRelease, hash, helmRelease.resourceVersion);
+      const body = buildPolicyRefApply(helmRelease, hash, helmRelease.resourceVersion);
       return this.#client.apply(HELM_RELEASES, helmRelease, body, { ...options, force: true });
     };
     if (overLeftBehind) return force();
     try {
-      return await this.#client.apply(HELM_RELEASES, helmRelease, policyRefApply(helmRelease, hash), options);
+      return await this.#client.apply(
+        HELM_RELEASES,
+        helmRelease,
+        buildPolicyRefApply(helmRelease, hash),
+        options,
+      );
     } catch (error) {
       if (!isKubeError(error, 'Conflict') || error.conflicts.length === 0) throw error;
       if (!error.conflicts.every(({ field }) => helmRelease.emptyContainers.includes(field))) throw error;
@@ -300,7 +309,7 @@ export class Applier {
       const { sent, object } = await this.#client.create(
         CONTROLLER_REVISIONS,
         name,
-        revisionBody(namespace, sha256, yaml),
+        buildRevision(namespace, sha256, yaml),
       );
       if (sent) this.#cache.revisions.upsert(readKeptRevision(object));
     } catch (error) {

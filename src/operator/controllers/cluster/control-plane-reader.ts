@@ -3,7 +3,13 @@ import { LABEL_CAPI_CLUSTER, LABEL_CAPI_CONTROL_PLANE } from '../../../api/names
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
-import { hasEvidence, healthProblem, kindOf, nodesOf, readingOf } from '../../plan/state/control-plane.ts';
+import {
+  isReadableKind,
+  describeHealthProblem,
+  getControlPlaneKind,
+  getReportedNodes,
+  checkPolicyMounted,
+} from '../../plan/state/control-plane.ts';
 import type { CapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { isFinished, NO_POLICY } from '../../plan/objects/changes.ts';
 import { controlPlaneVersions } from '../../plan/objects/control-plane-kinds.ts';
@@ -16,9 +22,9 @@ import {
   nodesByStatefulSet,
   statefulSetName,
 } from '../../plan/objects/nodes.ts';
-import { desiredHash } from '../../plan/rollout/fleet.ts';
-import { recordOf, valuesHash } from '../../plan/rollout/record.ts';
-import type { Evidence, Observed } from '../../plan/types.ts';
+import { getDesiredHash } from '../../plan/rollout/fleet.ts';
+import { readRolloutRecord, getValuesHash } from '../../plan/rollout/record.ts';
+import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
 export interface EvidenceReaderOptions {
@@ -35,7 +41,7 @@ export interface EvidenceReaderOptions {
  */
 export class EvidenceReader {
   readonly #client: KubeClient;
-  readonly #known = new Map<string, { subject: string; evidence: Evidence }>();
+  readonly #known = new Map<string, { subject: string; evidence: ControlPlaneStatus }>();
 
   constructor({ cache, client, until }: EvidenceReaderOptions) {
     this.#client = client;
@@ -47,7 +53,7 @@ export class EvidenceReader {
   /** Adds the last evidence, however old it is. It tells how much of the cluster can be seen at all. */
   lastKnown(observed: Observed): Observed {
     const { evidence } = this.#known.get(observed.deployment.key) ?? {};
-    return evidence ? { ...observed, evidence } : observed;
+    return evidence ? { ...observed, controlPlaneStatus: evidence } : observed;
   }
 
   /** Adds the evidence of the control plane, and reads it unless the last one still holds. */
@@ -58,7 +64,7 @@ export class EvidenceReader {
       trace === undefined ||
       helmRelease === undefined ||
       capiCluster === undefined ||
-      !hasEvidence(observed)
+      !isReadableKind(observed)
     )
       return observed;
     const { failure, generation, newest, settled, uid } = helmRelease;
@@ -73,15 +79,16 @@ export class EvidenceReader {
     const known = this.#known.get(deployment.key);
     const last = known?.subject === subject ? { ...observed, evidence: known.evidence } : undefined;
     // A change waits for the nodes of an unhealthy control plane, so they are followed until it is healthy.
-    const isWaiting = desiredHash(observed) !== valuesHash(observed) && healthProblem(observed) !== undefined;
+    const isWaiting =
+      getDesiredHash(observed) !== getValuesHash(observed) && describeHealthProblem(observed) !== undefined;
     if (last !== undefined && !isBeforeWrite && !isWaiting && isAtRest(last)) return last;
-    const record = recordOf(observed);
+    const record = readRolloutRecord(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
     const withNodes =
       isBeforeWrite || isWaiting || !isVerified || (known !== undefined && hasNodeProblem(known.evidence));
     const evidence = await new ControlPlaneRead(this.#client, capiCluster, signal).all(withNodes);
     this.#known.set(deployment.key, { subject, evidence });
-    return { ...observed, evidence };
+    return { ...observed, controlPlaneStatus: evidence };
   }
 }
 
@@ -95,17 +102,18 @@ export async function readRunningVersion(
 }
 
 /** Whether the evidence of a cluster can become outdated only by a change of its HelmRelease. */
-function isAtRest(observed: Observed & { evidence: Evidence }): boolean {
-  const { evidence } = observed;
-  const record = recordOf(observed);
+function isAtRest(observed: Observed & { evidence: ControlPlaneStatus }): boolean {
+  const { controlPlaneStatus: evidence } = observed;
+  const record = readRolloutRecord(observed);
   if (hasNodeProblem(evidence) || evidence.controlPlane?.isPaused) return false;
   if (record === undefined) return true;
-  if (record.hash !== NO_POLICY && typeof readingOf(observed, record.hash) === 'object') return false;
+  if (record.hash !== NO_POLICY && typeof checkPolicyMounted(observed, record.hash) === 'object')
+    return false;
   return isFinished(record.state) && (record.isVerified || evidence.nodes !== undefined);
 }
 
-function hasNodeProblem(evidence: Evidence): boolean {
-  const { hasOutdated = false, isSteady = true } = nodesOf({ evidence }) ?? {};
+function hasNodeProblem(evidence: ControlPlaneStatus): boolean {
+  const { hasOutdated = false, isSteady = true } = getReportedNodes({ controlPlaneStatus: evidence }) ?? {};
   const { isUnanswered, missingPermission, nodes } = evidence;
   return !isSteady || hasOutdated || nodes === 'silent' || (isUnanswered ?? missingPermission) !== undefined;
 }
@@ -118,7 +126,7 @@ class ControlPlaneRead {
   readonly #client: KubeClient;
   readonly #cluster: CapiCluster;
   readonly #signal: AbortSignal;
-  readonly #evidence: Evidence = {};
+  readonly #evidence: ControlPlaneStatus = {};
   /** The permission that the present request needs. */
   #permission = '';
 
@@ -128,7 +136,7 @@ class ControlPlaneRead {
     this.#signal = signal;
   }
 
-  async all(withNodes: boolean): Promise<Evidence> {
+  async all(withNodes: boolean): Promise<ControlPlaneStatus> {
     const { kind = '', name = '' } = this.#cluster.controlPlane ?? {};
     try {
       const raw = await this.#get(controlPlaneVersions(kind), name);
@@ -150,10 +158,12 @@ class ControlPlaneRead {
 
   async #readNodes(raw: unknown, controlPlane: ControlPlane): Promise<void> {
     const evidence = this.#evidence;
-    switch (controlPlane.isRemote ? undefined : kindOf({ capiCluster: this.#cluster })?.audit?.nodes) {
+    switch (
+      controlPlane.isRemote ? undefined : getControlPlaneKind({ capiCluster: this.#cluster })?.audit?.nodes
+    ) {
       case 'conditions':
         evidence.nodes = nodesByConditions(raw);
-        if (nodesOf({ evidence })?.isSteady === false)
+        if (getReportedNodes({ controlPlaneStatus: evidence })?.isSteady === false)
           evidence.nodes = nodesByConditions(raw, await this.#machines());
         break;
       case 'conditionsAndMachines': {

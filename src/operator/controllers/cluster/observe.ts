@@ -4,7 +4,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../plan/objects/audit-policy.ts';
 import type { CapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { readPolicyConfigMap, type PolicyConfigMap } from '../../plan/objects/config-map.ts';
-import { deployedPolicyRef } from '../../plan/state/deployed-state.ts';
+import { findDeployedRef } from '../../plan/state/deployed-state.ts';
 import type { Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { CLUSTER_AUDIT_POLICIES, CONFIG_MAPS } from '../../../api/kinds.ts';
@@ -31,8 +31,8 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
     ...(configMap ? { configMap } : {}),
     ...(capiCluster ? { capiCluster } : {}),
     ...(report ? { report } : {}),
-    keptRevisions: cache.keptRevisions(namespace),
-    markedRevisions: cache.revisions.byIndex('markedInNamespace', namespace),
+    storedRevisions: cache.keptRevisions(namespace),
+    annotatedRevisions: cache.revisions.byIndex('markedInNamespace', namespace),
   };
 }
 
@@ -68,7 +68,7 @@ export async function lookUpPolicy(
  */
 export function mustLookUpConfigMap(observed: Observed): boolean {
   const wasForeign = observed.deployment.condition?.reason === ('NameConflict' satisfies Reason);
-  return observed.configMap === undefined && (wasForeign || deployedPolicyRef(observed) !== undefined);
+  return observed.configMap === undefined && (wasForeign || findDeployedRef(observed) !== undefined);
 }
 
 /** Reads the ConfigMap of our name from the API server, of any writer. */

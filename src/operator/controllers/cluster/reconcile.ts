@@ -5,16 +5,16 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import type { Metrics } from '../../../framework/observability/metrics.ts';
-import { assess } from '../../plan/state/assess.ts';
+import { assessCluster } from '../../plan/state/assess.ts';
 import { planCluster } from '../../plan/cluster.ts';
 import { isObserver } from '../../plan/state/deployed-state.ts';
-import { hasEvidence } from '../../plan/state/control-plane.ts';
-import { isRecord, planFailure, withRefusedRecord } from '../../plan/delivery/failure.ts';
+import { isReadableKind } from '../../plan/state/control-plane.ts';
+import { isRecordWrite, planFailure, withRejectedRecord } from '../../plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import type { PolicyConfigMap } from '../../plan/objects/config-map.ts';
 import { repairInPlace } from '../../plan/delivery/repair.ts';
 import { NO_POLICY } from '../../plan/objects/changes.ts';
-import type { Planned } from '../../plan/rollout/fleet.ts';
+import type { LastPlan } from '../../plan/rollout/fleet.ts';
 import { changesValues, type Observed, type Plan, type PlanSettings } from '../../plan/types.ts';
 import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
@@ -108,7 +108,7 @@ export class ClusterReconciler {
         const fleet = limiter.fleet(observed);
         // A halt may have begun while the control plane was read. Unless both views have it, its copy would overwrite it.
         const markedRevisions = cache.revisions.byIndex('markedInNamespace', observed.deployment.namespace);
-        const plan = planCluster({ ...observed, fleet, markedRevisions }, settings);
+        const plan = planCluster({ ...observed, fleet, annotatedRevisions: markedRevisions }, settings);
         if (mustConfirm || this.#guard.isNeeded(observed, plan)) {
           await this.#guard.confirm(observed, signal);
           mustConfirm = false;
@@ -117,7 +117,7 @@ export class ClusterReconciler {
         const values = plan.actions.find(changesValues);
         if (values !== undefined) {
           // The control plane is read once more, with its nodes, right before it is changed.
-          if (hasEvidence(observed) && !mustReadEvidence) {
+          if (isReadableKind(observed) && !mustReadEvidence) {
             mustReadEvidence = true;
             continue;
           }
@@ -186,20 +186,20 @@ export class ClusterReconciler {
       executeActions({ applier: this.#applier, logger, deployment, writes }, actions, signal);
     try {
       let reported = plan;
-      const refusedRecord = await send(plan.actions.filter(isRecord));
-      const failure = await send(plan.actions.filter((action) => !isRecord(action)));
+      const refusedRecord = await send(plan.actions.filter(isRecordWrite));
+      const failure = await send(plan.actions.filter((action) => !isRecordWrite(action)));
       if (failure !== undefined) {
         // No watch shows a ConfigMap without our label: then the one that was read by name counts.
-        const { configMap, evidence } = observed;
+        const { configMap, controlPlaneStatus: evidence } = observed;
         const now = {
           ...(configMap && { configMap }),
           ...(this.#observeCache(deployment.key) ?? observed),
           ...(evidence && { evidence }),
         };
-        reported = planFailure(assess(now, settings), failure);
+        reported = planFailure(assessCluster(now, settings), failure);
         await send(reported.actions);
       }
-      if (refusedRecord !== undefined) reported = withRefusedRecord(observed, reported, refusedRecord);
+      if (refusedRecord !== undefined) reported = withRejectedRecord(observed, reported, refusedRecord);
       // Before the condition: if that write failed, the events would be lost, because the writes are not repeated.
       this.#recordEvents(deployment, reported);
       writes.push(...(await this.#writeCondition(deployment, reported, signal)));
@@ -227,7 +227,8 @@ export class ClusterReconciler {
     try {
       await refresh(client, cache, deployment, signal);
       const observed = this.#observeCache(key);
-      if (observed && !isObserver(observed)) await send(repairInPlace(assess(observed, settings)).actions);
+      if (observed && !isObserver(observed))
+        await send(repairInPlace(assessCluster(observed, settings)).actions);
     } catch (error) {
       limiter.keep(key);
       logger.warn({ cluster: key, err: error }, 'ConfigMap not restored yet');
@@ -267,7 +268,7 @@ export class ClusterReconciler {
   }
 }
 
-function waitsFor({ condition, heldBy }: Plan): Planned['waitsFor'] {
+function waitsFor({ condition, heldBy }: Plan): LastPlan['waitsFor'] {
   const reason = typeof condition === 'string' ? heldBy : condition.reason;
   return reason === undefined ? 'nothing' : REASONS[reason].waitsFor;
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { revisionsOf, type Member } from '../../plan/rollout/fleet.ts';
+import { listMemberRevisions, type FleetMember } from '../../plan/rollout/fleet.ts';
 import type { FleetIndex } from '../../plan/rollout/gate.ts';
 import { RevisionTally, type RevisionSummary } from '../../plan/rollout/summary.ts';
 import type { PlanSettings } from '../../plan/types.ts';
@@ -9,7 +9,7 @@ import type { ClusterStore } from '../cluster-store.ts';
 export class RevisionIndex implements FleetIndex {
   readonly #revisions: ClusterStore['revisions'];
   readonly #settings: PlanSettings;
-  readonly #members = new Map<string, Member>();
+  readonly #members = new Map<string, FleetMember>();
   readonly #byRevision = new Map<string, { tally: RevisionTally; summary?: RevisionSummary | undefined }>();
   /** The number of clusters that take a slot of `--max-concurrent-changes`. */
   changing = 0;
@@ -19,12 +19,12 @@ export class RevisionIndex implements FleetIndex {
     this.#settings = settings;
   }
 
-  member(key: string): Member | undefined {
+  member(key: string): FleetMember | undefined {
     return this.#members.get(key);
   }
 
   /** Replaces or removes a member, and reports whether that changed anything. */
-  set(key: string, member: Member | undefined): boolean {
+  set(key: string, member: FleetMember | undefined): boolean {
     const before = this.#members.get(key);
     if (isDeepStrictEqual(before, member)) return false;
     this.changing += Number(member?.takesSlot ?? false) - Number(before?.takesSlot ?? false);
@@ -59,8 +59,8 @@ export class RevisionIndex implements FleetIndex {
     return this.#settings.rolloutScope === 'fleet' ? hash : `${namespace}/${hash}`;
   }
 
-  #count(member: Member, delta: 1 | -1): void {
-    for (const hash of revisionsOf(member)) {
+  #count(member: FleetMember, delta: 1 | -1): void {
+    for (const hash of listMemberRevisions(member)) {
       const id = this.#idOf(member.namespace, hash);
       const tally = this.#byRevision.get(id)?.tally ?? new RevisionTally(hash);
       tally.count(member, delta);

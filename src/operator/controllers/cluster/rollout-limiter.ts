@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { deploymentOf } from '../../../api/names.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
-import { maxChanges } from '../../plan/delivery/change-rules.ts';
+import { getConcurrencyLimit } from '../../plan/delivery/change-rules.ts';
 import type { Halt, KeptRevision } from '../../plan/objects/revision.ts';
-import { desiredHash, memberOf, type Planned } from '../../plan/rollout/fleet.ts';
+import { getDesiredHash, toFleetMember, type LastPlan } from '../../plan/rollout/fleet.ts';
 import { findGate, findGateGroup } from '../../plan/rollout/gate.ts';
-import { recordOf } from '../../plan/rollout/record.ts';
-import { stateForKind } from '../../plan/rollout/summary.ts';
+import { readRolloutRecord } from '../../plan/rollout/record.ts';
+import { getStateByKind } from '../../plan/rollout/summary.ts';
 import type { Gate, Observed, OtherClusters, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Timer } from '../../../framework/runtime/clock.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -53,7 +53,7 @@ export class RolloutLimiter {
   readonly #woken = new Set<string>();
   /** The input of the plans in progress. Their policies may be edited meanwhile. */
   readonly #planning = new Map<string, { desired: string | undefined; gate: Gate | undefined }>();
-  readonly #planned = new Map<string, Planned>();
+  readonly #planned = new Map<string, LastPlan>();
   readonly #holds = new Map<string, Timer>();
 
   constructor(options: RolloutLimiterOptions) {
@@ -90,12 +90,12 @@ export class RolloutLimiter {
     const { cache, settings } = this.#options;
     const { key, namespace } = observed.deployment;
     const own = this.#index.member(key);
-    const desired = desiredHash(observed);
-    const recorded = recordOf(observed)?.hash;
+    const desired = getDesiredHash(observed);
+    const recorded = readRolloutRecord(observed)?.hash;
     // The watch of the policies may not have the policy that this plan has read by name.
     const gate = own && findGate({ ...own, desired }, this.#index, settings);
     this.#planning.set(key, { desired, gate });
-    const state = (hash: string) => stateForKind(this.#index.summary(namespace, hash), own?.kind);
+    const state = (hash: string) => getStateByKind(this.#index.summary(namespace, hash), own?.kind);
     return {
       clusters: cache.deployments.size,
       changing: this.#index.changing - (own?.takesSlot ? 1 : 0),
@@ -126,7 +126,7 @@ export class RolloutLimiter {
    * Ends a reconcile.
    * @param waitsFor undefined when the reconcile has failed, so that the last plan of the cluster counts
    */
-  done(key: string, waitsFor: Planned['waitsFor'] | undefined): void {
+  done(key: string, waitsFor: LastPlan['waitsFor'] | undefined): void {
     if (!this.#unanswered.delete(key)) this.#starting.delete(key);
     const wasWoken = this.#woken.delete(key);
     const planning = this.#planning.get(key);
@@ -139,7 +139,7 @@ export class RolloutLimiter {
     else if (waitsFor === 'turn') this.#wakeNext([[key]]);
   }
 
-  #plan(key: string, desired: string | undefined, waitsFor: Planned['waitsFor']): void {
+  #plan(key: string, desired: string | undefined, waitsFor: LastPlan['waitsFor']): void {
     const { clock, settings } = this.#options;
     const last = this.#planned.get(key);
     const deadlineMs =
@@ -156,7 +156,7 @@ export class RolloutLimiter {
   #updateMember(key: string): boolean {
     const { clock, observe } = this.#options;
     const observed = observe(key);
-    const found = observed && memberOf(observed, this.#planned.get(key));
+    const found = observed && toFleetMember(observed, this.#planned.get(key));
     const starting = this.#starting.get(key);
     const member = found && starting !== undefined ? { ...found, starting, takesSlot: true } : found;
     if (member === undefined) this.#planned.delete(key);
@@ -195,7 +195,8 @@ export class RolloutLimiter {
 
   #wakeNext(groups = this.#waiting.groups()): void {
     const { cache, settings, wake } = this.#options;
-    let free = maxChanges(settings, cache.deployments.size) - this.#index.changing - this.#woken.size;
+    let free =
+      getConcurrencyLimit(settings, cache.deployments.size) - this.#index.changing - this.#woken.size;
     for (const group of groups) {
       if (free <= 0) return;
       const [first = ''] = group;

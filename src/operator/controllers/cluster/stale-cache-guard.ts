@@ -1,5 +1,5 @@
 import type { KubeClient } from '../../../framework/kube/client.ts';
-import { deployedPolicyRef } from '../../plan/state/deployed-state.ts';
+import { findDeployedRef } from '../../plan/state/deployed-state.ts';
 import type { Observed, Plan } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { refresh, refreshDeployment } from './refresh.ts';
@@ -23,7 +23,7 @@ export class StaleCacheGuard {
    */
   isNeeded(observed: Observed, { actions }: Plan): boolean {
     const { configMap, deployment, helmRelease, policy } = observed;
-    const isDeployed = configMap !== undefined || deployedPolicyRef(observed) !== undefined;
+    const isDeployed = configMap !== undefined || findDeployedRef(observed) !== undefined;
     if (actions.length === 0 || !isDeployed) return false;
     if (this.#cache.confirmed.get(deployment.key) === (deployment.auditPolicy ?? '')) return false;
     const { configMaps, deployments, helmReleases, policies } = this.#cache;

@@ -1,4 +1,4 @@
-import { advance, elapsedOf, type Timers } from '../../plan/rollout/elapsed.ts';
+import { advanceTimers, measureElapsed, type Timers } from '../../plan/rollout/elapsed.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { Clock } from '../../../framework/runtime/clock.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -28,9 +28,9 @@ export class RolloutTimers {
     const { clock, settings } = this.#options;
     const { key } = observed.deployment;
     const monotonicMs = clock.monotonic();
-    const timers = advance(this.#timers.get(key), observed, monotonicMs, settings);
+    const timers = advanceTimers(this.#timers.get(key), observed, monotonicMs, settings);
     if (timers === undefined) return observed;
     this.#timers.set(key, timers);
-    return { ...observed, elapsed: elapsedOf(timers, monotonicMs) };
+    return { ...observed, elapsed: measureElapsed(timers, monotonicMs) };
   }
 }

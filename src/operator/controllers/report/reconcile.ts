@@ -3,15 +3,15 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import {
-  mustSeeConfigMap,
+  needsConfigMapRead,
   planReport,
-  refreshTrigger,
+  buildRefreshKey,
   type ReportPlan,
 } from '../../plan/kcm/audit-report.ts';
 import { isObserver } from '../../plan/state/deployed-state.ts';
 import { readClusterAuditReport, type ClusterAuditReport } from '../../plan/objects/audit-report.ts';
 import type { PolicyConfigMap } from '../../plan/objects/config-map.ts';
-import { rolloutOf } from '../../plan/rollout/phase.ts';
+import { evaluateRollout } from '../../plan/rollout/phase.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Random } from '../../../framework/runtime/clock.ts';
 import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
@@ -72,18 +72,18 @@ export class ReportReconciler {
       : found;
     const plan = planReport(complete, settings, reading?.unreadable);
     await this.#execute(observed, plan, signal);
-    const pollMs = isObserver(complete) ? rolloutOf(complete, settings).requeueAfterMs : Infinity;
+    const pollMs = isObserver(complete) ? evaluateRollout(complete, settings).requeueAfterMs : Infinity;
     const delayMs = Math.min((reading?.untilMs ?? Infinity) - clock.now(), pollMs);
     return delayMs === Infinity ? undefined : { requeueAfterMs: Math.max(1000, delayMs) };
   }
 
   /** Reads a ConfigMap that is not watched; undefined when the report does not need it, or when it is watched after all. */
   async #readConfigMap(key: string, observed: Observed, signal: AbortSignal): Promise<Reading | undefined> {
-    if (observed.configMap !== undefined || !mustSeeConfigMap(observed)) {
+    if (observed.configMap !== undefined || !needsConfigMapRead(observed)) {
       this.#readings.delete(key);
       return undefined;
     }
-    const reason = refreshTrigger(observed);
+    const reason = buildRefreshKey(observed);
     const known = this.#readings.get(key);
     if (known?.reason === reason && observed.now < known.untilMs) return known;
     const { client, random } = this.#options;

@@ -1,8 +1,8 @@
 import { deploymentOf } from '../../../api/names.ts';
-import { VISIBILITY, visibilityOf } from '../../plan/state/control-plane.ts';
+import { VISIBILITY, determineVisibility } from '../../plan/state/control-plane.ts';
 import { isFinished } from '../../plan/objects/changes.ts';
 import type { KeptRevision } from '../../plan/objects/revision.ts';
-import { recordOf } from '../../plan/rollout/record.ts';
+import { readRolloutRecord } from '../../plan/rollout/record.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { observe } from '../cluster/observe.ts';
 
@@ -24,11 +24,11 @@ export function listRevertTargets(cache: ClusterStore, namespace: string): strin
   const hashes = cache.configMaps.byIndex('namespace', namespace).flatMap(({ key }) => {
     // No phase of a record depends on the time.
     const observed = observe(cache, deploymentOf(key) ?? '', Infinity);
-    const record = observed && recordOf(observed);
+    const record = observed && readRolloutRecord(observed);
     if (observed === undefined || record === undefined) return [];
     // A finished rollout is reopened if the provider contradicts it instead of confirming it.
     const isFinal =
-      record.isVerified || (isFinished(record.state) && visibilityOf(observed) < VISIBILITY.policy);
+      record.isVerified || (isFinished(record.state) && determineVisibility(observed) < VISIBILITY.policy);
     return isFinal ? [] : (record.earlier.find(({ state }) => isFinished(state))?.hash ?? []);
   });
   return [...new Set(hashes)];

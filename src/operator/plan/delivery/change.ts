@@ -1,7 +1,7 @@
 import type { Assessment } from '../state/assess.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
-import { changeNowCommand, resumeCommand } from '../rollout/commands.ts';
-import { resumeWarning } from '../rollout/blocker.ts';
+import { formatChangeNowCommand, formatResumeCommand } from '../rollout/commands.ts';
+import { describeResumeRisk } from '../rollout/blocker.ts';
 
 /** A write of the values that rolls a running control plane: an edit, another reference, a first delivery or a clearing. */
 export interface Change {
@@ -16,24 +16,24 @@ export function isForced({ deployment, policy }: Assessment, { hash }: Change): 
   return deployment.changeNow === hash || policy?.changeNow === hash;
 }
 
-export function named({ hash, policy }: Change): string {
+export function describeChange({ hash, policy }: Change): string {
   return policy === undefined
     ? 'The removal of the policy'
     : `ClusterAuditPolicy "${policy.name}" (hash ${hash})`;
 }
 
-export function changeNowAdvice({ deployment }: Assessment, { hash }: Change): string {
-  return `To change this cluster now, run ${changeNowCommand(deployment, hash)}.`;
+export function suggestChangeNow({ deployment }: Assessment, { hash }: Change): string {
+  return `To change this cluster now, run ${formatChangeNowCommand(deployment, hash)}.`;
 }
 
 /**
  * Says how a change gets past a suspended HelmRelease; undefined if it may be written there. That is only the case if a resume would do
  * harm, and the user has forced the change to prevent that.
  */
-export function suspensionAdvice(cluster: Assessment, change: Change): string | undefined {
-  const warning = resumeWarning(cluster);
+export function suggestResume(cluster: Assessment, change: Change): string | undefined {
+  const warning = describeResumeRisk(cluster);
   if (warning === undefined)
-    return `${named(change)} waits until you resume it with ${resumeCommand(cluster.deployment)}.`;
+    return `${describeChange(change)} waits until you resume it with ${formatResumeCommand(cluster.deployment)}.`;
   if (isForced(cluster, change)) return undefined;
-  return `${warning} To replace its values first, run ${changeNowCommand(cluster.deployment, change.hash)}.`;
+  return `${warning} To replace its values first, run ${formatChangeNowCommand(cluster.deployment, change.hash)}.`;
 }

@@ -1,67 +1,74 @@
 import { configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
-import { areLeftovers, type Assessment } from '../state/assess.ts';
-import { changeMustWait } from './change-rules.ts';
-import { suspensionAdvice } from './change.ts';
-import { appliesPolicyRef, awaitsValues } from '../state/deployed-state.ts';
-import { canBeSeen } from '../state/control-plane.ts';
-import { clusterCondition, nameOwners, problemEvents, sentences } from '../messages.ts';
+import { areKcmLeftovers, type Assessment } from '../state/assess.ts';
+import { evaluateChangeRules } from './change-rules.ts';
+import { suggestResume } from './change.ts';
+import { appliesPolicyRef, isValuesWritePending } from '../state/deployed-state.ts';
+import { isObservable } from '../state/control-plane.ts';
+import { buildClusterCondition, formatManagers, planProblemEvents, joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { HelmRelease, PolicyRef } from '../objects/helm-release.ts';
 import { repairInPlace } from './repair.ts';
-import { beforeValues, begin, keptRecord } from '../rollout/record-writes.ts';
-import { releasedMs } from '../rollout/record.ts';
-import { REMOVING_TEXT, rolloutReport } from '../rollout/condition.ts';
+import { withReleaseSnapshot, startRecord, continueRecord } from '../rollout/record-writes.ts';
+import { parseReleasedAt } from '../rollout/record.ts';
+import { REMOVAL_IN_PROGRESS, describeRollout } from '../rollout/condition.ts';
 import type { Action, Plan, RecordWrite } from '../types.ts';
 
-const NOTHING: Plan = { actions: [], condition: 'remove', events: [] };
+const NO_OP: Plan = { actions: [], condition: 'remove', events: [] };
 
 /**
  * Plans a cluster whose deployment references no policy. The values are cleared first. The ConfigMap is deleted once that rollout has
  * succeeded and the retention has passed, so nothing is removed that may still be in use.
  */
 export function planClear(cluster: Assessment): Plan {
-  const { configMap, deployment, helmRelease, otherOwners, ownership } = cluster;
-  if (helmRelease === undefined || helmRelease.deleting || deployment.dryRun) return NOTHING;
+  const { configMap, deployment, helmRelease, otherManagers, ownership } = cluster;
+  if (helmRelease === undefined || helmRelease.deleting || deployment.dryRun) return NO_OP;
   const { policyRef } = helmRelease;
   if (policyRef?.name === configMapName(deployment.name)) {
     const isKnown =
-      ownership === 'ours' || appliesPolicyRef(helmRelease) || areLeftovers(cluster, otherOwners);
+      ownership === 'ours' || appliesPolicyRef(helmRelease) || areKcmLeftovers(cluster, otherManagers);
     // Otherwise someone wrote the reference by hand, without ever naming a policy: that is intended.
-    return isKnown ? clearValues(cluster, helmRelease, policyRef) : NOTHING;
+    return isKnown ? clearValues(cluster, helmRelease, policyRef) : NO_OP;
   }
-  if (configMap === undefined || ownership !== 'ours') return NOTHING;
+  if (configMap === undefined || ownership !== 'ours') return NO_OP;
   const plan = retireConfigMap(cluster, helmRelease, configMap);
-  const problem = cluster.rollout.record?.hash === NO_POLICY ? rolloutReport(cluster) : undefined;
+  const problem = cluster.rollout.record?.hash === NO_POLICY ? describeRollout(cluster) : undefined;
   if (problem === undefined) return plan;
-  const condition = clusterCondition(cluster, problem.status, problem.reason, problem.message);
-  return { ...plan, condition, events: problemEvents(cluster, condition) };
+  const condition = buildClusterCondition(cluster, problem.status, problem.reason, problem.message);
+  return { ...plan, condition, events: planProblemEvents(cluster, condition) };
 }
 
 function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: PolicyRef): Plan {
-  const { configMap, now, otherOwners, ownership, quorumWarning, remoteTarget } = cluster;
+  const { configMap, now, otherManagers, ownership, quorumWarning, remoteTarget } = cluster;
   const hash = policyRef.hash ?? '(none)';
-  const stays = `HelmRelease "${helmRelease.name}": hash ${hash} stays in the values, although spec.auditPolicy is cleared.`;
+  const subject = `HelmRelease "${helmRelease.name}": hash ${hash} stays in the values, although spec.auditPolicy is cleared.`;
   if (remoteTarget !== undefined) {
-    const message = `${stays} The release goes to ${remoteTarget}. Remote targets are not supported.`;
-    return { ...NOTHING, condition: clusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message) };
+    const message = `${subject} The release goes to ${remoteTarget}. Remote targets are not supported.`;
+    return {
+      ...NO_OP,
+      condition: buildClusterCondition(cluster, 'False', 'RemoteTargetUnsupported', message),
+    };
   }
-  const advice = helmRelease.suspended ? suspensionAdvice(cluster, { hash: NO_POLICY }) : undefined;
+  const advice = helmRelease.suspended ? suggestResume(cluster, { hash: NO_POLICY }) : undefined;
   if (advice !== undefined) {
-    const message = sentences(stays, 'The HelmRelease is suspended.', advice, quorumWarning);
-    return wait(cluster, 'HelmReleaseSuspended', message);
+    const message = joinSentences(subject, 'The HelmRelease is suspended.', advice, quorumWarning);
+    return planWait(cluster, 'HelmReleaseSuspended', message);
   }
-  const isOnlyOurs = appliesPolicyRef(helmRelease) && otherOwners.length === 0;
-  if (!isOnlyOurs && !areLeftovers(cluster, otherOwners)) {
-    const owners = otherOwners.length > 0 ? nameOwners(otherOwners) : 'another writer';
+  const isOnlyOurs = appliesPolicyRef(helmRelease) && otherManagers.length === 0;
+  if (!isOnlyOurs && !areKcmLeftovers(cluster, otherManagers)) {
+    const owners = otherManagers.length > 0 ? formatManagers(otherManagers) : 'another writer';
     const action = 'Remove spec.values.audit.policyRef from its source, such as a manifest in Git.';
-    return wait(cluster, 'FieldConflict', sentences(stays, `The reference is owned by ${owners}.`, action));
+    return planWait(
+      cluster,
+      'FieldConflict',
+      joinSentences(subject, `The reference is owned by ${owners}.`, action),
+    );
   }
-  const failed = changeMustWait(cluster, { hash: NO_POLICY });
+  const failed = evaluateChangeRules(cluster, { hash: NO_POLICY });
   if (failed !== undefined) {
     const { keepsReport, message, reason, requeueAfterMs } = failed;
-    const plan = wait(cluster, reason, sentences(stays, message));
+    const plan = planWait(cluster, reason, joinSentences(subject, message));
     return {
       ...plan,
       ...(keepsReport && cluster.deployment.condition ? { condition: 'keep', heldBy: reason } : {}),
@@ -70,10 +77,10 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
   }
   const actions: Action[] = [];
   // Written first, so that the next plan knows of the rollout even if this process ends here. An old released-at annotation would count as expired.
-  const markedMs = (configMap && releasedMs(configMap, now)) ?? 0;
-  const isMarked = awaitsValues(cluster) && now - markedMs < cluster.settings.pollIntervalMs;
-  if (configMap !== undefined && ownership === 'ours' && !isMarked)
-    actions.push(markReleased(cluster, configMap, begin(cluster, NO_POLICY)));
+  const releasedAtMs = (configMap && parseReleasedAt(configMap, now)) ?? 0;
+  const isRecorded = isValuesWritePending(cluster) && now - releasedAtMs < cluster.settings.pollIntervalMs;
+  if (configMap !== undefined && ownership === 'ours' && !isRecorded)
+    actions.push(markReleased(cluster, configMap, startRecord(cluster, NO_POLICY)));
   actions.push(
     isOnlyOurs
       ? { type: 'ReleasePolicyRef', helmRelease }
@@ -82,13 +89,13 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
   const cleared = `HelmRelease "${helmRelease.name}": hash ${hash} removed from the values. The ConfigMap is deleted later.`;
   return {
     actions,
-    condition: canBeSeen(cluster)
-      ? clusterCondition(cluster, 'Unknown', 'RollingOut', REMOVING_TEXT)
+    condition: isObservable(cluster)
+      ? buildClusterCondition(cluster, 'Unknown', 'RollingOut', REMOVAL_IN_PROGRESS)
       : 'remove',
     events: [
       {
         reason: quorumWarning === undefined ? 'AuditPolicyCleared' : 'SingleControlPlane',
-        message: sentences(cleared, quorumWarning),
+        message: joinSentences(cleared, quorumWarning),
       },
     ],
     requeueAfterMs: cluster.settings.configMapRetentionMs,
@@ -96,30 +103,34 @@ function clearValues(cluster: Assessment, helmRelease: HelmRelease, policyRef: P
 }
 
 /** Leaves the values as they are for now, and repairs the ConfigMap that they name. */
-function wait(cluster: Assessment, reason: Reason, message: string): Plan {
+function planWait(cluster: Assessment, reason: Reason, message: string): Plan {
   const { actions, events } = repairInPlace(cluster);
-  return { actions, condition: clusterCondition(cluster, 'False', reason, message), events };
+  return { actions, condition: buildClusterCondition(cluster, 'False', reason, message), events };
 }
 
 function retireConfigMap(cluster: Assessment, helmRelease: HelmRelease, configMap: PolicyConfigMap): Plan {
   const { now, rollout, settings } = cluster;
-  if (configMap.deleting) return NOTHING;
-  const releasedAt = releasedMs(configMap, now);
+  if (configMap.deleting) return NO_OP;
+  const releasedAt = parseReleasedAt(configMap, now);
   if (releasedAt === undefined) {
     // Another writer has removed the reference, so the rollout has begun already.
     const isRecorded = rollout.changes[0]?.hash === NO_POLICY;
     const changes = [{ hash: NO_POLICY, state: 'rolling', sinceMs: now } as const, ...rollout.changes];
     const actions = [
-      markReleased(cluster, configMap, isRecorded ? keptRecord(cluster) : beforeValues(cluster, changes)),
+      markReleased(
+        cluster,
+        configMap,
+        isRecorded ? continueRecord(cluster) : withReleaseSnapshot(cluster, changes),
+      ),
     ];
-    return { ...NOTHING, actions, requeueAfterMs: settings.configMapRetentionMs };
+    return { ...NO_OP, actions, requeueAfterMs: settings.configMapRetentionMs };
   }
   // No rollout can finish during an outage of the API server, so the retention begins again after it.
   const due = Math.max(releasedAt, cluster.unreachableUntil ?? 0) + settings.configMapRetentionMs;
-  if (now < due) return { ...NOTHING, requeueAfterMs: due - now };
+  if (now < due) return { ...NO_OP, requeueAfterMs: due - now };
   // Until then a node may still start with values that name it.
-  if (!helmRelease.settled || !isFinished(rollout.phase)) return NOTHING;
-  if (canBeSeen(cluster) && (rollout.spec === 'other' || rollout.isInconclusive)) return NOTHING;
+  if (!helmRelease.settled || !isFinished(rollout.phase)) return NO_OP;
+  if (isObservable(cluster) && (rollout.spec === 'other' || rollout.isInconclusive)) return NO_OP;
   const message = `ConfigMap "${configMap.name}": deleted. The cluster no longer uses it, and its retention has passed.`;
   return {
     actions: [{ type: 'DeleteConfigMap', configMap }],

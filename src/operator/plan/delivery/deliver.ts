@@ -1,85 +1,90 @@
 import type { Condition } from '../../../api/condition.ts';
 import { configMapName } from '../../../api/names.ts';
 import { REASONS, type Reason } from '../../../api/reasons.ts';
-import type { Delivery } from './delivery-checks.ts';
-import { awaitsValues, hasDesiredMetadata, holdsExactly } from '../state/deployed-state.ts';
-import { canBeSeen, missingBackend, readingOf, whyUnread } from '../state/control-plane.ts';
-import { clusterCondition, problemEvents, sentences } from '../messages.ts';
+import type { DeliverableCluster } from './delivery-checks.ts';
+import { isValuesWritePending, hasDesiredMetadata, holdsExactly } from '../state/deployed-state.ts';
+import {
+  isObservable,
+  describeMissingBackend,
+  checkPolicyMounted,
+  describeReadProblem,
+} from '../state/control-plane.ts';
+import { buildClusterCondition, planProblemEvents, joinSentences } from '../messages.ts';
 import { isFinished, isOpen } from '../objects/changes.ts';
 import { writeConfigMap } from './repair.ts';
-import { begin, keptRecord } from '../rollout/record-writes.ts';
-import { rollingText, rolloutReport, type RolloutReport } from '../rollout/condition.ts';
+import { startRecord, continueRecord } from '../rollout/record-writes.ts';
+import { describeInProgress, describeRollout, type RolloutCondition } from '../rollout/condition.ts';
 import { claimCanary } from '../rollout/halt-and-canary.ts';
 import type { Action, ClusterCondition, Plan, PlannedEvent } from '../types.ts';
-import { versionSentence } from '../state/version.ts';
+import { describeTargetVersion } from '../state/version.ts';
 
 /**
  * Delivers the desired policy: a kept revision before its first use in the namespace, then the ConfigMap, then the values. Nothing that
  * is up to date is written.
  */
-export function deliver(cluster: Delivery): Plan {
-  const { areValuesCurrent, desired, helmRelease, keptRevisions, ownersInTheWay } = cluster;
+export function planDelivery(cluster: DeliverableCluster): Plan {
+  const { areValuesCurrent, desired, helmRelease, storedRevisions, conflictingManagers } = cluster;
   const { sha256, yaml, hash } = desired;
   const actions: Action[] = [];
-  if (!keptRevisions.includes(sha256)) actions.push({ type: 'KeepRevision', sha256, yaml });
+  if (!storedRevisions.includes(sha256)) actions.push({ type: 'KeepRevision', sha256, yaml });
   if (!areValuesCurrent) actions.push(...claimCanary(cluster, sha256));
-  actions.push(...configMapWrites(cluster));
+  actions.push(...planConfigMapWrites(cluster));
   if (!areValuesCurrent) {
-    const overLeftBehind = ownersInTheWay.length > 0;
+    const overLeftBehind = conflictingManagers.length > 0;
     actions.push({ type: 'SetPolicyRef', helmRelease, hash, overLeftBehind });
   }
-  const condition = deliveredCondition(cluster);
+  const condition = buildDeliveryCondition(cluster);
   return {
     actions,
     condition,
-    events: [...deliveryEvents(cluster), ...problemEvents(cluster, condition)],
+    events: [...planDeliveryEvents(cluster), ...planProblemEvents(cluster, condition)],
   };
 }
 
 /** Reports what the control plane itself shows. Without such evidence the delivery is all that can be reported. */
-function deliveredCondition(cluster: Delivery): ClusterCondition | 'keep' {
+function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition | 'keep' {
   const { areValuesCurrent, deployment, desired, policy, rollout } = cluster;
   const subject = `Policy "${policy.name}" (hash ${desired.hash})`;
-  const report = ({ isRepeated, message, reason, status }: RolloutReport) =>
-    clusterCondition(
+  const toCondition = ({ isRepeated, message, reason, status }: RolloutCondition) =>
+    buildClusterCondition(
       cluster,
       status,
       reason,
-      isRepeated ? message : sentences(message, cluster.quorumWarning),
+      isRepeated ? message : joinSentences(message, cluster.quorumWarning),
     );
   if (!areValuesCurrent)
-    return canBeSeen(cluster)
-      ? report({ status: 'Unknown', reason: 'RollingOut', message: rollingText(subject) })
-      : succeeded(cluster);
+    return isObservable(cluster)
+      ? toCondition({ status: 'Unknown', reason: 'RollingOut', message: describeInProgress(subject) })
+      : buildSuccessCondition(cluster);
   if (
     rollout.isInconclusive &&
     !isOpen(rollout.phase) &&
-    isReportOfDelivery(deployment.condition) &&
+    isDeliveryCondition(deployment.condition) &&
     !rollout.isRecordOutdated
   )
     return 'keep';
-  const problem = rolloutReport(cluster);
-  if (problem !== undefined) return report(problem);
-  const nowhere = isFinished(rollout.phase) ? missingBackend(cluster) : undefined;
-  if (nowhere === undefined) return succeeded(cluster);
-  return report({
+  const problem = describeRollout(cluster);
+  if (problem !== undefined) return toCondition(problem);
+  const backendProblem = isFinished(rollout.phase) ? describeMissingBackend(cluster) : undefined;
+  if (backendProblem === undefined) return buildSuccessCondition(cluster);
+  return toCondition({
     status: 'False',
     reason: 'NothingRecorded',
-    message: `${subject} is in use, but nothing is recorded. ${nowhere}`,
+    message: `${subject} is in use, but nothing is recorded. ${backendProblem}`,
   });
 }
 
-function isReportOfDelivery(condition: Condition | undefined): boolean {
+function isDeliveryCondition(condition: Condition | undefined): boolean {
   const reason = condition?.reason ?? '';
   return Object.hasOwn(REASONS, reason) && REASONS[reason as Reason].stage === 'delivered';
 }
 
 /** The checks have made sure that the ConfigMap is not foreign. */
-function configMapWrites(cluster: Delivery): Action[] {
+function planConfigMapWrites(cluster: DeliverableCluster): Action[] {
   const { areValuesCurrent, configMap, desired, desiredReverts, owner, policy } = cluster;
   const { sha256, yaml } = desired;
   const isSameData = configMap !== undefined && holdsExactly(configMap, sha256);
-  const isRecorded = areValuesCurrent || awaitsValues(cluster);
+  const isRecorded = areValuesCurrent || isValuesWritePending(cluster);
   if (isSameData && isRecorded && hasDesiredMetadata(cluster, sha256) && desiredReverts === undefined)
     return [];
   // Another writer may put other bytes there before it writes the values: the count belongs to the revision that was delivered.
@@ -89,17 +94,17 @@ function configMapWrites(cluster: Delivery): Action[] {
     content: { sha256, yaml },
     owner,
     policy: policy.name,
-    ...(areValuesCurrent ? keptRecord(cluster) : begin(cluster, desired.hash)),
+    ...(areValuesCurrent ? continueRecord(cluster) : startRecord(cluster, desired.hash)),
     ...(reverts ? { reverts } : {}),
   });
 }
 
-function deliveryEvents(cluster: Delivery): PlannedEvent[] {
+function planDeliveryEvents(cluster: DeliverableCluster): PlannedEvent[] {
   const { configMap, deployed, deployment, desired, policy, quorumWarning } = cluster;
   const name = configMapName(deployment.name);
   const what = `policy "${policy.name}" (hash ${desired.hash})`;
   if (!cluster.areValuesCurrent) {
-    const message = sentences(
+    const message = joinSentences(
       `Delivered ${what} by ConfigMap "${name}" and the values of HelmRelease "${deployment.name}".`,
       deployed && `It replaces hash ${deployed.hash}.`,
       quorumWarning,
@@ -118,10 +123,10 @@ function deliveryEvents(cluster: Delivery): PlannedEvent[] {
   return [{ reason: 'AuditPolicyConfigMapRepaired', message }];
 }
 
-function succeeded(cluster: Delivery): ClusterCondition {
+function buildSuccessCondition(cluster: DeliverableCluster): ClusterCondition {
   const { deployment, desired, helmRelease, policy, rollout } = cluster;
-  const reading = readingOf(cluster, desired.hash);
-  const message = sentences(
+  const reading = checkPolicyMounted(cluster, desired.hash);
+  const message = joinSentences(
     `Policy "${policy.name}" (hash ${desired.hash}) is delivered by ConfigMap "${configMapName(deployment.name)}" and the values of HelmRelease "${deployment.name}".`,
     helmRelease.suspended ? 'The HelmRelease is suspended, so Flux does not roll changes out.' : undefined,
     reading === 'reads'
@@ -130,9 +135,9 @@ function succeeded(cluster: Delivery): ClusterCondition {
     reading === 'reads' && rollout.phase === 'applied'
       ? 'The operator cannot see whether all nodes run it.'
       : undefined,
-    reading === 'reads' ? undefined : whyUnread(cluster),
-    versionSentence(cluster.settledTarget),
+    reading === 'reads' ? undefined : describeReadProblem(cluster),
+    describeTargetVersion(cluster.settledTarget),
     cluster.quorumWarning,
   );
-  return clusterCondition(cluster, 'True', 'Succeeded', message);
+  return buildClusterCondition(cluster, 'True', 'Succeeded', message);
 }

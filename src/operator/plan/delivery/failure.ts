@@ -1,6 +1,6 @@
 import type { Assessment } from '../state/assess.ts';
 import { messageText } from '../../../text/escape.ts';
-import { clusterCondition, eventOnChange, sentences } from '../messages.ts';
+import { buildClusterCondition, planEventOnChange, joinSentences } from '../messages.ts';
 import { repairInPlace } from './repair.ts';
 import type { Action, Observed, Plan } from '../types.ts';
 
@@ -18,24 +18,24 @@ export interface WriteFailure {
 }
 
 /** When a refused write is tried again although nothing has changed. */
-export const REFUSED_RETRY_MS = 5 * 60_000;
+export const REJECTED_RETRY_MS = 5 * 60_000;
 
 /**
  * Reports a refused write. If the values were refused, the ConfigMap that was made ready for them is reverted to the revision that they name.
  * @param cluster as it is after the writes that succeeded
  */
 export function planFailure(cluster: Assessment, failure: WriteFailure): Plan {
-  const condition = clusterCondition(cluster, 'False', failure.kind, describe(failure));
+  const condition = buildClusterCondition(cluster, 'False', failure.kind, describeFailure(failure));
   return {
     actions: failure.target === 'values' ? repairInPlace(cluster).actions : [],
     condition,
-    events: eventOnChange(cluster, condition, 'AuditPolicyConfigMapError'),
-    requeueAfterMs: REFUSED_RETRY_MS,
+    events: planEventOnChange(cluster, condition, 'AuditPolicyConfigMapError'),
+    requeueAfterMs: REJECTED_RETRY_MS,
   };
 }
 
 /** Whether a write only records a result. It says nothing about the cluster, and no other write depends on it. */
-export function isRecord(action: Action): boolean {
+export function isRecordWrite(action: Action): boolean {
   const { type } = action;
   return (
     type === 'MarkChange' || type === 'MarkBroken' || (type === 'MarkCanary' && action.canary === undefined)
@@ -43,18 +43,21 @@ export function isRecord(action: Action): boolean {
 }
 
 /** Adds a refused record to the report of a cluster, whose own state stays the reason. */
-export function withRefusedRecord(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
-  const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REFUSED_RETRY_MS);
+export function withRejectedRecord(observed: Observed, plan: Plan, failure: WriteFailure): Plan {
+  const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REJECTED_RETRY_MS);
   if (typeof plan.condition === 'string') return { ...plan, requeueAfterMs };
   const { message } = plan.condition;
-  const condition = { ...plan.condition, message: messageText(sentences(message, describe(failure))) };
+  const condition = {
+    ...plan.condition,
+    message: messageText(joinSentences(message, describeFailure(failure))),
+  };
   const events = plan.events.flatMap((event) =>
-    event.message === message ? eventOnChange(observed, condition, event.reason) : [event],
+    event.message === message ? planEventOnChange(observed, condition, event.reason) : [event],
   );
   return { ...plan, condition, events, requeueAfterMs };
 }
 
-function describe({ kind, name, message, fields, owners }: WriteFailure): string {
+function describeFailure({ kind, name, message, fields, owners }: WriteFailure): string {
   switch (kind) {
     case 'FieldConflict': {
       const who = owners.length > 0 ? owners.map((owner) => `"${owner}"`).join(', ') : 'another manager';

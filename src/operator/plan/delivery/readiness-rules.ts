@@ -1,26 +1,26 @@
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../state/assess.ts';
 import {
-  healthProblem,
+  describeHealthProblem,
   isUpgrading,
-  kindOf,
-  nodesOf,
-  pausedObject,
-  whyUnread,
+  getControlPlaneKind,
+  getReportedNodes,
+  findPausedObject,
+  describeReadProblem,
 } from '../state/control-plane.ts';
-import { sentences } from '../messages.ts';
+import { joinSentences } from '../messages.ts';
 import { isFinished, isOpen, NO_POLICY } from '../objects/changes.ts';
-import { retryCommand } from '../rollout/commands.ts';
+import { formatRetryCommand } from '../rollout/commands.ts';
 import { isUntouched } from '../rollout/observation.ts';
-import { whyNotConsumed } from '../rollout/condition.ts';
-import { nodeSentence, obstacleOf, upgradeSentence } from '../rollout/blocker.ts';
+import { describeNotConsumed } from '../rollout/condition.ts';
+import { describePendingNode, describeBlocker, describeUpgrade } from '../rollout/blocker.ts';
 import { isSuspect } from '../rollout/summary.ts';
 import type { FailedCheck } from '../types.ts';
-import { type Change, named, changeNowAdvice } from './change.ts';
+import { type Change, describeChange, suggestChangeNow } from './change.ts';
 
 /** The rules of change-rules.ts that ask whether the cluster itself is ready for a change. */
 
-export function inProgress(cluster: Assessment, change: Change): FailedCheck | undefined {
+export function rolloutIsInProgress(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { helmRelease, rollout } = cluster;
   const { nodes, phase, record } = rollout;
   if (record === undefined || !isOpen(phase)) return undefined;
@@ -31,75 +31,78 @@ export function inProgress(cluster: Assessment, change: Change): FailedCheck | u
   const last = record.hash === NO_POLICY ? 'without an audit policy' : `of hash ${record.hash}`;
   return {
     reason: 'RollInProgress',
-    message: sentences(
-      `${named(change)} waits until the rollout ${last} is finished.`,
-      obstacleOf(cluster),
-      changeNowAdvice(cluster, change),
+    message: joinSentences(
+      `${describeChange(change)} waits until the rollout ${last} is finished.`,
+      describeBlocker(cluster),
+      suggestChangeNow(cluster, change),
     ),
   };
 }
 
-export function unread(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const { isUnanswered, missingPermission, nodes } = cluster.evidence ?? {};
+export function controlPlaneUnreadable(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const { isUnanswered, missingPermission, nodes } = cluster.controlPlaneStatus ?? {};
   if (!isUnanswered && (missingPermission === undefined || nodes !== undefined)) return undefined;
   return {
     reason: 'RollInProgress',
-    message: sentences(`${named(change)} waits until the control plane can be read.`, whyUnread(cluster)),
+    message: joinSentences(
+      `${describeChange(change)} waits until the control plane can be read.`,
+      describeReadProblem(cluster),
+    ),
     ...(isUnanswered ? { keepsReport: true } : {}),
     requeueAfterMs: cluster.settings.pollIntervalMs,
   };
 }
 
 /** A control plane that does not read the policy would get new machines for a file that nobody opens. */
-export function notConsumed(cluster: Assessment, change: Change): FailedCheck | 'passes' | undefined {
+export function policyIsNotConsumed(cluster: Assessment, change: Change): FailedCheck | 'passes' | undefined {
   const { flux, phase, record } = cluster.rollout;
   if (phase !== 'notConsumed' || flux === 'rolledBack' || record?.hash === NO_POLICY) return undefined;
   if (change.hash === NO_POLICY) return 'passes';
   return {
     reason: 'NotConsumed',
-    message: sentences(
-      whyNotConsumed(cluster),
-      `${named(change)} waits until this is fixed.`,
-      changeNowAdvice(cluster, change),
+    message: joinSentences(
+      describeNotConsumed(cluster),
+      `${describeChange(change)} waits until this is fixed.`,
+      suggestChangeNow(cluster, change),
     ),
   };
 }
 
-export function unhealthy(cluster: Assessment, change: Change): FailedCheck | undefined {
-  const isSilent = cluster.evidence?.nodes === 'silent';
+export function controlPlaneIsUnhealthy(cluster: Assessment, change: Change): FailedCheck | undefined {
+  const isSilent = cluster.controlPlaneStatus?.nodes === 'silent';
   const problem =
-    (isUpgrading(cluster) && nodesOf(cluster)?.hasOutdated ? upgradeSentence(cluster) : undefined) ??
-    healthProblem(cluster) ??
+    (isUpgrading(cluster) && getReportedNodes(cluster)?.hasOutdated ? describeUpgrade(cluster) : undefined) ??
+    describeHealthProblem(cluster) ??
     (isSilent
       ? `Cluster "${cluster.capiCluster?.name ?? ''}": its provider reports no nodes, so its health is unknown.`
       : undefined);
   if (problem === undefined) return undefined;
   return {
     reason: 'ControlPlaneUnwell',
-    message: sentences(
+    message: joinSentences(
       problem,
-      `${named(change)} waits until the control plane is healthy.`,
-      nodeSentence(cluster, isFinished(cluster.rollout.phase) && hasFluxTried(cluster)),
-      changeNowAdvice(cluster, change),
+      `${describeChange(change)} waits until the control plane is healthy.`,
+      describePendingNode(cluster, isFinished(cluster.rollout.phase) && hasFluxTried(cluster)),
+      suggestChangeNow(cluster, change),
     ),
     requeueAfterMs: cluster.settings.pollIntervalMs,
   };
 }
 
-export function idle(cluster: Assessment, change: Change): FailedCheck | undefined {
+export function pausedOrPending(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { helmRelease, settings } = cluster;
-  const paused = pausedObject(cluster);
+  const paused = findPausedObject(cluster);
   if (paused !== undefined)
     return {
       reason: 'ControlPlanePaused',
-      message: `${paused}: paused in Cluster API. ${named(change)} waits until the pause ends.`,
+      message: `${paused}: paused in Cluster API. ${describeChange(change)} waits until the pause ends.`,
       requeueAfterMs: settings.pollIntervalMs,
     };
   if (helmRelease === undefined || hasFluxTried(cluster)) return undefined;
   const { name, waitsFor } = helmRelease;
   return {
     reason: 'HelmReleasePending',
-    message: `HelmRelease "${name}": Flux has not tried its current values${waitsFor ? ` (${waitsFor})` : ''}. ${named(change)} waits until it has.`,
+    message: `HelmRelease "${name}": Flux has not tried its current values${waitsFor ? ` (${waitsFor})` : ''}. ${describeChange(change)} waits until it has.`,
   };
 }
 
@@ -107,7 +110,7 @@ export function idle(cluster: Assessment, change: Change): FailedCheck | undefin
  * Keeps a HelmRelease that is busy or already failing from being the canary. It gets the revision once that is promoted: new values make
  * Flux try again, and a rollback then halts nothing.
  */
-export function releaseNotReady(cluster: Assessment, change: Change): FailedCheck | undefined {
+export function helmReleaseIsNotReady(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { configMap, fleet, helmRelease, rollout, settings } = cluster;
   if (helmRelease === undefined || helmRelease.settled || change.hash === NO_POLICY) return undefined;
   const { failure, generation, isRemediated, isRetried, isTimeout, name } = helmRelease;
@@ -119,12 +122,12 @@ export function releaseNotReady(cluster: Assessment, change: Change): FailedChec
   const isReported = cluster.deployment.condition?.reason === ('HelmReleasePending' satisfies Reason);
   return {
     reason: 'HelmReleasePending',
-    message: sentences(
+    message: joinSentences(
       `HelmRelease "${name}": ${failure === undefined ? 'not ready' : `Flux fails with its current values (${failure})`}.`,
-      `${named(change)} waits until the HelmRelease is ready, or another cluster has run the policy.`,
+      `${describeChange(change)} waits until the HelmRelease is ready, or another cluster has run the policy.`,
       failure === undefined || isRetried
-        ? changeNowAdvice(cluster, change)
-        : `Remove the cause, then let Flux try again with ${retryCommand(helmRelease)}.`,
+        ? suggestChangeNow(cluster, change)
+        : `Remove the cause, then let Flux try again with ${formatRetryCommand(helmRelease)}.`,
     ),
     // Flux forgets its error during each retry, and each new message is a write.
     ...(failure === undefined && isReported && helmRelease.hasFailedBefore && { keepsReport: true }),
@@ -136,20 +139,20 @@ function hasFluxTried({ helmRelease }: Assessment): boolean {
   return helmRelease?.attemptedGeneration === helmRelease?.generation;
 }
 
-export function singleNode(cluster: Assessment, change: Change): FailedCheck | undefined {
+export function quorumRiskNeedsConsent(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { quorumWarning, settings } = cluster;
   if (
-    kindOf(cluster)?.canLoseEtcd !== true ||
+    getControlPlaneKind(cluster)?.canLoseEtcd !== true ||
     quorumWarning === undefined ||
     settings.singleControlPlane === 'warn'
   )
     return undefined;
   return {
     reason: 'ConsentNeeded',
-    message: sentences(
+    message: joinSentences(
       quorumWarning,
-      `${named(change)} waits for your consent.`,
-      changeNowAdvice(cluster, change),
+      `${describeChange(change)} waits for your consent.`,
+      suggestChangeNow(cluster, change),
     ),
     event: 'SingleControlPlane',
   };

@@ -2,12 +2,12 @@ import { configMapName } from '../../../api/names.ts';
 import type { Assessment, Reverted } from '../state/assess.ts';
 import { MAX_REWRITES } from '../defaults.ts';
 import { hasOwnHash, holdsExactly } from '../state/deployed-state.ts';
-import { readingOf } from '../state/control-plane.ts';
+import { checkPolicyMounted } from '../state/control-plane.ts';
 import { isFinished } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
-import { begin, keptRecord } from '../rollout/record-writes.ts';
-import { markedRevision } from '../rollout/record.ts';
+import { startRecord, continueRecord } from '../rollout/record-writes.ts';
+import { findAnnotatedRevision } from '../rollout/record.ts';
 import { findLostRevision, isRunning } from '../state/recreated-release.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../types.ts';
 
@@ -19,7 +19,7 @@ export interface Repair {
   loss?: string;
 }
 
-const NOTHING: Repair = { actions: [], events: [] };
+const NO_OP: Repair = { actions: [], events: [] };
 
 /**
  * Restores the *deployed* revision, never the desired one. A change may be held back, or its policy be refused or deleted, but a
@@ -27,19 +27,19 @@ const NOTHING: Repair = { actions: [], events: [] };
  */
 export function repairInPlace(cluster: Assessment): Repair {
   const { configMap, deployed, deployment, helmRelease, owner, ownership, replaced } = cluster;
-  if (helmRelease === undefined || helmRelease.deleting || deployed === undefined) return NOTHING;
-  if (configMap !== undefined && ownership !== 'ours') return NOTHING;
+  if (helmRelease === undefined || helmRelease.deleting || deployed === undefined) return NO_OP;
+  if (configMap !== undefined && ownership !== 'ours') return NO_OP;
   const { hash } = deployed;
-  const content = contentOf(hash, cluster);
+  const content = findContent(hash, cluster);
   const hasContent =
     content === undefined
       ? configMap?.sha256?.startsWith(hash) === true
       : configMap !== undefined && holdsExactly(configMap, content.sha256);
-  if (hasContent && configMap?.labelled) return NOTHING;
-  const problem = `ConfigMap "${configMapName(deployment.name)}": ${damageOf(cluster)}.`;
+  if (hasContent && configMap?.labelled) return NO_OP;
+  const problem = `ConfigMap "${configMapName(deployment.name)}": ${describeDrift(cluster)}.`;
   if (content === undefined) {
     const loss = `${problem} No copy of hash ${hash} is left to restore it.`;
-    return { ...NOTHING, loss };
+    return { ...NO_OP, loss };
   }
   const message = `${problem} Restored hash ${hash}, which the HelmRelease values name.`;
   // Without the revision that another writer keeps replacing, the count of replacements would begin again.
@@ -49,7 +49,7 @@ export function repairInPlace(cluster: Assessment): Repair {
     actions: writeConfigMap(configMap, hasContent, {
       content,
       owner,
-      ...keptRecord(cluster),
+      ...continueRecord(cluster),
       ...(delivered === undefined ? {} : { delivered }),
       ...(configMap?.reverts ? { reverts: configMap.reverts } : {}),
     }),
@@ -57,7 +57,7 @@ export function repairInPlace(cluster: Assessment): Repair {
   };
 }
 
-function damageOf({ configMap, helmRelease }: Assessment): string {
+function describeDrift({ configMap, helmRelease }: Assessment): string {
   if (configMap === undefined) return 'deleted by another writer';
   const { annotatedSha256 } = configMap;
   const isIntact =
@@ -109,16 +109,16 @@ function reapply(
 ): Action[] {
   const { configMap, owner } = cluster;
   const hash = sha256.slice(0, 8);
-  const reading = readingOf(cluster, hash);
+  const reading = checkPolicyMounted(cluster, hash);
   // Where the control plane cannot be read, it has not changed as long as Flux has done nothing.
   const isInUse = reading === 'reads' || (reading === 'unknown' && helmRelease.attemptedGeneration === 0);
   const isHarmless = helmRelease.policyRef === undefined && isInUse;
   if (!isHarmless && (!mayRoll || helmRelease.suspended)) return [];
   const isRecreated = isHarmless && helmRelease.attemptedGeneration === 0;
   if (hasFailed(cluster, hash) && !isRecreated && !isRunning(cluster, hash)) return [];
-  const write = { ...begin(cluster, hash), reverts };
+  const write = { ...startRecord(cluster, hash), reverts };
   const values: Action = { type: 'SetPolicyRef', helmRelease, hash, overLeftBehind: false };
-  const content = contentOf(hash, cluster);
+  const content = findContent(hash, cluster);
   const hasBytes = configMap !== undefined && holdsExactly(configMap, sha256);
   // `clusterctl move` takes the ConfigMap along, but no ControllerRevision. Anyone who may write ConfigMaps could have put those bytes
   // there, so only the control plane can vouch for them.
@@ -134,18 +134,19 @@ function hasFailed(cluster: Assessment, hash: string): boolean {
   const isLatest = record?.hash === hash;
   const { state } = changes.find((entry) => entry.hash === hash) ?? {};
   if (state === 'failed' || (isLatest && record.state === 'failed')) return true;
-  const halt = (isLatest ? cluster.fleet?.recorded?.halt : undefined) ?? markedRevision(cluster, hash)?.halt;
+  const halt =
+    (isLatest ? cluster.fleet?.recorded?.halt : undefined) ?? findAnnotatedRevision(cluster, hash)?.halt;
   return halt !== undefined && state !== undefined && !isFinished(state);
 }
 
 /** Finds the revision behind a deployed hash: in the desired policy, or in a kept revision. */
-export function contentOf(
+export function findContent(
   hash: string,
-  { desired, keptRevisions }: Pick<Assessment, 'desired' | 'keptRevisions'>,
+  { desired, storedRevisions }: Pick<Assessment, 'desired' | 'keptRevisions'>,
 ): ConfigMapContent | undefined {
-  const kept = keptRevisions.find((sha256) => sha256.startsWith(hash));
-  if (desired?.hash === hash && (kept === undefined || kept === desired.sha256)) {
+  const stored = storedRevisions.find((sha256) => sha256.startsWith(hash));
+  if (desired?.hash === hash && (stored === undefined || stored === desired.sha256)) {
     return { sha256: desired.sha256, yaml: desired.yaml };
   }
-  return kept === undefined ? undefined : { sha256: kept, fromRevision: true };
+  return stored === undefined ? undefined : { sha256: stored, fromRevision: true };
 }

@@ -2,14 +2,14 @@ import type { Assessment } from '../state/assess.ts';
 import { isForced } from './change.ts';
 import { MAX_REWRITES } from '../defaults.ts';
 import { appliesPolicyRef } from '../state/deployed-state.ts';
-import { isProviderPaused, VISIBILITY, visibilityOf } from '../state/control-plane.ts';
-import { sentences } from '../messages.ts';
+import { isProviderPaused, VISIBILITY, determineVisibility } from '../state/control-plane.ts';
+import { joinSentences } from '../messages.ts';
 import { isFinished, isOpen, NO_POLICY, type RecordEntry } from '../objects/changes.ts';
-import { contentOf, writeConfigMap } from './repair.ts';
+import { findContent, writeConfigMap } from './repair.ts';
 import type { Action, Plan } from '../types.ts';
-import { desiredHash } from '../rollout/fleet.ts';
+import { getDesiredHash } from '../rollout/fleet.ts';
 import { isUntouched } from '../rollout/observation.ts';
-import { beforeValues } from '../rollout/record-writes.ts';
+import { withReleaseSnapshot } from '../rollout/record-writes.ts';
 import { hasFluxApplied, isRolledBack, type RolloutRecord } from '../rollout/record.ts';
 import { releaseCanary } from '../rollout/halt-and-canary.ts';
 
@@ -20,15 +20,16 @@ import { releaseCanary } from '../rollout/halt-and-canary.ts';
 export function planRevert(cluster: Assessment): Plan | undefined {
   const { helmRelease, rollout } = cluster;
   const { record } = rollout;
-  if (record === undefined || !isDue(cluster, record) || !isSafe(cluster, record)) return undefined;
-  const actions = writesOf(cluster, record);
+  if (record === undefined || !isRevertNeeded(cluster, record) || !isRevertSafe(cluster, record))
+    return undefined;
+  const actions = planRevertWrites(cluster, record);
   if (actions === undefined) return undefined;
   const previous = record.earlier[0]?.hash ?? NO_POLICY;
   const { failure, name = '', waitsFor } = helmRelease ?? {};
-  const words = failure ?? waitsFor;
-  const message = sentences(
+  const fluxMessage = failure ?? waitsFor;
+  const message = joinSentences(
     `HelmRelease "${name}": hash ${record.hash} has reached no node, so the values name ${previous === NO_POLICY ? 'no policy' : `hash ${previous}`} again.`,
-    words && `Flux says: ${words}.`,
+    fluxMessage && `Flux says: ${fluxMessage}.`,
   );
   return {
     actions: [...releaseCanary(cluster, true), ...actions],
@@ -37,27 +38,27 @@ export function planRevert(cluster: Assessment): Plan | undefined {
   };
 }
 
-function isDue(cluster: Assessment, { earlier, hash }: RolloutRecord): boolean {
+function isRevertNeeded(cluster: Assessment, { earlier, hash }: RolloutRecord): boolean {
   const { configMap, fleet, helmRelease, rollout } = cluster;
   if (hash === NO_POLICY || fleet?.recorded === undefined || isForced(cluster, { hash })) return false;
   const { halt, isPromoted } = fleet.recorded;
   // After a rollback, Flux tries the revision again when the HelmRelease is resumed.
   const willRetry = helmRelease?.suspended === true && rollout.phase === 'failed' && !hasFluxApplied(cluster);
   if (!isOpen(rollout.phase) && !willRetry) return false;
-  const isWaitingForPerson = helmRelease?.suspended === true || isProviderPaused(cluster);
+  const needsManualResume = helmRelease?.suspended === true || isProviderPaused(cluster);
   // The person who resumes the cluster must not start a revision that was corrected or halted meanwhile.
-  if (isWaitingForPerson && (halt !== undefined || desiredHash(cluster) !== hash)) return true;
+  if (needsManualResume && (halt !== undefined || getDesiredHash(cluster) !== hash)) return true;
   // An upgrade of the operator changes no values, so a rollout of an older one stays.
   if ((isPromoted && halt === undefined) || configMap?.release === undefined) return false;
   // Flux has rolled back because of the pause. After the pause, that would look like a failure of the revision.
-  if (isWaitingForPerson && isRolledBack(cluster)) return true;
+  if (needsManualResume && isRolledBack(cluster)) return true;
   // A cluster on which Flux fails every time would otherwise alternate between two revisions for ever.
   const reverts = earlier.filter((entry) => entry.hash === hash && entry.state === 'stuck').length;
   return rollout.phase === 'stuck' && (helmRelease?.failure === undefined || reverts < MAX_REWRITES);
 }
 
-function isSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }: RolloutRecord): boolean {
-  const { configMap, deployment, helmRelease, otherOwners, ownership, rollout } = cluster;
+function isRevertSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }: RolloutRecord): boolean {
+  const { configMap, deployment, helmRelease, otherManagers, ownership, rollout } = cluster;
   if (
     helmRelease === undefined ||
     helmRelease.deleting ||
@@ -66,7 +67,7 @@ function isSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }: Roll
   )
     return false;
   const isOnlyOurs =
-    ownership === 'ours' && appliesPolicyRef(helmRelease) && otherOwners.length === 0 && !isDisplaced;
+    ownership === 'ours' && appliesPolicyRef(helmRelease) && otherManagers.length === 0 && !isDisplaced;
   // Without `release`, the record may have been lost, so it does not prove that the cluster had no policy before.
   const [previous] = earlier;
   const isPreviousGood = previous ? isFinished(previous.state) : configMap?.release !== undefined;
@@ -85,20 +86,20 @@ function isSafe(cluster: Assessment, { earlier, isDisplaced, stateBefore }: Roll
   );
 }
 
-function writesOf(cluster: Assessment, { earlier, hash }: RolloutRecord): Action[] | undefined {
+function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord): Action[] | undefined {
   const { configMap, helmRelease, now, owner } = cluster;
   if (configMap === undefined || helmRelease === undefined) return undefined;
-  const withoutPolicy = visibilityOf(cluster) === VISIBILITY.policy ? 'done' : 'applied';
+  const withoutPolicy = determineVisibility(cluster) === VISIBILITY.policy ? 'done' : 'applied';
   const previous: RecordEntry = earlier[0] ?? { hash: NO_POLICY, state: withoutPolicy, sinceMs: now };
   // The reverted entry stays, because the process may be killed before the values are written.
   const changes = [previous, { hash, state: 'stuck', sinceMs: now } as const, ...earlier];
-  const record = { ...beforeValues(cluster, changes), isVerified: previous.state === 'done' };
+  const record = { ...withReleaseSnapshot(cluster, changes), isVerified: previous.state === 'done' };
   if (previous.hash === NO_POLICY)
     return [
       { type: 'MarkReleased', configMap, releasedAt: new Date(now).toISOString(), ...record },
       { type: 'ReleasePolicyRef', helmRelease },
     ];
-  const content = contentOf(previous.hash, cluster);
+  const content = findContent(previous.hash, cluster);
   return (
     content && [
       ...writeConfigMap(configMap, false, { content, owner, ...record }),

@@ -4,11 +4,11 @@ import { REPORT_CONDITION, REPORT_REASONS, type ReportReason } from '../../../ap
 import type { AcceptedPolicy } from '../../../policy/content.ts';
 import { messageText, quoted } from '../../../text/escape.ts';
 import type { Assessment } from '../state/assess.ts';
-import { missingBackend, readingOf, whyUnread } from '../state/control-plane.ts';
-import { notAnObjectName, sentences } from '../messages.ts';
+import { describeMissingBackend, checkPolicyMounted, describeReadProblem } from '../state/control-plane.ts';
+import { describeInvalidReference, joinSentences } from '../messages.ts';
 import { refusalText } from '../../../policy/problem.ts';
-import { whyNotConsumed } from '../rollout/condition.ts';
-import { unsupportedMessage, versionSentence } from '../state/version.ts';
+import { describeNotConsumed } from '../rollout/condition.ts';
+import { describeUnsupportedPolicy, describeTargetVersion } from '../state/version.ts';
 
 /** The condition of a report, and whether KCM should deploy the named policy at all. */
 export interface Verdict {
@@ -28,26 +28,28 @@ interface Finding {
 export function evaluateReport(cluster: Assessment, unreadable?: string): Verdict {
   const { deployment, desired } = cluster;
   const { auditPolicy } = deployment;
-  if (auditPolicy === undefined) return verdict(leftBehind(cluster), false);
+  if (auditPolicy === undefined) return toVerdict(checkRemoval(cluster), false);
   if (desired === undefined || !isObjectName(auditPolicy))
-    return verdict(withoutPolicy(cluster, auditPolicy), false);
-  const unsupported = unsupportedMessage(auditPolicy, desired, cluster.settledTarget);
-  if (unsupported !== undefined) return verdict(unfit(cluster, unsupported), false);
-  return verdict(compare(cluster, desired, unreadable), true);
+    return toVerdict(describePolicyProblem(cluster, auditPolicy), false);
+  const unsupported = describeUnsupportedPolicy(auditPolicy, desired, cluster.settledTarget);
+  if (unsupported !== undefined) return toVerdict(describeUnsupported(cluster, unsupported), false);
+  return toVerdict(compareWithDesired(cluster, desired, unreadable), true);
 }
 
-function verdict({ reason, message }: Finding, isDesired: boolean): Verdict {
+function toVerdict({ reason, message }: Finding, isDesired: boolean): Verdict {
   const { status } = REPORT_REASONS[reason];
   return { condition: { type: REPORT_CONDITION, status, reason, message: messageText(message) }, isDesired };
 }
 
-const KCM_FAULT =
+const KCM_PERMISSION_BUG =
   'If this persists, KCM has no permission to delete ConfigMaps (1.11.0 to 1.11.4), and applies no further change of this cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations".';
 
-function leftBehind({ configMap, deployment, helmRelease }: Assessment): Finding {
+function checkRemoval({ configMap, deployment, helmRelease }: Assessment): Finding {
   const left: string[] = [];
   if (helmRelease?.policyRef)
-    left.push(`hash ${shown(helmRelease.policyRef.hash)} in the values of HelmRelease "${deployment.name}"`);
+    left.push(
+      `hash ${quoteValue(helmRelease.policyRef.hash)} in the values of HelmRelease "${deployment.name}"`,
+    );
   if (configMap) left.push(`ConfigMap "${configMap.name}"`);
   if (left.length === 0)
     return {
@@ -56,44 +58,48 @@ function leftBehind({ configMap, deployment, helmRelease }: Assessment): Finding
     };
   const found = `ClusterDeployment "${deployment.name}": references no policy, but KCM has left ${left.join(' and ')}.`;
   // KCM deletes the ConfigMap before it writes the values.
-  const fault = helmRelease?.policyRef && configMap ? KCM_FAULT : undefined;
-  return { reason: 'LeftBehind', message: sentences(found, fault) };
+  const fault = helmRelease?.policyRef && configMap ? KCM_PERMISSION_BUG : undefined;
+  return { reason: 'LeftBehind', message: joinSentences(found, fault) };
 }
 
 /** Explains a wrong reference, or a missing or invalid policy. */
-function withoutPolicy(cluster: Assessment, auditPolicy: string): Finding {
+function describePolicyProblem(cluster: Assessment, auditPolicy: string): Finding {
   const { deployment, policy } = cluster;
-  const written = whatKcmWrote(cluster);
+  const kcmWrite = describeKcmWrite(cluster);
   if (!isObjectName(auditPolicy)) {
-    const message = `ClusterDeployment "${deployment.name}": ${notAnObjectName(auditPolicy)} ${written}`;
+    const message = `ClusterDeployment "${deployment.name}": ${describeInvalidReference(auditPolicy)} ${kcmWrite}`;
     return { reason: 'InvalidReference', message };
   }
   const subject = `ClusterAuditPolicy "${auditPolicy}"`;
   if (policy === undefined) {
-    const message = `${subject}: not found in namespace "${deployment.namespace}". KCM applies no change to this cluster, and does not delete it, until you create the policy or correct spec.auditPolicy. ${written}`;
+    const message = `${subject}: not found in namespace "${deployment.namespace}". KCM applies no change to this cluster, and does not delete it, until you create the policy or correct spec.auditPolicy. ${kcmWrite}`;
     return { reason: 'PolicyNotFound', message };
   }
   const risk = 'kube-apiserver would not start with it, or would read it differently.';
   return {
     reason: 'PolicyRefused',
-    message: `${subject}: ${risk} ${refusalText(policy.content.problems)} ${written}`,
+    message: `${subject}: ${risk} ${refusalText(policy.content.problems)} ${kcmWrite}`,
   };
 }
 
-function unfit(cluster: Assessment, unsupported: string): Finding {
-  const written = cluster.areValuesCurrent
+function describeUnsupported(cluster: Assessment, unsupported: string): Finding {
+  const kcmWrite = cluster.areValuesCurrent
     ? 'KCM has written it, so a control-plane node that starts now fails.'
-    : whatKcmWrote(cluster);
-  return { reason: 'PolicyUnfit', message: `${unsupported} ${written}` };
+    : describeKcmWrite(cluster);
+  return { reason: 'PolicyUnfit', message: `${unsupported} ${kcmWrite}` };
 }
 
 /** A table of questions, read from the top: first the values, then the ConfigMap that they name. */
-function compare(cluster: Assessment, { hash, sha256 }: AcceptedPolicy, unreadable?: string): Finding {
+function compareWithDesired(
+  cluster: Assessment,
+  { hash, sha256 }: AcceptedPolicy,
+  unreadable?: string,
+): Finding {
   const { areValuesCurrent, configMap, deployment, helmRelease, remoteTarget } = cluster;
   const release = `HelmRelease "${deployment.name}"`;
   const name = configMapName(deployment.name);
-  const ours = `ConfigMap "${name}"`;
-  const named = `The values of ${release} contain the expected hash ${hash}.`;
+  const configMapLabel = `ConfigMap "${name}"`;
+  const valuesMatch = `The values of ${release} contain the expected hash ${hash}.`;
 
   if (helmRelease?.policyRef === undefined) {
     const problem =
@@ -103,41 +109,46 @@ function compare(cluster: Assessment, { hash, sha256 }: AcceptedPolicy, unreadab
   }
   if (!areValuesCurrent) {
     const { policyRef } = helmRelease;
-    const found = `ConfigMap ${shown(policyRef.name)}, key ${shown(policyRef.key)}, hash ${shown(policyRef.hash)}`;
+    const found = `ConfigMap ${quoteValue(policyRef.name)}, key ${quoteValue(policyRef.key)}, hash ${quoteValue(policyRef.hash)}`;
     const message = `${release}: the values name ${found}. They should name "${name}", "policy", "${hash}".`;
     return { reason: 'OtherContent', message };
   }
   if (remoteTarget !== undefined) {
-    const message = `${ours}: not checked, because the release goes to ${remoteTarget}. ${named}`;
+    const message = `${configMapLabel}: not checked, because the release goes to ${remoteTarget}. ${valuesMatch}`;
     return { reason: 'RemoteTarget', message };
   }
   if (unreadable !== undefined) {
-    return { reason: 'Forbidden', message: `${ours}: the operator is not allowed to read it. ${unreadable}` };
+    return {
+      reason: 'Forbidden',
+      message: `${configMapLabel}: the operator is not allowed to read it. ${unreadable}`,
+    };
   }
   if (configMap === undefined) {
-    return { reason: 'ConfigMapNotFound', message: `${ours}: not found. ${named}` };
+    return { reason: 'ConfigMapNotFound', message: `${configMapLabel}: not found. ${valuesMatch}` };
   }
   if (configMap.sha256 !== sha256) {
     const problem =
       configMap.sha256 === undefined ? 'has no key "policy"' : `has other bytes (sha256 ${configMap.sha256})`;
-    return { reason: 'ConfigMapDiffers', message: `${ours}: ${problem}. ${named}` };
+    return { reason: 'ConfigMapDiffers', message: `${configMapLabel}: ${problem}. ${valuesMatch}` };
   }
   if (cluster.rollout.phase === 'notConsumed')
-    return { reason: 'NotConsumed', message: `${whyNotConsumed(cluster)} ${named}` };
+    return { reason: 'NotConsumed', message: `${describeNotConsumed(cluster)} ${valuesMatch}` };
   // Until Flux has changed the control plane, it may have no flags at all.
-  const nowhere = readingOf(cluster, hash) === 'reads' ? missingBackend(cluster) : undefined;
-  if (nowhere !== undefined) return { reason: 'NothingRecorded', message: `${nowhere} ${named}` };
-  const delivered = `KCM has delivered policy "${deployment.auditPolicy ?? ''}" (hash ${hash}) by ${ours} and the values of ${release}.`;
-  const version = versionSentence(cluster.settledTarget);
-  return { reason: 'Succeeded', message: sentences(delivered, whyUnread(cluster), version) };
+  const backendProblem =
+    checkPolicyMounted(cluster, hash) === 'reads' ? describeMissingBackend(cluster) : undefined;
+  if (backendProblem !== undefined)
+    return { reason: 'NothingRecorded', message: `${backendProblem} ${valuesMatch}` };
+  const delivered = `KCM has delivered policy "${deployment.auditPolicy ?? ''}" (hash ${hash}) by ${configMapLabel} and the values of ${release}.`;
+  const version = describeTargetVersion(cluster.settledTarget);
+  return { reason: 'Succeeded', message: joinSentences(delivered, describeReadProblem(cluster), version) };
 }
 
-function whatKcmWrote({ helmRelease }: Assessment): string {
+function describeKcmWrite({ helmRelease }: Assessment): string {
   const hash = helmRelease?.policyRef?.hash;
-  return hash === undefined ? 'KCM has written nothing.' : `KCM has written hash ${shown(hash)}.`;
+  return hash === undefined ? 'KCM has written nothing.' : `KCM has written hash ${quoteValue(hash)}.`;
 }
 
 /** Quotes a field of the values: anybody may write anything there. */
-function shown(text: string | undefined): string {
+function quoteValue(text: string | undefined): string {
   return text === undefined ? '(none)' : quoted(text);
 }

@@ -20,9 +20,9 @@ import {
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { isObject, listAt, stringAt, type JsonObject } from '../../../api/json.ts';
 import { formatVersion } from '../../../policy/kubernetes-version.ts';
-import { assess, type Assessment } from '../state/assess.ts';
+import { assessCluster, type Assessment } from '../state/assess.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
-import { isObserver, remoteTarget } from '../state/deployed-state.ts';
+import { isObserver, findRemoteTarget } from '../state/deployed-state.ts';
 import type { ClusterAuditReport } from '../objects/audit-report.ts';
 import { changesText } from '../objects/changes.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
@@ -45,15 +45,15 @@ const KEEP: ReportPlan = { type: 'keep' };
  * @param unreadable why the ConfigMap could not be read, in the server's words
  */
 export function planReport(observed: Observed, settings: PlanSettings, unreadable?: string): ReportPlan {
-  const cluster = assess(observed, settings);
+  const cluster = assessCluster(observed, settings);
   const { deployment, now, report: before } = cluster;
-  if (!isReported(cluster)) return before === undefined ? KEEP : { type: 'delete', report: before };
+  if (!needsReport(cluster)) return before === undefined ? KEEP : { type: 'delete', report: before };
   const { condition, isDesired } = evaluateReport(cluster, unreadable);
   // An inconclusive observation must not clear a reported NotConsumed.
   const wasNotConsumed =
     findCondition(before, REPORT_CONDITION)?.reason === ('NotConsumed' satisfies ReportReason);
   if (wasNotConsumed && cluster.rollout.isInconclusive) return KEEP;
-  const facts = factsOf(cluster, isDesired);
+  const facts = buildStatusFields(cluster, isDesired);
   const toNext = (next: ConditionContent) => transition(findCondition(before, next.type), next, now);
   const agrees = toNext(condition);
   const rolledOut = toNext(evaluateObservedRollout(cluster, condition));
@@ -63,16 +63,16 @@ export function planReport(observed: Observed, settings: PlanSettings, unreadabl
   const status = { observedGeneration: (before?.generation ?? 0) + 1, ...facts, conditions };
   const annotations = formatRecord(findRecord(cluster));
   return before === undefined
-    ? { type: 'create', body: newReport(deployment, annotations, status), agrees, rolledOut }
-    : { type: 'patch', body: reportPatch(deployment, before, annotations, status), agrees, rolledOut };
+    ? { type: 'create', body: buildReport(deployment, annotations, status), agrees, rolledOut }
+    : { type: 'patch', body: buildReportPatch(deployment, before, annotations, status), agrees, rolledOut };
 }
 
-function isReported(cluster: Assessment): boolean {
+function needsReport(cluster: Assessment): boolean {
   const { configMap, deployment, helmRelease } = cluster;
   if (!cluster.isObserver) return false;
   return (
     deployment.auditPolicy !== undefined ||
-    namesOurConfigMap(helmRelease, deployment) ||
+    referencesOurConfigMap(helmRelease, deployment) ||
     configMap !== undefined ||
     isRemovalRecent(cluster)
   );
@@ -99,7 +99,7 @@ function formatRecord({ changes, verified }: RolloutHistory): JsonObject {
   };
 }
 
-function namesOurConfigMap(helmRelease: Observed['helmRelease'], { name }: ClusterDeployment): boolean {
+function referencesOurConfigMap(helmRelease: Observed['helmRelease'], { name }: ClusterDeployment): boolean {
   return helmRelease?.policyRef?.name === configMapName(name);
 }
 
@@ -107,15 +107,15 @@ function namesOurConfigMap(helmRelease: Observed['helmRelease'], { name }: Clust
  * Reports whether the verdict depends on the ConfigMap. KCM puts no label on it, so no watch shows it, and it must be read by name. After a
  * reference is cleared, this is necessary as long as there is a report.
  */
-export function mustSeeConfigMap(observed: Observed): boolean {
+export function needsConfigMapRead(observed: Observed): boolean {
   const { deployment, helmRelease, report } = observed;
-  if (!isObserver(observed) || remoteTarget(observed) !== undefined) return false;
-  if (namesOurConfigMap(helmRelease, deployment)) return true;
+  if (!isObserver(observed) || findRemoteTarget(observed) !== undefined) return false;
+  if (referencesOurConfigMap(helmRelease, deployment)) return true;
   return deployment.auditPolicy === undefined && report !== undefined;
 }
 
 /** Returns a text that changes whenever the ConfigMap should be read again. KCM's frequent status updates do not change it. */
-export function refreshTrigger({ deployment, policy, helmRelease }: Observed): string {
+export function buildRefreshKey({ deployment, policy, helmRelease }: Observed): string {
   return JSON.stringify([
     deployment.uid,
     deployment.generation,
@@ -130,7 +130,7 @@ export function refreshTrigger({ deployment, policy, helmRelease }: Observed): s
 }
 
 /** Describes the findings in the shape of the status. Null is for what does not exist, so that a merge patch removes it. */
-function factsOf(cluster: Assessment, isDesired: boolean): JsonObject {
+function buildStatusFields(cluster: Assessment, isDesired: boolean): JsonObject {
   const { configMap, deployment, desired, helmRelease, policy, settledTarget } = cluster;
   const hash = helmRelease?.policyRef?.hash?.slice(0, 80) ?? null;
   const sha256 = configMap?.sha256 ?? null;
@@ -163,8 +163,8 @@ function isUpToDate(
     before.status.observedGeneration === before.generation &&
     before.owners.filter(isDeployment).length === 1 &&
     before.owners.some((owner) => stringAt(owner, 'uid') === cluster.deployment.uid) &&
-    holds(before.status, facts) &&
-    holds(formatRecord(before), formatRecord(findRecord(cluster))) &&
+    containsFields(before.status, facts) &&
+    containsFields(formatRecord(before), formatRecord(findRecord(cluster))) &&
     conditions.every((desired) => readConditions(before).some((found) => saysTheSame(found, desired)))
   );
 }
@@ -174,12 +174,12 @@ function findCondition(report: ClusterAuditReport | undefined, type: string): Co
 }
 
 /** Reports whether a value has everything of `part`; null stands for a missing field. */
-function holds(value: unknown, part: unknown): boolean {
+function containsFields(value: unknown, part: unknown): boolean {
   if (!isObject(part)) return (value ?? null) === part;
-  return isObject(value) && Object.entries(part).every(([key, inner]) => holds(value[key], inner));
+  return isObject(value) && Object.entries(part).every(([key, inner]) => containsFields(value[key], inner));
 }
 
-function newReport(deployment: ClusterDeployment, annotations: JsonObject, status: JsonObject): object {
+function buildReport(deployment: ClusterDeployment, annotations: JsonObject, status: JsonObject): object {
   const { namespace, name } = deployment;
   return {
     apiVersion: `${AUDIT_REPORT_GROUP}/${AUDIT_REPORT_VERSION}`,
@@ -188,7 +188,7 @@ function newReport(deployment: ClusterDeployment, annotations: JsonObject, statu
       namespace,
       name,
       annotations: withoutNulls(annotations),
-      ownerReferences: [ownerOf(deployment)],
+      ownerReferences: [buildOwnerReference(deployment)],
     },
     status: withoutNulls(status),
   };
@@ -198,7 +198,7 @@ function newReport(deployment: ClusterDeployment, annotations: JsonObject, statu
  * Makes a merge patch for exactly the version that was read. A server-side apply would leave fields that someone else has written as well.
  * Conditions and owners of others stay.
  */
-function reportPatch(
+function buildReportPatch(
   deployment: ClusterDeployment,
   before: ClusterAuditReport,
   annotations: JsonObject,
@@ -213,13 +213,13 @@ function reportPatch(
       uid: before.uid,
       resourceVersion: before.resourceVersion,
       annotations,
-      ownerReferences: [...owners, ownerOf(deployment)],
+      ownerReferences: [...owners, buildOwnerReference(deployment)],
     },
     status: { ...status, conditions: [...others, ...listAt(status, 'conditions')] },
   };
 }
 
-function ownerOf({ name, uid }: ClusterDeployment): JsonObject {
+function buildOwnerReference({ name, uid }: ClusterDeployment): JsonObject {
   return { apiVersion: K0RDENT_API_VERSION, kind: DEPLOYMENT, name, uid };
 }
 

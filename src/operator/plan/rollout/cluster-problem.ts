@@ -4,8 +4,8 @@ import {
   isProviderPaused,
   isUpgrading,
   mayHaveFailedNode,
-  nodesOf,
-  readingOf,
+  getReportedNodes,
+  checkPolicyMounted,
 } from '../state/control-plane.ts';
 import type { Observed } from '../types.ts';
 import { isRolledBack, type RolloutRecord } from './record.ts';
@@ -14,7 +14,7 @@ import { isRolledBack, type RolloutRecord } from './record.ts';
  * Decides whether an unhealthy control plane has a problem of its own, or may have been broken by the revision that is rolling out. A
  * revision can only do harm on a node that has booted with it: either that node does not start, or the API server goes down.
  */
-export function hasOwnProblem(
+export function hasUnrelatedProblem(
   observed: Observed,
   record: RolloutRecord,
   spec: 'revision' | 'other' | 'unknown',
@@ -25,11 +25,14 @@ export function hasOwnProblem(
   // Cluster API stops updating the status of paused Machines. The pods of a hosted control plane keep reporting.
   if (isProviderPaused(observed) && !isHosted(observed)) return true;
   if (mayHaveFailedNode(observed)) return false;
-  return nodesOf(observed)?.newNodes === 'none' || !isApiServerLost(observed);
+  return getReportedNodes(observed)?.newNodes === 'none' || !isApiServerLost(observed);
 }
 
 /** Whether nodes may have the revision although Flux has rolled it back, or another writer has replaced it in the values. */
 function mayHaveHadRevision(observed: Observed, { hash, isDisplaced }: RolloutRecord): boolean {
   if (!isDisplaced) return isRolledBack(observed);
-  return typeof readingOf(observed, hash) !== 'object' || nodesOf(observed)?.waitsFor?.state === 'leftover';
+  return (
+    typeof checkPolicyMounted(observed, hash) !== 'object' ||
+    getReportedNodes(observed)?.waitsFor?.state === 'leftover'
+  );
 }

@@ -9,12 +9,12 @@ import type { ObjectMeta } from '../objects/object-meta.ts';
 
 /** The commands that messages give. Each is returned in the double quotes that set it off from the sentence. */
 
-export function changeNowCommand({ name, namespace }: ObjectMeta, hash: string): string {
+export function formatChangeNowCommand({ name, namespace }: ObjectMeta, hash: string): string {
   return `"kubectl annotate --overwrite clusterdeployment -n ${namespace} ${name} ${ANNOTATION_CHANGE_NOW}=${hash}"`;
 }
 
 /** Copies a stored revision back into a ClusterAuditPolicy. */
-export function rollbackCommand({ name, namespace }: ObjectMeta, sha256: string): string {
+export function formatRollbackCommand({ name, namespace }: ObjectMeta, sha256: string): string {
   const steps = [
     `kubectl get controllerrevision -n ${namespace} ${revisionName(sha256)} -o jsonpath='{.data.${POLICY_KEY}}'`,
     'kubectl audit-policy generate -f - --patch',
@@ -23,12 +23,12 @@ export function rollbackCommand({ name, namespace }: ObjectMeta, sha256: string)
   return `"${steps.join(' | ')}"`;
 }
 
-export function resumeCommand({ name, namespace }: ObjectMeta): string {
+export function formatResumeCommand({ name, namespace }: ObjectMeta): string {
   return `"kubectl patch helmrelease -n ${namespace} ${name} --type=merge -p 'spec: {suspend: false}'"`;
 }
 
 /** Flux acts only if both annotations have the same value, and one that it has not seen last. */
-export function retryCommand({ lastReset = '', name, namespace }: HelmRelease): string {
+export function formatRetryCommand({ lastReset = '', name, namespace }: HelmRelease): string {
   const value = `retry-${Number(/^retry-(\d{1,9})$/.exec(lastReset)?.[1] ?? 0) + 1}`;
   return `"kubectl annotate --overwrite helmrelease -n ${namespace} ${name} ${ANNOTATION_REQUESTED_AT}=${value} reconcile.fluxcd.io/resetAt=${value}"`;
 }

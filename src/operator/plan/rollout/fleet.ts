@@ -1,22 +1,27 @@
 import type { ReasonDoc } from '../../../api/reasons.ts';
-import { acceptedPolicy, appliesPolicyRef, isObserver, ownership } from '../state/deployed-state.ts';
 import {
-  canBeSeen,
+  getAcceptedPolicy,
+  appliesPolicyRef,
+  isObserver,
+  determineOwnership,
+} from '../state/deployed-state.ts';
+import {
+  isObservable,
   isApiServerLost,
   isInstalled,
-  nodesOf,
-  readingOf,
+  getReportedNodes,
+  checkPolicyMounted,
   VISIBILITY,
-  visibilityOf,
+  determineVisibility,
   type Visibility,
 } from '../state/control-plane.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import { propagationOf } from '../status/policy-status.ts';
+import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
-import { recordOf, valuesHash, type RolloutRecord } from './record.ts';
+import { readRolloutRecord, getValuesHash, type RolloutRecord } from './record.ts';
 
 /** An installed cluster, as far as it decides when the others may change (ADR 7). */
-export interface Member {
+export interface FleetMember {
   key: string;
   /** The uid of its HelmRelease. */
   uid: string;
@@ -44,7 +49,7 @@ export interface Member {
 }
 
 /** The result of a cluster's last plan. */
-export interface Planned {
+export interface LastPlan {
   desired: string | undefined;
   waitsFor: ReasonDoc['waitsFor'];
   /** One roll deadline after its first plan for this revision, epoch milliseconds. */
@@ -52,26 +57,26 @@ export interface Planned {
 }
 
 /** Returns the hash that a cluster should run, or `none`; undefined while its policy is missing or invalid. */
-export function desiredHash(observed: Pick<Observed, 'deployment' | 'policy'>): string | undefined {
-  return observed.deployment.auditPolicy === undefined ? NO_POLICY : acceptedPolicy(observed)?.hash;
+export function getDesiredHash(observed: Pick<Observed, 'deployment' | 'policy'>): string | undefined {
+  return observed.deployment.auditPolicy === undefined ? NO_POLICY : getAcceptedPolicy(observed)?.hash;
 }
 
 /** Describes a cluster for the others. Until it is planned for its desired revision, it counts as one that waits for its turn. */
-export function memberOf(observed: Observed, planned?: Planned): Member | undefined {
+export function toFleetMember(observed: Observed, lastPlan?: LastPlan): FleetMember | undefined {
   const { deployment, helmRelease } = observed;
   if (helmRelease === undefined || !isInstalled(observed) || isObserver(observed) || deployment.deleting)
     return undefined;
-  const record = recordOf(observed);
-  const desired = desiredHash(observed);
-  const visibility = visibilityOf(observed);
+  const record = readRolloutRecord(observed);
+  const desired = getDesiredHash(observed);
+  const visibility = determineVisibility(observed);
   const { hash = NO_POLICY, stateBefore = isBeingRestored(observed) ? 'healthy' : undefined } = record ?? {};
   const state = record === undefined || !canRecordEnd(observed, record) ? 'applied' : record.state;
   const isRolling = state === 'rolling' && stateBefore !== 'new' && helmRelease.refusal === undefined;
   const isStuck = state === 'stuck' && stateBefore === 'healthy' && !hasWorkingNode(observed, hash);
   // Flux starts nothing by itself after it has given up.
   const hasGivenUp = helmRelease.failure !== undefined && !helmRelease.isRetried;
-  const waitsFor = planned !== undefined && planned.desired === desired ? planned.waitsFor : 'turn';
-  const isDesired = desired === valuesHash(observed);
+  const waitsFor = lastPlan !== undefined && lastPlan.desired === desired ? lastPlan.waitsFor : 'turn';
+  const isDesired = desired === getValuesHash(observed);
   return {
     key: deployment.key,
     uid: helmRelease.uid,
@@ -80,11 +85,11 @@ export function memberOf(observed: Observed, planned?: Planned): Member | undefi
     kind: observed.capiCluster?.controlPlane?.kind ?? '',
     visibility,
     desired,
-    isWaiting: desired !== undefined && !isDesired && endsAlone(observed, waitsFor, state === 'stuck'),
+    isWaiting: desired !== undefined && !isDesired && isTransient(observed, waitsFor, state === 'stuck'),
     recorded: hash,
     phase: isRolling
       ? 'rolling'
-      : isStuck && canBeSeen(observed)
+      : isStuck && isObservable(observed)
         ? 'stuck'
         : state === 'failed'
           ? state
@@ -92,8 +97,8 @@ export function memberOf(observed: Observed, planned?: Planned): Member | undefi
     // A cluster that was broken before takes no slot, or it would block the correction of the others.
     takesSlot:
       (isRolling && (stateBefore === 'healthy' || hasSuperseded(record))) || (isStuck && !hasGivenUp),
-    finished: finishedOf(record, visibility),
-    holdsUntilMs: isDesired ? soakEnd(observed, record) : busyEnd(observed, waitsFor, planned),
+    finished: listFinished(record, visibility),
+    holdsUntilMs: isDesired ? findSoakEnd(observed, record) : findBusyEnd(observed, waitsFor, lastPlan),
   };
 }
 
@@ -101,8 +106,8 @@ export function memberOf(observed: Observed, planned?: Planned): Member | undefi
 function hasWorkingNode(observed: Observed, hash: string): boolean {
   return (
     !isApiServerLost(observed) &&
-    nodesOf(observed)?.newNodes === 'ready' &&
-    readingOf(observed, hash) === 'reads'
+    getReportedNodes(observed)?.newNodes === 'ready' &&
+    checkPolicyMounted(observed, hash) === 'reads'
   );
 }
 
@@ -119,23 +124,23 @@ function isBeingRestored({ configMap, deployment, helmRelease, policy }: Observe
 
 /** Whether the cluster has the operator's ConfigMap, or will get it back. Otherwise its rollout would never end for the others. */
 function canRecordEnd(observed: Observed, { hash }: RolloutRecord): boolean {
-  const { configMap, keptRevisions } = observed;
-  if (configMap !== undefined) return ownership(configMap, observed) === 'ours';
-  return desiredHash(observed) === hash || keptRevisions.some((sha256) => sha256.startsWith(hash));
+  const { configMap, storedRevisions } = observed;
+  if (configMap !== undefined) return determineOwnership(configMap, observed) === 'ours';
+  return getDesiredHash(observed) === hash || storedRevisions.some((sha256) => sha256.startsWith(hash));
 }
 
-function endsAlone(
+function isTransient(
   { deployment, policy }: Observed,
-  waitsFor: Planned['waitsFor'],
+  waitsFor: LastPlan['waitsFor'],
   isStuck: boolean,
 ): boolean {
   if (waitsFor !== 'release') return waitsFor === 'turn' || (waitsFor === 'end' && !isStuck);
   // Once the annotation is removed, the cluster waits for its turn, even before it is planned again.
-  const isHeld = policy !== undefined && (policy.paused || propagationOf(policy) === 'Hold');
+  const isHeld = policy !== undefined && (policy.paused || getPropagation(policy) === 'Hold');
   return !deployment.paused && !isHeld;
 }
 
-function finishedOf(record: RolloutRecord | undefined, visibility: Visibility): Map<string, Visibility> {
+function listFinished(record: RolloutRecord | undefined, visibility: Visibility): Map<string, Visibility> {
   const finished = new Map<string, Visibility>();
   for (const entry of record ? [record, ...record.earlier] : []) {
     if (!isFinished(entry.state) || finished.get(entry.hash) === VISIBILITY.policy) continue;
@@ -147,7 +152,10 @@ function finishedOf(record: RolloutRecord | undefined, visibility: Visibility): 
 }
 
 /** Returns until when a cluster must run its new revision before higher waves start; undefined if that is over, or was never asked. */
-export function soakEnd({ now, policy }: Observed, record: RolloutRecord | undefined): number | undefined {
+export function findSoakEnd(
+  { now, policy }: Observed,
+  record: RolloutRecord | undefined,
+): number | undefined {
   if (!policy?.soakMs || record === undefined || !isFinished(record.state)) return undefined;
   if (record.stateBefore === undefined || record.stateBefore === 'new') return undefined;
   const untilMs = record.sinceMs + policy.soakMs;
@@ -155,12 +163,16 @@ export function soakEnd({ now, policy }: Observed, record: RolloutRecord | undef
 }
 
 /** A first wave that is busy for a short time must not make a later wave the canary, and a long wait must not stop the fleet. */
-function busyEnd({ now }: Observed, waitsFor: Planned['waitsFor'], planned?: Planned): number | undefined {
-  const { deadlineMs = now } = planned ?? {};
+function findBusyEnd(
+  { now }: Observed,
+  waitsFor: LastPlan['waitsFor'],
+  lastPlan?: LastPlan,
+): number | undefined {
+  const { deadlineMs = now } = lastPlan ?? {};
   return waitsFor === 'cluster' && now < deadlineMs ? deadlineMs : undefined;
 }
 
 /** Returns every revision whose summary depends on a member. */
-export function revisionsOf({ desired, finished, recorded, starting }: Member): Set<string> {
+export function listMemberRevisions({ desired, finished, recorded, starting }: FleetMember): Set<string> {
   return new Set([desired, recorded, starting, ...finished.keys()].filter((hash) => hash !== undefined));
 }

@@ -1,14 +1,14 @@
 import type { Assessment } from '../state/assess.ts';
 import { isForced } from '../delivery/change.ts';
-import { canBeSeen, isInstalled, nodesOf } from '../state/control-plane.ts';
+import { isObservable, isInstalled, getReportedNodes } from '../state/control-plane.ts';
 import { isFinished } from '../objects/changes.ts';
 import { ELSEWHERE, type Halt } from '../objects/revision.ts';
 import { isRunning } from '../state/recreated-release.ts';
 import type { Action, RevisionState } from '../types.ts';
 import { hasSuperseded } from './fleet.ts';
 import { usesCanary } from './gate.ts';
-import { isBrokenBy, markedRevision, type RolloutRecord } from './record.ts';
-import { failureCause, isOwnRollback } from './condition.ts';
+import { isBrokenBy, findAnnotatedRevision, type RolloutRecord } from './record.ts';
+import { describeFailureCause, isUnrelatedRollback } from './condition.ts';
 
 /** The record has whole seconds. */
 const SECOND_MS = 1000;
@@ -17,19 +17,22 @@ const SECOND_MS = 1000;
  * Begins, copies and ends halts (ADR 7). A cluster writes only the revisions of its own namespace. These writes precede that of its
  * record: once that says `failed`, the other clusters no longer wait for it.
  */
-export function haltWrites(cluster: Assessment): Action[] {
-  const { desired, fleet, keptRevisions, rollout } = cluster;
+export function planHaltWrites(cluster: Assessment): Action[] {
+  const { desired, fleet, storedRevisions, rollout } = cluster;
   const { record } = rollout;
-  const sha256 = record && keptRevisions.find((kept) => kept.startsWith(record.hash));
+  const sha256 = record && storedRevisions.find((stored) => stored.startsWith(record.hash));
   const own =
-    record && sha256 && fleet?.recorded ? ownHaltWrite(cluster, record, sha256, fleet.recorded) : undefined;
+    record && sha256 && fleet?.recorded
+      ? planOwnHaltWrite(cluster, record, sha256, fleet.recorded)
+      : undefined;
   if (desired === undefined || fleet?.desired === undefined || (own && sha256 === desired.sha256))
     return own ? [own] : [];
-  const shared = upkeep(cluster, desired.sha256, fleet.desired) ?? copyOf(cluster, fleet.desired.halt);
+  const shared =
+    planHaltCleanup(cluster, desired.sha256, fleet.desired) ?? planHaltCopy(cluster, fleet.desired.halt);
   return [own, shared].filter((action) => action !== undefined);
 }
 
-function ownHaltWrite(
+function planOwnHaltWrite(
   cluster: Assessment,
   record: RolloutRecord,
   sha256: string,
@@ -38,21 +41,23 @@ function ownHaltWrite(
   const { deployment, now, ownership } = cluster;
   const { halt, haltEndedMs = -Infinity } = state;
   if (ownership !== 'ours') return undefined;
-  if (halt === undefined && isToBlame(cluster, record, state)) {
+  if (halt === undefined && isRevisionAtFault(cluster, record, state)) {
     const { name, namespace } = deployment;
     // A clock that was set back must not make the halt look like one that has ended.
     const sinceMs = Math.max(now, haltEndedMs + 1);
     return {
       type: 'MarkBroken',
       sha256,
-      halt: { namespace, cluster: name, error: failureCause(cluster), sinceMs },
+      halt: { namespace, cluster: name, error: describeFailureCause(cluster), sinceMs },
     };
   }
-  const endedMs = halt && haltEnd(cluster, record, halt, state);
-  return endedMs === undefined ? upkeep(cluster, sha256, state) : { type: 'MarkBroken', sha256, endedMs };
+  const endedMs = halt && findHaltEnd(cluster, record, halt, state);
+  return endedMs === undefined
+    ? planHaltCleanup(cluster, sha256, state)
+    : { type: 'MarkBroken', sha256, endedMs };
 }
 
-function isToBlame(
+function isRevisionAtFault(
   cluster: Assessment,
   record: RolloutRecord,
   { haltEndedMs = -Infinity, isPromoted }: RevisionState,
@@ -62,19 +67,19 @@ function isToBlame(
   // Another cluster has run the revision successfully since this failure.
   if (record.state === 'failed' && record.sinceMs + SECOND_MS <= haltEndedMs) return false;
   // The cluster was in a rollout when this one began, but the node that does not start has this revision.
-  const hasBrokenNewNode = hasSuperseded(record) && nodesOf(cluster)?.waitsFor?.state === 'new';
+  const hasBrokenNewNode = hasSuperseded(record) && getReportedNodes(cluster)?.waitsFor?.state === 'new';
   if (record.stateBefore !== 'healthy' && !hasBrokenNewNode) return false;
   // An operator before 0.3.0 wrote these values, perhaps long ago, so the node may have been made for another change.
   const { before, release } = cluster.configMap ?? {};
   if (isPromoted && before !== undefined && release === undefined) return false;
   if (nodes === 'down') return true;
-  if (flux === 'rolledBack') return !isOwnRollback(cluster);
+  if (flux === 'rolledBack') return !isUnrelatedRollback(cluster);
   // Without a promotion, a recorded failure is enough, unless Flux is only repeating what it has rolled back.
   return nodes === 'changing' || (!isPromoted && nodes !== 'obstructed' && !release?.wasFailing);
 }
 
 /** Returns the time with which this cluster ends a halt: the broken cluster has recovered, or a user has forced the revision here. */
-function haltEnd(
+function findHaltEnd(
   cluster: Assessment,
   record: RolloutRecord,
   halt: Halt,
@@ -97,8 +102,8 @@ function haltEnd(
 }
 
 /** Completes a halt of version 0.1.0, which has no time, and removes a halt that has ended in another namespace. */
-function upkeep(cluster: Assessment, sha256: string, state: RevisionState): Action | undefined {
-  const { halt } = markedRevision(cluster, sha256) ?? {};
+function planHaltCleanup(cluster: Assessment, sha256: string, state: RevisionState): Action | undefined {
+  const { halt } = findAnnotatedRevision(cluster, sha256) ?? {};
   if (halt === undefined) return undefined;
   const { haltEndedMs = -Infinity } = state;
   if (halt.sinceMs === undefined)
@@ -107,12 +112,12 @@ function upkeep(cluster: Assessment, sha256: string, state: RevisionState): Acti
 }
 
 /** Copies the halt of another namespace, so that it outlives that namespace and a downgrade. None of its text is copied. */
-function copyOf(cluster: Assessment, halt: Halt | undefined): Action | undefined {
+function planHaltCopy(cluster: Assessment, halt: Halt | undefined): Action | undefined {
   const { deployment, desired } = cluster;
   if (desired === undefined || halt?.sinceMs === undefined || deployment.paused || deployment.dryRun)
     return undefined;
   const { sha256, yaml } = desired;
-  if (markedRevision(cluster, sha256)?.halt !== undefined) return undefined;
+  if (findAnnotatedRevision(cluster, sha256)?.halt !== undefined) return undefined;
   const copy = {
     namespace: deployment.namespace,
     cluster: ELSEWHERE,
@@ -127,7 +132,7 @@ export function claimCanary(cluster: Assessment, sha256: string): Action[] {
   const { deployment, fleet, helmRelease, settings } = cluster;
   const hash = sha256.slice(0, 8);
   if (isRunning(cluster, hash)) return [];
-  if (helmRelease === undefined || !usesCanary(settings) || !isInstalled(cluster) || !canBeSeen(cluster))
+  if (helmRelease === undefined || !usesCanary(settings) || !isInstalled(cluster) || !isObservable(cluster))
     return [];
   // A cluster that starts past its gate does not take the canary's place, unless a person has chosen it for a lost one.
   const isChosen = fleet?.gate === 'lostCanary' && deployment.changeNow === hash;
@@ -142,11 +147,11 @@ export function releaseCanary(cluster: Assessment, isReverted = false): Action[]
   const { phase, record } = cluster.rollout;
   if (record === undefined || !isCanary(cluster, record.hash)) return [];
   const hasEnded = !record.isDisplaced && (isFinished(phase) || phase === 'notConsumed');
-  const { sha256 = '' } = markedRevision(cluster, record.hash) ?? {};
+  const { sha256 = '' } = findAnnotatedRevision(cluster, record.hash) ?? {};
   return hasEnded || isReverted ? [{ type: 'MarkCanary', sha256 }] : [];
 }
 
 function isCanary(cluster: Assessment, hash: string): boolean {
-  const { canary } = markedRevision(cluster, hash) ?? {};
+  const { canary } = findAnnotatedRevision(cluster, hash) ?? {};
   return canary?.key === cluster.deployment.key && canary.uid === cluster.helmRelease?.uid;
 }

@@ -1,22 +1,22 @@
-import { DOWN_MS, LONE_NODE_DOWN_MS } from '../defaults.ts';
+import { API_SERVER_DOWN_MS, SINGLE_NODE_DOWN_MS } from '../defaults.ts';
 import {
-  healthProblem,
+  describeHealthProblem,
   isManaged,
   isProviderPaused,
-  nodesOf,
-  readingOf,
+  getReportedNodes,
+  checkPolicyMounted,
   VISIBILITY,
-  visibilityOf,
-  canBeSeen,
+  determineVisibility,
+  isObservable,
 } from '../state/control-plane.ts';
-import { controlPlaneNumber } from '../messages.ts';
+import { getControlPlaneSize } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { Observed, PlanSettings } from '../types.ts';
-import { hasOwnProblem } from './cluster-problem.ts';
+import { hasUnrelatedProblem } from './cluster-problem.ts';
 import { hasFluxApplied, isRolledBack, type RolloutRecord } from './record.ts';
 
 /** The facts that decide the phase of a rollout. None of them compares the timestamps of other programs. */
-export interface Observation {
+export interface RolloutSignals {
   /** The policy that the control-plane object names. */
   spec: 'revision' | 'other' | 'unknown';
   /**
@@ -34,51 +34,56 @@ export interface Observation {
   flux: 'open' | 'settling' | 'settled' | 'rolledBack';
 }
 
-export function observationOf(
+export function deriveSignals(
   observed: Observed,
   record: RolloutRecord,
   settings: PlanSettings,
-): Observation {
-  const spec = specOf(observed, record);
-  const nodes = nodeStateOf(observed, record, spec);
-  return { spec, nodes, flux: fluxOf(observed, record, nodes, settings) };
+): RolloutSignals {
+  const spec = deriveSpecSignal(observed, record);
+  const nodes = deriveNodeSignal(observed, record, spec);
+  return { spec, nodes, flux: deriveFluxSignal(observed, record, nodes, settings) };
 }
 
-function specOf(observed: Observed, { earlier, hash, isDisplaced }: RolloutRecord): Observation['spec'] {
+function deriveSpecSignal(
+  observed: Observed,
+  { earlier, hash, isDisplaced }: RolloutRecord,
+): RolloutSignals['spec'] {
   if (isDisplaced) return 'other';
   if (hash !== NO_POLICY) {
-    const reading = readingOf(observed, hash);
+    const reading = checkPolicyMounted(observed, hash);
     return reading === 'unknown' ? reading : reading === 'reads' ? 'revision' : 'other';
   }
-  const { controlPlane } = observed.evidence ?? {};
+  const { controlPlane } = observed.controlPlaneStatus ?? {};
   if (controlPlane === undefined) return 'unknown';
   // After a removal, the chart may fall back to a policy of its own.
   const delivered = [observed.configMap?.sha256?.slice(0, 8), ...earlier.map((entry) => entry.hash)];
-  const isNamed = (each?: string) => each && each !== NO_POLICY && controlPlane.policyFile?.includes(each);
-  return delivered.some(isNamed) ? 'other' : 'revision';
+  const isReferenced = (each?: string) =>
+    each && each !== NO_POLICY && controlPlane.policyFile?.includes(each);
+  return delivered.some(isReferenced) ? 'other' : 'revision';
 }
 
-function nodeStateOf(
+function deriveNodeSignal(
   observed: Observed,
   record: RolloutRecord,
-  spec: Observation['spec'],
-): Observation['nodes'] {
+  spec: RolloutSignals['spec'],
+): RolloutSignals['nodes'] {
   if (isManaged(observed)) return 'unknown';
   const { capiCluster, elapsed } = observed;
-  const nodes = nodesOf(observed);
-  const showsPolicy = visibilityOf(observed) === VISIBILITY.policy;
+  const nodes = getReportedNodes(observed);
+  const showsPolicy = determineVisibility(observed) === VISIBILITY.policy;
   // Some providers report their availability as Unknown all the time. That is no news about this rollout.
   const { ControlPlaneAvailable, RemoteConnectionProbe } = capiCluster?.conditions ?? {};
-  const isNews =
+  const isRelevant =
     record.stateBefore !== 'unhealthy' || [ControlPlaneAvailable, RemoteConnectionProbe].includes(false);
-  const isLost = capiCluster?.apiServerLost !== undefined && isNews;
-  const isCorrection = spec === 'revision' && mayHaveBeenBroken(observed, record);
-  if (isCorrection && nodes?.waitsFor?.state === 'leftover') return 'blocked';
-  const isObstructed = hasOwnProblem(observed, record, spec);
-  const isDown = isLost && (elapsed?.apiServerLostMs ?? 0) >= downLimitMs(observed);
+  const isLost = capiCluster?.apiServerLost !== undefined && isRelevant;
+  const isFix = spec === 'revision' && mayHaveBeenBroken(observed, record);
+  if (isFix && nodes?.waitsFor?.state === 'leftover') return 'blocked';
+  const isObstructed = hasUnrelatedProblem(observed, record, spec);
+  const isDown = isLost && (elapsed?.apiServerLostMs ?? 0) >= getDownLimitMs(observed);
   if (isDown && record.stateBefore === 'healthy' && !isObstructed) return 'down';
-  if (nodes === undefined && (showsPolicy || observed.evidence?.nodes === 'silent')) return 'unreported';
-  if (isLost || (nodes ? !nodes.isSteady : healthProblem(observed) !== undefined))
+  if (nodes === undefined && (showsPolicy || observed.controlPlaneStatus?.nodes === 'silent'))
+    return 'unreported';
+  if (isLost || (nodes ? !nodes.isSteady : describeHealthProblem(observed) !== undefined))
     return isObstructed ? 'obstructed' : 'changing';
   if (nodes ? nodes.hasOutdated || spec === 'other' : isProviderPaused(observed)) return 'unchanged';
   return showsPolicy ? 'updated' : 'unknown';
@@ -94,36 +99,36 @@ function mayHaveBeenBroken(
   return stateBefore === 'unhealthy' || configMap?.release === undefined;
 }
 
-function fluxOf(
+function deriveFluxSignal(
   observed: Observed,
   { isDisplaced }: RolloutRecord,
-  nodes: Observation['nodes'],
+  nodes: RolloutSignals['nodes'],
   { pollIntervalMs }: PlanSettings,
-): Observation['flux'] {
+): RolloutSignals['flux'] {
   const { capiCluster, elapsed, helmRelease } = observed;
   if (isDisplaced) return 'open';
   // Old nodes alone do not excuse a rollback: Flux may have removed the broken one. A paused provider has made none.
   if (isRolledBack(observed))
     return nodes === 'unchanged' && isProviderPaused(observed) ? 'open' : 'rolledBack';
-  if (!canBeSeen(observed)) return hasFluxApplied(observed) ? 'settled' : 'open';
+  if (!isObservable(observed)) return hasFluxApplied(observed) ? 'settled' : 'open';
   if (!helmRelease?.settled || capiCluster?.isTopologyPending) return 'open';
   return (elapsed?.settledMs ?? 0) >= pollIntervalMs ? 'settled' : 'settling';
 }
 
 /** Whether the provider is in the middle of replacing nodes. */
-export function isReplacing({ nodes }: Observation): boolean {
+export function isReplacing({ nodes }: RolloutSignals): boolean {
   return nodes === 'changing' || nodes === 'obstructed';
 }
 
-export function downLimitMs(observed: Observed): number {
-  return controlPlaneNumber(observed) === 1 ? LONE_NODE_DOWN_MS : DOWN_MS;
+export function getDownLimitMs(observed: Observed): number {
+  return getControlPlaneSize(observed) === 1 ? SINGLE_NODE_DOWN_MS : API_SERVER_DOWN_MS;
 }
 
 /** Whether the revision has reached no node, and will reach none as long as nothing else changes. */
-export function isUntouched(observed: Observed, { nodes, spec }: Observation): boolean {
+export function isUntouched(observed: Observed, { nodes, spec }: RolloutSignals): boolean {
   if (nodes === 'unchanged') return spec === 'other' || isProviderPaused(observed);
   if (nodes === 'obstructed') {
-    const { newNodes, waitsFor } = nodesOf(observed) ?? {};
+    const { newNodes, waitsFor } = getReportedNodes(observed) ?? {};
     // A Machine that waits for a host already has the revision in its bootstrap data. Only a working Flux can take it out of the spec.
     const hasNoMachine = newNodes === 'none' && waitsFor?.state === 'old';
     return spec === 'other' || (hasNoMachine && observed.helmRelease?.settled === true);

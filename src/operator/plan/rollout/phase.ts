@@ -1,22 +1,22 @@
 import {
-  canBeSeen,
-  hasEvidence,
-  healthProblem,
+  isObservable,
+  isReadableKind,
+  describeHealthProblem,
   isUpgrading,
-  nodesOf,
+  getReportedNodes,
   VISIBILITY,
-  visibilityOf,
+  determineVisibility,
 } from '../state/control-plane.ts';
-import { controlPlaneNumber } from '../messages.ts';
+import { getControlPlaneSize } from '../messages.ts';
 import { isFinished, isOpen, type Phase, type RecordEntry } from '../objects/changes.ts';
 import type { Observed, PlanSettings } from '../types.ts';
-import { downLimitMs, isReplacing, observationOf, type Observation } from './observation.ts';
-import { recordOf, valuesHash, type RolloutRecord } from './record.ts';
+import { getDownLimitMs, isReplacing, deriveSignals, type RolloutSignals } from './observation.ts';
+import { readRolloutRecord, getValuesHash, type RolloutRecord } from './record.ts';
 
 type Row = readonly [
-  spec: Observation['spec'] | 'any',
-  nodes: Observation['nodes'] | 'any',
-  flux: Observation['flux'] | 'any',
+  spec: RolloutSignals['spec'] | 'any',
+  nodes: RolloutSignals['nodes'] | 'any',
+  flux: RolloutSignals['flux'] | 'any',
   deadline: 'exceeded' | 'any',
   phase: Phase,
 ];
@@ -33,7 +33,7 @@ const PHASES: readonly Row[] = [
 ];
 
 /** The last rollout of a cluster: its record, and what the cluster shows now. */
-export interface Rollout extends Observation {
+export interface Rollout extends RolloutSignals {
   phase: Phase;
   /** Undefined if the values never named a policy. */
   record: RolloutRecord | undefined;
@@ -64,31 +64,32 @@ const NEVER_CHANGED: Rollout = {
   requeueAfterMs: Infinity,
 };
 
-export function rolloutOf(observed: Observed, settings: PlanSettings): Rollout {
-  const record = recordOf(observed);
+export function evaluateRollout(observed: Observed, settings: PlanSettings): Rollout {
+  const record = readRolloutRecord(observed);
   if (record === undefined) return NEVER_CHANGED;
-  const { elapsed, evidence, now } = observed;
-  const observation = observationOf(observed, record, settings);
-  const lastNode = (controlPlaneNumber(observed) ?? 1) - 1;
+  const { elapsed, controlPlaneStatus, now } = observed;
+  const signals = deriveSignals(observed, record, settings);
+  const lastNode = (getControlPlaneSize(observed) ?? 1) - 1;
   const deadlineMs =
     settings.rollDeadlineMs * (1 + Math.max(0, Math.min(elapsed?.updatedNodes ?? 0, lastNode)));
-  const isExceeded =
-    elapsed !== undefined && timeLeftMs(observed, { ...observation, deadlineMs }, settings) <= 0;
-  const found = nextPhase(observed, record, observation, lookUp(observation, isExceeded));
+  const isExceeded = elapsed !== undefined && timeLeftMs(observed, { ...signals, deadlineMs }, settings) <= 0;
+  const found = nextPhase(observed, record, signals, lookUp(signals, isExceeded));
   const { earlier, hash, sinceMs, state } = record;
   const own = [{ hash, state: found, sinceMs: found === state ? sinceMs : now }, ...earlier];
   const isReplaced = record.isDisplaced && hasSurvivedOtherValues(observed);
-  const isVerified = !isReplaced && found === 'done' && (record.isVerified || isConfirmed(observation));
+  const isVerified = !isReplaced && found === 'done' && (record.isVerified || isConfirmed(signals));
   const phase = isReplaced ? 'applied' : found;
-  const isUnread = hasEvidence(observed) && (evidence === undefined || evidence.isUnanswered === true);
+  const isUnread =
+    isReadableKind(observed) &&
+    (controlPlaneStatus === undefined || controlPlaneStatus.isUnanswered === true);
   const rollout = {
-    ...observation,
+    ...signals,
     phase,
     record,
-    changes: isReplaced ? [{ hash: valuesHash(observed), state: phase, sinceMs: now }, ...own] : own,
+    changes: isReplaced ? [{ hash: getValuesHash(observed), state: phase, sinceMs: now }, ...own] : own,
     isVerified,
     isRecordOutdated: isReplaced || phase !== state || isVerified !== record.isVerified,
-    isInconclusive: isUnread || (observation.spec === 'other' && observation.flux === 'settling'),
+    isInconclusive: isUnread || (signals.spec === 'other' && signals.flux === 'settling'),
     deadlineMs,
   };
   return { ...rollout, requeueAfterMs: nextCheckMs(observed, rollout, settings) };
@@ -104,7 +105,7 @@ function timeLeftMs(
   return nodes === 'obstructed' ? rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
 }
 
-function lookUp({ flux, nodes, spec }: Observation, isExceeded: boolean): Phase {
+function lookUp({ flux, nodes, spec }: RolloutSignals, isExceeded: boolean): Phase {
   const found = [spec, nodes, flux, isExceeded ? 'exceeded' : 'ahead'];
   const row = PHASES.find((cells) =>
     found.every((value, index) => cells[index] === 'any' || cells[index] === value),
@@ -112,20 +113,21 @@ function lookUp({ flux, nodes, spec }: Observation, isExceeded: boolean): Phase 
   return row?.[4] ?? 'rolling';
 }
 
-function isConfirmed({ flux, nodes, spec }: Observation): boolean {
+function isConfirmed({ flux, nodes, spec }: RolloutSignals): boolean {
   return spec === 'revision' && nodes === 'updated' && flux !== 'rolledBack';
 }
 
 /** Limits the steps from one phase to another, so that neither a restart nor a later problem reopens a rollout that has ended. */
-function nextPhase(observed: Observed, record: RolloutRecord, observation: Observation, found: Phase): Phase {
-  const { flux, nodes, spec } = observation;
+function nextPhase(observed: Observed, record: RolloutRecord, signals: RolloutSignals, found: Phase): Phase {
+  const { flux, nodes, spec } = signals;
   const { isDisplaced, isVerified, state, stateBefore } = record;
   if (found === 'done' || found === 'notConsumed') return found;
   if (isFinished(state)) {
     if (isDisplaced) return state;
     if (flux === 'rolledBack' && spec === 'other') return 'notConsumed';
-    const runsAnother = nodesOf(observed)?.hasOutdated === true || (spec === 'other' && flux === 'open');
-    const isContradicted = visibilityOf(observed) === VISIBILITY.policy && runsAnother;
+    const runsAnother =
+      getReportedNodes(observed)?.hasOutdated === true || (spec === 'other' && flux === 'open');
+    const isContradicted = determineVisibility(observed) === VISIBILITY.policy && runsAnother;
     // Nodes are also outdated during a Kubernetes upgrade, or any other change of the cluster.
     if (
       isVerified ||
@@ -141,7 +143,7 @@ function nextPhase(observed: Observed, record: RolloutRecord, observation: Obser
   if (state === 'failed' && found === 'applied' && !hasRecovered(observed)) return state;
   if (!isOpen(found)) return found;
   // A health check that replaces the broken Machine does not start the rollout again.
-  if (state === 'failed') return isRetry(observed, record, observation) ? found : state;
+  if (state === 'failed') return isRetry(observed, record, signals) ? found : state;
   const hasBegun = nodes === 'changing' && spec !== 'other' && stateBefore !== 'new';
   return state === 'stuck' && !hasBegun ? state : found;
 }
@@ -150,28 +152,31 @@ function nextPhase(observed: Observed, record: RolloutRecord, observation: Obser
 function isRetry(
   { configMap, fleet, helmRelease }: Observed,
   record: RolloutRecord,
-  observation: Observation,
+  signals: RolloutSignals,
 ): boolean {
   // The failed attempt and its rollback are one release each.
   if ((helmRelease?.newest?.version ?? 0) < (configMap?.release?.version ?? Infinity) + 2) return false;
   if (fleet?.recorded === undefined || record.stateBefore !== 'healthy') return false;
   const { halt, haltEndedMs = -Infinity } = fleet.recorded;
   const wasHalted = halt !== undefined || haltEndedMs >= record.sinceMs;
-  return !wasHalted && observation.spec !== 'other' && isReplacing(observation);
+  return !wasHalted && signals.spec !== 'other' && isReplacing(signals);
 }
 
 /** Whether `applied` is news after a failure. If the Cluster is gone, Flux' success with the first attempt is older than the failure. */
 function hasRecovered(observed: Observed): boolean {
   const { configMap, helmRelease } = observed;
-  if (canBeSeen(observed) || configMap?.release === undefined) return true;
+  if (isObservable(observed) || configMap?.release === undefined) return true;
   return (helmRelease?.deployed?.version ?? 0) > configMap.release.version + 1;
 }
 
 /** Whether the values of another writer are in effect: Flux has applied them, and the control plane is healthy. */
 function hasSurvivedOtherValues(observed: Observed): boolean {
   const { elapsed, helmRelease } = observed;
-  if (!helmRelease?.settled || elapsed === undefined || healthProblem(observed) !== undefined) return false;
-  return visibilityOf(observed) < VISIBILITY.policy || nodesOf(observed)?.hasOutdated !== true;
+  if (!helmRelease?.settled || elapsed === undefined || describeHealthProblem(observed) !== undefined)
+    return false;
+  return (
+    determineVisibility(observed) < VISIBILITY.policy || getReportedNodes(observed)?.hasOutdated !== true
+  );
 }
 
 /** A control plane that waits for a person is read less often. */
@@ -190,9 +195,10 @@ function nextCheckMs(
   if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(pollIntervalMs - settledMs);
   if (phase === 'rolling' && observed.helmRelease) times.push(timeLeftMs(observed, rollout, settings));
   if (isOpen(phase) && observed.capiCluster?.apiServerLost)
-    times.push(downLimitMs(observed) - apiServerLostMs);
-  const isUnconfirmed = visibilityOf(observed) === VISIBILITY.policy ? !isVerified : !isFinished(phase);
-  if (hasEvidence(observed) && (isUnconfirmed || isInconclusive))
+    times.push(getDownLimitMs(observed) - apiServerLostMs);
+  const isUnconfirmed =
+    determineVisibility(observed) === VISIBILITY.policy ? !isVerified : !isFinished(phase);
+  if (isReadableKind(observed) && (isUnconfirmed || isInconclusive))
     times.push(pollIntervalMs * (phase === 'rolling' || isInconclusive ? 1 : SLOW_POLLS));
   return Math.min(...times.filter((ms) => ms > 0));
 }

@@ -1,16 +1,19 @@
 import type { Assessment } from '../state/assess.ts';
-import { canBeSeen, healthProblem, isInstalled } from '../state/control-plane.ts';
+import { isObservable, describeHealthProblem, isInstalled } from '../state/control-plane.ts';
 import { isFinished, type RecordEntry } from '../objects/changes.ts';
-import { findEndangeredHash, isRunning } from '../state/recreated-release.ts';
+import { findHashAtRisk, isRunning } from '../state/recreated-release.ts';
 import type { Action, RecordWrite } from '../types.ts';
 
 /** Returns the record of a rollout whose values are written next. */
-export function begin(cluster: Assessment, hash: string): RecordWrite {
+export function startRecord(cluster: Assessment, hash: string): RecordWrite {
   const { now, rollout } = cluster;
   const { changes, phase, record } = rollout;
-  const stateBefore = stateNow(cluster, hash);
+  const stateBefore = assessCurrentHealth(cluster, hash);
   if (record?.hash !== hash || !record.isDisplaced || phase === 'failed' || stateBefore === 'new')
-    return { ...beforeValues(cluster, [{ hash, state: 'rolling', sinceMs: now }, ...changes]), stateBefore };
+    return {
+      ...withReleaseSnapshot(cluster, [{ hash, state: 'rolling', sinceMs: now }, ...changes]),
+      stateBefore,
+    };
   // Another writer has removed this revision, so its rollout goes on. The provider has to confirm a `done` again.
   // A revision that had finished here is not to blame for what happens next.
   const entry = {
@@ -19,7 +22,7 @@ export function begin(cluster: Assessment, hash: string): RecordWrite {
     sinceMs: record.sinceMs,
   } as const;
   return {
-    ...beforeValues(cluster, [entry, ...record.earlier]),
+    ...withReleaseSnapshot(cluster, [entry, ...record.earlier]),
     stateBefore: isFinished(record.state)
       ? 'unhealthy'
       : record.stateBefore === 'healthy'
@@ -29,20 +32,23 @@ export function begin(cluster: Assessment, hash: string): RecordWrite {
 }
 
 /** Only the failure of a cluster that was healthy is blamed on the revision. */
-function stateNow(cluster: Assessment, hash: string): NonNullable<RecordWrite['stateBefore']> {
+function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<RecordWrite['stateBefore']> {
   if (!isInstalled(cluster)) return 'new';
   // A write that only keeps a running cluster audited is not blamed for anything, is never reverted, and takes no slot.
-  if (isRunning(cluster, hash) || findEndangeredHash(cluster) !== undefined) return 'unhealthy';
-  const isKnown = canBeSeen(cluster)
-    ? cluster.evidence?.nodes !== 'silent'
+  if (isRunning(cluster, hash) || findHashAtRisk(cluster) !== undefined) return 'unhealthy';
+  const isKnown = isObservable(cluster)
+    ? cluster.controlPlaneStatus?.nodes !== 'silent'
     : isFinished(cluster.rollout.phase);
-  return isKnown && healthProblem(cluster) === undefined && !cluster.capiCluster?.apiServerLost
+  return isKnown && describeHealthProblem(cluster) === undefined && !cluster.capiCluster?.apiServerLost
     ? 'healthy'
     : 'unhealthy';
 }
 
 /** Adds the state of the HelmRelease, by which later plans recognise an interrupted write and a rollback. */
-export function beforeValues({ helmRelease }: Assessment, changes: readonly RecordEntry[]): RecordWrite {
+export function withReleaseSnapshot(
+  { helmRelease }: Assessment,
+  changes: readonly RecordEntry[],
+): RecordWrite {
   const { deployed, failure, generation = 0, hasFailedBefore, newest, settled, uid = '' } = helmRelease ?? {};
   // Flux rolls back to the last release that succeeded, which need not be the newest.
   const release = {
@@ -58,7 +64,7 @@ export function beforeValues({ helmRelease }: Assessment, changes: readonly Reco
  * been healthy, unless a node of an earlier revision is broken: a needless halt is better than a missing one. The next plan then
  * finds a failure, and halts the revision first.
  */
-export function keptRecord(cluster: Assessment): RecordWrite {
+export function continueRecord(cluster: Assessment): RecordWrite {
   const { changes, isVerified, phase, record } = cluster.rollout;
   const isLost =
     cluster.configMap === undefined &&
@@ -77,7 +83,7 @@ export function keptRecord(cluster: Assessment): RecordWrite {
 }
 
 /** These actions write the ConfigMap, and the record with it. */
-const WITH_RECORD: ReadonlySet<Action['type']> = new Set([
+const RECORD_WRITERS: ReadonlySet<Action['type']> = new Set([
   'CreateConfigMap',
   'PatchConfigMap',
   'DeleteConfigMap',
@@ -86,9 +92,9 @@ const WITH_RECORD: ReadonlySet<Action['type']> = new Set([
 ]);
 
 /** Records a new phase, unless another write of the plan does. */
-export function recordWrites(cluster: Assessment, planned: readonly Action[]): Action[] {
+export function planRecordWrites(cluster: Assessment, planned: readonly Action[]): Action[] {
   const { configMap, ownership, rollout } = cluster;
   if (configMap === undefined || ownership !== 'ours' || !rollout.isRecordOutdated) return [];
-  if (planned.some(({ type }) => WITH_RECORD.has(type) || type === 'MarkRefused')) return [];
-  return [{ type: 'MarkChange', configMap, ...keptRecord(cluster) }];
+  if (planned.some(({ type }) => RECORD_WRITERS.has(type) || type === 'MarkRefused')) return [];
+  return [{ type: 'MarkChange', configMap, ...continueRecord(cluster) }];
 }

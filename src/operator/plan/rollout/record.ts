@@ -1,5 +1,5 @@
-import { awaitsValues, deployedPolicyRef, hasOwnHash, isObserver } from '../state/deployed-state.ts';
-import { canBeSeen, isInstalled, isManaged } from '../state/control-plane.ts';
+import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from '../state/deployed-state.ts';
+import { isObservable, isInstalled, isManaged } from '../state/control-plane.ts';
 import { isFinished, NO_POLICY, type RecordEntry } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { Halt, KeptRevision } from '../objects/revision.ts';
@@ -18,13 +18,15 @@ export interface RolloutRecord extends RecordEntry {
 }
 
 /** Reads the rollout record of a cluster; undefined if its values never named a policy. */
-export function recordOf(observed: Observed): RolloutRecord | undefined {
+export function readRolloutRecord(observed: Observed): RolloutRecord | undefined {
   const { configMap, helmRelease, now, policy } = observed;
-  const [last, ...earlier] = isObserver(observed) ? readReportEntries(observed) : entriesOf(observed);
+  const [last, ...earlier] = isObserver(observed)
+    ? readReportEntries(observed)
+    : readConfigMapEntries(observed);
   if (last === undefined) return undefined;
-  const isDisplaced = last.hash !== valuesHash(observed);
+  const isDisplaced = last.hash !== getValuesHash(observed);
   // Without Cluster API the result can be read from the HelmRelease, so it is not recorded. Only a soak needs the time of the end.
-  const isFluxOnly = !canBeSeen(observed) && (last.hash === NO_POLICY || !isManaged(observed));
+  const isFluxOnly = !isObservable(observed) && (last.hash === NO_POLICY || !isManaged(observed));
   const isApplied =
     last.state === 'rolling' && isFluxOnly && !isDisplaced && !policy?.soakMs && hasFluxApplied(observed);
   return {
@@ -43,8 +45,8 @@ export function recordOf(observed: Observed): RolloutRecord | undefined {
 }
 
 /** Returns the hash in the values, or `none`. */
-export function valuesHash(observed: Observed): string {
-  return deployedPolicyRef(observed)?.hash ?? NO_POLICY;
+export function getValuesHash(observed: Observed): string {
+  return findDeployedRef(observed)?.hash ?? NO_POLICY;
 }
 
 /** Returns the entries as they are stored. Beside KCM, a record on the ConfigMap is a leftover that nobody updates. */
@@ -55,7 +57,7 @@ export function readStoredEntries(observed: Observed): readonly RecordEntry[] {
 /** Returns the entries of a report, and a new one if KCM has written other values since. */
 function readReportEntries(observed: Observed): readonly RecordEntry[] {
   const stored = readStoredEntries(observed);
-  const hash = valuesHash(observed);
+  const hash = getValuesHash(observed);
   if ((stored[0]?.hash ?? NO_POLICY) === hash) return stored;
   // A removal leaves no time in managedFields.
   const writtenMs = findWriteTimeMs(observed) ?? 0;
@@ -82,16 +84,16 @@ function isStillVerified({ helmRelease, report }: Observed): boolean {
 }
 
 /** Returns the stored entries, corrected for writes that were interrupted or that an older operator did not record. */
-function entriesOf(observed: Observed): readonly RecordEntry[] {
+function readConfigMapEntries(observed: Observed): readonly RecordEntry[] {
   const { configMap } = observed;
   const stored = configMap?.changes ?? [];
-  const hash = valuesHash(observed);
+  const hash = getValuesHash(observed);
   if (stored[0]?.hash === hash) return stored;
   const isRemoved = (configMap?.releasedAt ?? configMap?.refusedBy) !== undefined;
   const intended = isRemoved ? NO_POLICY : configMap?.annotatedSha256?.slice(0, 8);
   if (stored.length === 0 || intended === hash) return withUnrecorded(observed, stored);
   const areValuesOurs = hasOwnHash(observed.helmRelease);
-  if (!awaitsValues(observed) && !areValuesOurs) return stored;
+  if (!isValuesWritePending(observed) && !areValuesOurs) return stored;
   // The ConfigMap is written before the values, and this write of the values never happened.
   const earlier = stored.slice(1);
   // A reference that another writer removed was being restored, under its own entry.
@@ -102,19 +104,23 @@ function entriesOf(observed: Observed): readonly RecordEntry[] {
 /** Adds an entry for values that have none: another writer or an older operator wrote them, or the ConfigMap is lost. */
 function withUnrecorded(observed: Observed, earlier: readonly RecordEntry[]): readonly RecordEntry[] {
   const { configMap, deployment, helmRelease, now } = observed;
-  const hash = valuesHash(observed);
-  const writtenMs = hash === NO_POLICY ? configMap && releasedMs(configMap, now) : findWriteTimeMs(observed);
+  const hash = getValuesHash(observed);
+  const writtenMs =
+    hash === NO_POLICY ? configMap && parseReleasedAt(configMap, now) : findWriteTimeMs(observed);
   if (hash === NO_POLICY && writtenMs === undefined && earlier.length === 0) return [];
   // The first builds of version 0.1.0 kept no record, so their rollouts may have ended long ago.
   const isOld = configMap?.labelled && configMap.changes.length === 0 && configMap.stateBefore === undefined;
-  const hasFailed = markedRevision(observed, hash)?.halt?.cluster === deployment.name;
+  const hasFailed = findAnnotatedRevision(observed, hash)?.halt?.cluster === deployment.name;
   const state = hasFailed ? 'failed' : isOld && helmRelease?.settled ? 'applied' : 'rolling';
   return [{ hash, state, sinceMs: writtenMs ?? now }, ...earlier];
 }
 
 /** Returns the kept revision with this hash in the cluster's namespace, if it has a halt or a canary. */
-export function markedRevision({ markedRevisions }: Observed, hash: string): KeptRevision | undefined {
-  return markedRevisions?.find(({ sha256 }) => sha256.startsWith(hash));
+export function findAnnotatedRevision(
+  { annotatedRevisions }: Observed,
+  hash: string,
+): KeptRevision | undefined {
+  return annotatedRevisions?.find(({ sha256 }) => sha256.startsWith(hash));
 }
 
 /** Whether a halt names this cluster. One that was created again under the same name is another cluster. */
@@ -161,7 +167,7 @@ const MAX_SKEW_MS = 5 * 60_000;
  * Returns when the values stopped naming a ConfigMap, epoch milliseconds. Everybody who may write ConfigMaps can set the annotation, so
  * one that is not a time is ignored, and so is one in the future: it would keep the ConfigMap for ever.
  */
-export function releasedMs({ releasedAt }: PolicyConfigMap, now: number): number | undefined {
+export function parseReleasedAt({ releasedAt }: PolicyConfigMap, now: number): number | undefined {
   const released = releasedAt === undefined ? Number.NaN : Date.parse(releasedAt);
   return Number.isNaN(released) || released > now + MAX_SKEW_MS ? undefined : released;
 }

@@ -1,6 +1,6 @@
 import { ELSEWHERE, type Canary, type KeptRevision } from '../objects/revision.ts';
 import type { PlanSettings, RevisionState } from '../types.ts';
-import type { Member } from './fleet.ts';
+import type { FleetMember } from './fleet.ts';
 
 /** The rollout of one revision in all clusters that share it. */
 export interface RevisionSummary extends RevisionState {
@@ -13,9 +13,9 @@ export interface RevisionSummary extends RevisionState {
   /** The kinds of which a cluster has failed with it. */
   failedKinds: ReadonlySet<string>;
   /** The clusters on which it is in progress, by kind. */
-  inProgress: ReadonlyMap<string, ReadonlySet<Member>>;
+  inProgress: ReadonlyMap<string, ReadonlySet<FleetMember>>;
   /** The clusters that wait for it, and whose last rollout has failed or is still rolling. */
-  unfinished: ReadonlySet<Member>;
+  unfinished: ReadonlySet<FleetMember>;
   /** The lowest wave in which a cluster is changing to it, waits for it, is busy, or soaks. */
   lowestWave: number;
   /** The best visibility among the clusters of that wave that do not have it yet; -1 if there are none. */
@@ -24,7 +24,7 @@ export interface RevisionSummary extends RevisionState {
 }
 
 /** A multiset of numbers for each group, from which the highest can be read although numbers are also removed. */
-class Maxima<Group> {
+class MaxByGroup<Group> {
   readonly #counts = new Map<Group, Map<number, number>>();
 
   change(group: Group, value: number, delta: 1 | -1): void {
@@ -53,13 +53,13 @@ class Maxima<Group> {
 export class RevisionTally {
   readonly #hash: string;
   /** By kind: how much was seen of the finished rollouts, and how much could be seen of the pending ones. */
-  readonly #finished = new Maxima<string>();
-  readonly #pending = new Maxima<string>();
-  readonly #failed = new Maxima<string>();
+  readonly #finished = new MaxByGroup<string>();
+  readonly #pending = new MaxByGroup<string>();
+  readonly #failed = new MaxByGroup<string>();
   /** By wave: the visibility of each cluster that higher waves wait for, or -1 if it has the revision already. */
-  readonly #waves = new Maxima<number>();
-  readonly #inProgress = new Map<string, Set<Member>>();
-  readonly #unfinished = new Set<Member>();
+  readonly #waves = new MaxByGroup<number>();
+  readonly #inProgress = new Map<string, Set<FleetMember>>();
+  readonly #unfinished = new Set<FleetMember>();
   /** The number of members. */
   size = 0;
 
@@ -68,11 +68,12 @@ export class RevisionTally {
   }
 
   /** Adds a member, or removes the same object again. */
-  count(member: Member, delta: 1 | -1): void {
+  count(member: FleetMember, delta: 1 | -1): void {
     const { desired, finished, holdsUntilMs, isWaiting, kind, phase, recorded, starting, visibility, wave } =
       member;
     const hash = this.#hash;
-    const toggle = (members: Set<Member>) => (delta === 1 ? members.add(member) : members.delete(member));
+    const toggle = (members: Set<FleetMember>) =>
+      delta === 1 ? members.add(member) : members.delete(member);
     this.size += delta;
     const seen = finished.get(hash);
     if (seen !== undefined) this.#finished.change(kind, seen, delta);
@@ -94,16 +95,19 @@ export class RevisionTally {
 
   /**
    * The summary shares its sets of members with the tally, so it is valid only until the next `count`.
-   * @param marked the stored copies of the revision that have a halt or a canary
+   * @param annotated the stored copies of the revision that have a halt or a canary
    */
-  summarize(marked: readonly KeptRevision[], settings: Pick<PlanSettings, 'rolloutScope'>): RevisionSummary {
+  summarize(
+    annotated: readonly KeptRevision[],
+    settings: Pick<PlanSettings, 'rolloutScope'>,
+  ): RevisionSummary {
     const [finishedKinds, pendingKinds] = [this.#finished.groups(), this.#pending.groups()];
     // Success in Flux alone proves a revision only if no cluster that is still to come could show more.
     const isProven = (finished: string[], pending: string[]) =>
       this.#finished.max(...finished) >= Math.max(0, this.#pending.max(...pending));
     const lowestWave = this.#waves.groups().reduce((a, b) => Math.min(a, b), Infinity);
     return {
-      ...findHalt(marked, settings),
+      ...findHalt(annotated, settings),
       isPromoted: isProven(finishedKinds, pendingKinds),
       bestFinished: this.#finished.max(...finishedKinds),
       provenKinds: new Set(finishedKinds.filter((kind) => isProven([kind], [kind]))),
@@ -113,19 +117,19 @@ export class RevisionTally {
       unfinished: this.#unfinished,
       lowestWave,
       bestWaiting: this.#waves.max(lowestWave),
-      canaries: marked.flatMap(({ canary }) => canary ?? []),
+      canaries: annotated.flatMap(({ canary }) => canary ?? []),
     };
   }
 }
 
 /** Returns the halt that is in effect, from the stored copies of one revision. A halt that ends in one namespace ends in all. */
 export function findHalt(
-  marked: readonly KeptRevision[],
+  annotated: readonly KeptRevision[],
   { rolloutScope }: Pick<PlanSettings, 'rolloutScope'>,
 ): Pick<RevisionState, 'halt' | 'haltEndedMs'> {
-  const ends = marked.flatMap(({ haltEndedMs }) => haltEndedMs ?? []);
+  const ends = annotated.flatMap(({ haltEndedMs }) => haltEndedMs ?? []);
   const haltEndedMs = ends.length === 0 ? undefined : ends.reduce((a, b) => Math.max(a, b));
-  const halts = marked
+  const halts = annotated
     .flatMap(({ halt }) => halt ?? [])
     .filter(({ sinceMs = Infinity }) => sinceMs > (haltEndedMs ?? -Infinity));
   const original = halts.find(({ cluster }) => cluster !== ELSEWHERE);
@@ -137,7 +141,7 @@ export function findHalt(
  * for each kind separately.
  * @param kind undefined for a cluster that is not installed yet. It may turn out to be of a kind whose canary has failed.
  */
-export function stateForKind(summary: RevisionSummary, kind: string | undefined): RevisionState {
+export function getStateByKind(summary: RevisionSummary, kind: string | undefined): RevisionState {
   const { failedKinds, halt, haltEndedMs, isPromoted, pendingKinds, provenKinds } = summary;
   const kinds = kind === undefined ? [...failedKinds] : [kind];
   return {

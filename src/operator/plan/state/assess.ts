@@ -1,26 +1,26 @@
 import type { AcceptedPolicy } from '../../../policy/content.ts';
 import {
-  acceptedPolicy,
-  awaitsValues,
-  deployedPolicyRef,
-  desiredOwner,
+  getAcceptedPolicy,
+  isValuesWritePending,
+  findDeployedRef,
+  chooseOwner,
   hasDesiredMetadata,
   isDelivered,
   isObserver,
-  otherOwners,
-  ownersInTheWay,
-  ownership,
-  remoteTarget,
+  listOtherManagers,
+  listConflictingManagers,
+  determineOwnership,
+  findRemoteTarget,
   type DeployedPolicyRef,
   type Ownership,
 } from './deployed-state.ts';
-import { quorumWarning } from '../messages.ts';
+import { describeQuorumRisk } from '../messages.ts';
 import type { Owner, Reverts } from '../objects/config-map.ts';
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
-import { rolloutOf, type Rollout } from '../rollout/phase.ts';
+import { evaluateRollout, type Rollout } from '../rollout/phase.ts';
 import { findLostRevision } from './recreated-release.ts';
 import type { Observed, PlanSettings } from '../types.ts';
-import { targetVersion, type TargetVersion } from './version.ts';
+import { determineTargetVersion, type TargetVersion } from './version.ts';
 
 /** One cluster as it was observed, with every fact that follows from that: derived once, read by all steps of the plan. */
 export interface Assessment extends Observed {
@@ -44,9 +44,9 @@ export interface Assessment extends Observed {
   /** The object that must own the ConfigMap. */
   owner: Owner;
   /** The other managers that own keys of the reference. */
-  otherOwners: readonly PolicyRefOwner[];
+  otherManagers: readonly PolicyRefOwner[];
   /** The other managers whose keys must change for the desired policy. */
-  ownersInTheWay: readonly PolicyRefOwner[];
+  conflictingManagers: readonly PolicyRefOwner[];
 
   /** The lowest Kubernetes version that may read the policy now. */
   target: TargetVersion;
@@ -72,32 +72,32 @@ export interface Reverted {
   reverts: Reverts;
 }
 
-export function assess(observed: Observed, settings: PlanSettings): Assessment {
+export function assessCluster(observed: Observed, settings: PlanSettings): Assessment {
   const { configMap, deployment, helmRelease } = observed;
   const { assumedVersion } = settings;
-  const runningVersion = observed.evidence?.controlPlane?.version;
-  const desired = acceptedPolicy(observed);
-  const deployed = deployedPolicyRef(observed);
-  const replaced = replacedRevision(observed, deployed?.hash);
-  const reverted = revertedRevision(observed, deployed?.hash, replaced);
-  const rollout = rolloutOf(observed, settings);
+  const runningVersion = observed.controlPlaneStatus?.controlPlane?.version;
+  const desired = getAcceptedPolicy(observed);
+  const deployed = findDeployedRef(observed);
+  const replaced = findReplacedRevision(observed, deployed?.hash);
+  const reverted = findRevertedRevision(observed, deployed?.hash, replaced);
+  const rollout = evaluateRollout(observed, settings);
   return {
     ...observed,
     settings,
     isObserver: isObserver(observed),
-    remoteTarget: remoteTarget(observed),
+    remoteTarget: findRemoteTarget(observed),
     desired,
     deployed,
     areValuesCurrent: desired !== undefined && deployed?.hash === desired.hash,
     isDelivered: isDelivered(observed),
-    ownership: configMap && ownership(configMap, observed),
-    owner: desiredOwner(observed),
-    otherOwners: otherOwners(helmRelease),
-    ownersInTheWay: desired === undefined ? [] : ownersInTheWay(helmRelease, desired.hash),
-    target: targetVersion({ deployment, helmRelease, runningVersion }, assumedVersion),
-    settledTarget: targetVersion({ deployment, runningVersion }, assumedVersion),
+    ownership: configMap && determineOwnership(configMap, observed),
+    owner: chooseOwner(observed),
+    otherManagers: listOtherManagers(helmRelease),
+    conflictingManagers: desired === undefined ? [] : listConflictingManagers(helmRelease, desired.hash),
+    target: determineTargetVersion({ deployment, helmRelease, runningVersion }, assumedVersion),
+    settledTarget: determineTargetVersion({ deployment, runningVersion }, assumedVersion),
     rollout,
-    quorumWarning: quorumWarning(observed),
+    quorumWarning: describeQuorumRisk(observed),
     replaced,
     reverted,
     desiredReverts: replaced !== undefined && replaced === desired?.sha256 ? reverted?.reverts : undefined,
@@ -108,19 +108,19 @@ export function assess(observed: Observed, settings: PlanSettings): Assessment {
  * Finds the revision that another writer has replaced in the values. Reads it from the annotations of the ConfigMap, because that writer
  * may have changed the bytes, too. An interrupted write of our own is no replacement.
  */
-function replacedRevision(observed: Observed, deployedHash: string | undefined): string | undefined {
+function findReplacedRevision(observed: Observed, deployedHash: string | undefined): string | undefined {
   const sha256 = observed.configMap?.annotatedSha256;
   if (sha256?.slice(0, 8) === deployedHash || observed.configMap?.refusedBy !== undefined) return undefined;
-  return observed.isValuesWriteUnfinished || awaitsValues(observed) ? undefined : sha256;
+  return observed.isValuesWriteUnfinished || isValuesWritePending(observed) ? undefined : sha256;
 }
 
 /** Finds the revision to reapply, and counts the replacement. The annotations are trusted only as the delivery left them. */
-function revertedRevision(
+function findRevertedRevision(
   observed: Observed,
   deployedHash: string | undefined,
   replaced: string | undefined,
 ): Reverted | undefined {
-  const annotated = replaced ?? halfReapplied(observed, deployedHash);
+  const annotated = replaced ?? findInterruptedReapply(observed, deployedHash);
   const isTrusted = annotated !== undefined && hasDesiredMetadata(observed, annotated);
   const sha256 = isTrusted ? annotated : findLostRevision(observed);
   if (observed.helmRelease === undefined || sha256 === undefined) return undefined;
@@ -134,9 +134,10 @@ function revertedRevision(
  * Finds a revision that was being reapplied when the process was killed between the two writes: it is counted already. A first delivery has
  * no count.
  */
-function halfReapplied(observed: Observed, deployedHash: string | undefined): string | undefined {
+function findInterruptedReapply(observed: Observed, deployedHash: string | undefined): string | undefined {
   const { configMap, helmRelease } = observed;
-  if (!awaitsValues(observed) || configMap?.reverts?.helmReleaseUid !== helmRelease?.uid) return undefined;
+  if (!isValuesWritePending(observed) || configMap?.reverts?.helmReleaseUid !== helmRelease?.uid)
+    return undefined;
   const sha256 = configMap?.annotatedSha256;
   return sha256?.slice(0, 8) === deployedHash ? undefined : sha256;
 }
@@ -145,7 +146,7 @@ function halfReapplied(observed: Observed, deployedHash: string | undefined): st
  * Reports whether KCM left these keys behind. It wrote them once, and nobody applies them again. They name our ConfigMap with the hash of
  * its content, or of its content before it was made ready for new values.
  */
-export function areLeftovers(cluster: Assessment, owners: readonly PolicyRefOwner[]): boolean {
+export function areKcmLeftovers(cluster: Assessment, owners: readonly PolicyRefOwner[]): boolean {
   const { configMap, deployed } = cluster;
   return (
     deployed !== undefined &&
@@ -153,6 +154,6 @@ export function areLeftovers(cluster: Assessment, owners: readonly PolicyRefOwne
     owners.every(({ applies }) => !applies) &&
     deployed.isComplete &&
     cluster.ownership !== 'foreign' &&
-    (awaitsValues(cluster) || configMap.sha256?.startsWith(deployed.hash) === true)
+    (isValuesWritePending(cluster) || configMap.sha256?.startsWith(deployed.hash) === true)
   );
 }

@@ -6,13 +6,15 @@ import type { Observed } from '../types.ts';
 type Seen = Pick<Observed, 'capiCluster' | 'evidence'> & Partial<Pick<Observed, 'deployment'>>;
 
 /** Returns what is known of the kind of control plane that a cluster has. */
-export function kindOf({ capiCluster }: Pick<Observed, 'capiCluster'>): ControlPlaneKind | undefined {
+export function getControlPlaneKind({
+  capiCluster,
+}: Pick<Observed, 'capiCluster'>): ControlPlaneKind | undefined {
   return controlPlaneKind(capiCluster?.controlPlane?.kind ?? '');
 }
 
 /** Whether the API servers are configured elsewhere, so that no values reach them. */
 export function isManaged(seen: Seen): boolean {
-  return kindOf(seen)?.runs === 'managed' || isAdopted(seen);
+  return getControlPlaneKind(seen)?.runs === 'managed' || isAdopted(seen);
 }
 
 function isAdopted({ capiCluster, deployment }: Seen): boolean {
@@ -20,32 +22,32 @@ function isAdopted({ capiCluster, deployment }: Seen): boolean {
 }
 
 export function isHosted(seen: Seen): boolean {
-  return kindOf(seen)?.runs === 'hosted';
+  return getControlPlaneKind(seen)?.runs === 'hosted';
 }
 
 /** Reports whether the control-plane object can show if the policy is read. */
-export function hasEvidence(seen: Seen): boolean {
-  return kindOf(seen)?.audit !== undefined;
+export function isReadableKind(seen: Seen): boolean {
+  return getControlPlaneKind(seen)?.audit !== undefined;
 }
 
 /** How much the management cluster can see of a rollout: only Flux' result, also the health of the nodes, or also their policy. */
 export const VISIBILITY = { flux: 0, health: 1, policy: 2 } as const;
 export type Visibility = (typeof VISIBILITY)[keyof typeof VISIBILITY];
 
-export function visibilityOf(seen: Seen): Visibility {
-  const { controlPlane, nodes } = seen.evidence ?? {};
+export function determineVisibility(seen: Seen): Visibility {
+  const { controlPlane, nodes } = seen.controlPlaneStatus ?? {};
   const isHidden = nodes === 'unknown' || controlPlane?.isWithoutKubelet;
-  if (kindOf(seen)?.audit?.nodes !== undefined && !isHidden) return VISIBILITY.policy;
+  if (getControlPlaneKind(seen)?.audit?.nodes !== undefined && !isHidden) return VISIBILITY.policy;
   const { controlPlane: reference, isTopologyPending, reportsNodes = false } = seen.capiCluster ?? {};
   // A Cluster from a ClusterClass names its control plane only once that is made.
   const isBeingMade = isTopologyPending === true && reference === undefined;
-  const showsHealth = !isManaged(seen) && (hasEvidence(seen) || reportsNodes || isBeingMade);
+  const showsHealth = !isManaged(seen) && (isReadableKind(seen) || reportsNodes || isBeingMade);
   return showsHealth ? VISIBILITY.health : VISIBILITY.flux;
 }
 
 /** Reports whether the management cluster can see anything of the control plane. */
-export function canBeSeen(seen: Seen): boolean {
-  return visibilityOf(seen) > VISIBILITY.flux;
+export function isObservable(seen: Seen): boolean {
+  return determineVisibility(seen) > VISIBILITY.flux;
 }
 
 /** Whether the cluster exists. After a restore Flux knows no release, so a Cluster of Cluster API counts, too. */
@@ -57,13 +59,13 @@ export function isInstalled({
 }
 
 /** Returns the provider's report on its nodes, if it has made one. */
-export function nodesOf({ evidence }: Seen): Nodes | undefined {
-  return typeof evidence?.nodes === 'object' ? evidence.nodes : undefined;
+export function getReportedNodes({ controlPlaneStatus }: Seen): Nodes | undefined {
+  return typeof controlPlaneStatus?.nodes === 'object' ? controlPlaneStatus.nodes : undefined;
 }
 
 /** Whether a node with the present spec is not ready, or that is unknown. */
 export function mayHaveFailedNode(seen: Seen): boolean {
-  const { newNodes = 'unready', waitsFor } = nodesOf(seen) ?? {};
+  const { newNodes = 'unready', waitsFor } = getReportedNodes(seen) ?? {};
   return newNodes === 'unready' || (waitsFor?.state === 'leftover' && !waitsFor.hasNoHost);
 }
 
@@ -79,21 +81,21 @@ export function isApiServerLost(seen: Seen): boolean {
 }
 
 /** Names the object that is paused in Cluster API; undefined if none is. */
-export function pausedObject(seen: Seen): string | undefined {
-  if (seen.evidence?.controlPlane?.isPaused) return controlPlaneName(seen);
+export function findPausedObject(seen: Seen): string | undefined {
+  if (seen.controlPlaneStatus?.controlPlane?.isPaused) return formatControlPlaneName(seen);
   return seen.capiCluster?.pausedBy && `Cluster "${seen.capiCluster.name}"`;
 }
 
 /** Whether a pause stops the provider. The pause annotation on the Cluster alone does not. */
-export function isProviderPaused({ capiCluster, evidence }: Seen): boolean {
-  return capiCluster?.pausedBy === 'spec' || evidence?.controlPlane?.isPaused === true;
+export function isProviderPaused({ capiCluster, controlPlaneStatus }: Seen): boolean {
+  return capiCluster?.pausedBy === 'spec' || controlPlaneStatus?.controlPlane?.isPaused === true;
 }
 
-export function isUpgrading({ evidence }: Seen): boolean {
-  return evidence?.controlPlane?.isUpgrading === true;
+export function isUpgrading({ controlPlaneStatus }: Seen): boolean {
+  return controlPlaneStatus?.controlPlane?.isUpgrading === true;
 }
 
-export function controlPlaneName({ capiCluster }: Seen): string {
+export function formatControlPlaneName({ capiCluster }: Seen): string {
   const { kind = '', name = '' } = capiCluster?.controlPlane ?? {};
   return `${kind} "${name}"`;
 }
@@ -101,11 +103,11 @@ export function controlPlaneName({ capiCluster }: Seen): string {
 const GUIDE = 'See "kubectl audit-policy docs control-planes".';
 
 /** Whether the control plane reads a policy; `unknown` when that cannot be seen. */
-export type PolicyReading = 'reads' | 'unknown' | { missing: string };
+export type MountCheck = 'reads' | 'unknown' | { missing: string };
 
 /** Looks in the control-plane object for the policy with this hash: a flag must name it, and a file or mount must provide it. */
-export function readingOf(seen: Seen, hash: string): PolicyReading {
-  const missing = (what: string) => ({ missing: `${controlPlaneName(seen)}: ${what} ${GUIDE}` });
+export function checkPolicyMounted(seen: Seen, hash: string): MountCheck {
+  const missing = (what: string) => ({ missing: `${formatControlPlaneName(seen)}: ${what} ${GUIDE}` });
   if (isAdopted(seen))
     return {
       missing: `Template adopted-cluster does not manage the control plane, so no policy reaches it. Clear spec.auditPolicy, and configure the cluster's API servers directly. ${GUIDE}`,
@@ -114,8 +116,8 @@ export function readingOf(seen: Seen, hash: string): PolicyReading {
     return missing(
       "its provider configures the API servers, so no policy of yours reaches them. Clear spec.auditPolicy, and switch on the provider's audit log.",
     );
-  const found = seen.evidence?.controlPlane;
-  if (found === undefined || !hasEvidence(seen)) return 'unknown';
+  const found = seen.controlPlaneStatus?.controlPlane;
+  if (found === undefined || !isReadableKind(seen)) return 'unknown';
   const { policyFile, hasPolicyFile } = found;
   if (policyFile === undefined)
     return missing('it has no audit-policy-file. The chart of the cluster does not use audit.policyRef.');
@@ -126,11 +128,11 @@ export function readingOf(seen: Seen, hash: string): PolicyReading {
 }
 
 /** Explains why the operator cannot read the control-plane object; undefined if it can, or if the cluster names none. */
-export function whyUnread(seen: Seen): string | undefined {
+export function describeReadProblem(seen: Seen): string | undefined {
   if (seen.capiCluster?.controlPlane === undefined || isManaged(seen)) return undefined;
-  const subject = controlPlaneName(seen);
-  const { audit } = kindOf(seen) ?? {};
-  const { isVersionUnknown, missingPermission } = seen.evidence ?? {};
+  const subject = formatControlPlaneName(seen);
+  const { audit } = getControlPlaneKind(seen) ?? {};
+  const { isVersionUnknown, missingPermission } = seen.controlPlaneStatus ?? {};
   if (audit === undefined)
     return `${subject}: a kind that the operator does not read. Run kubectl audit-policy verify to ask its API servers.`;
   if (missingPermission !== undefined)
@@ -140,24 +142,24 @@ export function whyUnread(seen: Seen): string | undefined {
 }
 
 /** Explains why a control plane that reads its policy records nothing; undefined if it does, or if that is unknown. */
-export function missingBackend(seen: Seen): string | undefined {
-  if (seen.evidence?.controlPlane?.hasBackend !== false) return undefined;
-  return `${controlPlaneName(seen)}: kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster's chart, for example to "-". ${GUIDE}`;
+export function describeMissingBackend(seen: Seen): string | undefined {
+  if (seen.controlPlaneStatus?.controlPlane?.hasBackend !== false) return undefined;
+  return `${formatControlPlaneName(seen)}: kube-apiserver has neither audit-log-path nor audit-webhook-config-file. Set audit.logPath in the values of the cluster's chart, for example to "-". ${GUIDE}`;
 }
 
 /** Explains why the control plane is unhealthy; undefined if it is healthy or its state is unknown. */
-export function healthProblem(seen: Seen): string | undefined {
-  const { capiCluster, evidence } = seen;
+export function describeHealthProblem(seen: Seen): string | undefined {
+  const { capiCluster, controlPlaneStatus } = seen;
   if (capiCluster === undefined) return undefined;
   const name = `Cluster "${capiCluster.name}"`;
-  const canBeReady = evidence?.controlPlane?.isWithoutKubelet !== true;
+  const canBeReady = controlPlaneStatus?.controlPlane?.isWithoutKubelet !== true;
   const [failed] =
     Object.entries(capiCluster.conditions).find(
       ([type, isTrue]) => !isTrue && (canBeReady || type !== 'ControlPlaneMachinesReady'),
     ) ?? [];
   if (failed !== undefined) return `${name}: ${failed} is False.`;
   // The provider's own report is newer than the counts that the Cluster repeats.
-  const { isSteady } = nodesOf(seen) ?? {};
+  const { isSteady } = getReportedNodes(seen) ?? {};
   if (isSteady !== undefined)
     return isSteady
       ? undefined

@@ -24,7 +24,7 @@ export function isObserver({
 }
 
 /** Returns the policy that the deployment names, unless it is missing or invalid. */
-export function acceptedPolicy({ policy }: Pick<Observed, 'policy'>): AcceptedPolicy | undefined {
+export function getAcceptedPolicy({ policy }: Pick<Observed, 'policy'>): AcceptedPolicy | undefined {
   return policy?.content.accepted;
 }
 
@@ -32,7 +32,7 @@ export function acceptedPolicy({ policy }: Pick<Observed, 'policy'>): AcceptedPo
 export type DeployedPolicyRef = PolicyRef & { hash: string };
 
 /** Returns the reference to our ConfigMap in the values: the control plane runs the revision with its hash. */
-export function deployedPolicyRef({
+export function findDeployedRef({
   deployment,
   helmRelease,
 }: Pick<Observed, 'deployment' | 'helmRelease'>): DeployedPolicyRef | undefined {
@@ -46,18 +46,18 @@ export function deployedPolicyRef({
 export function isDelivered(
   observed: Pick<Observed, 'policy' | 'deployment' | 'helmRelease' | 'configMap'>,
 ): boolean {
-  const desired = acceptedPolicy(observed);
+  const desired = getAcceptedPolicy(observed);
   const { configMap } = observed;
   return (
     desired !== undefined &&
     configMap !== undefined &&
-    deployedPolicyRef(observed)?.hash === desired.hash &&
+    findDeployedRef(observed)?.hash === desired.hash &&
     holdsExactly(configMap, desired.sha256)
   );
 }
 
 /** Names the target of the release; undefined if it stays in this cluster and namespace. */
-export function remoteTarget({ deployment, helmRelease }: Observed): string | undefined {
+export function findRemoteTarget({ deployment, helmRelease }: Observed): string | undefined {
   const { region } = deployment;
   return region === undefined ? helmRelease?.remoteTarget : `region "${region}" (status.region)`;
 }
@@ -74,38 +74,42 @@ export type Ownership = 'ours' | 'adoptable' | 'foreign';
  *
  * It is adoptable when KCM made it and it has exactly the desired bytes.
  */
-export function ownership(configMap: PolicyConfigMap, observed: Observed): Ownership {
+export function determineOwnership(configMap: PolicyConfigMap, observed: Observed): Ownership {
   const { helmRelease, deployment } = observed;
-  const desired = acceptedPolicy(observed)?.sha256;
-  const deployed = deployedPolicyRef(observed)?.hash;
+  const desired = getAcceptedPolicy(observed)?.sha256;
+  const deployed = findDeployedRef(observed)?.hash;
   const { sha256 } = configMap;
   if (deployed !== undefined && helmRelease !== undefined && appliesPolicyRef(helmRelease)) return 'ours';
-  const isNamed = deployed !== undefined;
-  const isDeployed = isNamed && sha256?.startsWith(deployed) === true;
+  const isReferenced = deployed !== undefined;
+  const isDeployed = isReferenced && sha256?.startsWith(deployed) === true;
   const isDesired = sha256 !== undefined && sha256 === desired;
   if (configMap.labelled) {
-    const isMarked = configMap.deploymentUid === deployment.uid;
+    const hasDeploymentUid = configMap.deploymentUid === deployment.uid;
     // Objects that are created again have other uids, and the same names.
-    const names = [deployment.name, desiredOwner(observed).name];
-    const isOwned = configMap.owners.some((owner) => isMounter(owner) && names.includes(owner.name));
-    const isKept =
-      (isMarked || isOwned) && (hasKeptBytes(configMap, observed) || hasRecordedBytes(configMap));
-    return isDesired || isDeployed || (isMarked && isNamed) || isKept ? 'ours' : 'foreign';
+    const names = [deployment.name, chooseOwner(observed).name];
+    const isOwned = configMap.owners.some((owner) => isPrimaryOwner(owner) && names.includes(owner.name));
+    const isKnownContent =
+      (hasDeploymentUid || isOwned) &&
+      (hasStoredContent(configMap, observed) || hasRecordedContent(configMap));
+    return isDesired || isDeployed || (hasDeploymentUid && isReferenced) || isKnownContent
+      ? 'ours'
+      : 'foreign';
   }
-  const isMadeByKcm = configMap.managedByKcm || isDeployed;
-  return isMadeByKcm && isDesired && holdsExactly(configMap, desired) ? 'adoptable' : 'foreign';
+  const isCreatedByKcm = configMap.managedByKcm || isDeployed;
+  return isCreatedByKcm && isDesired && holdsExactly(configMap, desired) ? 'adoptable' : 'foreign';
 }
 
 /** Reports whether a ConfigMap holds bytes that we have kept. Nobody repairs a released one, so there the annotation counts as well. */
-function hasKeptBytes(configMap: PolicyConfigMap, { keptRevisions }: Observed): boolean {
+function hasStoredContent(configMap: PolicyConfigMap, { storedRevisions }: Observed): boolean {
   const { annotatedSha256 = '', releasedAt, sha256 = '' } = configMap;
   return (
-    keptRevisions.includes(sha256) || (releasedAt !== undefined && keptRevisions.includes(annotatedSha256))
+    storedRevisions.includes(sha256) ||
+    (releasedAt !== undefined && storedRevisions.includes(annotatedSha256))
   );
 }
 
 /** Whether a ConfigMap is as a rollout has left it. Its ControllerRevision may be deleted, and nothing creates that again. */
-function hasRecordedBytes({ annotatedSha256, changes, sha256 }: PolicyConfigMap): boolean {
+function hasRecordedContent({ annotatedSha256, changes, sha256 }: PolicyConfigMap): boolean {
   return sha256 === annotatedSha256 && changes.some(({ hash }) => sha256?.startsWith(hash));
 }
 
@@ -117,7 +121,7 @@ export function holdsExactly(configMap: PolicyConfigMap, sha256: string): boolea
 }
 
 /** Reports whether the values were not written since the ConfigMap was made ready for them: the HelmRelease is still the same version. */
-export function awaitsValues({
+export function isValuesWritePending({
   configMap,
   helmRelease,
 }: Pick<Observed, 'configMap' | 'helmRelease'>): boolean {
@@ -128,7 +132,7 @@ export function awaitsValues({
 }
 
 /** Returns the object that must own the ConfigMap: the one that mounts it, so that both live equally long. */
-export function desiredOwner({ capiCluster, deployment, helmRelease }: Observed): Owner {
+export function chooseOwner({ capiCluster, deployment, helmRelease }: Observed): Owner {
   return capiCluster
     ? { apiVersion: capiCluster.apiVersion, kind: 'Cluster', name: capiCluster.name, uid: capiCluster.uid }
     : {
@@ -143,7 +147,7 @@ export function desiredOwner({ capiCluster, deployment, helmRelease }: Observed)
  * Returns the owner reference that keeps the ConfigMap while its HelmRelease is deleted and created again (ADR 3). The explicit
  * `controller: false` distinguishes it from a reference that KCM wrote: controller-runtime omits that field or sets it to true.
  */
-export function secondOwner({ name, uid }: ClusterDeployment): Owner & { controller: false } {
+export function buildSecondOwner({ name, uid }: ClusterDeployment): Owner & { controller: false } {
   return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterDeployment', name, uid, controller: false };
 }
 
@@ -152,12 +156,12 @@ function isSecondOwner({ apiVersion, kind, raw }: FoundOwner): boolean {
 }
 
 /** Returns the owners that another writer has added. The operator does not remove them. */
-export function foreignOwners(configMap: PolicyConfigMap): FoundOwner[] {
-  return configMap.owners.filter((owner) => !isMounter(owner) && !isSecondOwner(owner));
+export function listForeignOwners(configMap: PolicyConfigMap): FoundOwner[] {
+  return configMap.owners.filter((owner) => !isPrimaryOwner(owner) && !isSecondOwner(owner));
 }
 
 /** Reports whether an owner is of a kind that mounts the policy: then it is our entry, also with an outdated uid. */
-function isMounter({ apiVersion, kind }: Owner): boolean {
+function isPrimaryOwner({ apiVersion, kind }: Owner): boolean {
   const [group] = apiVersion.split('/');
   return (
     (kind === 'HelmRelease' && group === 'helm.toolkit.fluxcd.io') ||
@@ -172,8 +176,8 @@ function isMounter({ apiVersion, kind }: Owner): boolean {
 export function hasDesiredMetadata(observed: Observed, sha256: string): boolean {
   const { configMap, deployment } = observed;
   if (configMap === undefined) return false;
-  const owners = configMap.owners.filter(isMounter);
-  const owner = desiredOwner(observed);
+  const owners = configMap.owners.filter(isPrimaryOwner);
+  const owner = chooseOwner(observed);
   return (
     configMap.labelled &&
     configMap.deploymentUid === deployment.uid &&
@@ -181,7 +185,7 @@ export function hasDesiredMetadata(observed: Observed, sha256: string): boolean 
     configMap.policy === deployment.auditPolicy &&
     configMap.releasedAt === undefined &&
     owners.length === 1 &&
-    isExactly(owners[0], owner) &&
+    matchesOwner(owners[0], owner) &&
     (owner.kind === 'HelmRelease' || !configMap.owners.some(isSecondOwner))
   );
 }
@@ -190,7 +194,7 @@ export function hasDesiredMetadata(observed: Observed, sha256: string): boolean 
  * With a wrong name and the right uid, the garbage collector would delete the ConfigMap. Flags that we do not set could block the
  * deletion of the owner.
  */
-function isExactly(found: FoundOwner | undefined, { apiVersion, kind, name, uid }: Owner): boolean {
+function matchesOwner(found: FoundOwner | undefined, { apiVersion, kind, name, uid }: Owner): boolean {
   return (
     found?.uid === uid &&
     found.name === name &&
@@ -209,19 +213,22 @@ export function appliesPolicyRef({ policyRefOwners }: HelmRelease): boolean {
 /** Whether the hash in the values is the one that the operator wrote last, so that no other writer has replaced it. */
 export function hasOwnHash(helmRelease: HelmRelease | undefined): boolean {
   if (helmRelease === undefined || !appliesPolicyRef(helmRelease)) return false;
-  return otherOwners(helmRelease).every(({ keys }) => !keys.includes('hash'));
+  return listOtherManagers(helmRelease).every(({ keys }) => !keys.includes('hash'));
 }
 
 /** Returns the other managers that own keys of the reference. */
-export function otherOwners(helmRelease: HelmRelease | undefined): PolicyRefOwner[] {
+export function listOtherManagers(helmRelease: HelmRelease | undefined): PolicyRefOwner[] {
   return (helmRelease?.policyRefOwners ?? []).filter(({ manager }) => manager !== FIELD_MANAGER);
 }
 
 /** Returns the other managers that own keys which must change before the values name this hash: an unforced apply would be refused. */
-export function ownersInTheWay(helmRelease: HelmRelease | undefined, hash: string): PolicyRefOwner[] {
+export function listConflictingManagers(
+  helmRelease: HelmRelease | undefined,
+  hash: string,
+): PolicyRefOwner[] {
   if (helmRelease?.policyRef === undefined) return [];
   const { policyRef, name } = helmRelease;
   const desired = { name: configMapName(name), key: POLICY_KEY, hash };
   const changing = (['name', 'key', 'hash'] as const).filter((key) => policyRef[key] !== desired[key]);
-  return otherOwners(helmRelease).filter(({ keys }) => changing.some((key) => keys.includes(key)));
+  return listOtherManagers(helmRelease).filter(({ keys }) => changing.some((key) => keys.includes(key)));
 }

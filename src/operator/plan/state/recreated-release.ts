@@ -1,7 +1,7 @@
-import { ownership } from './deployed-state.ts';
-import { readingOf } from './control-plane.ts';
+import { determineOwnership } from './deployed-state.ts';
+import { checkPolicyMounted } from './control-plane.ts';
 import { isFinished } from '../objects/changes.ts';
-import { recordOf } from '../rollout/record.ts';
+import { readRolloutRecord } from '../rollout/record.ts';
 import type { Observed } from '../types.ts';
 
 /**
@@ -11,9 +11,9 @@ import type { Observed } from '../types.ts';
 
 /** Whether the control plane already uses a revision, so that writing it to the values changes no node. */
 export function isRunning(observed: Observed, hash: string): boolean {
-  if (readingOf(observed, hash) !== 'reads') return false;
-  if (findEndangeredHash(observed) === hash) return true;
-  const record = recordOf(observed);
+  if (checkPolicyMounted(observed, hash) !== 'reads') return false;
+  if (findHashAtRisk(observed) === hash) return true;
+  const record = readRolloutRecord(observed);
   // The spec also references a failed revision that somebody is removing, or one that was reverted before Flux could act.
   const last = record && [record, ...record.earlier].find((entry) => entry.hash === hash);
   return last === undefined || isFinished(last.state);
@@ -21,13 +21,14 @@ export function isRunning(observed: Observed, hash: string): boolean {
 
 /** Returns the sha256 of the revision that a cluster had before its values lost the reference; undefined if its bytes are gone. */
 export function findLostRevision(observed: Observed): string | undefined {
-  const { configMap, helmRelease, keptRevisions } = observed;
+  const { configMap, helmRelease, storedRevisions } = observed;
   if (helmRelease === undefined || helmRelease.policyRef !== undefined) return undefined;
   // The operator has removed the reference itself.
   if ((configMap?.releasedAt ?? configMap?.refusedBy) !== undefined) return undefined;
-  const delivered = configMap && ownership(configMap, observed) === 'ours' ? configMap.sha256 : undefined;
-  const running = [delivered, ...keptRevisions].find(
-    (sha256) => sha256 && readingOf(observed, sha256.slice(0, 8)) === 'reads',
+  const delivered =
+    configMap && determineOwnership(configMap, observed) === 'ours' ? configMap.sha256 : undefined;
+  const running = [delivered, ...storedRevisions].find(
+    (sha256) => sha256 && checkPolicyMounted(observed, sha256.slice(0, 8)) === 'reads',
   );
   const [last] = configMap?.changes ?? [];
   const isRecreated = configMap?.before?.uid !== helmRelease.uid;
@@ -36,8 +37,8 @@ export function findLostRevision(observed: Observed): string | undefined {
 }
 
 /** Returns the hash of a policy that Flux will remove from the control plane when it first applies a recreated HelmRelease. */
-export function findEndangeredHash({ configMap, evidence, helmRelease }: Observed): string | undefined {
+export function findHashAtRisk({ configMap, controlPlaneStatus, helmRelease }: Observed): string | undefined {
   if (helmRelease?.attemptedGeneration !== 0 || helmRelease.policyRef !== undefined) return undefined;
   if (configMap?.releasedAt !== undefined) return undefined;
-  return /policy-([0-9a-f]{8})\b/.exec(evidence?.controlPlane?.policyFile ?? '')?.[1];
+  return /policy-([0-9a-f]{8})\b/.exec(controlPlaneStatus?.controlPlane?.policyFile ?? '')?.[1];
 }

@@ -23,7 +23,7 @@ export interface TargetVersion {
  * copied from the template, so it is ahead of the machines while Flux rolls out an installed release. Until then the assumed version
  * counts as well, unless there is an annotation or the control plane names its version.
  */
-export function targetVersion(
+export function determineTargetVersion(
   { deployment, helmRelease, runningVersion }: VersionSources,
   assumedVersion: KubernetesVersion,
 ): TargetVersion {
@@ -33,9 +33,9 @@ export function targetVersion(
   const mayHaveBeenRaised = helmRelease !== undefined && helmRelease.installed && !helmRelease.settled;
   const isCertain = annotated !== undefined || running !== undefined;
   const assumed = !isCertain && (reported === undefined || mayHaveBeenRaised);
-  const known = lowest(lowest(annotated, running), reported);
+  const known = pickLowest(pickLowest(annotated, running), reported);
   return {
-    version: (assumed ? lowest(known, assumedVersion) : known) ?? assumedVersion,
+    version: (assumed ? pickLowest(known, assumedVersion) : known) ?? assumedVersion,
     assumed,
     ...(deployment.annotatedVersion !== undefined && annotated === undefined
       ? { unreadableAnnotation: deployment.annotatedVersion }
@@ -51,7 +51,7 @@ export interface VersionSources {
 }
 
 /** Names the Kubernetes version that the policy was checked for, and whether it is assumed. */
-export function versionSentence(target: TargetVersion): string {
+export function describeTargetVersion(target: TargetVersion): string {
   const version = formatVersion(target.version);
   if (target.unreadableAnnotation !== undefined) {
     return `Checked for Kubernetes ${version}. Annotation auditpolicy.dev/kubernetes-version is ${JSON.stringify(target.unreadableAnnotation.slice(0, 40))}, which is not a version. Write it like "v1.34".`;
@@ -62,21 +62,21 @@ export function versionSentence(target: TargetVersion): string {
 }
 
 /** Explains why a cluster's kube-apiserver would refuse a policy that newer ones accept; undefined if it would accept it. */
-export function unsupportedMessage(
+export function describeUnsupportedPolicy(
   name: string,
   policy: AcceptedPolicy,
   target: TargetVersion,
 ): string | undefined {
-  const refusals = policy.problemsFor(target.version);
-  if (refusals.length === 0) return undefined;
-  return `ClusterAuditPolicy "${name}": not supported by kube-apiserver ${formatVersion(target.version)} of this cluster. ${refusalText(refusals)} ${versionSentence(target)}`;
+  const problems = policy.problemsFor(target.version);
+  if (problems.length === 0) return undefined;
+  return `ClusterAuditPolicy "${name}": not supported by kube-apiserver ${formatVersion(target.version)} of this cluster. ${refusalText(problems)} ${describeTargetVersion(target)}`;
 }
 
 function parse(text: string | undefined): KubernetesVersion | undefined {
   return text === undefined ? undefined : parseKubernetesVersion(text);
 }
 
-function lowest(
+function pickLowest(
   a: KubernetesVersion | undefined,
   b: KubernetesVersion | undefined,
 ): KubernetesVersion | undefined {

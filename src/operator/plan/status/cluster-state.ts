@@ -1,21 +1,21 @@
 import type { Condition, ConditionContent } from '../../../api/condition.ts';
 import { configMapName } from '../../../api/names.ts';
 import { evaluateReport } from '../kcm/audit-report-verdict.ts';
-import { assess, type Assessment } from '../state/assess.ts';
+import { assessCluster, type Assessment } from '../state/assess.ts';
 import { planCluster } from '../cluster.ts';
-import { acceptedPolicy, isDelivered, ownership, isObserver } from '../state/deployed-state.ts';
-import { isRecord } from '../delivery/failure.ts';
-import { misspelledReference, sentences } from '../messages.ts';
+import { getAcceptedPolicy, isDelivered, determineOwnership, isObserver } from '../state/deployed-state.ts';
+import { isRecordWrite } from '../delivery/failure.ts';
+import { describeMisspelledField, joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY as NO_HASH } from '../objects/changes.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
 import { evaluateObservedRollout } from './rolled-out.ts';
-import { resumeWarning } from '../rollout/blocker.ts';
-import { rolloutReport } from '../rollout/condition.ts';
+import { describeResumeRisk } from '../rollout/blocker.ts';
+import { describeRollout } from '../rollout/condition.ts';
 import type { Action, Observed, Plan, PlanSettings } from '../types.ts';
 import { formatVersion } from '../../../policy/kubernetes-version.ts';
-import { controlPlaneFacts, NO_FACTS, type ControlPlaneFacts } from './control-plane-facts.ts';
+import { collectControlPlaneFacts, NO_FACTS, type ControlPlaneFacts } from './control-plane-facts.ts';
 import { withHalts } from './halts.ts';
-import { reportedCondition } from './reported-condition.ts';
+import { findReportedCondition } from './reported-condition.ts';
 import { toState } from './state-names.ts';
 import { CONTROL_PLANE_UNREADABLE, isResultUnread } from './unread-control-plane.ts';
 
@@ -23,7 +23,7 @@ import { CONTROL_PLANE_UNREADABLE, isResultUnread } from './unread-control-plane
 export type Mode = 'writer' | 'observer' | 'impossible';
 
 /** The progress of Flux with the current values. */
-export type RollOut = 'done' | 'underWay' | 'failed' | 'suspended';
+export type FluxProgress = 'done' | 'underWay' | 'failed' | 'suspended';
 
 /** The delivery of a policy to one cluster; the shape of `-o json`. `OBJECTS` in tools/generate/cli.ts documents its fields. */
 export interface ClusterState extends ControlPlaneFacts {
@@ -47,7 +47,7 @@ export interface ClusterState extends ControlPlaneFacts {
   policy: { name: string; hash: string | null } | null;
   configMap: { name: string; hash: string | null } | null;
   /** `rollOut` is null when the values name no policy and never did. */
-  helmRelease: { name: string; hash: string | null; rollOut: RollOut | null } | null;
+  helmRelease: { name: string; hash: string | null; rollOut: FluxProgress | null } | null;
 }
 
 interface Verdict {
@@ -59,25 +59,27 @@ interface Verdict {
 const NO_POLICY: Verdict = { ok: true, state: 'NoPolicy', message: '' };
 
 /** Evaluates the state of a cluster. Pure. */
-export function clusterState(
+export function evaluateClusterState(
   observed: Observed,
   settings: PlanSettings,
   referenceIsPruned: boolean,
 ): ClusterState {
   const { deployment, helmRelease, configMap } = observed;
-  const cluster = assess(withHalts(observed), settings);
+  const cluster = assessCluster(withHalts(observed), settings);
   const verdict = evaluate(cluster, referenceIsPruned);
   const { auditPolicy, name, namespace } = deployment;
   const { version } = cluster.isObserver ? cluster.settledTarget : cluster.target;
   return {
     namespace,
     name,
-    mode: modeOf(observed, referenceIsPruned),
+    mode: determineMode(observed, referenceIsPruned),
     ...verdict,
-    ready: auditPolicy === undefined ? null : readiness(verdict, observed),
+    ready: auditPolicy === undefined ? null : determineReadiness(verdict, observed),
     kubernetesVersion: formatVersion(version),
     policy:
-      auditPolicy === undefined ? null : { name: auditPolicy, hash: acceptedPolicy(observed)?.hash ?? null },
+      auditPolicy === undefined
+        ? null
+        : { name: auditPolicy, hash: getAcceptedPolicy(observed)?.hash ?? null },
     configMap:
       configMap === undefined ? null : { name: configMap.name, hash: configMap.sha256?.slice(0, 8) ?? null },
     helmRelease:
@@ -86,22 +88,22 @@ export function clusterState(
         : {
             name: helmRelease.name,
             hash: helmRelease.policyRef?.hash ?? null,
-            rollOut: rollOutOf(observed),
+            rollOut: determineFluxProgress(observed),
           },
-    ...controlPlaneFacts(cluster),
+    ...collectControlPlaneFacts(cluster),
   };
 }
 
 /** Returns the `Audit Ready` of kubectl: while a rollout goes on, it depends on what the operator can see. */
-function readiness({ ok, state }: Verdict, observed: Observed): Condition['status'] {
+function determineReadiness({ ok, state }: Verdict, observed: Observed): Condition['status'] {
   if (ok) return 'True';
   if (state === CONTROL_PLANE_UNREADABLE.state) return 'Unknown';
-  const isOnItsWay = ['RollingOut', 'HelmReleaseSuspended'].includes(state) && isDelivered(observed);
-  return isOnItsWay ? (observed.deployment.condition?.status ?? 'True') : 'False';
+  const isProgressing = ['RollingOut', 'HelmReleaseSuspended'].includes(state) && isDelivered(observed);
+  return isProgressing ? (observed.deployment.condition?.status ?? 'True') : 'False';
 }
 
 /** Returns the state of a HelmRelease that has installed a cluster and belongs to no ClusterDeployment. Pure. */
-export function strayState({ name, namespace, policyRef }: HelmRelease): ClusterState {
+export function buildOrphanState({ name, namespace, policyRef }: HelmRelease): ClusterState {
   return {
     namespace,
     name,
@@ -118,7 +120,7 @@ export function strayState({ name, namespace, policyRef }: HelmRelease): Cluster
   };
 }
 
-export function modeOf(
+export function determineMode(
   observed: Pick<Observed, 'kcmPresent' | 'helmRelease'>,
   referenceIsPruned: boolean,
 ): Mode {
@@ -137,26 +139,26 @@ function evaluate(cluster: Assessment, referenceIsPruned: boolean): Verdict {
     return { ok: cluster.isDelivered, state: 'Deleting', message };
   }
   return cluster.isObserver
-    ? evaluateObserved(cluster)
-    : (reportedProblem(cluster) ?? evaluateWritten(cluster));
+    ? evaluateAsObserver(cluster)
+    : (findReportedProblem(cluster) ?? evaluateAsWriter(cluster));
 }
 
 /** Evaluates a cluster that KCM manages, as condition `RolledOut` of its report does. */
-function evaluateObserved(cluster: Assessment): Verdict {
+function evaluateAsObserver(cluster: Assessment): Verdict {
   const { condition: agrees } = evaluateReport(cluster);
-  const reported = reportedCondition(cluster);
+  const reported = findReportedCondition(cluster);
   if (reported !== undefined && (agrees.status === 'True' || reported.reason === 'RolloutFailed'))
-    return problem(reported);
+    return toProblem(reported);
   const rolledOut = evaluateObservedRollout(cluster, agrees);
   // The reason of `Agrees` says what KCM has not written yet.
-  if (agrees.status !== 'True') return problem(rolledOut.reason === 'RollingOut' ? agrees : rolledOut);
-  return rolloutReport(cluster) === undefined ? evaluateByFlux(cluster) : problem(rolledOut);
+  if (agrees.status !== 'True') return toProblem(rolledOut.reason === 'RollingOut' ? agrees : rolledOut);
+  return describeRollout(cluster) === undefined ? evaluateByFlux(cluster) : toProblem(rolledOut);
 }
 
 /** Evaluates a cluster that KCM manages, and that references no policy. Only the report's record shows that it had one. */
 function evaluateObservedRemoval(cluster: Assessment): Verdict {
   if (cluster.rollout.record === undefined || cluster.helmRelease === undefined) return NO_POLICY;
-  const verdict = evaluateObserved(cluster);
+  const verdict = evaluateAsObserver(cluster);
   return verdict.ok ? NO_POLICY : asRemoval(verdict);
 }
 
@@ -164,27 +166,27 @@ function asRemoval(verdict: Verdict): Verdict {
   return verdict.state === 'RollingOut' ? { ...verdict, state: 'Clearing' } : verdict;
 }
 
-function problem({ reason, message }: Pick<ConditionContent, 'reason' | 'message'>): Verdict {
+function toProblem({ reason, message }: Pick<ConditionContent, 'reason' | 'message'>): Verdict {
   return { ok: false, state: toState(reason), message };
 }
 
-function reportedProblem(cluster: Assessment): Verdict | undefined {
-  const condition = reportedCondition(cluster);
-  return condition && problem(condition);
+function findReportedProblem(cluster: Assessment): Verdict | undefined {
+  const condition = findReportedCondition(cluster);
+  return condition && toProblem(condition);
 }
 
 /** Plans the cluster as the operator does, because it may not have seen the last change yet, or may not run. */
-function evaluateWritten(cluster: Assessment): Verdict {
+function evaluateAsWriter(cluster: Assessment): Verdict {
   const plan = planCluster(cluster, cluster.settings);
   // A plan that reverts a revision, or cannot read the control plane, has no condition.
   const report = typeof plan.condition === 'string' ? undefined : plan.condition;
   if (!cluster.isDelivered) {
     // The plan reports what will be after its writes: that the policy is rolling out.
     const isWaiting = report?.status === 'False';
-    return isWaiting ? problem(report) : { ok: false, state: 'Pending', message: pending(plan) };
+    return isWaiting ? toProblem(report) : { ok: false, state: 'Pending', message: describePending(plan) };
   }
-  const found = report ?? rolloutReport(cluster);
-  return found === undefined || found.status === 'True' ? evaluateByFlux(cluster) : problem(found);
+  const found = report ?? describeRollout(cluster);
+  return found === undefined || found.status === 'True' ? evaluateByFlux(cluster) : toProblem(found);
 }
 
 /** Evaluates a delivered policy of which no problem is known. The condition is True at once where only Flux can be seen. */
@@ -192,9 +194,9 @@ function evaluateByFlux(cluster: Assessment): Verdict {
   const { helmRelease, rollout } = cluster;
   if (rollout.phase === 'done') return IN_PLACE;
   if (helmRelease?.suspended) {
-    const message = sentences(
+    const message = joinSentences(
       `HelmRelease "${helmRelease.name}": suspended, so its rollout is unknown.`,
-      resumeWarning(cluster) ?? 'Flux applies the policy when it is resumed.',
+      describeResumeRisk(cluster) ?? 'Flux applies the policy when it is resumed.',
     );
     return { ok: false, state: 'HelmReleaseSuspended', message };
   }
@@ -207,16 +209,17 @@ const IN_PLACE: Verdict = { ok: true, state: 'InPlace', message: '' };
 /** Evaluates a cluster that references no policy: the operator's objects are being removed, or there are none. */
 function evaluateCleared(cluster: Assessment): Verdict {
   const { deployed, deployment, ownership, rollout } = cluster;
-  const misspelled = misspelledReference(deployment);
-  if (misspelled !== undefined) return problem({ reason: 'InvalidReference', message: misspelled });
+  const misspelled = describeMisspelledField(deployment);
+  if (misspelled !== undefined) return toProblem({ reason: 'InvalidReference', message: misspelled });
   if (cluster.isObserver) return evaluateObservedRemoval(cluster);
   if (deployed === undefined && ownership !== 'ours') return NO_POLICY;
   const { condition, actions } = planCluster(cluster, cluster.settings);
-  const found = reportedProblem(cluster) ?? (typeof condition === 'string' ? undefined : problem(condition));
+  const found =
+    findReportedProblem(cluster) ?? (typeof condition === 'string' ? undefined : toProblem(condition));
   if (found !== undefined) return asRemoval(found);
   if (deployed !== undefined) {
     const message = `The cluster references no policy, but hash ${deployed.hash} is still in the HelmRelease values.`;
-    return actions.every(isRecord) ? NO_POLICY : { ok: false, state: 'Clearing', message };
+    return actions.every(isRecordWrite) ? NO_POLICY : { ok: false, state: 'Clearing', message };
   }
   // The ConfigMap may have been read before the operator's writes and the values after them. Then the phase is that of the policy.
   const isRemovalRecorded = rollout.changes[0]?.hash === NO_HASH || rollout.record === undefined;
@@ -230,18 +233,18 @@ function evaluateCleared(cluster: Assessment): Verdict {
   return { ok: true, state: 'Cleared', message };
 }
 
-function pending({ actions }: Plan): string {
-  return `The operator has not written the policy yet (${describeActions(actions.filter((action) => !isRecord(action)))}). If this lasts, run "check".`;
+function describePending({ actions }: Plan): string {
+  return `The operator has not written the policy yet (${describeActions(actions.filter((action) => !isRecordWrite(action)))}). If this lasts, run "check".`;
 }
 
 /** Returns the progress of a policy's rollout. Other rollouts of the HelmRelease do not count. */
-function rollOutOf(observed: Observed): RollOut | null {
+function determineFluxProgress(observed: Observed): FluxProgress | null {
   const { deployment, helmRelease, configMap } = observed;
   if (helmRelease === undefined) return null;
   const wasRemoved =
     deployment.auditPolicy === undefined &&
     configMap !== undefined &&
-    ownership(configMap, observed) === 'ours';
+    determineOwnership(configMap, observed) === 'ours';
   if (helmRelease.policyRef === undefined && !wasRemoved) return null;
   if (helmRelease.settled) return 'done';
   if (helmRelease.failure !== undefined) return 'failed';

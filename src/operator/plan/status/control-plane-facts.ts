@@ -1,23 +1,23 @@
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../state/assess.ts';
 import { isFinished, type Phase, type RecordEntry } from '../objects/changes.ts';
-import { readingOf, VISIBILITY, visibilityOf } from '../state/control-plane.ts';
-import { soakEnd } from '../rollout/fleet.ts';
+import { checkPolicyMounted, VISIBILITY, determineVisibility } from '../state/control-plane.ts';
+import { findSoakEnd } from '../rollout/fleet.ts';
 import { readStoredEntries } from '../rollout/record.ts';
-import { reportedCondition } from './reported-condition.ts';
+import { findReportedCondition } from './reported-condition.ts';
 import { findRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './running-revision.ts';
 
 /** A fact about a control plane; `unknown` when neither the user nor the operator has seen it. */
-export type Seen = 'yes' | 'no' | 'unknown';
+export type TriState = 'yes' | 'no' | 'unknown';
 
 /** How far a policy has come in one cluster. All but the first are about the revision that the values name. */
 export interface ControlPlaneFacts {
   /** ConfigMap and values have exactly the named policy; null when the cluster names none. */
   delivered: boolean | null;
   /** The control plane reads it; null when the values name none. */
-  consumed: Seen | null;
+  consumed: TriState | null;
   /** All nodes of the control plane run with it; null when the values name none. */
-  rolledOut: Seen | null;
+  rolledOut: TriState | null;
   /** Null if the cluster never had a policy. */
   running: RunningRevision | null;
   /** When the values got their reference, or beside KCM the time of its record entry (RFC 3339); null without a reference. */
@@ -48,29 +48,31 @@ export const NO_FACTS: ControlPlaneFacts = {
 };
 
 /** Derives the facts from what was read here, and from what the operator has recorded. Pure. */
-export function controlPlaneFacts(cluster: Assessment): ControlPlaneFacts {
+export function collectControlPlaneFacts(cluster: Assessment): ControlPlaneFacts {
   const { deployed, deployment, helmRelease, rollout } = cluster;
-  const state = stateOf(cluster);
+  const state = determinePhase(cluster);
   const changes = rollout.changes.map((entry, index) => (index === 0 ? { ...entry, state } : entry));
-  const areNodesObservable = visibilityOf(cluster) === VISIBILITY.policy;
+  const areNodesObservable = determineVisibility(cluster) === VISIBILITY.policy;
   const facts = {
     ...NO_FACTS,
     delivered: deployment.auditPolicy === undefined ? null : cluster.isDelivered,
     running: rollout.record?.isDisplaced
       ? UNKNOWN_REVISION
       : findRunningRevision(changes, { isVerified: rollout.isVerified, areNodesObservable }),
-    since: helmRelease?.policyRef === undefined ? null : timeOf(findSinceMs(cluster)),
+    since: helmRelease?.policyRef === undefined ? null : formatTimestamp(findSinceMs(cluster)),
     wave: deployment.wave,
     changes: changes.map(toPastChange),
   };
   if (deployed === undefined) return facts;
-  const isConsumed = consumed(cluster, deployed.hash);
+  const isConsumed = determineConsumed(cluster, deployed.hash);
   return {
     ...facts,
     ...(isConsumed === 'no' && isFinished(state) && { running: UNKNOWN_REVISION }),
     consumed: isConsumed,
-    rolledOut: isConsumed === 'no' ? 'no' : rolledOut(state, cluster),
-    soaksUntil: timeOf(cluster.areValuesCurrent ? (soakEnd(cluster, cluster.rollout.record) ?? 0) : 0),
+    rolledOut: isConsumed === 'no' ? 'no' : determineRolledOut(state, cluster),
+    soaksUntil: formatTimestamp(
+      cluster.areValuesCurrent ? (findSoakEnd(cluster, cluster.rollout.record) ?? 0) : 0,
+    ),
   };
 }
 
@@ -86,21 +88,21 @@ function findSinceMs(cluster: Assessment): number {
   return Math.max(0, ...(cluster.helmRelease?.policyRefOwners ?? []).map(({ timeMs }) => timeMs));
 }
 
-function timeOf(ms: number): string | null {
+function formatTimestamp(ms: number): string | null {
   return ms === 0 ? null : new Date(ms).toISOString();
 }
 
-function consumed(cluster: Assessment, hash: string): Seen {
-  const reading = readingOf(cluster, hash);
+function determineConsumed(cluster: Assessment, hash: string): TriState {
+  const reading = checkPolicyMounted(cluster, hash);
   if (reading !== 'unknown') return reading === 'reads' ? 'yes' : 'no';
   const { phase } = cluster.rollout;
   return phase === 'done' ? 'yes' : phase === 'notConsumed' ? 'no' : 'unknown';
 }
 
 /** Repeats the recorded phase while the operator reports a problem. */
-function stateOf(cluster: Assessment): Phase {
+function determinePhase(cluster: Assessment): Phase {
   const { isVerified, phase, record } = cluster.rollout;
-  const reason = reportedCondition(cluster)?.reason;
+  const reason = findReportedCondition(cluster)?.reason;
   if (record === undefined || isVerified || reason === undefined) return phase;
   // A user who cannot read Cluster API would take Flux' success for the end.
   return IN_PROGRESS.has(reason) && isFinished(record.state)
@@ -110,7 +112,7 @@ function stateOf(cluster: Assessment): Phase {
 
 const IN_PROGRESS: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RollInProgress']);
 
-function rolledOut(state: Phase, { helmRelease }: Assessment): Seen {
+function determineRolledOut(state: Phase, { helmRelease }: Assessment): TriState {
   if (state === 'done') return 'yes';
   return state === 'applied' || helmRelease?.suspended ? 'unknown' : 'no';
 }

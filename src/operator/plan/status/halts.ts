@@ -1,12 +1,12 @@
 import { ELSEWHERE, type KeptRevision } from '../objects/revision.ts';
-import { desiredHash } from '../rollout/fleet.ts';
-import { recordOf } from '../rollout/record.ts';
+import { getDesiredHash } from '../rollout/fleet.ts';
+import { readRolloutRecord } from '../rollout/record.ts';
 import { findHalt } from '../rollout/summary.ts';
 import type { Observed, RevisionState } from '../types.ts';
 
-/** @param marked the ControllerRevisions that have a halt or a canary */
-export function findRevisionState(hash: string, marked: readonly KeptRevision[] = []): RevisionState {
-  const copies = marked.filter(({ sha256 }) => sha256.startsWith(hash));
+/** @param annotated the ControllerRevisions that have a halt or a canary */
+export function findRevisionState(hash: string, annotated: readonly KeptRevision[] = []): RevisionState {
+  const copies = annotated.filter(({ sha256 }) => sha256.startsWith(hash));
   return { isPromoted: false, ...findHalt(copies, { rolloutScope: 'fleet' }) };
 }
 
@@ -15,14 +15,14 @@ export function findRevisionState(hash: string, marked: readonly KeptRevision[] 
  * operator copies a halt there if its `--rollout-scope`, which a command does not know, says so.
  */
 export function withHalts(observed: Observed): Observed {
-  const { markedRevisions } = observed;
-  const desired = desiredHash(observed);
-  const recorded = recordOf(observed)?.hash;
+  const { annotatedRevisions } = observed;
+  const desired = getDesiredHash(observed);
+  const recorded = readRolloutRecord(observed)?.hash;
   const fleet = {
     clusters: 1,
     changing: 0,
-    ...(desired === undefined ? {} : { desired: findRevisionState(desired, markedRevisions) }),
-    ...(recorded === undefined ? {} : { recorded: findRevisionState(recorded, markedRevisions) }),
+    ...(desired === undefined ? {} : { desired: findRevisionState(desired, annotatedRevisions) }),
+    ...(recorded === undefined ? {} : { recorded: findRevisionState(recorded, annotatedRevisions) }),
   };
   return { ...observed, fleet };
 }
@@ -30,17 +30,17 @@ export function withHalts(observed: Observed): Observed {
 /**
  * Names the cluster of another namespace that a revision has broken. The operator's condition hides that cluster from tenants, and so
  * does this function unless the user has read its namespace.
- * @param marked the ControllerRevisions that the user has read
+ * @param annotated the ControllerRevisions that the user has read
  */
 export function describeForeignHalt(
   namespace: string,
   hash: string,
-  marked: readonly KeptRevision[],
+  annotated: readonly KeptRevision[],
 ): string | undefined {
-  const { halt } = findRevisionState(hash, marked);
+  const { halt } = findRevisionState(hash, annotated);
   const own = findRevisionState(
     hash,
-    marked.filter((revision) => revision.namespace === namespace),
+    annotated.filter((revision) => revision.namespace === namespace),
   ).halt;
   if (halt === undefined || halt.cluster === ELSEWHERE || (own && own.cluster !== ELSEWHERE))
     return undefined;

@@ -3,12 +3,12 @@ import { REASONS, type Reason } from '../../../api/reasons.ts';
 import { REPORT_REASONS } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { count, listText, numberText } from '../../../text/format.ts';
-import { deployedPolicyRef, isDelivered } from '../state/deployed-state.ts';
+import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { ELSEWHERE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
-import { rolledOutCondition } from './rolled-out.ts';
-import { recordOf } from '../rollout/record.ts';
+import { buildRolledOutCondition } from './rolled-out.ts';
+import { readRolloutRecord } from '../rollout/record.ts';
 import type { Observed } from '../types.ts';
 
 /** How far one cluster has come with a policy, or with its removal. */
@@ -34,7 +34,10 @@ export function evaluatePolicyRollout(
 ): ConditionContent {
   const hash = policy.content.accepted?.hash;
   if (hash === undefined)
-    return problemCondition('PolicyRefused', 'Not delivered: the policy is invalid (see condition Ready)');
+    return buildProblemCondition(
+      'PolicyRefused',
+      'Not delivered: the policy is invalid (see condition Ready)',
+    );
   const all = clusters.flatMap((cluster) => readProgress(cluster) ?? []);
   const inState = (state: Progress['state']) => all.filter((each) => each.state === state);
   const waiting = all.filter(({ isRemoval, isWritten }) => !isRemoval && !isWritten);
@@ -43,26 +46,27 @@ export function evaluatePolicyRollout(
     // Tenants must not learn the names of other namespaces' clusters.
     const isOwn = halt.namespace === policy.namespace && halt.cluster !== ELSEWHERE;
     const broken = isOwn ? halt.cluster : HIDDEN_CLUSTER;
-    return rolledOutCondition(
+    return buildRolledOutCondition(
       'ChangeHalted',
-      [`Halted: broke ${broken}`, ...describeKept(waiting)].join('; '),
+      [`Halted: broke ${broken}`, ...describeWaiting(waiting)].join('; '),
     );
   }
-  if (failed.length > 0) return rolledOutCondition('RolloutFailed', `Failed on ${listNames(failed)}`);
+  if (failed.length > 0) return buildRolledOutCondition('RolloutFailed', `Failed on ${listNames(failed)}`);
   const [problem] = all
     .map(({ state }) => state)
     .filter((state) => !['Succeeded', 'Unconfirmed', 'RollingOut'].includes(state))
     .sort();
-  if (problem !== undefined) return problemCondition(problem, `${problem} on ${listNames(inState(problem))}`);
+  if (problem !== undefined)
+    return buildProblemCondition(problem, `${problem} on ${listNames(inState(problem))}`);
   return describeProgress(all, hash);
 }
 
-function problemCondition(reason: string, message: string): ConditionContent {
+function buildProblemCondition(reason: string, message: string): ConditionContent {
   return { type: ROLLED_OUT, status: 'False', reason, message };
 }
 
 function describeProgress(all: readonly Progress[], hash: string): ConditionContent {
-  if (all.length === 0) return rolledOutCondition('NoClusters', 'No cluster references this policy');
+  if (all.length === 0) return buildRolledOutCondition('NoClusters', 'No cluster references this policy');
   const members = all.filter(({ isRemoval }) => !isRemoval);
   const removing = all.length - members.length;
   const rolling = members.filter(({ state }) => state === 'RollingOut').length;
@@ -74,20 +78,20 @@ function describeProgress(all: readonly Progress[], hash: string): ConditionCont
       : []),
     ...(removing > 0 ? [`Removing the policy from ${count(removing, 'cluster')}`] : []),
   ];
-  if (parts.length > 0) return rolledOutCondition('RollingOut', parts.join('. '));
+  if (parts.length > 0) return buildRolledOutCondition('RollingOut', parts.join('. '));
   return unconfirmed > 0
-    ? rolledOutCondition(
+    ? buildRolledOutCondition(
         'Unconfirmed',
         `Applied ${hash}; cannot observe the nodes of ${numberText(unconfirmed)} of ${total}`,
       )
-    : rolledOutCondition('Succeeded', `Running ${hash} on ${total}`);
+    : buildRolledOutCondition('Succeeded', `Running ${hash} on ${total}`);
 }
 
 /** Returns undefined for a cluster that has finished removing the policy, or is being deleted. */
 function readProgress(cluster: Observed): Progress | undefined {
   const { deployment } = cluster;
   const isRemoval = deployment.auditPolicy === undefined;
-  const deployedHash = deployedPolicyRef(cluster)?.hash;
+  const deployedHash = findDeployedRef(cluster)?.hash;
   const isWritten = isRemoval ? deployedHash === undefined : isDelivered(cluster);
   const state = isWritten ? readWrittenState(cluster, deployedHash ?? NO_POLICY) : readWaitingState(cluster);
   const isGone = cluster.helmRelease === undefined || state === 'Succeeded' || state === 'Unconfirmed';
@@ -97,7 +101,7 @@ function readProgress(cluster: Observed): Progress | undefined {
 
 function readWrittenState(cluster: Observed, hash: string): Progress['state'] {
   const { deployment, helmRelease } = cluster;
-  const record = recordOf(cluster);
+  const record = readRolloutRecord(cluster);
   if (record?.hash !== hash) return 'RollingOut';
   // The operator writes the values before the condition, which until then describes the previous revision.
   const hasBegun = record.state !== 'rolling' || helmRelease?.attemptedGeneration === helmRelease?.generation;
@@ -126,12 +130,12 @@ function readProblem({ condition, generation }: Observed['deployment']): Reason 
 }
 
 /** Returns `2 clusters keep 7b2a6dbc`, for example, and counts the clusters without a policy separately. */
-function describeKept(waiting: readonly Progress[]): string[] {
+function describeWaiting(waiting: readonly Progress[]): string[] {
   const hashes = waiting.flatMap(({ deployedHash }) => deployedHash ?? []);
   const unaudited = waiting.length - hashes.length;
-  const kept = listText([...new Set(hashes)].sort(), 'or');
+  const retained = listText([...new Set(hashes)].sort(), 'or');
   return [
-    ...(hashes.length > 0 ? [`${count(hashes.length, 'cluster keeps', 'clusters keep')} ${kept}`] : []),
+    ...(hashes.length > 0 ? [`${count(hashes.length, 'cluster keeps', 'clusters keep')} ${retained}`] : []),
     ...(unaudited > 0 ? [`${count(unaudited, 'cluster has', 'clusters have')} no policy`] : []),
   ];
 }

@@ -5,7 +5,7 @@ import { problemText, refusalText } from '../../../policy/problem.ts';
 import { messageText } from '../../../text/escape.ts';
 import { isDelivered } from '../state/deployed-state.ts';
 import type { ClusterAuditPolicy, ClusterAuditPolicyStatus } from '../objects/audit-policy.ts';
-import { sentences } from '../messages.ts';
+import { joinSentences } from '../messages.ts';
 import { summarize } from '../../../text/format.ts';
 import type { Observed, PlannedEvent } from '../types.ts';
 
@@ -61,7 +61,7 @@ export function planPolicyStatus(
     ...(policy.requestedAt === undefined ? {} : { lastHandledReconcileAt: policy.requestedAt }),
   };
   const isWritten = (next: ConditionContent) => before.conditions.some((found) => saysTheSame(found, next));
-  const wasRolledOut = find(before.conditions, ROLLED_OUT);
+  const wasRolledOut = findCondition(before.conditions, ROLLED_OUT);
   const isReported =
     FACTS.every((name) => before[name] === facts[name]) &&
     before.conditions.length === acceptance.length + 1 &&
@@ -69,19 +69,20 @@ export function planPolicyStatus(
     wasRolledOut?.observedGeneration === policy.generation;
   const isCounted = before.clusters === counts.clusters && before.clustersInPlace === counts.clustersInPlace;
   if (isReported && isCounted && isWritten(desiredRolledOut)) return { delay: 'none', events: [] };
-  const refusal = accepted ? undefined : messageText(refusalText(policy.content.problems));
-  const isNewRefusal = refusal !== undefined && find(before.conditions, 'Ready')?.message !== refusal;
+  const invalidMessage = accepted ? undefined : messageText(refusalText(policy.content.problems));
+  const isNewlyInvalid =
+    invalidMessage !== undefined && findCondition(before.conditions, 'Ready')?.message !== invalidMessage;
   return {
     status: {
       ...facts,
       ...counts,
       conditions: [...acceptance, desiredRolledOut].map((next) =>
-        transition(find(before.conditions, next.type), next, nowMs),
+        transition(findCondition(before.conditions, next.type), next, nowMs),
       ),
     },
     delay: isReported ? chooseDelay(wasRolledOut, rolledOut) : 'none',
-    events: isNewRefusal
-      ? [{ reason: 'PolicyRefused', message: refusal }]
+    events: isNewlyInvalid
+      ? [{ reason: 'PolicyRefused', message: invalidMessage }]
       : findRolloutEvents(policy, rolledOut),
   };
 }
@@ -98,7 +99,7 @@ function findRolloutEvents(
   policy: ClusterAuditPolicy,
   { message, reason }: ConditionContent,
 ): PlannedEvent[] {
-  const before = find(policy.status.conditions, ROLLED_OUT);
+  const before = findCondition(policy.status.conditions, ROLLED_OUT);
   const isNew = before?.reason !== reason || before.observedGeneration !== policy.generation;
   return isNew && (reason === 'ChangeHalted' || reason === 'RolloutFailed') ? [{ reason, message }] : [];
 }
@@ -120,18 +121,18 @@ export function planAcceptance(policy: ClusterAuditPolicy): ConditionContent[] {
     ];
   }
   const notes = problems.filter(({ severity }) => severity === 'warning').map(problemText);
-  if (propagationOf(policy) === 'Hold') notes.push(`Edits are held back. ${holdSentence(policy)}`);
+  if (getPropagation(policy) === 'Hold') notes.push(`Edits are held back. ${describeHold(policy)}`);
   if (policy.soakMs === undefined)
     notes.push(
       `Annotation ${ANNOTATION_SOAK} is not a duration, so the next wave starts immediately. Write it like 30m.`,
     );
   const { rules, hash } = accepted;
   const summary = `${rules} ${rules === 1 ? 'rule' : 'rules'}, hash ${hash}.`;
-  const message = sentences(summary, notes.length === 0 ? undefined : summarize(notes));
+  const message = joinSentences(summary, notes.length === 0 ? undefined : summarize(notes));
   return [condition('Ready', 'True', 'Accepted', message)];
 }
 
-function find(conditions: readonly Condition[], type: string): Condition | undefined {
+function findCondition(conditions: readonly Condition[], type: string): Condition | undefined {
   return conditions.find((entry) => entry.type === type);
 }
 
@@ -139,13 +140,13 @@ function find(conditions: readonly Condition[], type: string): Condition | undef
 export type Propagation = 'Bounded' | 'Immediate' | 'Hold';
 
 /** Reads the annotation of the policy. An unknown value holds the edit back, which is the careful answer. */
-export function propagationOf({ propagation }: ClusterAuditPolicy): Propagation {
+export function getPropagation({ propagation }: ClusterAuditPolicy): Propagation {
   if (propagation === undefined) return 'Bounded';
   return propagation === 'Immediate' ? 'Immediate' : 'Hold';
 }
 
 /** Names the annotation that holds an edit back, and how to release the edit. */
-export function holdSentence({ propagation = '' }: ClusterAuditPolicy): string {
+export function describeHold({ propagation = '' }: ClusterAuditPolicy): string {
   return propagation === 'Hold'
     ? `Annotation ${ANNOTATION_PROPAGATION} is Hold. Remove it to release the edit.`
     : `Annotation ${ANNOTATION_PROPAGATION} is ${JSON.stringify(propagation.slice(0, 40))}, which counts as Hold. Write Immediate or Hold, or remove it.`;

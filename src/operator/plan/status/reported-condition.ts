@@ -3,14 +3,14 @@ import { stringAt } from '../../../api/json.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import type { Assessment } from '../state/assess.ts';
-import { acceptedPolicy } from '../state/deployed-state.ts';
+import { getAcceptedPolicy } from '../state/deployed-state.ts';
 import type { Observed } from '../types.ts';
 
 /**
  * Returns the problem that the operator has found. The operator may see more than the user, and measures the deadlines, so only the
  * provider's confirmation overrules it: an operator that has stopped reports its last rollout for ever.
  */
-export function reportedCondition(cluster: Assessment): Condition | undefined {
+export function findReportedCondition(cluster: Assessment): Condition | undefined {
   const { deployed, deployment, isDelivered, rollout } = cluster;
   const condition = cluster.isObserver ? findReportedProblem(cluster) : findOwnProblem(cluster);
   if (condition === undefined) return undefined;
@@ -21,7 +21,7 @@ export function reportedCondition(cluster: Assessment): Condition | undefined {
 const UNFINISHED: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RolloutFailed']);
 
 /** A command finds the other problems of a report itself, from objects that are newer than the report. */
-const ABOUT_CONTROL_PLANE: ReadonlySet<string> = new Set([...UNFINISHED, 'NotConsumed', 'NothingRecorded']);
+const CONTROL_PLANE_REASONS: ReadonlySet<string> = new Set([...UNFINISHED, 'NotConsumed', 'NothingRecorded']);
 
 function findOwnProblem({ deployment: { condition, generation } }: Observed): Condition | undefined {
   return condition?.observedGeneration === generation && condition.status !== 'True' ? condition : undefined;
@@ -29,24 +29,21 @@ function findOwnProblem({ deployment: { condition, generation } }: Observed): Co
 
 function findReportedProblem(observed: Observed): Condition | undefined {
   const condition = findCurrentRolledOut(observed);
-  return condition && ABOUT_CONTROL_PLANE.has(condition.reason) ? condition : undefined;
+  return condition && CONTROL_PLANE_REASONS.has(condition.reason) ? condition : undefined;
 }
 
 /** Returns condition `RolledOut` of a cluster's report, unless the report is about another policy or other values. */
 export function findCurrentRolledOut(observed: Observed): Condition | undefined {
   const { helmRelease, report } = observed;
   const isCurrent =
-    isReportAboutReference(observed) &&
-    stringAt(report, 'status', 'policy', 'hash') === acceptedPolicy(observed)?.hash &&
+    isReportCurrent(observed) &&
+    stringAt(report, 'status', 'policy', 'hash') === getAcceptedPolicy(observed)?.hash &&
     stringAt(report, 'status', 'written', 'hash') === helmRelease?.policyRef?.hash;
   return isCurrent ? readConditions(report).find(({ type }) => type === ROLLED_OUT) : undefined;
 }
 
 /** Whether the report belongs to this ClusterDeployment, not to a deleted one of its name, and to the policy that it references now. */
-export function isReportAboutReference({
-  deployment,
-  report,
-}: Pick<Observed, 'deployment' | 'report'>): boolean {
+export function isReportCurrent({ deployment, report }: Pick<Observed, 'deployment' | 'report'>): boolean {
   return (
     report?.owners.some((owner) => stringAt(owner, 'uid') === deployment.uid) === true &&
     stringAt(report, 'status', 'policy', 'name') === deployment.auditPolicy

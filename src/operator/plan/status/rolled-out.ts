@@ -3,11 +3,11 @@ import type { ReportReason } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT, ROLLED_OUT_REASONS, type RolledOutReason } from '../../../api/rolled-out.ts';
 import { messageText } from '../../../text/escape.ts';
 import type { Assessment } from '../state/assess.ts';
-import { sentences } from '../messages.ts';
+import { joinSentences } from '../messages.ts';
 import { NO_POLICY } from '../objects/changes.ts';
-import { rolloutReport } from '../rollout/condition.ts';
+import { describeRollout } from '../rollout/condition.ts';
 
-export function rolledOutCondition(reason: RolledOutReason, message: string): ConditionContent {
+export function buildRolledOutCondition(reason: RolledOutReason, message: string): ConditionContent {
   const { status } = ROLLED_OUT_REASONS[reason];
   return { type: ROLLED_OUT, status, reason, message: messageText(message) };
 }
@@ -24,22 +24,22 @@ const BEFORE_KCM_WRITES: ReadonlySet<string> = new Set<ReportReason>([
  * @param agrees the comparison of KCM's objects with the desired ones
  */
 export function evaluateObservedRollout(cluster: Assessment, agrees: ConditionContent): ConditionContent {
-  if (BEFORE_KCM_WRITES.has(agrees.reason)) return rolledOutCondition('RollingOut', agrees.message);
-  const problem = rolloutReport(cluster);
+  if (BEFORE_KCM_WRITES.has(agrees.reason)) return buildRolledOutCondition('RollingOut', agrees.message);
+  const problem = describeRollout(cluster);
   // KCM also writes policies that kube-apiserver rejects. The outage matters more than the disagreement.
   if (agrees.status !== 'True' && problem?.reason !== 'RolloutFailed') return { ...agrees, type: ROLLED_OUT };
   if (problem !== undefined) {
     const cause = agrees.status === 'False' ? agrees.message : undefined;
-    const message = messageText(sentences(problem.message, cause));
+    const message = messageText(joinSentences(problem.message, cause));
     return { type: ROLLED_OUT, status: problem.status, reason: problem.reason, message };
   }
   const { isVerified, phase, record } = cluster.rollout;
   const hash = record?.hash ?? NO_POLICY;
   const revision = hash === NO_POLICY ? 'without the policy' : `revision ${hash}`;
-  if (isVerified) return rolledOutCondition('Succeeded', `All control-plane nodes run ${revision}.`);
+  if (isVerified) return buildRolledOutCondition('Succeeded', `All control-plane nodes run ${revision}.`);
   if (phase === 'rolling' || phase === 'stuck')
-    return rolledOutCondition('RollingOut', 'Flux has not finished the rollout.');
-  return rolledOutCondition(
+    return buildRolledOutCondition('RollingOut', 'Flux has not finished the rollout.');
+  return buildRolledOutCondition(
     'Unconfirmed',
     `The operator cannot observe whether the control-plane nodes run ${revision}. Run kubectl audit-policy verify to ask the API servers.`,
   );

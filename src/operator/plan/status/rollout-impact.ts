@@ -1,7 +1,7 @@
 import { saysTheSame } from '../../../api/condition.ts';
 import { endsAlone, REASONS, type Reason } from '../../../api/reasons.ts';
 import { isObserver } from '../state/deployed-state.ts';
-import { quorumWarning } from '../messages.ts';
+import { describeQuorumRisk } from '../messages.ts';
 import { changesValues, type Observed, type Plan } from '../types.ts';
 
 /**
@@ -28,22 +28,24 @@ export interface RolloutImpact {
 }
 
 /** Returns what a plan would do to its cluster. Pure. */
-export function rolloutImpact(observed: Observed, plan: Plan): RolloutImpact {
+export function classifyPlan(observed: Observed, plan: Plan): RolloutImpact {
   if (isObserver(observed)) return { outlook: 'observer', willRoll: false };
   const { actions, condition } = plan;
-  if (actions.some(changesValues)) return rolls(observed, { outlook: 'rolls' });
+  if (actions.some(changesValues)) return withRollout(observed, { outlook: 'rolls' });
   if (typeof condition !== 'string' && condition.status === 'False') {
     const { message, reason } = condition;
     if (!endsAlone(reason)) return { outlook: 'refused', willRoll: false, reason, message };
     const waiting = { outlook: 'waits', reason, message } as const;
-    return REASONS[reason].stage === 'delayed' ? rolls(observed, waiting) : { ...waiting, willRoll: false };
+    return REASONS[reason].stage === 'delayed'
+      ? withRollout(observed, waiting)
+      : { ...waiting, willRoll: false };
   }
   if (actions.length > 0) return { outlook: 'configMap', willRoll: false };
   return { outlook: isReported(observed, plan) ? 'nothing' : 'condition', willRoll: false };
 }
 
-function rolls(observed: Observed, base: Omit<RolloutImpact, 'willRoll' | 'warning'>): RolloutImpact {
-  const warning = quorumWarning(observed);
+function withRollout(observed: Observed, base: Omit<RolloutImpact, 'willRoll' | 'warning'>): RolloutImpact {
+  const warning = describeQuorumRisk(observed);
   return { ...base, willRoll: true, ...(warning === undefined ? {} : { warning }) };
 }
 

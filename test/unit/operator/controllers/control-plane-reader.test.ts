@@ -14,11 +14,11 @@ import {
   RKE2,
   broken,
   cluster,
-  controlPlaneOf,
-  evidenceOf,
+  buildControlPlane,
+  buildControlPlaneStatus,
   healthy,
-  messageOf,
-  phaseOf,
+  planMessage,
+  evaluatePhase,
   updated,
 } from '../plan/rollout/fixtures.ts';
 
@@ -37,7 +37,7 @@ function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
           ? machines
           : resource === 'statefulsets'
             ? statefulSetOf(plane)
-            : controlPlaneOf(plane);
+            : buildControlPlane(plane);
       return Promise.resolve({ status: 200, headers: {}, body });
     },
     stream: () => Promise.reject(new Error('nothing is watched')),
@@ -46,7 +46,7 @@ function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
   const client = new KubeClient({ transport, fieldManager: 'test' });
   const reader = new EvidenceReader({ client, cache: new ClusterStore() });
   const read = async (given: Observed = cluster(plane), isBeforeWrite = false) =>
-    (await reader.complete(given, isBeforeWrite, new AbortController().signal)).evidence;
+    (await reader.complete(given, isBeforeWrite, new AbortController().signal)).controlPlaneStatus;
   return { asked, read };
 }
 
@@ -58,7 +58,7 @@ test.each([
 ] as const)('a %s in a rollout is read with its %s in every reconcile', async (kind, nodes) => {
   const { asked, read } = serve(broken(kind));
   await read();
-  expect(await read()).toEqual(evidenceOf(broken(kind)));
+  expect(await read()).toEqual(buildControlPlaneStatus(broken(kind)));
   const once = [`${kind.toLowerCase()}s`, nodes];
   expect(asked).toEqual([...once, ...once]);
 });
@@ -96,7 +96,7 @@ test('the Machines of an RKE2ControlPlane are listed even if its conditions repo
   const plane = { ...updated(RKE2), nodes: healthy(RKE2).nodes };
   const evidence = await serve(plane).read();
   expect(evidence).toMatchObject({ nodes: { hasOutdated: true } });
-  expect(phaseOf(cluster(plane, evidence && { evidence }))).toBe('rolling');
+  expect(evaluatePhase(cluster(plane, evidence && { controlPlaneStatus: evidence }))).toBe('rolling');
 });
 
 test.each<[KubeErrorCode, string]>([
@@ -104,16 +104,16 @@ test.each<[KubeErrorCode, string]>([
   ['ServerError', 'cannot be read'],
 ])('an RKE2 rollout is not done if listing the Machines fails with %s', async (code, words) => {
   const evidence = await serve(updated(RKE2), { '/machines': code }).read();
-  const observed = cluster(updated(RKE2), evidence && { evidence });
-  expect(phaseOf(observed)).toBe('rolling');
-  expect(messageOf(observed)).toContain(words);
+  const observed = cluster(updated(RKE2), evidence && { controlPlaneStatus: evidence });
+  expect(evaluatePhase(observed)).toBe('rolling');
+  expect(planMessage(observed)).toContain(words);
 });
 
 test.each<[string, Record<string, KubeErrorCode>, object]>([
   [
     'only v1beta1 is served',
     { 'controlplane.cluster.x-k8s.io/v1beta2': 'NotFound' },
-    evidenceOf(updated(K0S)),
+    buildControlPlaneStatus(updated(K0S)),
   ],
   [
     'no known version is served',

@@ -1,7 +1,7 @@
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
 import { RevisionIndex } from '../../../../src/operator/controllers/cluster/revision-index.ts';
 import type { Visibility } from '../../../../src/operator/plan/state/control-plane.ts';
-import type { Member } from '../../../../src/operator/plan/rollout/fleet.ts';
+import type { FleetMember } from '../../../../src/operator/plan/rollout/fleet.ts';
 import { findGate, findGateGroup } from '../../../../src/operator/plan/rollout/gate.ts';
 import { randomFrom } from '../../../support/random.ts';
 import { settings } from '../plan/fixtures.ts';
@@ -13,13 +13,13 @@ const KEYS = NAMESPACES.flatMap((namespace) => [1, 2, 3, 4, 5].map((id) => `${na
 const VISIBILITIES: Visibility[] = [0, 1, 2];
 
 /** Computes a summary from all members, without any state. */
-function summarizeAll(hash: string, members: Member[]) {
-  const kindsOf = (some: Member[]) => new Set(some.map(({ kind }) => kind));
-  const isInProgress = ({ phase, recorded, starting }: Member) =>
+function summarizeAll(hash: string, members: FleetMember[]) {
+  const kindsOf = (some: FleetMember[]) => new Set(some.map(({ kind }) => kind));
+  const isInProgress = ({ phase, recorded, starting }: FleetMember) =>
     starting === hash || (recorded === hash && ['rolling', 'stuck'].includes(phase));
   const desiring = members.filter(({ desired }) => desired === hash);
   const pending = desiring.filter((member) => member.isWaiting || isInProgress(member));
-  const isProvenIn = (isIncluded: (member: Member) => boolean) =>
+  const isProvenIn = (isIncluded: (member: FleetMember) => boolean) =>
     members.filter(isIncluded).some(({ finished }) => {
       const seen = finished.get(hash);
       return seen !== undefined && pending.filter(isIncluded).every(({ visibility }) => visibility <= seen);
@@ -47,13 +47,13 @@ function summarizeAll(hash: string, members: Member[]) {
 }
 
 /** Adds, replaces and removes random members, and calls `check` after each step. */
-function play(seed: number, index: RevisionIndex, check: (members: Member[]) => void): void {
+function play(seed: number, index: RevisionIndex, check: (members: FleetMember[]) => void): void {
   const random = randomFrom(seed);
   const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
-  const members = new Map<string, Member>();
+  const members = new Map<string, FleetMember>();
   for (let step = 0; step < 60; step += 1) {
     const key = pick(KEYS);
-    const member: Member = {
+    const member: FleetMember = {
       key,
       uid: 'uid',
       namespace: key.slice(0, 1),

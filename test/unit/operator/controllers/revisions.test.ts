@@ -18,7 +18,7 @@ import {
   OLD,
   cluster,
   healthy,
-  naming,
+  withPolicy,
   revision as revisionOf,
   updated,
   type Parts,
@@ -114,8 +114,8 @@ function configMap(record: string, resourceVersion = '2') {
 }
 
 test.each<[string, string[], Plane | undefined, Parts]>([
-  ['is rolling', [FIX], naming(healthy()), { record: [`${NEW}/rolling`, `${OLD}/done`, `${FIX}/done`] }],
-  ['is stuck', [FIX], naming(healthy()), { record: [`${NEW}/stuck`, `${OLD}/applied`] }],
+  ['is rolling', [FIX], withPolicy(healthy()), { record: [`${NEW}/rolling`, `${OLD}/done`, `${FIX}/done`] }],
+  ['is stuck', [FIX], withPolicy(healthy()), { record: [`${NEW}/stuck`, `${OLD}/applied`] }],
   [
     'is done, but not confirmed by the provider',
     [FIX],

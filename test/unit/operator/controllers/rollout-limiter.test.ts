@@ -10,7 +10,7 @@ import { readClusterDeployment } from '../../../../src/operator/plan/objects/clu
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
 import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
 import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
-import type { Planned } from '../../../../src/operator/plan/rollout/fleet.ts';
+import type { LastPlan } from '../../../../src/operator/plan/rollout/fleet.ts';
 import type { OtherClusters, PlanSettings } from '../../../../src/operator/plan/types.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 
@@ -58,7 +58,7 @@ function fleet(key: string): OtherClusters {
 }
 
 /** Reconciles a cluster whose plan writes nothing. */
-function planned(key: string, waitsFor: Planned['waitsFor']): void {
+function planned(key: string, waitsFor: LastPlan['waitsFor']): void {
   fleet(key);
   slots.done(key, waitsFor);
 }

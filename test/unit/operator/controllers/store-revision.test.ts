@@ -2,13 +2,13 @@ import { ClusterStore } from '../../../../src/operator/controllers/cluster-store
 import { Applier } from '../../../../src/operator/controllers/cluster/apply.ts';
 import { KubeClient } from '../../../../src/framework/kube/client.ts';
 import { KubeError } from '../../../../src/framework/kube/errors.ts';
-import { revisionBody } from '../../../../src/operator/plan/manifests.ts';
+import { buildRevision } from '../../../../src/operator/plan/manifests.ts';
 import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { deployment, metadata } from '../plan/fixtures.ts';
 
 test('a deleted revision is created again, even if its first creation was ahead of the watch', async () => {
   const { sha256, yaml } = metadata;
-  const body = revisionBody('ns', sha256, yaml);
+  const body = buildRevision('ns', sha256, yaml);
   let exists = true;
   const client = new KubeClient({
     fieldManager: 'audit-policy-operator',

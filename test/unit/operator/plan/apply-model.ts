@@ -1,5 +1,5 @@
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
-import { configMapBody } from '../../../../src/operator/plan/manifests.ts';
+import { buildConfigMap } from '../../../../src/operator/plan/manifests.ts';
 import type { Action, ConfigMapContent, Observed } from '../../../../src/operator/plan/types.ts';
 import { SETTLED, helmRelease } from './fixtures.ts';
 
@@ -14,20 +14,20 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
   const { configMap, ...withoutConfigMap } = observed;
   switch (action.type) {
     case 'KeepRevision':
-      return { ...observed, keptRevisions: [...observed.keptRevisions, action.sha256] };
+      return { ...observed, storedRevisions: [...observed.storedRevisions, action.sha256] };
     case 'CreateConfigMap':
     case 'PatchConfigMap': {
       const { content, ...rest } = action;
       // A merge patch keeps the fields that it does not name.
       const found = action.type === 'PatchConfigMap' ? action.configMap : undefined;
       const { before, policy, release, stateBefore } = found ?? {};
-      const body = configMapBody(observed.deployment, {
+      const body = buildConfigMap(observed.deployment, {
         ...(policy === undefined ? {} : { policy }),
         ...(before && { before }),
         ...(release && { release }),
         ...(stateBefore && { stateBefore }),
         ...rest,
-        yaml: yamlOf(content, contents),
+        yaml: resolveYaml(content, contents),
         sha256: content.sha256,
       });
       return { ...observed, configMap: readPolicyConfigMap(body) };
@@ -70,7 +70,7 @@ export function applyToModel(observed: Observed, action: Action, contents: Conte
   }
 }
 
-function yamlOf(content: ConfigMapContent, contents: Contents): string {
+function resolveYaml(content: ConfigMapContent, contents: Contents): string {
   if ('yaml' in content) return content.yaml;
   const yaml = contents.get(content.sha256);
   if (yaml === undefined) throw new Error(`no revision of ${content.sha256} is kept`);

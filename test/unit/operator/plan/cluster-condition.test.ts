@@ -1,16 +1,16 @@
-import { eventOnChange, clusterCondition } from '../../../../src/operator/plan/messages.ts';
+import { planEventOnChange, buildClusterCondition } from '../../../../src/operator/plan/messages.ts';
 import { deployment, observed } from './fixtures.ts';
 
 const REASON = 'ClusterAuditPolicyError';
 /** Returns a cluster whose ClusterDeployment has this condition. */
-const saying = (condition: object) =>
+const withCondition = (condition: object) =>
   observed({
     deployment: deployment(
       { auditPolicy: 'p' },
       { conditions: [{ type: 'ClusterAuditPolicyReady', ...condition }] },
     ),
   });
-const condition = clusterCondition(observed(), 'False', 'PolicyNotFound', 'it is missing');
+const condition = buildClusterCondition(observed(), 'False', 'PolicyNotFound', 'it is missing');
 
 test('the condition names the generation that the operator read', () =>
   expect(condition).toEqual({
@@ -23,14 +23,14 @@ test('the condition names the generation that the operator read', () =>
 
 test.each([
   ['there was no condition', observed()],
-  ['the status changes', saying({ ...condition, status: 'True' })],
-  ['the reason changes', saying({ ...condition, reason: 'PolicyRefused' })],
-  ['the message changes', saying({ ...condition, message: 'it is bad' })],
+  ['the status changes', withCondition({ ...condition, status: 'True' })],
+  ['the reason changes', withCondition({ ...condition, reason: 'PolicyRefused' })],
+  ['the message changes', withCondition({ ...condition, message: 'it is bad' })],
 ])('an Event when %s', (_case, given) =>
-  expect(eventOnChange(given, condition, REASON)).toEqual([{ reason: REASON, message: 'it is missing' }]),
+  expect(planEventOnChange(given, condition, REASON)).toEqual([{ reason: REASON, message: 'it is missing' }]),
 );
 
 test.each([
-  ['the condition is unchanged', saying(condition)],
-  ['only the generation changes', saying({ ...condition, observedGeneration: 1 })],
-])('no Event when %s', (_case, given) => expect(eventOnChange(given, condition, REASON)).toEqual([]));
+  ['the condition is unchanged', withCondition(condition)],
+  ['only the generation changes', withCondition({ ...condition, observedGeneration: 1 })],
+])('no Event when %s', (_case, given) => expect(planEventOnChange(given, condition, REASON)).toEqual([]));

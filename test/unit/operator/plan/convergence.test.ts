@@ -127,7 +127,7 @@ const anyObserved: fc.Arbitrary<Observed> = fc
 const RUNS = { numRuns: sampleOrFull(1000, 2000) };
 
 /** Returns the state after the writes of one plan. */
-function after(observed: Observed): Observed {
+function reconcileOnce(observed: Observed): Observed {
   return planCluster(observed, settings).actions.reduce(
     (state, action) => applyToModel(state, action, byDigest),
     observed,
@@ -135,11 +135,11 @@ function after(observed: Observed): Observed {
 }
 
 /** The number of plans that must be enough. A repair can show who owns the values, and only then the next plan may change them. */
-const MAX_LOOKS = 2;
+const MAX_RECONCILES = 2;
 
-function end(observed: Observed): Observed {
+function converge(observed: Observed): Observed {
   let state = observed;
-  for (let looks = 0; looks < MAX_LOOKS; looks += 1) state = after(state);
+  for (let reconciles = 0; reconciles < MAX_RECONCILES; reconciles += 1) state = reconcileOnce(state);
   return state;
 }
 
@@ -147,7 +147,7 @@ describe('properties of the plan, in any state', () => {
   test('after its own writes the plan has no further write', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
-        expect(planCluster(end(observed), settings).actions).toEqual([]);
+        expect(planCluster(converge(observed), settings).actions).toEqual([]);
       }),
       RUNS,
     );
@@ -156,11 +156,11 @@ describe('properties of the plan, in any state', () => {
   test('a plan that is stopped after any write still reaches the same final state', () => {
     fc.assert(
       fc.property(anyObserved, fc.nat({ max: 3 }), (observed, writes) => {
-        const undisturbed = end(observed);
+        const undisturbed = converge(observed);
         const stopped = planCluster(observed, settings)
           .actions.slice(0, writes)
           .reduce((state, action) => applyToModel(state, action, byDigest), observed);
-        const resumed = end(stopped);
+        const resumed = converge(stopped);
         expect(resumed.helmRelease?.policyRef).toEqual(undisturbed.helmRelease?.policyRef);
         expect(resumed.configMap?.sha256).toBe(undisturbed.configMap?.sha256);
       }),
@@ -173,7 +173,7 @@ describe('properties of the plan, in any state', () => {
       fc.property(anyObserved, (observed) => {
         const { actions } = planCluster(observed, settings);
         if (!actions.some(({ type }) => /ConfigMap$|SetPolicyRef/.test(type))) return;
-        const { helmRelease: release, configMap: found } = after(observed);
+        const { helmRelease: release, configMap: found } = reconcileOnce(observed);
         if (release?.policyRef?.name !== 'c-audit-policy') return;
         expect(found?.sha256?.slice(0, 8)).toBe(release.policyRef.hash);
       }),
@@ -184,7 +184,7 @@ describe('properties of the plan, in any state', () => {
   test('a ControllerRevision is created before the values name its hash', () => {
     fc.assert(
       fc.property(anyObserved, (observed) => {
-        const kept = [...observed.keptRevisions];
+        const kept = [...observed.storedRevisions];
         const unkept: string[] = [];
         for (const action of planCluster(observed, settings).actions) {
           if (action.type === 'KeepRevision') kept.push(action.sha256);

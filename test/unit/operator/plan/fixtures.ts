@@ -177,7 +177,7 @@ export function observed(parts: Partial<Observed> = {}): Observed {
     deployment: deployment(),
     policy: policy(),
     helmRelease: helmRelease(),
-    keptRevisions: [],
+    storedRevisions: [],
     ...parts,
   };
 }
@@ -187,7 +187,7 @@ export function deployedCluster(content: AcceptedPolicy): Observed {
   return observed({
     helmRelease: delivered(content.hash),
     configMap: configMap(content),
-    keptRevisions: [content.sha256],
+    storedRevisions: [content.sha256],
   });
 }
 
@@ -211,7 +211,7 @@ export const steady = deployedCluster(metadata);
 export const edited = observed({
   helmRelease: delivered(request.hash),
   configMap: configMap(request),
-  keptRevisions: [request.sha256],
+  storedRevisions: [request.sha256],
 });
 
 /** The status of a HelmRelease whose last change Flux has not read. */

@@ -1,5 +1,5 @@
 import { planCluster } from '../../../../src/operator/plan/cluster.ts';
-import { memberOf } from '../../../../src/operator/plan/rollout/fleet.ts';
+import { toFleetMember } from '../../../../src/operator/plan/rollout/fleet.ts';
 import { changesValues, type Observed } from '../../../../src/operator/plan/types.ts';
 import {
   capiCluster,
@@ -33,16 +33,16 @@ describe('a HelmRelease that is created again, while 10 other clusters change', 
 describe('a rollout whose ConfigMap is deleted', () => {
   const lost = observed({
     helmRelease: delivered(metadata.hash, { status: ROLLING }),
-    keptRevisions: [metadata.sha256],
+    storedRevisions: [metadata.sha256],
   });
 
   test('keeps its slot until the ConfigMap is restored', () => {
-    expect(memberOf(lost)?.takesSlot).toBe(true);
+    expect(toFleetMember(lost)?.takesSlot).toBe(true);
   });
 
   test('takes no slot in a paused cluster, where nothing is restored', () => {
     const paused = deployment({ auditPolicy: 'p' }, {}, { 'auditpolicy.dev/paused': 'true' });
-    expect(memberOf({ ...lost, deployment: paused })?.takesSlot).toBe(false);
+    expect(toFleetMember({ ...lost, deployment: paused })?.takesSlot).toBe(false);
   });
 });
 

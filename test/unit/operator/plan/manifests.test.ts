@@ -1,15 +1,15 @@
 import {
-  changePatch,
-  configMapBody,
-  configMapPatch,
-  configMapReset,
-  haltPatch,
-  policyRefApply,
-  policyRefRelease,
-  policyRefRemoval,
-  releasedPatch,
-  revisionBody,
-  unfinalizedPatch,
+  buildRecordPatch,
+  buildConfigMap,
+  buildConfigMapPatch,
+  buildConfigMapReset,
+  buildHaltPatch,
+  buildPolicyRefApply,
+  buildEmptyApply,
+  buildPolicyRefRemoval,
+  buildReleasedPatch,
+  buildRevision,
+  buildFinalizerRemoval,
 } from '../../../../src/operator/plan/manifests.ts';
 import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { accepted, configMap, delivered, deployment, NOW, policy } from './fixtures.ts';
@@ -36,7 +36,7 @@ const wanted = { yaml, sha256, owner, policy: 'p', changes: [] };
 
 describe('the ConfigMap', () => {
   test('a new ConfigMap', () =>
-    expect(configMapBody(deployment(), wanted)).toStrictEqual({
+    expect(buildConfigMap(deployment(), wanted)).toStrictEqual({
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: {
@@ -50,7 +50,7 @@ describe('the ConfigMap', () => {
     }));
 
   test('a ConfigMap from files has no uids', () => {
-    const { metadata } = configMapBody(
+    const { metadata } = buildConfigMap(
       { ...deployment(), uid: '' },
       { yaml, sha256, owner: { ...owner, uid: '' }, changes: [] },
     ) as {
@@ -87,14 +87,14 @@ describe('the ConfigMap', () => {
     ],
     ['no data', configMap(content, { data: {} }), { data: { policy: yaml } }],
   ])('patched: %s', (_case, found, rest) =>
-    expect(configMapPatch(found, deployment(), wanted)).toStrictEqual({
+    expect(buildConfigMapPatch(found, deployment(), wanted)).toStrictEqual({
       metadata: patched,
       ...rest,
     }),
   );
   test('patched: binary keys of another writer are removed', () => {
     const found = { ...configMap(content), extraBinaryKeys: ['a', 'b'] };
-    expect(configMapPatch(found, deployment(), wanted)).toStrictEqual({
+    expect(buildConfigMapPatch(found, deployment(), wanted)).toStrictEqual({
       metadata: patched,
       binaryData: null,
     });
@@ -103,7 +103,7 @@ describe('the ConfigMap', () => {
   test('patched: owners from other writers stay, and an outdated owner of the operator is removed', () => {
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 's', uid: 'x', controller: true };
     const found = configMap(content, { metadata: { ownerReferences: [{ ...owner, uid: 'old' }, theirs] } });
-    expect(configMapPatch(found, deployment(), wanted)).toStrictEqual({
+    expect(buildConfigMapPatch(found, deployment(), wanted)).toStrictEqual({
       metadata: { ...patched, ownerReferences: [theirs, owner, second] },
     });
   });
@@ -127,8 +127,11 @@ describe('the ConfigMap', () => {
     ])('%s', (_case, ownerReferences, desired, expected) => {
       const found = configMap(content, { metadata: { ownerReferences } });
       const write = { ...wanted, owner: desired };
-      expect(configMapPatch(found, deployment(), write)).toHaveProperty('metadata.ownerReferences', expected);
-      expect(configMapReset(found, deployment(), write)).toContainEqual({
+      expect(buildConfigMapPatch(found, deployment(), write)).toHaveProperty(
+        'metadata.ownerReferences',
+        expected,
+      );
+      expect(buildConfigMapReset(found, deployment(), write)).toContainEqual({
         op: 'add',
         path: '/metadata/ownerReferences',
         value: expected,
@@ -138,14 +141,14 @@ describe('the ConfigMap', () => {
 
   test('patched: the count of reverts is written', () => {
     const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
-    expect(configMapPatch(configMap(content), deployment(), { ...wanted, reverts })).toMatchObject({
+    expect(buildConfigMapPatch(configMap(content), deployment(), { ...wanted, reverts })).toMatchObject({
       metadata: { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } },
     });
   });
 
   test('created: the count of reverts is written', () => {
     const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
-    expect(configMapBody(deployment(), { ...wanted, reverts })).toMatchObject({
+    expect(buildConfigMap(deployment(), { ...wanted, reverts })).toMatchObject({
       metadata: { annotations: { 'auditpolicy.dev/reverted': 'hr-uid/2' } },
     });
   });
@@ -159,13 +162,13 @@ describe('the ConfigMap', () => {
       { op: 'add', path: '/metadata/ownerReferences', value: [owner, second] },
       { op: 'add', path: '/data', value: { policy: yaml } },
     ];
-    expect(configMapReset(configMap(content), deployment(), wanted)).toStrictEqual(reset);
-    expect(configMapReset(found, deployment(), wanted)).toStrictEqual([
+    expect(buildConfigMapReset(configMap(content), deployment(), wanted)).toStrictEqual(reset);
+    expect(buildConfigMapReset(found, deployment(), wanted)).toStrictEqual([
       ...reset,
       { op: 'remove', path: '/binaryData' },
     ]);
     const reverts = { helmReleaseUid: 'hr-uid', count: 2 };
-    const counted = configMapReset(found, deployment(), { ...wanted, reverts });
+    const counted = buildConfigMapReset(found, deployment(), { ...wanted, reverts });
     expect(counted).toContainEqual({
       op: 'add',
       path: '/metadata/annotations',
@@ -174,13 +177,13 @@ describe('the ConfigMap', () => {
   });
 
   test('finalizers are removed only from the ConfigMap that was read', () =>
-    expect(unfinalizedPatch(configMap(content))).toStrictEqual({
+    expect(buildFinalizerRemoval(configMap(content))).toStrictEqual({
       metadata: { uid: configMap(content).uid, finalizers: null },
     }));
 
   test('released: the ConfigMap gets the release time, its ClusterDeployment and the state before', () =>
     expect(
-      releasedPatch(configMap(content), deployment(), {
+      buildReleasedPatch(configMap(content), deployment(), {
         releasedAt: '2026-11-01T12:00:00Z',
         stateBefore: 'healthy',
         changes: [{ hash: 'none', state: 'rolling', sinceMs: NOW }],
@@ -203,7 +206,7 @@ describe('the ConfigMap', () => {
 
   test('a finished change is in the list of changes, and in the annotation for version 0.1.0', () =>
     expect(
-      changePatch(configMap(content), {
+      buildRecordPatch(configMap(content), {
         isVerified: true,
         changes: [
           { hash, state: 'done', sinceMs: NOW },
@@ -229,12 +232,12 @@ describe('a halt on the kept revision', () => {
     metadata: { name: `audit-policy-${sha256}`, uid: 'r', resourceVersion: '7' },
   });
   const recorded = (error: string, cluster = 'c') =>
-    readKeptRevision(haltPatch(revision, { namespace: 'ns', cluster, error, sinceMs: NOW })).halt;
+    readKeptRevision(buildHaltPatch(revision, { namespace: 'ns', cluster, error, sinceMs: NOW })).halt;
 
   test('is read as it was recorded', () =>
     expect(recorded('late')).toMatchObject({ cluster: 'c', error: 'late', sinceMs: NOW }));
   test('is short enough for version 0.1.0, which reads 256 characters', () => {
-    const patch = haltPatch(revision, {
+    const patch = buildHaltPatch(revision, {
       namespace: 'ns',
       cluster: 'c'.repeat(200),
       error: 'x'.repeat(200),
@@ -245,12 +248,12 @@ describe('a halt on the kept revision', () => {
     });
   });
   test('is replaced by the time of its end', () => {
-    const read = readKeptRevision(haltPatch(revision, undefined, NOW));
+    const read = readKeptRevision(buildHaltPatch(revision, undefined, NOW));
     expect(read).toMatchObject({ haltEndedMs: NOW });
     expect(read).not.toHaveProperty('halt');
   });
   test('is removed completely otherwise', () =>
-    expect(haltPatch(revision)).toStrictEqual({
+    expect(buildHaltPatch(revision)).toStrictEqual({
       metadata: {
         uid: 'r',
         resourceVersion: '7',
@@ -265,24 +268,24 @@ describe('the reference in the HelmRelease', () => {
   const release = delivered(hash);
 
   test('set: three keys and the uid, nothing else', () =>
-    expect(policyRefApply(release, hash)).toStrictEqual({
+    expect(buildPolicyRefApply(release, hash)).toStrictEqual({
       ...identity,
       metadata,
       spec: { values: { audit: { policyRef: { name: 'c-audit-policy', key: 'policy', hash } } } },
     }));
   test('set: can require the version that was read', () =>
-    expect(policyRefApply(release, hash, '20')).toMatchObject({
+    expect(buildPolicyRefApply(release, hash, '20')).toMatchObject({
       metadata: { ...metadata, resourceVersion: '20' },
     }));
   test('from files: has no uid', () =>
-    expect(policyRefRelease({ ...release, uid: '' })).toStrictEqual({
+    expect(buildEmptyApply({ ...release, uid: '' })).toStrictEqual({
       ...identity,
       metadata: { name: 'c', namespace: 'ns' },
     }));
   test('released: names no key', () =>
-    expect(policyRefRelease(release)).toStrictEqual({ ...identity, metadata }));
+    expect(buildEmptyApply(release)).toStrictEqual({ ...identity, metadata }));
   test('removed from another writer: only in the version that was read', () =>
-    expect(policyRefRemoval(release)).toStrictEqual([
+    expect(buildPolicyRefRemoval(release)).toStrictEqual([
       { op: 'test', path: '/metadata/uid', value: 'hr-uid' },
       { op: 'test', path: '/metadata/resourceVersion', value: '20' },
       { op: 'remove', path: '/spec/values/audit/policyRef' },
@@ -290,7 +293,7 @@ describe('the reference in the HelmRelease', () => {
 });
 
 test('the kept revision has the digest in its name, the short hash as a label and no owner', () =>
-  expect(revisionBody('ns', sha256, yaml)).toStrictEqual({
+  expect(buildRevision('ns', sha256, yaml)).toStrictEqual({
     apiVersion: 'apps/v1',
     kind: 'ControllerRevision',
     metadata: {

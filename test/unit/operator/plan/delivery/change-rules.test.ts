@@ -1,4 +1,4 @@
-import { maxChanges } from '../../../../../src/operator/plan/delivery/change-rules.ts';
+import { getConcurrencyLimit } from '../../../../../src/operator/plan/delivery/change-rules.ts';
 import { changesValues, type Observed } from '../../../../../src/operator/plan/types.ts';
 import { unreachable, type Plane } from '../../../../support/provider/model.ts';
 import { deployment, helmRelease, observed, policy } from '../fixtures.ts';
@@ -14,17 +14,17 @@ import {
   PROMOTED,
   atRest,
   broken,
-  capiClusterOf,
+  buildCapiCluster,
   cluster,
-  corrected,
+  fixed,
   down,
-  evidenceOf,
+  buildControlPlaneStatus,
   fleet,
   haltedBy,
   healthy,
-  naming,
-  planOf,
-  reasonOf,
+  withPolicy,
+  buildPlan,
+  planReason,
   updated,
   type Parts,
 } from '../rollout/fixtures.ts';
@@ -46,7 +46,7 @@ const immediate = policy([{ level: 'RequestResponse' }], { 'auditpolicy.dev/prop
 const restored = helmRelease({ status: {} });
 const hasTriedIt = { record: [`${NEW}/done`, `${FIX}/failed`] };
 const recreated = { helmReleaseParts: { metadata: { generation: 2, uid: 'another' } } };
-const silent = { ...evidenceOf(updated()), nodes: 'silent' } as const;
+const silent = { ...buildControlPlaneStatus(updated()), nodes: 'silent' } as const;
 
 type Row = [outcome: string, situation: string, given: Observed];
 const RULES: Record<string, Row[]> = {
@@ -79,13 +79,13 @@ const RULES: Record<string, Row[]> = {
     [
       'HelmReleasePending',
       'only Cluster API knows it',
-      observed({ helmRelease: restored, capiCluster: capiClusterOf(healthy(), { status: {} }) }),
+      observed({ helmRelease: restored, capiCluster: buildCapiCluster(healthy(), { status: {} }) }),
     ],
   ],
   failed: [
     ['starts', 'and unhealthy', edit('failed', broken(), { fleet: full })],
     ['starts', 'and down', edit('failed', down(HOSTED, 1), { fleet: full })],
-    ['starts', 'and unknown', edit('failed', broken(), { evidence: silent, fleet: full })],
+    ['starts', 'and unknown', edit('failed', broken(), { controlPlaneStatus: silent, fleet: full })],
     ['ChangeQueued', 'but healthy again', edit('failed', healthy(), { flux: FLUX.rolledBack, fleet: full })],
   ],
   'in progress': [
@@ -101,8 +101,12 @@ const RULES: Record<string, Row[]> = {
       edit('rolling', broken(), { fleet: fleet({ recorded: PROMOTED }) }),
     ],
     ['RollInProgress', 'the same with a single node', edit('rolling', broken(HOSTED, 1))],
-    ['RollInProgress', 'the provider has not begun', edit('rolling', naming(healthy()))],
-    ['RollInProgress', 'stuck, and nothing is known', edit('stuck', broken(), { evidence: silent })],
+    ['RollInProgress', 'the provider has not begun', edit('rolling', withPolicy(healthy()))],
+    [
+      'RollInProgress',
+      'stuck, and nothing is known',
+      edit('stuck', broken(), { controlPlaneStatus: silent }),
+    ],
     [
       'starts',
       'Flux has given up before the spec changed',
@@ -111,7 +115,7 @@ const RULES: Record<string, Row[]> = {
     [
       'starts',
       'a broken node blocks the last correction',
-      cluster(corrected(), { record: [`${FIX}/rolling`, `${NEW}/failed`], desired: OLD }),
+      cluster(fixed(), { record: [`${FIX}/rolling`, `${NEW}/failed`], desired: OLD }),
     ],
   ],
   'not consumed, unhealthy, single node': [
@@ -119,14 +123,18 @@ const RULES: Record<string, Row[]> = {
     ['ControlPlaneUnwell', 'no API server', edit('done', unreachable(updated()))],
     ['ControlPlaneUnwell', 'no API server under k0s', edit('done', unreachable(updated(K0S)))],
     ['ControlPlaneUnwell', 'no API server of an unknown kind', edit('applied', unreachable(updated(OTHER)))],
-    ['ControlPlaneUnwell', 'the provider reports nothing', idle({ evidence: silent })],
+    ['ControlPlaneUnwell', 'the provider reports nothing', idle({ controlPlaneStatus: silent })],
     [
       'starts',
       'unhealthy with a halted revision',
       edit('done', unreachable(updated()), { fleet: fleet({ recorded: haltedBy('ns/a') }) }),
     ],
-    ['RollInProgress', 'a permission is missing', idle({ evidence: { missingPermission: 'get x' } })],
-    ['ConsentNeeded', 'k0s with one node', edit('done', atRest(naming(healthy(K0S, 1))))],
+    [
+      'RollInProgress',
+      'a permission is missing',
+      idle({ controlPlaneStatus: { missingPermission: 'get x' } }),
+    ],
+    ['ConsentNeeded', 'k0s with one node', edit('done', atRest(withPolicy(healthy(K0S, 1))))],
   ],
   'paused or untried': [
     ...(['spec', 'cluster-annotation', 'control-plane-annotation'] as const).map((pause): Row => [
@@ -156,7 +164,7 @@ const RULES: Record<string, Row[]> = {
 
 describe.each(Object.entries(RULES))('may a change start? %s', (_, rows) => {
   test.each(rows)('%s: %s', (outcome, _situation, given) =>
-    expect(planOf(given).actions.some(changesValues) ? 'starts' : reasonOf(given)).toBe(outcome),
+    expect(buildPlan(given).actions.some(changesValues) ? 'starts' : planReason(given)).toBe(outcome),
   );
 });
 
@@ -166,5 +174,5 @@ test.each([
   [{ maxConcurrentChanges: 3 }, 2500, 3],
   [{ maxConcurrentChanges: 0 }, 5, Infinity],
 ])('with %j, of %i clusters %d change at a time', (settings, clusters, limit) =>
-  expect(maxChanges(settings, clusters)).toBe(limit),
+  expect(getConcurrencyLimit(settings, clusters)).toBe(limit),
 );

@@ -20,7 +20,7 @@ const named: Observed = {
   ...none,
   helmRelease: delivered(metadata.hash),
   configMap: configMap(metadata),
-  keptRevisions: [metadata.sha256],
+  storedRevisions: [metadata.sha256],
 };
 const VALUES_UNWRITTEN = { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' };
 const releasedAt = (iso: string, more = {}) =>
@@ -253,7 +253,7 @@ describe('planCluster without a reference', () => {
       now: NOW,
       helmRelease: helmRelease(),
       configMap: releasedAt('2026-11-01T11:55:00Z'),
-      keptRevisions: [metadata.sha256],
+      storedRevisions: [metadata.sha256],
     });
     expect(planCluster(again, settings).actions.map(({ type }) => type)).toEqual([
       'PatchConfigMap',

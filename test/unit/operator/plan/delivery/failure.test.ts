@@ -1,9 +1,9 @@
-import { assess } from '../../../../../src/operator/plan/state/assess.ts';
+import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
 import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
 import {
   planFailure,
-  REFUSED_RETRY_MS,
-  withRefusedRecord,
+  REJECTED_RETRY_MS,
+  withRejectedRecord,
 } from '../../../../../src/operator/plan/delivery/failure.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
@@ -22,7 +22,7 @@ const MISSING =
 
 describe('a refused write', () => {
   const failing = (kind: 'FieldConflict' | 'Forbidden' | 'WriteRefused', owners: string[] = []) =>
-    planFailure(assess(observed(), settings), {
+    planFailure(assessCluster(observed(), settings), {
       kind,
       target: 'values',
       name: 'HelmRelease "c"',
@@ -48,7 +48,7 @@ describe('a refused write', () => {
     expect(plan).toEqual({
       actions: [],
       events: [{ reason: 'AuditPolicyConfigMapError', message }],
-      requeueAfterMs: REFUSED_RETRY_MS,
+      requeueAfterMs: REJECTED_RETRY_MS,
     });
   });
 
@@ -56,7 +56,7 @@ describe('a refused write', () => {
     const given = { ...edited, configMap: configMap(metadata) };
     const failure = { kind: 'Forbidden', name: 'x', message: 'm', fields: [], owners: [] } as const;
     const actions = (target: 'values' | 'config-map') =>
-      planFailure(assess(given, settings), { ...failure, target }).actions.map((action) =>
+      planFailure(assessCluster(given, settings), { ...failure, target }).actions.map((action) =>
         'content' in action ? `${action.type} ${action.content.sha256.slice(0, 8)}` : action.type,
       );
     expect(actions('values')).toEqual([`PatchConfigMap ${request.hash}`]);
@@ -73,13 +73,13 @@ describe('a refused write', () => {
       fields: [],
       owners: [],
     } as const;
-    const report = (given: Observed) => withRefusedRecord(given, planCluster(given, settings), failure);
+    const report = (given: Observed) => withRejectedRecord(given, planCluster(given, settings), failure);
     const given = without(observed(), 'policy');
     const { condition, events, requeueAfterMs } = report(given);
     const message = `${MISSING} ${name}: the operator is not allowed to write it. words`;
     expect(condition).toMatchObject({ reason: 'PolicyNotFound', message });
     expect(events).toEqual([{ reason: 'ClusterAuditPolicyError', message }]);
-    expect(requeueAfterMs).toBe(REFUSED_RETRY_MS);
+    expect(requeueAfterMs).toBe(REJECTED_RETRY_MS);
     const reported = deployment({ auditPolicy: 'p' }, { conditions: [condition] });
     expect(report({ ...given, deployment: reported }).events).toEqual([]);
   });

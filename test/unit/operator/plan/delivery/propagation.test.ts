@@ -15,7 +15,7 @@ import {
 
 const before = accepted(policy());
 const REQUEST = [{ level: 'Request' }];
-const wanted = accepted(policy(REQUEST));
+const desired = accepted(policy(REQUEST));
 
 /** Returns a cluster that still runs the revision from before an edit of its policy. */
 function edited(annotation: string | undefined, parts: Partial<Observed> = {}): Observed {
@@ -23,19 +23,19 @@ function edited(annotation: string | undefined, parts: Partial<Observed> = {}): 
     policy: policy(REQUEST, annotation === undefined ? {} : { 'auditpolicy.dev/propagation': annotation }),
     helmRelease: delivered(before.hash),
     configMap: configMap(before),
-    keptRevisions: [before.sha256],
+    storedRevisions: [before.sha256],
     ...parts,
   });
 }
 
-function outcome(given: Observed): string {
+function describeOutcome(given: Observed): string {
   const { actions, condition } = planCluster(given, settings);
   if (actions.some(({ type }) => type === 'SetPolicyRef')) return 'started';
   return typeof condition === 'string' ? condition : condition.reason;
 }
 
 const FROM_ANOTHER = configMap(before, { annotations: { 'auditpolicy.dev/policy': 'q' } });
-const BEGUN = configMap(wanted, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } });
+const BEGUN = configMap(desired, { annotations: { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' } });
 
 describe('an edit of a deployed policy', () => {
   test.each([
@@ -56,13 +56,13 @@ describe('an edit of a deployed policy', () => {
       edited('Hold', { configMap: configMap(before, { annotations: { 'auditpolicy.dev/policy': '' } }) }),
       'ChangeHeld',
     ],
-  ])('%s', (_case, given, expected) => expect(outcome(given)).toBe(expected));
+  ])('%s', (_case, given, expected) => expect(describeOutcome(given)).toBe(expected));
 });
 
 describe('a revision that broke cluster "c"', () => {
   const halt = { namespace: 'ns', cluster: 'c', error: 'x' };
   const fleet = { ...others(0), desired: { isPromoted: false, halt } };
-  const changes = `${before.hash}/done/2026-11-01T11:00:00Z ${wanted.hash}/failed/2026-11-01T10:00:00Z`;
+  const changes = `${before.hash}/done/2026-11-01T11:00:00Z ${desired.hash}/failed/2026-11-01T10:00:00Z`;
   const again = configMap(before, { annotations: { 'auditpolicy.dev/changes': changes } });
   test.each([
     ['can be tried there again', edited(undefined, { configMap: again, fleet }), 'started'],
@@ -72,14 +72,14 @@ describe('a revision that broke cluster "c"', () => {
       observed({ fleet, helmRelease: helmRelease({ status: {} }) }),
       'ChangeHalted',
     ],
-  ])('%s', (_case, given, expected) => expect(outcome(given)).toBe(expected));
+  ])('%s', (_case, given, expected) => expect(describeOutcome(given)).toBe(expected));
 });
 
 describe('not an edit, so never held back', () => {
   test.each([
     ['a first delivery', observed({ policy: policy(REQUEST, { 'auditpolicy.dev/propagation': 'Hold' }) })],
     ['a changed reference', edited('Hold', { configMap: FROM_ANOTHER })],
-  ])('%s', (_case, given) => expect(outcome(given)).toBe('started'));
+  ])('%s', (_case, given) => expect(describeOutcome(given)).toBe('started'));
 });
 
 test('while an edit waits, a changed ConfigMap is restored to the deployed revision, not the desired one', () => {
@@ -125,7 +125,7 @@ test('another policy with the same rules: only the ConfigMap is updated, without
   const given = observed({
     helmRelease: delivered(before.hash),
     configMap: FROM_ANOTHER,
-    keptRevisions: [before.sha256],
+    storedRevisions: [before.sha256],
     fleet: others(10),
   });
   expect(planCluster(given, settings).actions).toMatchObject([{ type: 'PatchConfigMap', policy: 'p' }]);
@@ -190,7 +190,7 @@ describe('another writer removes the old hash from the values while the edit wai
   });
 
   test('without a kept copy, the old hash is not restored', () =>
-    expect(planCluster({ ...bare(), keptRevisions: [] }, settings).actions).toEqual([]));
+    expect(planCluster({ ...bare(), storedRevisions: [] }, settings).actions).toEqual([]));
 
   test.each([
     [
@@ -200,32 +200,32 @@ describe('another writer removes the old hash from the values while the edit wai
     ['the hash came from another policy', { 'auditpolicy.dev/policy': 'q' }],
     ['it was killed before it wrote the values', { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' }],
   ])('the edit is deployed at once when %s', (_case, annotations) =>
-    expect(outcome(bare(annotations))).toBe('started'),
+    expect(describeOutcome(bare(annotations))).toBe('started'),
   );
 
   test('the removed hash is the desired hash: no edit waits, although the ConfigMap was changed, too', () => {
-    const spoilt = configMap(wanted, { data: { policy: wanted.yaml, x: 'y' } });
+    const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
     expect(planCluster({ ...bare(), configMap: spoilt }, settings).actions).toMatchObject([
-      { type: 'KeepRevision', sha256: wanted.sha256 },
+      { type: 'KeepRevision', sha256: desired.sha256 },
       { type: 'PatchConfigMap', reverts: { count: 1 } },
-      { type: 'SetPolicyRef', hash: wanted.hash },
+      { type: 'SetPolicyRef', hash: desired.hash },
     ]);
   });
 
   test('the writer has replaced the desired hash with another hash: no edit waits', () => {
-    const spoilt = configMap(wanted, { data: { policy: wanted.yaml, x: 'y' } });
+    const spoilt = configMap(desired, { data: { policy: desired.yaml, x: 'y' } });
     const given = { ...bare(), configMap: spoilt, helmRelease: delivered(before.hash, { owners: [] }) };
     expect(planCluster(given, settings).actions[0]).toMatchObject({
       type: 'KeepRevision',
-      sha256: wanted.sha256,
+      sha256: desired.sha256,
     });
   });
 
   test('when the edit may start, its hash is written at once', () =>
     expect(planCluster({ ...bare(), policy: policy(REQUEST) }, settings).actions).toMatchObject([
       { type: 'KeepRevision' },
-      { type: 'PatchConfigMap', content: { sha256: wanted.sha256 } },
-      { type: 'SetPolicyRef', hash: wanted.hash },
+      { type: 'PatchConfigMap', content: { sha256: desired.sha256 } },
+      { type: 'SetPolicyRef', hash: desired.hash },
     ]));
 });
 

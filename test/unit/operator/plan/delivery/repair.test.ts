@@ -1,4 +1,4 @@
-import { assess } from '../../../../../src/operator/plan/state/assess.ts';
+import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
 import { repairInPlace } from '../../../../../src/operator/plan/delivery/repair.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
@@ -19,7 +19,7 @@ const owner = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', na
 const given = observed({
   helmRelease: delivered(other.hash),
   configMap: configMap(other),
-  keptRevisions: [other.sha256],
+  storedRevisions: [other.sha256],
 });
 /**
  * The ConfigMap has no record, like those of the first builds of version 0.1.0. The plan derives this change from the last
@@ -32,13 +32,13 @@ const record = {
 const restored = { sha256: other.sha256, fromRevision: true };
 const tampered = configMap(other, { data: { policy: 'x' } });
 const NOTHING = { actions: [], events: [] };
-const repair = (state: Observed) => repairInPlace(assess(state, settings));
+const repair = (state: Observed) => repairInPlace(assessCluster(state, settings));
 
 test.each([
   ['it is intact', given],
   ['the values name nothing', { ...given, helmRelease: helmRelease() }],
   ['there is no HelmRelease', without(given, 'helmRelease')],
-  ['it is intact, though no copy is kept', { ...given, keptRevisions: [] }],
+  ['it is intact, though no copy is kept', { ...given, storedRevisions: [] }],
   [
     'it is not ours',
     {
@@ -117,9 +117,9 @@ test('after another writer has replaced the values, the repair keeps the deploye
 });
 
 test.each([
-  ['deleted', without({ ...given, keptRevisions: [] }, 'configMap')],
-  ['changed', { ...given, configMap: tampered, keptRevisions: [] }],
-  ['changed', { ...given, configMap: configMap(other, { data: {} }), keptRevisions: [] }],
+  ['deleted', without({ ...given, storedRevisions: [] }, 'configMap')],
+  ['changed', { ...given, configMap: tampered, storedRevisions: [] }],
+  ['changed', { ...given, configMap: configMap(other, { data: {} }), storedRevisions: [] }],
 ])('the ConfigMap is %s and no copy is kept: the loss is reported, without a write', (found, state) =>
   expect(repair(state)).toEqual({
     ...NOTHING,

@@ -13,19 +13,19 @@ import {
   fleet,
   haltedBy,
   healthy,
-  naming,
-  phaseOf,
-  planOf,
+  withPolicy,
+  evaluatePhase,
+  buildPlan,
   revision,
   type Parts,
 } from '../rollout/fixtures.ts';
 
-const paused = (pause: Plane['pause']) => atRest(naming({ ...healthy(), pause }), NEW);
+const paused = (pause: Plane['pause']) => atRest(withPolicy({ ...healthy(), pause }), NEW);
 const stuck = (parts: Parts = {}, plane = healthy()) =>
   cluster(plane, { flux: FLUX.untried, minutes: 30, ...parts });
 const suspended = { helmReleaseParts: { spec: { suspend: true } } };
 const isReverted = (given: Observed) =>
-  planOf(given).events.some(({ reason }) => reason === 'RolloutReverted');
+  buildPlan(given).events.some(({ reason }) => reason === 'RolloutReverted');
 
 test.each<[string, Observed]>([
   ['Flux never tries the values', stuck()],
@@ -43,7 +43,7 @@ test.each<[string, Observed]>([
   ],
   [
     'it is halted, and the provider is idle',
-    stuck({ flux: FLUX.timedOut, fleet: fleet({ recorded: haltedBy('ns/a') }) }, naming(healthy())),
+    stuck({ flux: FLUX.timedOut, fleet: fleet({ recorded: haltedBy('ns/a') }) }, withPolicy(healthy())),
   ],
   ['at once, if a suspended revision is corrected', stuck({ ...suspended, minutes: 1, desired: FIX })],
   [
@@ -57,10 +57,13 @@ test.each<[string, Observed]>([
   ['it has reached a node', stuck({ flux: FLUX.timedOut }, broken())],
   [
     'the provider ignores the pause annotation on the Cluster',
-    stuck({ flux: FLUX.timedOut }, { ...naming(healthy()), pause: 'cluster-annotation' }),
+    stuck({ flux: FLUX.timedOut }, { ...withPolicy(healthy()), pause: 'cluster-annotation' }),
   ],
-  ['nothing is known about the nodes', stuck({ flux: FLUX.settled, evidence: { isUnanswered: true } })],
-  ['the provider is idle', stuck({ flux: FLUX.timedOut }, naming(healthy()))],
+  [
+    'nothing is known about the nodes',
+    stuck({ flux: FLUX.settled, controlPlaneStatus: { isUnanswered: true } }),
+  ],
+  ['the provider is idle', stuck({ flux: FLUX.timedOut }, withPolicy(healthy()))],
   ['an older operator wrote it', stuck({ annotations: { release: '' } })],
   ['it is promoted', stuck({ fleet: fleet({ recorded: PROMOTED }) })],
   ['it is forced', stuck({ deployment: deployment(undefined, {}, { 'auditpolicy.dev/change-now': NEW }) })],
@@ -76,9 +79,9 @@ test.each<[string, Observed]>([
 ])('a revision stays: %s', (_, given) => expect(isReverted(given)).toBe(false));
 
 test('a revert releases the canary, and keeps the entry of the reverted change', () => {
-  const markedRevisions = [revision(NEW, { canary: 'ns/c/hr-uid' })];
-  const [canary, ...writes] = planOf(stuck({ markedRevisions })).actions;
-  expect(canary).toEqual({ type: 'MarkCanary', sha256: markedRevisions[0]?.sha256 });
+  const annotatedRevisions = [revision(NEW, { canary: 'ns/c/hr-uid' })];
+  const [canary, ...writes] = buildPlan(stuck({ annotatedRevisions })).actions;
+  expect(canary).toEqual({ type: 'MarkCanary', sha256: annotatedRevisions[0]?.sha256 });
   expect(writes).toMatchObject([
     {
       type: 'PatchConfigMap',
@@ -95,11 +98,11 @@ test('a revert that was killed before it wrote the values is finished', () => {
     minutes: 0,
     annotations: { 'helmrelease-before': 'hr-uid/2', release: '2/1/old', sha256: revision(OLD, {}).sha256 },
   });
-  expect(phaseOf(given)).toBe('stuck');
-  expect(planOf(given).actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD });
+  expect(evaluatePhase(given)).toBe('stuck');
+  expect(buildPlan(given).actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD });
 });
 
 test('the revert of a first policy removes the reference', () => {
-  const given = stuck({ record: [`${NEW}/rolling`] }, atRest(naming(healthy(), 'none')));
-  expect(planOf(given).actions.map(({ type }) => type)).toEqual(['MarkReleased', 'ReleasePolicyRef']);
+  const given = stuck({ record: [`${NEW}/rolling`] }, atRest(withPolicy(healthy(), 'none')));
+  expect(buildPlan(given).actions.map(({ type }) => type)).toEqual(['MarkReleased', 'ReleasePolicyRef']);
 });

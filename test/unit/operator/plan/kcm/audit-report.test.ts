@@ -1,9 +1,9 @@
 import { at, listAt, stringAt } from '../../../../../src/api/json.ts';
 import { REPORT_REASONS } from '../../../../../src/api/report-reasons.ts';
 import {
-  mustSeeConfigMap,
+  needsConfigMapRead,
   planReport,
-  refreshTrigger,
+  buildRefreshKey,
   type ReportPlan,
 } from '../../../../../src/operator/plan/kcm/audit-report.ts';
 import { readCapiCluster } from '../../../../../src/operator/plan/objects/capi-cluster.ts';
@@ -133,7 +133,7 @@ function readWith(policyFile: string): Partial<Observed> {
     spec: { controlPlaneRef: { kind: 'K0sControlPlane', name: 'c' } },
   });
   const controlPlane = { policyFile, hasPolicyFile: true, hasBackend: false };
-  return { capiCluster, evidence: { controlPlane } };
+  return { capiCluster, controlPlaneStatus: { controlPlane } };
 }
 
 const ROWS: [title: string, observed: Observed, reason: string, words: string[]][] = [
@@ -430,17 +430,17 @@ describe('the ConfigMap, which the operator does not watch', () => {
   test('is read only if the verdict depends on its content', () => {
     const report = stored(plan(kcmCluster()));
     const gone = f.without(kcmCluster({ deployment: cleared, helmRelease: released() }), 'configMap');
-    expect(mustSeeConfigMap(unseen)).toBe(true);
-    expect(mustSeeConfigMap({ ...unseen, helmRelease: released() })).toBe(false);
-    expect(mustSeeConfigMap({ ...gone, report })).toBe(true);
-    expect(mustSeeConfigMap(gone)).toBe(false);
-    expect(mustSeeConfigMap({ ...unseen, kcmPresent: false, report })).toBe(false);
+    expect(needsConfigMapRead(unseen)).toBe(true);
+    expect(needsConfigMapRead({ ...unseen, helmRelease: released() })).toBe(false);
+    expect(needsConfigMapRead({ ...gone, report })).toBe(true);
+    expect(needsConfigMapRead(gone)).toBe(false);
+    expect(needsConfigMapRead({ ...unseen, kcmPresent: false, report })).toBe(false);
     const region = f.deployment({ auditPolicy: 'p' }, { region: 'eu' });
-    expect(mustSeeConfigMap({ ...unseen, deployment: region, report })).toBe(false);
+    expect(needsConfigMapRead({ ...unseen, deployment: region, report })).toBe(false);
   });
 
   test("is read again after a relevant change, and not after KCM's status updates", () => {
-    const reason = refreshTrigger(unseen);
+    const reason = buildRefreshKey(unseen);
     const ready = { type: 'Ready', status: 'False', reason: 'Progressing', message: 'x' };
     const chatter: Partial<Observed>[] = [
       {
@@ -449,7 +449,7 @@ describe('the ConfigMap, which the operator does not watch', () => {
       { helmRelease: f.delivered(content.hash, { metadata: KCM, status: {} }) },
       { now: f.NOW + 1000 },
     ];
-    for (const parts of chatter) expect(refreshTrigger({ ...unseen, ...parts })).toBe(reason);
+    for (const parts of chatter) expect(buildRefreshKey({ ...unseen, ...parts })).toBe(reason);
     const news: Partial<Observed>[] = [
       { deployment: f.deployment({ auditPolicy: 'p' }, { k8sVersion: 'v1.36.2+k0s.0' }) },
       { deployment: { ...unseen.deployment, generation: 4 } },
@@ -457,6 +457,6 @@ describe('the ConfigMap, which the operator does not watch', () => {
       { policy: { ...f.policy(), generation: 2 } },
       { helmRelease: f.delivered(other.hash, { metadata: KCM }) },
     ];
-    for (const parts of news) expect(refreshTrigger({ ...unseen, ...parts })).not.toBe(reason);
+    for (const parts of news) expect(buildRefreshKey({ ...unseen, ...parts })).not.toBe(reason);
   });
 });

@@ -1,4 +1,8 @@
-import { isHosted, isManaged, kindOf } from '../../../../../src/operator/plan/state/control-plane.ts';
+import {
+  isHosted,
+  isManaged,
+  getControlPlaneKind,
+} from '../../../../../src/operator/plan/state/control-plane.ts';
 import { readCapiCluster } from '../../../../../src/operator/plan/objects/capi-cluster.ts';
 import { controlPlaneVersions } from '../../../../../src/operator/plan/objects/control-plane-kinds.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
@@ -43,7 +47,7 @@ test('a kind is asked for in the versions that the operator can read, and in no 
     'v1alpha1',
   ]);
   expect(() => controlPlaneVersions('AROControlPlane')).toThrow('AROControlPlane');
-  expect(kindOf(withPlane('toString'))).toBeUndefined();
+  expect(getControlPlaneKind(withPlane('toString'))).toBeUndefined();
 });
 
 test.each([

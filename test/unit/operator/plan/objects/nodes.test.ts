@@ -18,11 +18,11 @@ import {
   RKE2,
   atRest,
   broken,
-  controlPlaneOf,
-  corrected,
-  evidenceOf,
+  buildControlPlane,
+  fixed,
+  buildControlPlaneStatus,
   healthy,
-  naming,
+  withPolicy,
   updated,
 } from '../rollout/fixtures.ts';
 
@@ -143,7 +143,7 @@ describe('KubeadmControlPlane and RKE2ControlPlane', () => {
 describe('RKE2ControlPlane, whose conditions report success', () => {
   const ANNOTATION = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
   const plane = updated(RKE2);
-  const raw = controlPlaneOf(plane);
+  const raw = buildControlPlane(plane);
   const [first, ...others] = machinesOf(plane);
   const withMetadata = (metadata: object) => ({ ...first, metadata: { ...first?.metadata, ...metadata } });
   const annotatedWith = (text: string) => withMetadata({ annotations: { [ANNOTATION]: text } });
@@ -171,9 +171,9 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
     ['outdated', first],
     ['unknown', unannotated],
   ])('%s after the policy is removed: %#', (expected, machine) =>
-    expect(verdict(read([machine, machine, machine], controlPlaneOf(atRest(naming(plane, 'none')))))).toBe(
-      expected,
-    ),
+    expect(
+      verdict(read([machine, machine, machine], buildControlPlane(atRest(withPolicy(plane, 'none'))))),
+    ).toBe(expected),
   );
 
   test.each([
@@ -196,13 +196,15 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
 test('a Kubernetes upgrade of an RKE2ControlPlane never looks like an outdated policy', () => {
   const plane = healthy(RKE2);
   const upgrading = withSpec(plane, { ...plane.desired.spec, version: 'v1.36.3+rke2r1' });
-  const verdicts = [upgrading, ...stepsToRest(upgrading)].map((each) => verdict(evidenceOf(each).nodes));
+  const verdicts = [upgrading, ...stepsToRest(upgrading)].map((each) =>
+    verdict(buildControlPlaneStatus(each).nodes),
+  );
   expect(new Set(verdicts)).toEqual(new Set(['unready', 'updated']));
   expect(verdicts.at(-1)).toBe('updated');
 });
 
 describe.each([KUBEADM, RKE2, K0S] as const)('the new nodes of a %s', (kind) => {
-  const edited = naming(healthy(kind));
+  const edited = withPolicy(healthy(kind));
   const dead = broken(kind);
   const withFailingOld = (plane: Plane) => withState(plane, plane.nodes.slice(0, 1), 'failing');
   const quota = 'InstanceProvisionFailed: VcpuLimitExceeded';
@@ -229,10 +231,13 @@ describe.each([KUBEADM, RKE2, K0S] as const)('the new nodes of a %s', (kind) => 
       'none',
       { name: 'c-m0', state: 'old', error: 'NotReady: * NodeHealthy: Kubelet stopped posting node status' },
     ],
-    ['the policy is corrected', corrected(kind), 'none', { name: 'c-m3', state: 'leftover' }],
+    ['the policy is corrected', fixed(kind), 'none', { name: 'c-m3', state: 'leftover' }],
   ])('%s', (_, plane, newNodes, waitsFor) => {
-    expect(evidenceOf(plane).nodes).toHaveProperty('newNodes', newNodes);
-    expect(evidenceOf(plane).nodes).toHaveProperty('waitsFor', waitsFor && { kind: 'Machine', ...waitsFor });
+    expect(buildControlPlaneStatus(plane).nodes).toHaveProperty('newNodes', newNodes);
+    expect(buildControlPlaneStatus(plane).nodes).toHaveProperty(
+      'waitsFor',
+      waitsFor && { kind: 'Machine', ...waitsFor },
+    );
   });
 });
 
@@ -244,20 +249,20 @@ test.each([
   const machines = listMachines(plane)
     .map(readMachine)
     .map((machine) => (machine.isUpToDate ? { ...machine, isDeleting: true, hasNode } : machine));
-  expect(nodesByConditions(controlPlaneOf(plane), machines)).toHaveProperty('newNodes', newNodes);
+  expect(nodesByConditions(buildControlPlane(plane), machines)).toHaveProperty('newNodes', newNodes);
 });
 
 test.each<[string, string, Plane]>([
-  ['none', 'no Machine is up to date', stepsToRest(naming(healthy()))[0] ?? healthy()],
+  ['none', 'no Machine is up to date', stepsToRest(withPolicy(healthy()))[0] ?? healthy()],
   ['unready', 'a Machine is not ready', broken()],
   ['ready', 'all Machines are ready', updated()],
 ])('without the Machines, new nodes are %s if %s', (newNodes, _, plane) =>
-  expect(nodesByConditions(controlPlaneOf(plane))).toHaveProperty('newNodes', newNodes),
+  expect(nodesByConditions(buildControlPlane(plane))).toHaveProperty('newNodes', newNodes),
 );
 
 describe('K0sControlPlane', () => {
   const plane = updated(K0S);
-  const controlPlane = readControlPlane(controlPlaneOf(plane));
+  const controlPlane = readControlPlane(buildControlPlane(plane));
   const [first, ...others] = machinesOf(plane);
   const withMetadata = (metadata: object) => ({ ...first, metadata: { ...first?.metadata, ...metadata } });
   const unannotated = withMetadata({ annotations: {} });
@@ -299,7 +304,7 @@ describe('K0sControlPlane', () => {
 });
 
 describe('K0smotronControlPlane', () => {
-  const controlPlane = readControlPlane(controlPlaneOf(updated(HOSTED)));
+  const controlPlane = readControlPlane(buildControlPlane(updated(HOSTED)));
   const statefulSet = statefulSetOf(updated(HOSTED));
   const withStatus = (status: object) => ({ ...statefulSet, status: { ...statefulSet.status, ...status } });
   test.each<[string, string, unknown]>([
@@ -316,20 +321,20 @@ describe('K0smotronControlPlane', () => {
   test.each<[string, Plane, string, string]>([
     ['a bad edit', broken(HOSTED), 'kmc-c-2', 'new'],
     ['a bad edit of one pod', broken(HOSTED, 1), 'kmc-c-0', 'new'],
-    ['a correction', corrected(HOSTED), 'kmc-c-2', 'leftover'],
-    ['an exact undo', atRest(naming(broken(HOSTED), OLD)), 'kmc-c-2', 'leftover'],
-    ['an exact undo of one pod', atRest(naming(broken(HOSTED, 1), OLD)), 'kmc-c-0', 'leftover'],
+    ['a correction', fixed(HOSTED), 'kmc-c-2', 'leftover'],
+    ['an exact undo', atRest(withPolicy(broken(HOSTED), OLD)), 'kmc-c-2', 'leftover'],
+    ['an exact undo of one pod', atRest(withPolicy(broken(HOSTED, 1), OLD)), 'kmc-c-0', 'leftover'],
   ])('the pod that is named after %s', (_, plane, name, state) =>
-    expect(evidenceOf(plane).nodes).toHaveProperty('waitsFor', { kind: 'Pod', name, state }),
+    expect(buildControlPlaneStatus(plane).nodes).toHaveProperty('waitsFor', { kind: 'Pod', name, state }),
   );
 
   test.each<[string, string, Plane]>([
-    ['none', 'the StatefulSet has the previous spec', naming(healthy(HOSTED))],
+    ['none', 'the StatefulSet has the previous spec', withPolicy(healthy(HOSTED))],
     ['unready', 'an updated pod does not start', broken(HOSTED)],
-    ['none', 'the broken pod has an earlier revision', corrected(HOSTED)],
+    ['none', 'the broken pod has an earlier revision', fixed(HOSTED)],
     ['ready', 'all pods are updated and ready', updated(HOSTED)],
   ])('new pods are %s if %s', (newNodes, _, plane) =>
-    expect(evidenceOf(plane).nodes).toHaveProperty('newNodes', newNodes),
+    expect(buildControlPlaneStatus(plane).nodes).toHaveProperty('newNodes', newNodes),
   );
 
   test.each([

@@ -11,24 +11,24 @@ import {
   OTHER,
   PROMOTED,
   atRest,
-  capiClusterOf,
+  buildCapiCluster,
   cluster,
   fleet,
   givenUp,
   haltedBy,
   healthy,
-  messageOf,
-  naming,
-  phaseOf,
-  planOf,
-  reasonOf,
+  planMessage,
+  withPolicy,
+  evaluatePhase,
+  buildPlan,
+  planReason,
   type Parts,
 } from './fixtures.ts';
 
-const writes = (given: Observed) => planOf(given).actions.map(({ type }) => type);
+const writes = (given: Observed) => buildPlan(given).actions.map(({ type }) => type);
 
 describe('a single kubeadm node whose old Machine cannot be drained', () => {
-  const draining = atRest(naming({ ...healthy(KUBEADM, 1), cannotDrain: true }));
+  const draining = atRest(withPolicy({ ...healthy(KUBEADM, 1), cannotDrain: true }));
   // Observed with Cluster API 1.14.2: the draining Machine counts as an unhealthy etcd member, so the control plane is not available.
   const reporting = (isReachable: boolean): Plane => ({
     ...draining,
@@ -37,9 +37,9 @@ describe('a single kubeadm node whose old Machine cannot be drained', () => {
 
   test('is stuck, not failed, while its API server answers', () => {
     const given = cluster(reporting(true), { minutes: 31 });
-    expect([phaseOf(given), writes(given)]).toEqual(['stuck', ['MarkChange']]);
-    expect(messageOf(given)).toContain(ERRORS.drain.message);
-    expect(messageOf(given)).not.toContain('API server');
+    expect([evaluatePhase(given), writes(given)]).toEqual(['stuck', ['MarkChange']]);
+    expect(planMessage(given)).toContain(ERRORS.drain.message);
+    expect(planMessage(given)).not.toContain('API server');
   });
 
   test('halts the revision if its API server is down', () =>
@@ -53,13 +53,13 @@ test.each<[string, string, boolean]>([
 ])('after release %s, a rollback with "%s" halts the revision: %s', (release, error, isHalted) => {
   const given = cluster(healthy(), { flux: givenUp(error, true), annotations: { release } });
   expect(writes(given).includes('MarkBroken')).toBe(isHalted);
-  expect(messageOf(given).includes('Fix the policy')).toBe(isHalted);
+  expect(planMessage(given).includes('Fix the policy')).toBe(isHalted);
 });
 
 describe('a running cluster without a policy, whose promoted revision is halted', () => {
   const { halt } = haltedBy('ns/a');
   const created = (minutesAfterHalt: number): Observed => {
-    const plane = atRest(naming(healthy(), 'none'));
+    const plane = atRest(withPolicy(healthy(), 'none'));
     const given = cluster(plane, {
       values: 'none',
       desired: NEW,
@@ -68,7 +68,7 @@ describe('a running cluster without a policy, whose promoted revision is halted'
     delete given.configMap;
     return {
       ...given,
-      capiCluster: { ...capiClusterOf(plane), createdMs: halt.sinceMs + minutesAfterHalt * MINUTE },
+      capiCluster: { ...buildCapiCluster(plane), createdMs: halt.sinceMs + minutesAfterHalt * MINUTE },
     };
   };
 
@@ -76,8 +76,8 @@ describe('a running cluster without a policy, whose promoted revision is halted'
     expect(writes(created(1))).toContain('SetPolicyRef'));
 
   test('otherwise says that it records nothing', () => {
-    expect(reasonOf(created(-1))).toBe('ChangeHalted');
-    expect(messageOf(created(-1))).toContain('so it records nothing');
+    expect(planReason(created(-1))).toBe('ChangeHalted');
+    expect(planMessage(created(-1))).toContain('so it records nothing');
   });
 });
 
@@ -88,12 +88,15 @@ describe('a recreated HelmRelease, with the earlier revision only in the ConfigM
       desired: NEW,
       annotations: { 'helmrelease-before': 'earlier-uid/1' },
       helmRelease: f.helmRelease({ status: FLUX.restored }),
-      keptRevisions: [],
+      storedRevisions: [],
       ...parts,
     });
 
   test('gets that revision back if the control plane references it', () =>
-    expect(planOf(recreated(healthy())).actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: OLD }));
+    expect(buildPlan(recreated(healthy())).actions.at(-1)).toMatchObject({
+      type: 'SetPolicyRef',
+      hash: OLD,
+    }));
 
   test('does not otherwise, because any writer of ConfigMaps could have put it there', () =>
     expect(writes(recreated(healthy(OTHER)))).not.toContain('SetPolicyRef'));

@@ -12,18 +12,18 @@ import {
   atRest,
   broken,
   cluster,
-  corrected,
+  fixed,
   down,
-  evidenceOf,
+  buildControlPlaneStatus,
   fleet,
   givenUp,
   haltedBy,
   healthy,
-  messageOf,
-  naming,
-  phaseOf,
-  planOf,
-  reasonOf,
+  planMessage,
+  withPolicy,
+  evaluatePhase,
+  buildPlan,
+  planReason,
   updated,
 } from './fixtures.ts';
 
@@ -34,13 +34,13 @@ const FIRST = 'This cluster gets the fix first.';
 const RETRY = (value: string) =>
   `Remove the cause, then let Flux try again with "kubectl annotate --overwrite helmrelease -n ns c reconcile.fluxcd.io/requestedAt=${value} reconcile.fluxcd.io/resetAt=${value}".`;
 const pastDeadline = { minutes: 30 };
-const correction = {
+const fix = {
   record: [`${FIX}/rolling`, `${NEW}/failed`, `${OLD}/done`],
   annotations: { well: 'false' },
 };
 const halted = { fleet: fleet({ recorded: haltedBy('ns/a') }) };
 const suspended = { flux: FLUX.untried, helmReleaseParts: { spec: { suspend: true } } };
-const { controlPlane } = evidenceOf(broken(K0S));
+const { controlPlane } = buildControlPlaneStatus(broken(K0S));
 
 test.each<[string, Observed, string]>([
   ['the first minute', cluster(broken(), { minutes: 0.5 }), ROLLING],
@@ -53,12 +53,12 @@ test.each<[string, Observed, string]>([
   ],
   [
     'paused',
-    cluster(naming({ ...healthy(), pause: 'spec' })),
+    cluster(withPolicy({ ...healthy(), pause: 'spec' })),
     `${ROLLING} Cluster "c" is paused in Cluster API.`,
   ],
   [
     'an idle provider',
-    cluster(naming(healthy())),
+    cluster(withPolicy(healthy())),
     `${ROLLING} KubeadmControlPlane "c" references it, but its provider has not begun. Check that the provider runs.`,
   ],
   [
@@ -74,7 +74,7 @@ test.each<[string, Observed, string]>([
   [
     'a missing permission',
     cluster(broken(K0S), {
-      evidence: {
+      controlPlaneStatus: {
         ...(controlPlane && { controlPlane }),
         missingPermission: 'list machines.cluster.x-k8s.io',
       },
@@ -83,11 +83,11 @@ test.each<[string, Observed, string]>([
   ],
   [
     'a silent provider',
-    cluster(broken(), { evidence: { nodes: 'silent' } }),
+    cluster(broken(), { controlPlaneStatus: { nodes: 'silent' } }),
     `${ROLLING} The state of its nodes is unknown. KubeadmControlPlane "c" reports no nodes. Check its conditions, and that its provider runs.`,
   ],
 ])('RollingOut: %s', (_, given, message) =>
-  expect(planOf(given).condition).toMatchObject({ status: 'Unknown', reason: 'RollingOut', message }),
+  expect(buildPlan(given).condition).toMatchObject({ status: 'Unknown', reason: 'RollingOut', message }),
 );
 
 test.each<[string, Observed, string]>([
@@ -127,7 +127,7 @@ test.each<[string, Observed, string]>([
     'Flux could not roll it out (Stalled (RetriesExceeded): denied by a webhook). Fix the policy.',
   ],
 ])('RolloutFailed: %s', (_, given, message) =>
-  expect(planOf(given).condition).toMatchObject({
+  expect(buildPlan(given).condition).toMatchObject({
     status: 'False',
     reason: 'RolloutFailed',
     message: `${POLICY}: ${message}`,
@@ -137,8 +137,8 @@ test.each<[string, Observed, string]>([
 test.each([FLUX.settled, FLUX.timedOut])(
   'k0smotron has missed the end of a pause: the message says how to wake it (%#)',
   (flux) => {
-    const plane = atRest({ ...naming({ ...healthy(HOSTED), pause: 'spec' }), pause: undefined });
-    expect(messageOf(cluster(plane, { flux }))).toContain(
+    const plane = atRest({ ...withPolicy({ ...healthy(HOSTED), pause: 'spec' }), pause: undefined });
+    expect(planMessage(cluster(plane, { flux }))).toContain(
       '"kubectl annotate --overwrite k0smotroncontrolplane -n ns c auditpolicy.dev/wake=2"',
     );
   },
@@ -153,37 +153,33 @@ describe.each([
 
   test.each<[string, Observed]>([
     ['before a correction', cluster(broken(kind), pastDeadline)],
-    ['before the spec names the correction', cluster(broken(kind), { ...correction, flux: FLUX.working })],
-    ['while the provider is paused', cluster({ ...corrected(kind), pause: 'spec' }, correction)],
-  ])('is not to be deleted %s', (_, given) => expect(messageOf(given)).not.toContain('kubectl delete'));
+    ['before the spec names the correction', cluster(broken(kind), { ...fix, flux: FLUX.working })],
+    ['while the provider is paused', cluster({ ...fixed(kind), pause: 'spec' }, fix)],
+  ])('is not to be deleted %s', (_, given) => expect(planMessage(given)).not.toContain('kubectl delete'));
 
   test.each<[string, Observed]>([
-    ['once the provider has the correction', cluster(corrected(kind), correction)],
-    [
-      'after Flux has given up on the correction',
-      cluster(corrected(kind), { ...correction, flux: FLUX.timedOut }),
-    ],
-    ['after the deadline of the correction', cluster(corrected(kind), { ...correction, ...pastDeadline })],
+    ['once the provider has the correction', cluster(fixed(kind), fix)],
+    ['after Flux has given up on the correction', cluster(fixed(kind), { ...fix, flux: FLUX.timedOut })],
+    ['after the deadline of the correction', cluster(fixed(kind), { ...fix, ...pastDeadline })],
   ])('is to be deleted %s, and the correction is not blamed', (_, given) => {
-    expect(messageOf(given)).toContain(command);
-    expect(reasonOf(given)).toBe('RollingOut');
+    expect(planMessage(given)).toContain(command);
+    expect(planReason(given)).toBe('RollingOut');
   });
 
   test('is all that keeps the cluster from healing', () =>
-    expect(phaseOf(cluster(atRest(withoutNode(corrected(kind), name), NEW), correction))).toBe('done'));
+    expect(evaluatePhase(cluster(atRest(withoutNode(fixed(kind), name), NEW), fix))).toBe('done'));
 });
 
 test.each([
-  [KUBEADM, naming(broken(), FIX)],
-  [HOSTED, naming(broken(HOSTED), FIX)],
-  ['the StatefulSet controller', step(naming(broken(HOSTED), FIX))],
+  [KUBEADM, withPolicy(broken(), FIX)],
+  [HOSTED, withPolicy(broken(HOSTED), FIX)],
+  ['the StatefulSet controller', step(withPolicy(broken(HOSTED), FIX))],
 ])('no node is to be deleted before %s has seen the correction', (_, plane) =>
-  expect(messageOf(cluster(plane, correction))).not.toContain('kubectl delete'),
+  expect(planMessage(cluster(plane, fix))).not.toContain('kubectl delete'),
 );
 
 describe('the advice for a Machine that has not started', () => {
-  const adviceFor = (...plane: Parameters<typeof corrected>) =>
-    messageOf(cluster(corrected(...plane), correction));
+  const planAdvice = (...plane: Parameters<typeof fixed>) => planMessage(cluster(fixed(...plane), fix));
 
   test.each([
     [RKE2, 3],
@@ -191,7 +187,7 @@ describe('the advice for a Machine that has not started', () => {
     [KUBEADM, 1],
     [K0S, 1],
   ] as const)('starts with removing the etcd member for a %s with %i replicas', (kind, replicas) =>
-    expect(adviceFor(kind, replicas)).toContain(
+    expect(planAdvice(kind, replicas)).toContain(
       'waits for it. First remove its etcd member, or etcd can lose its quorum: follow "Remove the etcd member of a broken node" in "kubectl audit-policy docs rollouts". ' +
         `Then delete it with "kubectl delete machine -n ns c-m${replicas}".`,
     ),
@@ -202,14 +198,16 @@ describe('the advice for a Machine that has not started', () => {
     [K0S, 3],
     [HOSTED, 1],
   ] as const)('is only to delete the node for a %s with %i replicas', (kind, replicas) =>
-    expect(adviceFor(kind, replicas)).toMatch(/waits for it\. Delete it with "kubectl delete [^"]+"\.$/),
+    expect(planAdvice(kind, replicas)).toMatch(/waits for it\. Delete it with "kubectl delete [^"]+"\.$/),
   );
 });
 
 test('a ready pod is never to be deleted, at whichever step a good revision is superseded', () => {
-  const planes = stepsToRest(naming(healthy(HOSTED))).flatMap((plane) => stepsToRest(naming(plane, FIX)));
+  const planes = stepsToRest(withPolicy(healthy(HOSTED))).flatMap((plane) =>
+    stepsToRest(withPolicy(plane, FIX)),
+  );
   const states = planes.flatMap((plane) => {
-    const message = messageOf(cluster(plane, { record: [`${FIX}/rolling`, `${NEW}/rolling`] }));
+    const message = planMessage(cluster(plane, { record: [`${FIX}/rolling`, `${NEW}/rolling`] }));
     return plane.nodes
       .filter(({ name }) => message.includes(`kubectl delete pod -n ns ${name}`))
       .map(({ state }) => state);
@@ -224,30 +222,30 @@ describe('a removal', () => {
     'admission webhook "validation.kubeadmcontrolplane" denied the request: clusterConfiguration cannot be removed';
 
   test.each<[string, string, Observed]>([
-    ['RollingOut', 'the nodes still run the policy', cluster(naming(healthy(), 'none'), { record })],
+    ['RollingOut', 'the nodes still run the policy', cluster(withPolicy(healthy(), 'none'), { record })],
     ['NotConsumed', 'the chart keeps the policy', cluster(healthy(), { record })],
     [
       'RolloutFailed',
       'Flux has failed, and there is no Cluster',
       cluster(undefined, { record, flux: FLUX.failed }),
     ],
-    ['remove', 'no node runs a policy', cluster(atRest(naming(updated(), 'none')), { record })],
-  ])('%s: %s', (reason, _, given) => expect(reasonOf(given)).toBe(reason));
+    ['remove', 'no node runs a policy', cluster(atRest(withPolicy(updated(), 'none')), { record })],
+  ])('%s: %s', (reason, _, given) => expect(planReason(given)).toBe(reason));
 
   test.each([
     ['on a later line', `Helm upgrade failed:\n${cause}\n\nLast Helm logs:\nmore`],
     ['at the end of a long text', `Helm upgrade failed: ${'cannot patch: '.repeat(200)}${cause}`],
   ])('that Flux could not apply quotes the cause %s', (_, words) => {
     const given = cluster(healthy(), { record, flux: givenUp(words) });
-    expect(reasonOf(given)).toBe('RolloutFailed');
-    expect(messageOf(given)).toContain(`${cause}). ${RETRY('retry-1')}`);
+    expect(planReason(given)).toBe('RolloutFailed');
+    expect(planMessage(given)).toContain(`${cause}). ${RETRY('retry-1')}`);
   });
 });
 
 test('after a rollback that a webhook caused, only the cluster of the halt is told how to let Flux try again', () => {
   const flux = givenUp('failed calling webhook', true);
-  const haltedIn = (key: string) =>
-    messageOf(cluster(healthy(), { flux, fleet: fleet({ recorded: haltedBy(key) }) }));
-  expect(haltedIn('ns/c')).toContain('reconcile.fluxcd.io/resetAt=retry-1');
-  expect(haltedIn('ns/other')).not.toContain('resetAt');
+  const planHaltMessage = (key: string) =>
+    planMessage(cluster(healthy(), { flux, fleet: fleet({ recorded: haltedBy(key) }) }));
+  expect(planHaltMessage('ns/c')).toContain('reconcile.fluxcd.io/resetAt=retry-1');
+  expect(planHaltMessage('ns/other')).not.toContain('resetAt');
 });

@@ -1,4 +1,8 @@
-import { advance, elapsedOf, type Timers } from '../../../../../src/operator/plan/rollout/elapsed.ts';
+import {
+  advanceTimers,
+  measureElapsed,
+  type Timers,
+} from '../../../../../src/operator/plan/rollout/elapsed.ts';
 import type { Elapsed, Observed } from '../../../../../src/operator/plan/types.ts';
 import { stepsToRest, withoutNode } from '../../../../support/provider/model.ts';
 import { NOW, settings } from '../fixtures.ts';
@@ -13,28 +17,28 @@ import {
   atRest,
   broken,
   cluster,
-  corrected,
+  fixed,
   down,
   healthy,
-  naming,
+  withPolicy,
 } from './fixtures.ts';
 
 /** Shows the timers each state ten minutes after the one before it, and returns the durations at the last one. */
 function measure(...states: Observed[]): Elapsed {
   const monotonicMs = (index: number) => 12_345 + index * 10 * MINUTE;
   const timers = states.reduce<Timers | undefined>(
-    (before, state, index) => advance(before, state, monotonicMs(index), settings),
+    (before, state, index) => advanceTimers(before, state, monotonicMs(index), settings),
     undefined,
   );
   if (timers === undefined) throw new Error('there is no rollout');
-  return elapsedOf(timers, monotonicMs(states.length - 1));
+  return measureElapsed(timers, monotonicMs(states.length - 1));
 }
 
 const untried = cluster(healthy(), { flux: FLUX.untried });
-const applied = cluster(naming(healthy()));
+const applied = cluster(withPolicy(healthy()));
 const begun = cluster(broken());
-const correction = { record: [`${FIX}/rolling`, `${NEW}/failed`] };
-const healing = stepsToRest(withoutNode(corrected(), 'c-m3'))[1] ?? healthy();
+const fix = { record: [`${FIX}/rolling`, `${NEW}/failed`] };
+const healing = stepsToRest(withoutNode(fixed(), 'c-m3'))[1] ?? healthy();
 
 test.each<[string, Observed[], number]>([
   ['begins when this process first sees the values, however old the record is', [begun], 0],
@@ -48,14 +52,10 @@ test.each<[string, Observed[], number]>([
     [begun, begun, { ...begun, unreachableUntil: NOW }],
     0,
   ],
-  ['begins again with the next revision', [begun, begun, cluster(broken(), correction)], 0],
+  ['begins again with the next revision', [begun, begun, cluster(broken(), fix)], 0],
   [
     'begins again once the node that blocked a correction is deleted',
-    [
-      cluster(naming(broken(), FIX), correction),
-      cluster(corrected(), correction),
-      cluster(healing, correction),
-    ],
+    [cluster(withPolicy(broken(), FIX), fix), cluster(fixed(), fix), cluster(healing, fix)],
     0,
   ],
 ])('the time of a rollout %s', (_, states, minutes) =>
@@ -72,16 +72,16 @@ test('the time at which a node was first waited for stays', () =>
   expect(measure(begun, { ...begun, now: NOW + MINUTE }).waitingSinceMs).toBe(NOW));
 
 describe.each([KUBEADM, K0S, HOSTED] as const)('only a ready node of a %s extends the deadline', (kind) => {
-  const start = naming(healthy(kind));
-  const statesOf = (planes = stepsToRest(start)) => [start, ...planes].map((plane) => cluster(plane));
+  const start = withPolicy(healthy(kind));
+  const listStates = (planes = stepsToRest(start)) => [start, ...planes].map((plane) => cluster(plane));
 
   test('a node that never starts does not', () =>
-    expect(measure(...statesOf(stepsToRest(start, (hash) => hash === NEW))).updatedNodes).toBe(0));
+    expect(measure(...listStates(stepsToRest(start, (hash) => hash === NEW))).updatedNodes).toBe(0));
 
   test('two ready nodes do, before the last one is ready', () => {
     const planes = stepsToRest(start);
     const last = planes.findLastIndex(({ nodes }) => nodes.some(({ state }) => state === 'starting'));
-    expect(measure(...statesOf(planes.slice(0, last + 1))).updatedNodes).toBe(2);
+    expect(measure(...listStates(planes.slice(0, last + 1))).updatedNodes).toBe(2);
   });
 
   test('the old nodes of a paused one do not', () =>

@@ -9,10 +9,10 @@ import {
   nodesByStatefulSet,
 } from '../../../../../src/operator/plan/objects/nodes.ts';
 import { readKeptRevision, type KeptRevision } from '../../../../../src/operator/plan/objects/revision.ts';
-import type { Member } from '../../../../../src/operator/plan/rollout/fleet.ts';
-import { rolloutOf } from '../../../../../src/operator/plan/rollout/phase.ts';
+import type { FleetMember } from '../../../../../src/operator/plan/rollout/fleet.ts';
+import { evaluateRollout } from '../../../../../src/operator/plan/rollout/phase.ts';
 import { RevisionTally, type RevisionSummary } from '../../../../../src/operator/plan/rollout/summary.ts';
-import type { Elapsed, Evidence, Observed } from '../../../../../src/operator/plan/types.ts';
+import type { Elapsed, ControlPlaneStatus, Observed } from '../../../../../src/operator/plan/types.ts';
 import {
   running,
   stepsToRest,
@@ -32,13 +32,13 @@ import * as f from '../fixtures.ts';
 /** Cluster `ns/c` in the rollout of an edit. Its control plane is a state of the providers' model, read as the operator reads it. */
 
 export const MINUTE = 60_000;
-export const timeAt = (minute: number): string => new Date(f.NOW + minute * MINUTE).toISOString();
+export const formatMinute = (minute: number): string => new Date(f.NOW + minute * MINUTE).toISOString();
 
 const POLICIES = ['Metadata', 'Request', 'RequestResponse'].map((level) => f.policy([{ level }]));
 const CONTENTS = POLICIES.map(f.accepted);
 /** The revision before the edit, the edit, and its correction. */
 export const [OLD, NEW, FIX] = CONTENTS.map(({ hash }) => hash) as [string, string, string];
-const contentOf = (hash: string) => CONTENTS.find((each) => each.hash === hash) ?? f.metadata;
+const findContent = (hash: string) => CONTENTS.find((each) => each.hash === hash) ?? f.metadata;
 
 export const KUBEADM = 'KubeadmControlPlane';
 export const RKE2 = 'RKE2ControlPlane';
@@ -52,7 +52,7 @@ export function healthy(kind: ControlPlaneKind = KUBEADM, replicas = 3): Plane {
 }
 
 /** Writes a revision, or `none`, into the spec. The provider has not seen it yet. */
-export function naming(plane: Plane, hash = NEW): Plane {
+export function withPolicy(plane: Plane, hash = NEW): Plane {
   return withSpec(plane, specOf(plane.kind, 'c', plane.replicas, hash === 'none' ? undefined : hash));
 }
 
@@ -61,17 +61,17 @@ export function atRest(plane: Plane, badHash?: string): Plane {
   return stepsToRest(plane, (hash) => badHash !== undefined && hash === badHash).at(-1) ?? plane;
 }
 
-export const updated = (kind?: ControlPlaneKind): Plane => atRest(naming(healthy(kind)));
+export const updated = (kind?: ControlPlaneKind): Plane => atRest(withPolicy(healthy(kind)));
 /** The first node with the edit never starts, and the old ones keep serving. */
 export const broken = (kind?: ControlPlaneKind, replicas?: number): Plane =>
-  atRest(naming(healthy(kind, replicas)), NEW);
+  atRest(withPolicy(healthy(kind, replicas)), NEW);
 export const down = (kind?: ControlPlaneKind, replicas?: number): Plane =>
   unreachable(broken(kind, replicas));
 /** The provider has seen the correction, and still waits for the node that the edit broke. */
-export const corrected = (kind?: ControlPlaneKind, replicas?: number): Plane =>
-  atRest(naming(broken(kind, replicas), FIX), NEW);
+export const fixed = (kind?: ControlPlaneKind, replicas?: number): Plane =>
+  atRest(withPolicy(broken(kind, replicas), FIX), NEW);
 
-export function controlPlaneOf(plane: Plane): Json {
+export function buildControlPlane(plane: Plane): Json {
   const annotations = plane.pause === 'control-plane-annotation' ? { 'cluster.x-k8s.io/paused': '' } : {};
   return {
     kind: plane.kind,
@@ -81,8 +81,8 @@ export function controlPlaneOf(plane: Plane): Json {
   };
 }
 
-export function evidenceOf(plane: Plane): Evidence {
-  const raw = controlPlaneOf(plane);
+export function buildControlPlaneStatus(plane: Plane): ControlPlaneStatus {
+  const raw = buildControlPlane(plane);
   const controlPlane = readControlPlane(raw);
   const machines = listMachines(plane).map(readMachine);
   if (plane.kind === HOSTED)
@@ -93,7 +93,7 @@ export function evidenceOf(plane: Plane): Evidence {
   return { controlPlane, nodes };
 }
 
-export function capiClusterOf(plane: Plane, parts: Json = {}): CapiCluster {
+export function buildCapiCluster(plane: Plane, parts: Json = {}): CapiCluster {
   const annotations = plane.pause === 'cluster-annotation' ? { 'cluster.x-k8s.io/paused': '' } : {};
   return readCapiCluster({
     apiVersion: 'cluster.x-k8s.io/v1beta2',
@@ -177,13 +177,13 @@ export function cluster(plane: Plane | undefined, parts: Parts = {}): Observed {
     ...rest
   } = parts;
   const values = givenValues ?? record[0]?.split('/')[0] ?? NEW;
-  const capiCluster = plane && capiClusterOf(plane);
+  const capiCluster = plane && buildCapiCluster(plane);
   const stored = {
-    changes: record.map((entry, index) => `${entry}/${timeAt(-10 * (index + 1))}`).join(' '),
+    changes: record.map((entry, index) => `${entry}/${formatMinute(-10 * (index + 1))}`).join(' '),
     well: 'true',
     'helmrelease-before': 'hr-uid/1',
     release: '1/1/old',
-    ...(values === 'none' && record[0]?.startsWith('none') && { 'released-at': timeAt(-10) }),
+    ...(values === 'none' && record[0]?.startsWith('none') && { 'released-at': formatMinute(-10) }),
     ...annotations,
   };
   const delivered = record.map((entry) => entry.slice(0, 8)).find((hash) => !hash.startsWith('none'));
@@ -196,15 +196,15 @@ export function cluster(plane: Plane | undefined, parts: Parts = {}): Observed {
     deployment: f.deployment(policy ? { auditPolicy: 'p' } : {}),
     ...(policy && { policy }),
     helmRelease: values === 'none' ? f.helmRelease(releaseParts) : f.delivered(values, releaseParts),
-    configMap: f.configMap(contentOf(values === 'none' ? (delivered ?? OLD) : values), {
+    configMap: f.configMap(findContent(values === 'none' ? (delivered ?? OLD) : values), {
       annotations: Object.fromEntries(
         Object.entries(stored).map(([name, value]) => [`auditpolicy.dev/${name}`, value]),
       ),
       ...(capiCluster && { metadata: { ownerReferences: [owner] } }),
     }),
-    keptRevisions: CONTENTS.map(({ sha256 }) => sha256),
+    storedRevisions: CONTENTS.map(({ sha256 }) => sha256),
     ...(capiCluster && { capiCluster }),
-    ...(plane && hasObject(plane.kind) && { evidence: evidenceOf(plane) }),
+    ...(plane && hasObject(plane.kind) && { controlPlaneStatus: buildControlPlaneStatus(plane) }),
     elapsed: elapsed(minutes),
     fleet: fleet(),
     ...rest,
@@ -241,25 +241,29 @@ export function revision(hash: string, annotations: Record<string, string>, name
   const prefixed = Object.entries(annotations).map(
     ([name, value]) => [`auditpolicy.dev/${name}`, value] as const,
   );
-  const name = `audit-policy-${contentOf(hash).sha256}`;
+  const name = `audit-policy-${findContent(hash).sha256}`;
   return readKeptRevision({ metadata: { name, namespace, annotations: Object.fromEntries(prefixed) } });
 }
 
-export function summarize(hash: string, members: Member[], marked: KeptRevision[] = []): RevisionSummary {
+export function summarize(
+  hash: string,
+  members: FleetMember[],
+  annotated: KeptRevision[] = [],
+): RevisionSummary {
   const tally = new RevisionTally(hash);
   for (const member of members) tally.count(member, 1);
-  return tally.summarize(marked, f.settings);
+  return tally.summarize(annotated, f.settings);
 }
 
-export const phaseOf = (given: Observed): string => rolloutOf(given, f.settings).phase;
-export const planOf = (given: Observed) => planCluster(given, f.settings);
+export const evaluatePhase = (given: Observed): string => evaluateRollout(given, f.settings).phase;
+export const buildPlan = (given: Observed) => planCluster(given, f.settings);
 
-export function reasonOf(given: Observed): string {
-  const { condition } = planOf(given);
+export function planReason(given: Observed): string {
+  const { condition } = buildPlan(given);
   return typeof condition === 'string' ? condition : condition.reason;
 }
 
-export function messageOf(given: Observed): string {
-  const { condition } = planOf(given);
+export function planMessage(given: Observed): string {
+  const { condition } = buildPlan(given);
   return typeof condition === 'string' ? condition : condition.message;
 }

@@ -1,4 +1,4 @@
-import { memberOf, type Member } from '../../../../../src/operator/plan/rollout/fleet.ts';
+import { toFleetMember, type FleetMember } from '../../../../../src/operator/plan/rollout/fleet.ts';
 import { findGate } from '../../../../../src/operator/plan/rollout/gate.ts';
 import type { Observed, PlanSettings } from '../../../../../src/operator/plan/types.ts';
 import type { Plane } from '../../../../support/provider/model.ts';
@@ -19,8 +19,8 @@ import {
 } from './fixtures.ts';
 
 /** Returns a cluster as the others see it. Its HelmRelease has the uid `uid`. */
-function member(key: string, given: Observed, parts: Partial<Member> = {}): Member {
-  const found = memberOf(given);
+function member(key: string, given: Observed, parts: Partial<FleetMember> = {}): FleetMember {
+  const found = toFleetMember(given);
   if (found === undefined) throw new Error(`${key} is not installed`);
   return { ...found, key, uid: 'uid', namespace: key.split('/')[0] ?? '', ...parts };
 }
@@ -32,7 +32,7 @@ const waiting = (desired = NEW, plane = healthy()) =>
 const verified = at('done', updated(), { annotations: { verified: NEW } });
 const CANARY = 'other/a/uid';
 
-function gate(own: Member, others: Member[], canary?: string, options: Partial<PlanSettings> = {}) {
+function gate(own: FleetMember, others: FleetMember[], canary?: string, options: Partial<PlanSettings> = {}) {
   const members = [own, ...others];
   const marked = canary ? [revision(own.desired ?? '', { canary }, canary.split('/')[0])] : [];
   const index = {
@@ -43,8 +43,8 @@ function gate(own: Member, others: Member[], canary?: string, options: Partial<P
 }
 
 describe('the gate of a healthy cluster, beside a cluster in another namespace', () => {
-  const other = (given: Observed, parts?: Partial<Member>) => [member('other/a', given, parts)];
-  test.each<[string, string, Member[], string | undefined]>([
+  const other = (given: Observed, parts?: Partial<FleetMember>) => [member('other/a', given, parts)];
+  test.each<[string, string, FleetMember[], string | undefined]>([
     ['none', 'both wait', other(waiting()), undefined],
     ['canary', 'its values are being written', other(waiting(), { starting: NEW }), undefined],
     ['canary', 'it is named, and its values are not written yet', other(waiting()), CANARY],
@@ -78,7 +78,10 @@ describe.each(['failed', 'rolling'])('the next edit goes to the cluster whose la
   test('so a healthy cluster waits', () => expect(gate(second, [first])).toBe('canary'));
   test('even in a higher wave', () => expect(gate(first, [second])).toBe('none'));
   test('unless it is paused', () => {
-    const paused = memberOf(at(state, broken(), { desired: FIX }), { desired: FIX, waitsFor: 'nothing' });
+    const paused = toFleetMember(at(state, broken(), { desired: FIX }), {
+      desired: FIX,
+      waitsFor: 'nothing',
+    });
     expect(gate(second, [{ ...first, isWaiting: paused?.isWaiting ?? true }])).toBe('none');
   });
   test('and two such clusters do not wait for each other', () =>
@@ -118,7 +121,7 @@ test.each<[boolean, string, Observed]>([
   [false, 'being installed', at('rolling', broken(), { annotations: { well: 'new' } })],
   [false, 'failed', at('failed', broken())],
   [false, 'done', verified],
-])('takesSlot is %s: %s', (takesSlot, _, given) => expect(memberOf(given)?.takesSlot).toBe(takesSlot));
+])('takesSlot is %s: %s', (takesSlot, _, given) => expect(toFleetMember(given)?.takesSlot).toBe(takesSlot));
 
 test('a cluster that failed with the last edit does not take the place of a deleted canary', () => {
   const failed = cluster(healthy(), { record: [`${OLD}/failed`], desired: NEW });

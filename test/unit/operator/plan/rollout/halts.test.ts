@@ -11,31 +11,35 @@ import {
   PROMOTED,
   broken,
   cluster,
-  corrected,
+  fixed,
   down,
   fleet,
   haltedBy,
   healthy,
-  messageOf,
-  planOf,
+  planMessage,
+  buildPlan,
   revision,
-  timeAt,
+  formatMinute,
   updated,
   type Parts,
 } from './fixtures.ts';
 
 const haltWrites = (given: Observed) =>
-  planOf(given).actions.filter((action) => action.type === 'MarkBroken');
+  buildPlan(given).actions.filter((action) => action.type === 'MarkBroken');
 const pastDeadline = { minutes: 30 };
 const promoted = { fleet: fleet({ recorded: PROMOTED }) };
 const broke = (minute: number, namespace = 'ns', name = 'c') =>
-  revision(NEW, { broke: JSON.stringify({ [name]: 'secret words' }), 'broke-at': timeAt(minute) }, namespace);
+  revision(
+    NEW,
+    { broke: JSON.stringify({ [name]: 'secret words' }), 'broke-at': formatMinute(minute) },
+    namespace,
+  );
 
 /** Returns the view of namespace `ns` on these copies of the edit. */
-function marked(...revisions: KeptRevision[]): Parts {
+function withRevisions(...revisions: KeptRevision[]): Parts {
   const state = { isPromoted: false, ...findHalt(revisions, settings) };
-  const markedRevisions = revisions.filter(({ namespace }) => namespace === 'ns');
-  return { markedRevisions, fleet: fleet({ desired: state, recorded: state }) };
+  const annotatedRevisions = revisions.filter(({ namespace }) => namespace === 'ns');
+  return { annotatedRevisions, fleet: fleet({ desired: state, recorded: state }) };
 }
 
 describe('a failure', () => {
@@ -49,7 +53,7 @@ describe('a failure', () => {
     ],
     ['Flux rolls back', cluster(healthy(), { flux: FLUX.rolledBack }), 'Flux has rolled it back'],
   ])('halts the revision before it is recorded: %s', (_, given, error) =>
-    expect(planOf(given).actions).toMatchObject([
+    expect(buildPlan(given).actions).toMatchObject([
       { type: 'MarkBroken', halt: { namespace: 'ns', cluster: 'c', error, sinceMs: NOW } },
       { type: 'MarkChange', changes: [{ state: 'failed' }, {}] },
     ]),
@@ -64,11 +68,14 @@ describe('a failure', () => {
     ['Flux rolls a promoted revision back', cluster(healthy(), { flux: FLUX.rolledBack, ...promoted })],
     [
       'the broken node has the earlier revision',
-      cluster(corrected(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/rolling`] }),
+      cluster(fixed(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/rolling`] }),
     ],
     [
       'another cluster has run the revision successfully since',
-      cluster(broken(), { record: [`${NEW}/failed`], ...marked(revision(NEW, { 'broke-at': timeAt(-5) })) }),
+      cluster(broken(), {
+        record: [`${NEW}/failed`],
+        ...withRevisions(revision(NEW, { 'broke-at': formatMinute(-5) })),
+      }),
     ],
   ])('halts nothing: %s', (_, given) => expect(haltWrites(given)).toEqual([]));
 });
@@ -79,25 +86,25 @@ const forced = (given: Observed, object: 'deployment' | 'policy' = 'deployment')
 });
 
 describe('a halt', () => {
-  const failed = { record: [`${NEW}/failed`, `${OLD}/done`], ...marked(broke(-10)) };
+  const failed = { record: [`${NEW}/failed`, `${OLD}/done`], ...withRevisions(broke(-10)) };
 
   test.each<[string, Observed, number]>([
     ['the broken cluster runs it after all', cluster(updated(), failed), NOW - 10 * MINUTE],
-    ['a forced cluster runs it', forced(cluster(updated(), marked(broke(-15, 'ns', 'a')))), NOW],
+    ['a forced cluster runs it', forced(cluster(updated(), withRevisions(broke(-15, 'ns', 'a')))), NOW],
     [
       'a cluster of a forced policy runs it',
-      forced(cluster(updated(), marked(broke(-15, 'ns', 'a'))), 'policy'),
+      forced(cluster(updated(), withRevisions(broke(-15, 'ns', 'a'))), 'policy'),
       NOW,
     ],
   ])('ends: %s', (_, given, endedMs) => expect(haltWrites(given)).toMatchObject([{ endedMs }]));
 
   test('ends when a cluster without Cluster API is forced during it, if no cluster could show more', () => {
     const halted = (minute: number) => {
-      const { markedRevisions, fleet: others } = marked(broke(minute, 'ns', 'a'));
+      const { annotatedRevisions, fleet: others } = withRevisions(broke(minute, 'ns', 'a'));
       const state = { ...others?.recorded, isPromoted: true };
       return forced(
         cluster(undefined, {
-          markedRevisions: markedRevisions ?? [],
+          annotatedRevisions: annotatedRevisions ?? [],
           fleet: fleet({ desired: state, recorded: state }),
         }),
       );
@@ -111,25 +118,31 @@ describe('a halt', () => {
       'the broken cluster gets a correction',
       cluster(broken(), { ...failed, desired: FIX, fleet: fleet({ recorded: haltedBy('ns/c') }) }),
     ],
-    ['the broken cluster cannot be read', cluster(broken(), { ...failed, evidence: { isUnanswered: true } })],
+    [
+      'the broken cluster cannot be read',
+      cluster(broken(), { ...failed, controlPlaneStatus: { isUnanswered: true } }),
+    ],
     ['the Cluster of the broken one is deleted', cluster(undefined, failed)],
-    ['a cluster that began later runs it', cluster(updated(), marked(broke(-15, 'ns', 'a')))],
+    ['a cluster that began later runs it', cluster(updated(), withRevisions(broke(-15, 'ns', 'a')))],
     [
       'a cluster that was forced long ago runs it',
       forced(
         cluster(updated(), {
           record: [`${NEW}/done`],
           annotations: { verified: NEW },
-          ...marked(broke(-5, 'ns', 'a')),
+          ...withRevisions(broke(-5, 'ns', 'a')),
         }),
       ),
     ],
-    ['a cluster that began earlier runs it', cluster(updated(), marked(broke(-5, 'ns', 'a')))],
-    ['only Flux reports the success of another cluster', cluster(undefined, marked(broke(-15, 'ns', 'a')))],
+    ['a cluster that began earlier runs it', cluster(updated(), withRevisions(broke(-5, 'ns', 'a')))],
+    [
+      'only Flux reports the success of another cluster',
+      cluster(undefined, withRevisions(broke(-15, 'ns', 'a'))),
+    ],
   ])('stays: %s', (_, given) => expect(haltWrites(given)).toEqual([]));
 
   test('of version 0.1.0 gets a time at the first reconcile', () => {
-    const old = marked(revision(NEW, { broke: '{"a":"late","b":"late"}' }));
+    const old = withRevisions(revision(NEW, { broke: '{"a":"late","b":"late"}' }));
     expect(
       haltWrites(
         cluster(healthy(), {
@@ -145,13 +158,13 @@ describe('a halt', () => {
 
 describe('a halt in another namespace', () => {
   const waiting = (...revisions: KeptRevision[]) => {
-    const { fleet: others, markedRevisions = [] } = marked(...revisions);
+    const { fleet: others, annotatedRevisions = [] } = withRevisions(...revisions);
     const state = fleet({ desired: others?.desired ?? PROMOTED });
     return cluster(healthy(), {
       record: [`${OLD}/done`],
       annotations: { verified: OLD },
       desired: NEW,
-      markedRevisions,
+      annotatedRevisions,
       fleet: state,
     });
   };
@@ -163,25 +176,25 @@ describe('a halt in another namespace', () => {
     expect(haltWrites(given)).toMatchObject([
       { halt: { namespace: 'ns', cluster: ELSEWHERE, sinceMs: NOW - 10 * MINUTE } },
     ]);
-    expect(messageOf(given)).toContain('is halted, because it broke a cluster in another namespace.');
-    expect(JSON.stringify(planOf(given))).not.toMatch(/tenant|secret/);
+    expect(planMessage(given)).toContain('is halted, because it broke a cluster in another namespace.');
+    expect(JSON.stringify(buildPlan(given))).not.toMatch(/tenant|secret/);
   });
 
   test('is copied once', () => expect(haltWrites(waiting(original, copy))).toEqual([]));
 
   test('outlives that namespace', () =>
-    expect(planOf(waiting(copy)).condition).toMatchObject({ reason: 'ChangeHalted' }));
+    expect(buildPlan(waiting(copy)).condition).toMatchObject({ reason: 'ChangeHalted' }));
 
   test('ends together with its copies', () => {
-    const ended = revision(NEW, { 'broke-at': timeAt(-10) }, 'tenant');
-    const { actions } = planOf(waiting(ended, copy));
+    const ended = revision(NEW, { 'broke-at': formatMinute(-10) }, 'tenant');
+    const { actions } = buildPlan(waiting(ended, copy));
     expect(actions[0]).toEqual({ type: 'MarkBroken', sha256: copy.sha256, endedMs: NOW - 10 * MINUTE });
     expect(actions.at(-1)).toMatchObject({ type: 'SetPolicyRef', hash: NEW });
   });
 
   test('is not ended by the end of an earlier halt', () => {
-    const ended = revision(NEW, { 'broke-at': timeAt(-11) }, 'third');
-    expect(planOf(waiting(ended, original)).condition).toMatchObject({ reason: 'ChangeHalted' });
+    const ended = revision(NEW, { 'broke-at': formatMinute(-11) }, 'third');
+    expect(buildPlan(waiting(ended, original)).condition).toMatchObject({ reason: 'ChangeHalted' });
   });
 
   test('leaves a copy that has no effect with the scope namespace', () =>
@@ -190,12 +203,12 @@ describe('a halt in another namespace', () => {
 
 describe('the name of the canary', () => {
   const canaryWrites = (given: Observed) =>
-    planOf(given).actions.filter((action) => action.type === 'MarkCanary');
+    buildPlan(given).actions.filter((action) => action.type === 'MarkCanary');
   const named = { markedRevisions: [revision(NEW, { canary: 'ns/c/hr-uid' })] };
   const edit = { record: [`${OLD}/done`], desired: NEW };
 
   test('is removed after its rollout is recorded as done', () =>
-    expect(planOf(cluster(updated(), named)).actions.map(({ type }) => type)).toEqual([
+    expect(buildPlan(cluster(updated(), named)).actions.map(({ type }) => type)).toEqual([
       'MarkChange',
       'MarkCanary',
     ]));
@@ -205,7 +218,7 @@ describe('the name of the canary', () => {
     ['stays after a failure', cluster(broken(), { ...named, ...pastDeadline })],
     [
       'is not removed by a cluster that was recreated under it',
-      cluster(updated(), { markedRevisions: [revision(NEW, { canary: 'ns/c/other' })] }),
+      cluster(updated(), { annotatedRevisions: [revision(NEW, { canary: 'ns/c/other' })] }),
     ],
     [
       'is not written for a promoted revision',

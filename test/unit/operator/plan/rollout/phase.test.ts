@@ -1,4 +1,4 @@
-import { rolloutOf } from '../../../../../src/operator/plan/rollout/phase.ts';
+import { evaluateRollout } from '../../../../../src/operator/plan/rollout/phase.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import { running, stepsToRest, unreachable, type Plane } from '../../../../support/provider/model.ts';
 import { specOf } from '../../../../support/provider/specs.ts';
@@ -16,24 +16,24 @@ import {
   RKE2,
   atRest,
   broken,
-  capiClusterOf,
+  buildCapiCluster,
   cluster,
-  corrected,
+  fixed,
   down,
   elapsed,
-  evidenceOf,
+  buildControlPlaneStatus,
   healthy,
-  naming,
-  phaseOf,
-  planOf,
-  reasonOf,
+  withPolicy,
+  evaluatePhase,
+  buildPlan,
+  planReason,
   updated,
   type Parts,
 } from './fixtures.ts';
 
 type Row = [phase: string, situation: string, given: Observed];
 const pastDeadline = { minutes: 30 };
-const stopped = (how: Partial<Plane>, plane = healthy()) => atRest(naming({ ...plane, ...how }));
+const stopped = (how: Partial<Plane>, plane = healthy()) => atRest(withPolicy({ ...plane, ...how }));
 
 describe('the phase of a rollout', () => {
   test.each<Row>([
@@ -73,7 +73,7 @@ describe('the phase of a rollout', () => {
     [
       'stuck',
       'a node of the earlier revision blocks the correction',
-      cluster(corrected(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/failed`] }),
+      cluster(fixed(), { ...pastDeadline, record: [`${FIX}/rolling`, `${NEW}/failed`] }),
     ],
     ['done', 'all nodes run the revision', cluster(updated())],
     ['done', 'the same, while Flux waits', cluster(updated(), { flux: FLUX.working })],
@@ -103,7 +103,7 @@ describe('the phase of a rollout', () => {
       'an installation exceeds the deadline',
       cluster(down(), { ...pastDeadline, annotations: { well: 'new' } }),
     ],
-  ])('%s: %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
+  ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 });
 
 describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
@@ -112,25 +112,25 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
     [NEW, 1],
     ['none', 3],
   ])('revision %s on %i nodes is done once all of them run it, and not before', (hash, replicas) => {
-    const start = naming(healthy(kind, replicas), hash);
+    const start = withPolicy(healthy(kind, replicas), hash);
     const steps = [start, ...stepsToRest(start)];
     const isDone = (plane: Plane) =>
-      phaseOf(cluster(plane, { record: [`${hash}/rolling`, `${OLD}/done`] })) === 'done';
-    const runsIt = ({ nodes }: Plane) =>
+      evaluatePhase(cluster(plane, { record: [`${hash}/rolling`, `${OLD}/done`] })) === 'done';
+    const runsRevision = ({ nodes }: Plane) =>
       nodes.length === replicas &&
       nodes.every(({ revision, state }) => state === 'ready' && (revision.hash ?? 'none') === hash);
-    expect(steps.filter((plane) => isDone(plane) && !runsIt(plane))).toEqual([]);
+    expect(steps.filter((plane) => isDone(plane) && !runsRevision(plane))).toEqual([]);
     expect(steps.map(isDone).at(-1)).toBe(true);
   });
 
   test('a bad edit stays rolling, and fails at the deadline', () => {
-    const start = naming(healthy(kind));
+    const start = withPolicy(healthy(kind));
     const steps = [start, ...stepsToRest(start, (hash) => hash === NEW)];
-    expect(new Set(steps.map((plane) => phaseOf(cluster(plane))))).toEqual(new Set(['rolling']));
-    expect(phaseOf(cluster(broken(kind), pastDeadline))).toBe('failed');
+    expect(new Set(steps.map((plane) => evaluatePhase(cluster(plane))))).toEqual(new Set(['rolling']));
+    expect(evaluatePhase(cluster(broken(kind), pastDeadline))).toBe('failed');
   });
 
-  const plane = naming(healthy(kind));
+  const plane = withPolicy(healthy(kind));
   test.each<[string, Plane, Parts]>([
     ['spec.paused', stopped({ pause: 'spec' }, healthy(kind)), {}],
     [
@@ -139,20 +139,20 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
       {},
     ],
     ['an idle provider', stopped({ isIdle: true }, healthy(kind)), {}],
-    ['an unanswered read', plane, { evidence: { isUnanswered: true } }],
-    ['a missing permission', plane, { evidence: { missingPermission: 'get x' } }],
+    ['an unanswered read', plane, { controlPlaneStatus: { isUnanswered: true } }],
+    ['a missing permission', plane, { controlPlaneStatus: { missingPermission: 'get x' } }],
     [
       'restored objects without status',
       plane,
       {
-        capiCluster: capiClusterOf(plane, { status: {} }),
-        evidence: { ...evidenceOf(plane), nodes: 'silent' },
+        capiCluster: buildCapiCluster(plane, { status: {} }),
+        controlPlaneStatus: { ...buildControlPlaneStatus(plane), nodes: 'silent' },
         flux: FLUX.restored,
       },
     ],
   ])('silence is neither success nor failure: %s', (_, silent, parts) => {
-    expect(phaseOf(cluster(silent, parts))).toBe('rolling');
-    expect(phaseOf(cluster(silent, { ...parts, ...pastDeadline }))).toBe('stuck');
+    expect(evaluatePhase(cluster(silent, parts))).toBe('rolling');
+    expect(evaluatePhase(cluster(silent, { ...parts, ...pastDeadline }))).toBe('stuck');
   });
 });
 
@@ -161,13 +161,13 @@ describe('a control plane that cannot show its policy', () => {
     const { k0sConfigSpec, ...rest } = specOf(K0S, 'c', 3, hash);
     return { ...rest, k0sConfigSpec: { ...(k0sConfigSpec as object), args: [] } };
   };
-  const remote = { ...evidenceOf(updated(HOSTED)), nodes: 'unknown' } as const;
+  const remote = { ...buildControlPlaneStatus(updated(HOSTED)), nodes: 'unknown' } as const;
   test.each<[string, Plane, Parts]>([
     ['k0s without a kubelet', running('c', K0S, spec(NEW)), {}],
-    ['a hosted one in another cluster', updated(HOSTED), { evidence: remote }],
+    ['a hosted one in another cluster', updated(HOSTED), { controlPlaneStatus: remote }],
   ])('ends as applied, and the deadline does not fail it: %s', (_, plane, parts) => {
-    expect(phaseOf(cluster(plane, parts))).toBe('applied');
-    expect(phaseOf(cluster(plane, { ...parts, minutes: 600 }))).toBe('applied');
+    expect(evaluatePhase(cluster(plane, parts))).toBe('applied');
+    expect(evaluatePhase(cluster(plane, { ...parts, minutes: 600 }))).toBe('applied');
   });
 });
 
@@ -198,13 +198,13 @@ describe('after a recorded phase', () => {
     [
       'failed',
       'failed, and the provider cannot be read',
-      after('failed', broken(), { evidence: { isUnanswered: true } }),
+      after('failed', broken(), { controlPlaneStatus: { isUnanswered: true } }),
     ],
     ['failed', 'failed, and its Cluster is deleted', after('failed', undefined)],
     [
       'failed',
       'failed, and Flux tries again after its rollback',
-      after('failed', naming(healthy()), { flux: FLUX.working }),
+      after('failed', withPolicy(healthy()), { flux: FLUX.working }),
     ],
     [
       'applied',
@@ -222,7 +222,7 @@ describe('after a recorded phase', () => {
     ['done', 'not consumed, and the chart is corrected', after('notConsumed', updated())],
     ['stuck', 'stuck, and the operator restarts', after('stuck', stopped({ isIdle: true }), { minutes: 0 })],
     ['rolling', 'stuck, and the provider begins', after('stuck', broken())],
-  ])('%s: %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
+  ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 });
 
 describe('without a Cluster, while Flux works on a later change', () => {
@@ -245,30 +245,32 @@ describe('without a Cluster, while Flux works on a later change', () => {
       'it has restored the old values',
       later(release(3, 'old'), release(2, 'new', 'failed'), before),
     ],
-  ])('%s: %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
+  ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 });
 
 describe('a control plane that has no node yet is not Succeeded', () => {
   const installing = { record: [`${NEW}/rolling`], annotations: { well: 'new' } };
   test.each([KUBEADM, K0S, HOSTED] as const)('%s', (kind) => {
-    const plane = naming(healthy(kind));
-    const capiCluster = capiClusterOf(plane, { status: {} });
-    const evidence = { ...evidenceOf(plane), nodes: 'silent' } as const;
-    expect(reasonOf(cluster(plane, { ...installing, capiCluster, evidence }))).toBe('RollingOut');
-    expect(reasonOf(cluster(plane, { ...installing, capiCluster, evidence, minutes: 600 }))).toBe(
+    const plane = withPolicy(healthy(kind));
+    const capiCluster = buildCapiCluster(plane, { status: {} });
+    const evidence = { ...buildControlPlaneStatus(plane), nodes: 'silent' } as const;
+    expect(planReason(cluster(plane, { ...installing, capiCluster, controlPlaneStatus: evidence }))).toBe(
       'RollingOut',
     );
+    expect(
+      planReason(cluster(plane, { ...installing, capiCluster, controlPlaneStatus: evidence, minutes: 600 })),
+    ).toBe('RollingOut');
   });
 
   test('a ClusterClass has not made the control plane yet', () => {
-    const capiCluster = capiClusterOf(healthy(), { spec: { topology: {} }, status: {} });
+    const capiCluster = buildCapiCluster(healthy(), { spec: { topology: {} }, status: {} });
     const given = cluster(undefined, { ...installing, capiCluster });
-    expect([phaseOf(given), reasonOf(given)]).toEqual(['rolling', 'RollingOut']);
+    expect([evaluatePhase(given), planReason(given)]).toEqual(['rolling', 'RollingOut']);
   });
 });
 
 test('the end of a rollout is recorded with one write, and then nothing is written or polled', () => {
-  expect(planOf(cluster(updated())).actions).toMatchObject([
+  expect(buildPlan(cluster(updated())).actions).toMatchObject([
     {
       type: 'MarkChange',
       isVerified: true,
@@ -278,7 +280,7 @@ test('the end of a rollout is recorded with one write, and then nothing is writt
       ],
     },
   ]);
-  const plan = planOf(cluster(updated(), { record: [`${NEW}/done`], annotations: { verified: NEW } }));
+  const plan = buildPlan(cluster(updated(), { record: [`${NEW}/done`], annotations: { verified: NEW } }));
   expect(plan).toMatchObject({ actions: [], condition: { reason: 'Succeeded' } });
   expect(plan).not.toHaveProperty('requeueAfterMs');
 });
@@ -290,5 +292,5 @@ test.each<[string, number, Observed]>([
   ['a failed one is polled less often', 5, cluster(broken(), pastDeadline)],
   ['without a Cluster, only the deadline matters', 28, cluster(undefined, { flux: FLUX.working })],
 ])('requeue: %s, after %d minutes', (_, minutes, given) =>
-  expect(rolloutOf(given, settings).requeueAfterMs).toBe(minutes * MINUTE),
+  expect(evaluateRollout(given, settings).requeueAfterMs).toBe(minutes * MINUTE),
 );

@@ -1,4 +1,4 @@
-import { recordOf } from '../../../../../src/operator/plan/rollout/record.ts';
+import { readRolloutRecord } from '../../../../../src/operator/plan/rollout/record.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import { helmRelease, observed, without } from '../fixtures.ts';
 import {
@@ -13,22 +13,22 @@ import {
   down,
   givenUp,
   healthy,
-  naming,
-  phaseOf,
-  planOf,
-  reasonOf,
+  withPolicy,
+  evaluatePhase,
+  buildPlan,
+  planReason,
   revision,
-  timeAt,
+  formatMinute,
   type Parts,
   updated,
 } from './fixtures.ts';
 
-function entriesOf(given: Observed): string[] {
-  const record = recordOf(given);
+function listEntries(given: Observed): string[] {
+  const record = readRolloutRecord(given);
   return record ? [record, ...record.earlier].map(({ hash, state }) => `${hash}/${state}`) : [];
 }
 
-const paused = atRest(naming({ ...healthy(), pause: 'spec' }));
+const paused = atRest(withPolicy({ ...healthy(), pause: 'spec' }));
 
 describe('the record names the revision that the operator wrote last', () => {
   const interrupted = { record: [`${FIX}/rolling`, `${NEW}/done`], values: NEW };
@@ -54,24 +54,27 @@ describe('the record names the revision that the operator wrote last', () => {
     ],
     [
       'the ConfigMap is lost, and a halt names the cluster',
-      without(cluster(broken(), { markedRevisions: [revision(NEW, { broke: '{"c":"x"}' })] }), 'configMap'),
+      without(
+        cluster(broken(), { annotatedRevisions: [revision(NEW, { broke: '{"c":"x"}' })] }),
+        'configMap',
+      ),
       [`${NEW}/failed`],
     ],
-  ])('%s', (_, given, entries) => expect(entriesOf(given)).toEqual(entries));
+  ])('%s', (_, given, entries) => expect(listEntries(given)).toEqual(entries));
 
   test.each([
-    ['a time', timeAt(-5), ['none/rolling']],
+    ['a time', formatMinute(-5), ['none/rolling']],
     ['no time', 'yesterday', []],
-    ['in the future', timeAt(6), []],
+    ['in the future', formatMinute(6), []],
   ])('a removal without an entry, whose annotation is %s', (_, at, entries) => {
     const parts = { record: [], values: 'none', annotations: { 'released-at': at } };
-    expect(entriesOf(cluster(healthy(), parts))).toEqual(entries);
+    expect(listEntries(cluster(healthy(), parts))).toEqual(entries);
   });
 });
 
 test('a new rollout records the health and the release from before its write', () => {
   const given = cluster(updated(), { record: [`${NEW}/done`], desired: FIX });
-  expect(planOf(given).actions).toMatchObject([
+  expect(buildPlan(given).actions).toMatchObject([
     { type: 'MarkCanary', canary: { key: 'ns/c', uid: 'hr-uid' } },
     {
       type: 'PatchConfigMap',
@@ -93,7 +96,7 @@ test('a reference that another writer removed is written again under the same re
     desired: NEW,
     helmRelease: helmRelease({ metadata: { generation: 3 }, status: FLUX.settled }),
   });
-  expect(planOf(given).actions.slice(-2)).toMatchObject([
+  expect(buildPlan(given).actions.slice(-2)).toMatchObject([
     {
       type: 'PatchConfigMap',
       changes: [{ hash: NEW, state: 'rolling' }, { hash: OLD }],
@@ -111,19 +114,19 @@ describe('records of version 0.1.0', () => {
     minutes: 4,
     annotations: { release: '', ...annotations },
   });
-  const done = old({ done: `${NEW}/${timeAt(-5)}` });
+  const done = old({ done: `${NEW}/${formatMinute(-5)}` });
   test.each<[string, string, Observed]>([
     ['done', 'it recorded the end', cluster(updated(), done)],
     ['rolling', 'it recorded the end, but the nodes are old', cluster(paused, done)],
     ['failed', 'it began the rollout', cluster(down(), old({}))],
     ['done', 'its first builds recorded nothing', cluster(updated(), old({ well: '' }))],
     ['failed', 'Flux has rolled back', cluster(healthy(), { ...old({}), flux: FLUX.rolledBack })],
-  ])('%s: %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
+  ])('%s: %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 
   test('a revision that it wrote after a downgrade begins a new entry', () => {
     const given = cluster(paused, { record: [`${OLD}/done`], values: NEW, annotations: { verified: OLD } });
-    expect(entriesOf(given)).toEqual([`${NEW}/rolling`, `${OLD}/done`]);
-    expect(reasonOf(given)).toBe('RollingOut');
+    expect(listEntries(given)).toEqual([`${NEW}/rolling`, `${OLD}/done`]);
+    expect(planReason(given)).toBe('RollingOut');
   });
 });
 
@@ -131,8 +134,8 @@ describe('records of version 0.2.0', () => {
   const done = { record: [`${NEW}/done`, `${OLD}/done`], annotations: { release: '' } };
 
   test('a done that the provider confirms is verified, keeps its time, and rolls nothing', () =>
-    expect(planOf(cluster(updated(), done)).actions).toMatchObject([
-      { type: 'MarkChange', isVerified: true, changes: [{ sinceMs: Date.parse(timeAt(-10)) }, {}] },
+    expect(buildPlan(cluster(updated(), done)).actions).toMatchObject([
+      { type: 'MarkChange', isVerified: true, changes: [{ sinceMs: Date.parse(formatMinute(-10)) }, {}] },
     ]));
 
   test.each([
@@ -141,18 +144,18 @@ describe('records of version 0.2.0', () => {
     [
       'done',
       'the provider cannot be read',
-      cluster(updated(), { ...done, evidence: { isUnanswered: true } }),
+      cluster(updated(), { ...done, controlPlaneStatus: { isUnanswered: true } }),
     ],
-  ])('a done becomes %s if %s', (phase, _, given) => expect(phaseOf(given)).toBe(phase));
+  ])('a done becomes %s if %s', (phase, _, given) => expect(evaluatePhase(given)).toBe(phase));
 
   test('the verified hash does not count once 0.2.0 has written the values again', () => {
     const annotations = { verified: NEW, release: '0/1/old' };
-    expect(phaseOf(cluster(paused, { ...done, annotations }))).toBe('rolling');
+    expect(evaluatePhase(cluster(paused, { ...done, annotations }))).toBe('rolling');
   });
 
   test('a rollout on which Flux has failed is reported, and is not reverted', () => {
     const given = cluster(healthy(), { annotations: { release: '' }, flux: givenUp('denied'), minutes: 30 });
-    expect(planOf(given)).toMatchObject({
+    expect(buildPlan(given)).toMatchObject({
       actions: [{ type: 'MarkChange' }],
       condition: { reason: 'RolloutFailed' },
     });
@@ -165,7 +168,7 @@ test('a done of an older operator is not Succeeded while the provider does not c
     annotations: { release: '' },
     minutes: 60,
   });
-  expect(planOf(given)).toMatchObject({
+  expect(buildPlan(given)).toMatchObject({
     actions: [],
     condition: { status: 'Unknown', reason: 'RollingOut' },
   });

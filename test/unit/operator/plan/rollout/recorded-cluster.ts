@@ -7,7 +7,7 @@ import { statefulSetOf } from '../../../../support/provider/objects.ts';
 import { valuesOf, type Line } from '../../../../support/provider/recordings.ts';
 import { specOf, type Json } from '../../../../support/provider/specs.ts';
 import { delivered } from '../fixtures.ts';
-import { FLUX, HOSTED, type K0S, OLD, capiClusterOf, healthy } from './fixtures.ts';
+import { FLUX, HOSTED, type K0S, OLD, buildCapiCluster, healthy } from './fixtures.ts';
 
 /** The simulated kubelet of the recordings made a good pod ready after this time. */
 const POD_START_SECONDS = 60;
@@ -97,7 +97,7 @@ export class RecordedCluster {
           )
         : nodesByMachines(controlPlane, this.#machines(seconds).map(readMachine));
     const helmRelease = delivered(this.values, { status: flux, metadata: { generation: 2 } });
-    return { capiCluster, helmRelease, evidence: { controlPlane, nodes } };
+    return { capiCluster, helmRelease, controlPlaneStatus: { controlPlane, nodes } };
   }
 
   #field(source: string, name: string): string | undefined {
@@ -129,7 +129,7 @@ export class RecordedCluster {
       }),
     );
     const pause = this.#last.get('CAPI Cluster')?.seen.startsWith('paused') ? 'spec' : undefined;
-    return capiClusterOf(
+    return buildCapiCluster(
       { ...healthy(kind), pause },
       { status: { conditions, controlPlane: { desiredReplicas: replicas } } },
     );

@@ -1,15 +1,19 @@
-import { assess } from '../../../../../src/operator/plan/state/assess.ts';
+import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
 import { nodesByConditionsAndMachines } from '../../../../../src/operator/plan/objects/nodes.ts';
-import { advance, elapsedOf, type Timers } from '../../../../../src/operator/plan/rollout/elapsed.ts';
-import { begin, keptRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
-import { rolloutReport } from '../../../../../src/operator/plan/rollout/condition.ts';
+import {
+  advanceTimers,
+  measureElapsed,
+  type Timers,
+} from '../../../../../src/operator/plan/rollout/elapsed.ts';
+import { startRecord, continueRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
+import { describeRollout } from '../../../../../src/operator/plan/rollout/condition.ts';
 import type { Observed, RecordWrite } from '../../../../../src/operator/plan/types.ts';
 import { rke2Timeline, type Rke2Machine, type Rke2Row } from '../../../../support/provider/recordings.ts';
 import { specOf, type Json } from '../../../../support/provider/specs.ts';
 import { NOW, settings } from '../fixtures.ts';
-import { FIX, FLUX, NEW, OLD, RKE2, capiClusterOf, cluster, healthy } from './fixtures.ts';
+import { FIX, FLUX, NEW, OLD, RKE2, buildCapiCluster, cluster, healthy } from './fixtures.ts';
 
 /** No timeline has both `deadly` and `earlier`. */
 const HASHES: Record<string, string> = { one: OLD, two: NEW, deadly: FIX, earlier: FIX };
@@ -41,19 +45,19 @@ export function replayRke2(recording: string, name: string, replicas: number, un
   const evaluate = (row: Rke2Row, seconds: number) => {
     const ms = (seconds * 60_000) / minuteSeconds;
     const observed = { ...observeRow(row, replicas, record), now: NOW + ms };
-    timers = advance(timers, observed, ms, settings);
-    return assess({ ...observed, ...(timers && { elapsed: elapsedOf(timers, ms) }) }, settings);
+    timers = advanceTimers(timers, observed, ms, settings);
+    return assessCluster({ ...observed, ...(timers && { elapsed: measureElapsed(timers, ms) }) }, settings);
   };
 
   const lastSeconds = Math.max(untilSeconds, ...all.map(({ seconds }) => seconds));
   for (let seconds = first.seconds; seconds <= lastSeconds; seconds += 1) {
     const row = rows.findLast((each) => each.seconds <= seconds) ?? first;
     if (row.values !== previous.values)
-      record = begin(evaluate(previous, seconds), HASHES[row.values] ?? 'none');
+      record = startRecord(evaluate(previous, seconds), HASHES[row.values] ?? 'none');
     const assessment = evaluate(row, seconds);
-    const { message = '' } = rolloutReport(assessment) ?? {};
+    const { message = '' } = describeRollout(assessment) ?? {};
     steps.push({ seconds, row, phase: assessment.rollout.phase, message });
-    record = { ...record, ...keptRecord(assessment) };
+    record = { ...record, ...continueRecord(assessment) };
     previous = row;
   }
   return steps;
@@ -79,8 +83,8 @@ function observeRow(row: Rke2Row, replicas: number, record: RecordWrite): Observ
   return {
     ...base,
     configMap: { ...configMap, changes, stateBefore, verified: isVerified ? values : '' },
-    capiCluster: capiClusterOf(healthy(RKE2), { status }),
-    evidence:
+    capiCluster: buildCapiCluster(healthy(RKE2), { status }),
+    controlPlaneStatus:
       row.generation === undefined
         ? { nodes: 'silent' }
         : { controlPlane: readControlPlane(raw), nodes: nodesByConditionsAndMachines(raw, machines) },

@@ -10,7 +10,7 @@ import { dig } from '../../../../support/json.ts';
 import { stepsToRest, type Plane } from '../../../../support/provider/model.ts';
 import { controlPlaneStatus, machinesOf } from '../../../../support/provider/objects.ts';
 import { rke2Object, rke2Timeline } from '../../../../support/provider/recordings.ts';
-import { NEW, OLD, RKE2, atRest, broken, healthy, naming } from './fixtures.ts';
+import { NEW, OLD, RKE2, atRest, broken, healthy, withPolicy } from './fixtures.ts';
 import { replayRke2, type Step } from './recorded-rke2.ts';
 
 /** Lists each revision and phase with the second at which it began. */
@@ -149,7 +149,7 @@ describe('the stand-in agrees with the recordings', () => {
         .map((flag) => flag.replace(/\/.*\/policy-\w{8}\.yaml$/, '<file>'))
         .sort();
     expect(readFlags(machinesOf(healthy(RKE2))[0])).toEqual(readFlags(rke2Object('machine')));
-    expect(dig(machinesOf(atRest(naming(healthy(RKE2), 'none')))[0], ...ANNOTATION)).toBe('{}');
+    expect(dig(machinesOf(atRest(withPolicy(healthy(RKE2), 'none')))[0], ...ANNOTATION)).toBe('{}');
   });
 
   test('RollingOut is absent until the first rollout', () =>
@@ -158,7 +158,7 @@ describe('the stand-in agrees with the recordings', () => {
     ).toEqual([describePlane(healthy(RKE2))]));
 
   test('a good edit replaces the Machines in the recorded order, with recorded conditions', () => {
-    const played = stepsToRest(naming(healthy(RKE2)));
+    const played = stepsToRest(withPolicy(healthy(RKE2)));
     const rows = rowsBetween('bad', 'b', 221, 303);
     const names: Record<string, string> = { [OLD]: 'one', [NEW]: 'two' };
     expect([

@@ -1,7 +1,11 @@
-import { assess } from '../../../../../src/operator/plan/state/assess.ts';
-import { advance, elapsedOf, type Timers } from '../../../../../src/operator/plan/rollout/elapsed.ts';
-import { begin, keptRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
-import { rolloutReport } from '../../../../../src/operator/plan/rollout/condition.ts';
+import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
+import {
+  advanceTimers,
+  measureElapsed,
+  type Timers,
+} from '../../../../../src/operator/plan/rollout/elapsed.ts';
+import { startRecord, continueRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
+import { describeRollout } from '../../../../../src/operator/plan/rollout/condition.ts';
 import type { Observed, RecordWrite } from '../../../../../src/operator/plan/types.ts';
 import { k0smotronTimeline } from '../../../../support/provider/recordings.ts';
 import { NOW, settings } from '../fixtures.ts';
@@ -29,7 +33,7 @@ function replay(recording: string, name: string, shape: Shape, untilSeconds: num
     seen: '',
   }));
   const recorded = new RecordedCluster(name, shape, lines);
-  const { configMap, deployment, keptRevisions } = cluster(undefined, { record: [`${OLD}/done`] });
+  const { configMap, deployment, storedRevisions } = cluster(undefined, { record: [`${OLD}/done`] });
   if (configMap === undefined) throw new Error('the fixture has no ConfigMap');
   let record: RecordWrite = { changes: configMap.changes, isVerified: true };
   let timers: Timers | undefined;
@@ -42,12 +46,15 @@ function replay(recording: string, name: string, shape: Shape, untilSeconds: num
       now: NOW + seconds * 1000,
       kcmPresent: false,
       deployment,
-      keptRevisions,
+      storedRevisions,
       configMap: stored,
       ...recorded.at(seconds),
     };
-    timers = advance(timers, observed, seconds * 1000, settings);
-    return assess({ ...observed, ...(timers && { elapsed: elapsedOf(timers, seconds * 1000) }) }, settings);
+    timers = advanceTimers(timers, observed, seconds * 1000, settings);
+    return assessCluster(
+      { ...observed, ...(timers && { elapsed: measureElapsed(timers, seconds * 1000) }) },
+      settings,
+    );
   };
 
   for (const line of [...lines, ...polls].sort((a, b) => a.seconds - b.seconds)) {
@@ -55,7 +62,7 @@ function replay(recording: string, name: string, shape: Shape, untilSeconds: num
     if (seconds > untilSeconds) break;
     const written = source === 'operator note' ? /^(\w+) rolling$/.exec(seen)?.[1] : undefined;
     if (written !== undefined) {
-      record = begin(evaluate(seconds), written);
+      record = startRecord(evaluate(seconds), written);
       recorded.values = written;
     }
     recorded.see(line);
@@ -64,8 +71,8 @@ function replay(recording: string, name: string, shape: Shape, untilSeconds: num
     const { phase } = assessment.rollout;
     if (written !== undefined || phase !== record.changes[0]?.state)
       result.phases.push(`${phase} ${seconds}`);
-    result.messages.push({ seconds, message: rolloutReport(assessment)?.message ?? '' });
-    record = { ...record, ...keptRecord(assessment) };
+    result.messages.push({ seconds, message: describeRollout(assessment)?.message ?? '' });
+    record = { ...record, ...continueRecord(assessment) };
   }
   return result;
 }

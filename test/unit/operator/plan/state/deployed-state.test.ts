@@ -1,16 +1,16 @@
-import { assess } from '../../../../../src/operator/plan/state/assess.ts';
+import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
 import {
   appliesPolicyRef,
-  foreignOwners,
+  listForeignOwners,
   hasDesiredMetadata,
   holdsExactly,
   isDelivered,
-  ownership,
-  secondOwner,
-  deployedPolicyRef,
+  determineOwnership,
+  buildSecondOwner,
+  findDeployedRef,
 } from '../../../../../src/operator/plan/state/deployed-state.ts';
 import { readCapiCluster } from '../../../../../src/operator/plan/objects/capi-cluster.ts';
-import { contentOf } from '../../../../../src/operator/plan/delivery/repair.ts';
+import { findContent } from '../../../../../src/operator/plan/delivery/repair.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
   accepted,
@@ -31,21 +31,21 @@ const other = accepted(policy([{ level: 'Request' }]));
 const named = (hash: string, parts: Partial<Observed> = {}) =>
   observed({ helmRelease: delivered(hash, { owners: [KCM] }), ...parts });
 const BARE = { labels: {}, annotations: {} };
-const OF_KCM = { labels: { 'k0rdent.mirantis.com/managed': 'true' }, annotations: {} };
-const KEPT = '0'.repeat(64);
+const CREATED_BY_KCM = { labels: { 'k0rdent.mirantis.com/managed': 'true' }, annotations: {} };
+const STORED = '0'.repeat(64);
 const RELEASED = {
   annotations: {
     'auditpolicy.dev/cluster-deployment-uid': 'another',
     'auditpolicy.dev/released-at': '2026-11-01T11:50:00Z',
-    'auditpolicy.dev/sha256': KEPT,
+    'auditpolicy.dev/sha256': STORED,
   },
 };
-const OF_ANOTHER = { annotations: { 'auditpolicy.dev/cluster-deployment-uid': 'another' } };
+const OTHER_DEPLOYMENT = { annotations: { 'auditpolicy.dev/cluster-deployment-uid': 'another' } };
 
 describe('deployedPolicyRef: a reference of the form that k0rdent fixes, or none', () => {
   const ref = { name: 'c-audit-policy', key: 'policy', hash: 'da099788' };
   const read = (policyRef?: object) =>
-    deployedPolicyRef(observed({ helmRelease: helmRelease({ values: { audit: { policyRef } } }) }));
+    findDeployedRef(observed({ helmRelease: helmRelease({ values: { audit: { policyRef } } }) }));
 
   test('a reference of this form is read', () => expect(read(ref)).toMatchObject(ref));
   test.each([
@@ -58,7 +58,7 @@ describe('deployedPolicyRef: a reference of the form that k0rdent fixes, or none
     ['a hash of another form', { ...ref, hash: 'DA099788' }],
     ['nothing', undefined],
   ])('%s', (_case, policyRef) => expect(read(policyRef)).toBeUndefined());
-  test('no HelmRelease', () => expect(deployedPolicyRef(without(observed(), 'helmRelease'))).toBeUndefined());
+  test('no HelmRelease', () => expect(findDeployedRef(without(observed(), 'helmRelease'))).toBeUndefined());
 });
 
 describe('appliesPolicyRef: the operator wrote the reference by server-side apply', () => {
@@ -89,32 +89,32 @@ test('foreignOwners: all but the kinds that mount the policy', () => {
     owner('example.org/v1', 'Cluster'),
   ];
   const found = configMap(desired, { metadata: { ownerReferences: [...ours, ...theirs] } });
-  expect(foreignOwners(found).map(({ raw }) => raw)).toEqual(theirs);
+  expect(listForeignOwners(found).map(({ raw }) => raw)).toEqual(theirs);
 });
 
 describe('contentOf: the revision behind a hash', () => {
-  const find = (hash: string, given: Observed) => contentOf(hash, assess(given, settings));
+  const find = (hash: string, given: Observed) => findContent(hash, assessCluster(given, settings));
   test('the named policy gives its own text', () =>
     expect(find(desired.hash, observed())).toStrictEqual({ sha256: desired.sha256, yaml: desired.yaml }));
   test('the named policy gives its own text, although a revision is kept', () =>
-    expect(find(desired.hash, observed({ keptRevisions: [desired.sha256] }))).toStrictEqual({
+    expect(find(desired.hash, observed({ storedRevisions: [desired.sha256] }))).toStrictEqual({
       sha256: desired.sha256,
       yaml: desired.yaml,
     }));
   test('another hash gives its kept revision', () =>
-    expect(find(other.hash, observed({ keptRevisions: [desired.sha256, other.sha256] }))).toStrictEqual({
+    expect(find(other.hash, observed({ storedRevisions: [desired.sha256, other.sha256] }))).toStrictEqual({
       sha256: other.sha256,
       fromRevision: true,
     }));
   test('a kept revision wins over the named policy with the same short hash', () => {
     const twin = desired.hash.padEnd(64, '0');
-    expect(find(desired.hash, observed({ keptRevisions: [twin] }))).toStrictEqual({
+    expect(find(desired.hash, observed({ storedRevisions: [twin] }))).toStrictEqual({
       sha256: twin,
       fromRevision: true,
     });
   });
   test('an unknown hash gives no revision', () =>
-    expect(find(other.hash, observed({ keptRevisions: [desired.sha256] }))).toBeUndefined());
+    expect(find(other.hash, observed({ storedRevisions: [desired.sha256] }))).toBeUndefined());
 });
 
 describe('ownership', () => {
@@ -123,55 +123,55 @@ describe('ownership', () => {
       'label and uid, on bytes that we have kept',
       {},
       other,
-      observed({ keptRevisions: [other.sha256] }),
+      observed({ storedRevisions: [other.sha256] }),
       'ours',
     ],
     ['label and uid, on unknown bytes', {}, other, observed(), 'foreign'],
     ['label and uid, and the values name it', {}, other, named(desired.hash), 'ours'],
     [
       'our label on kept bytes, of another uid, and an owner of this name',
-      OF_ANOTHER,
+      OTHER_DEPLOYMENT,
       other,
-      observed({ keptRevisions: [other.sha256] }),
+      observed({ storedRevisions: [other.sha256] }),
       'ours',
     ],
     [
       'the same without an owner',
-      { ...OF_ANOTHER, metadata: { ownerReferences: [] } },
+      { ...OTHER_DEPLOYMENT, metadata: { ownerReferences: [] } },
       other,
-      observed({ keptRevisions: [other.sha256] }),
+      observed({ storedRevisions: [other.sha256] }),
       'foreign',
     ],
     [
       'released with kept bytes, and edited since',
       RELEASED,
       other,
-      observed({ keptRevisions: [KEPT] }),
+      observed({ storedRevisions: [STORED] }),
       'ours',
     ],
     ['released with unknown bytes', RELEASED, other, observed(), 'foreign'],
-    ['label and the desired bytes', OF_ANOTHER, desired, observed(), 'ours'],
-    ['label and the deployed bytes', OF_ANOTHER, other, named(other.hash), 'ours'],
-    ['label and other bytes than the deployed ones', OF_ANOTHER, other, named(desired.hash), 'foreign'],
-    ['label alone', OF_ANOTHER, other, observed(), 'foreign'],
-    ['label, and no policy in it', { ...OF_ANOTHER, data: {} }, other, named(other.hash), 'foreign'],
+    ['label and the desired bytes', OTHER_DEPLOYMENT, desired, observed(), 'ours'],
+    ['label and the deployed bytes', OTHER_DEPLOYMENT, other, named(other.hash), 'ours'],
+    ['label and other bytes than the deployed ones', OTHER_DEPLOYMENT, other, named(desired.hash), 'foreign'],
+    ['label alone', OTHER_DEPLOYMENT, other, observed(), 'foreign'],
+    ['label, and no policy in it', { ...OTHER_DEPLOYMENT, data: {} }, other, named(other.hash), 'foreign'],
     ['no label, though the uid is right', { labels: {} }, desired, observed(), 'foreign'],
     ['deployed and desired, left by KCM', BARE, desired, named(desired.hash), 'adoptable'],
-    ['desired, with the label of KCM', OF_KCM, desired, observed(), 'adoptable'],
+    ['desired, with the label of KCM', CREATED_BY_KCM, desired, observed(), 'adoptable'],
     ['desired, but without evidence that KCM made it', BARE, desired, observed(), 'foreign'],
     ['desired, but another revision is deployed', BARE, desired, named(other.hash), 'foreign'],
-    ['made by KCM, but not the desired revision', OF_KCM, other, named(other.hash), 'foreign'],
+    ['made by KCM, but not the desired revision', CREATED_BY_KCM, other, named(other.hash), 'foreign'],
     [
       'made by KCM, with an additional key',
-      { ...OF_KCM, data: { policy: desired.yaml, more: 'x' } },
+      { ...CREATED_BY_KCM, data: { policy: desired.yaml, more: 'x' } },
       desired,
       named(desired.hash),
       'foreign',
     ],
-    ['made by KCM, without a policy', { ...OF_KCM, data: {} }, desired, observed(), 'foreign'],
+    ['made by KCM, without a policy', { ...CREATED_BY_KCM, data: {} }, desired, observed(), 'foreign'],
     [
       'made by KCM without a policy, and none is desired',
-      { ...OF_KCM, data: {} },
+      { ...CREATED_BY_KCM, data: {} },
       desired,
       without(observed(), 'policy'),
       'foreign',
@@ -185,11 +185,11 @@ describe('ownership', () => {
     ],
   ];
   test.each(rows)('%s', (_case, parts, content, given, expected) =>
-    expect(ownership(configMap(content, parts), given)).toBe(expected),
+    expect(determineOwnership(configMap(content, parts), given)).toBe(expected),
   );
   test('a ConfigMap of KCM with an additional binary key is foreign', () => {
-    const found = { ...configMap(desired, OF_KCM), extraBinaryKeys: ['more'] };
-    expect(ownership(found, named(desired.hash))).toBe('foreign');
+    const found = { ...configMap(desired, CREATED_BY_KCM), extraBinaryKeys: ['more'] };
+    expect(determineOwnership(found, named(desired.hash))).toBe('foreign');
   });
 });
 
@@ -208,7 +208,7 @@ describe('hasDesiredMetadata', () => {
 
   test('true for complete metadata', () => expect(check({})).toBe(true));
   test('the second owner is optional beside a HelmRelease, and wrong beside a Cluster', () => {
-    const second = secondOwner(observed().deployment);
+    const second = buildSecondOwner(observed().deployment);
     expect(check({ metadata: { ownerReferences: [owner] } })).toBe(true);
     expect(check({ metadata: { ownerReferences: [owner, second] } })).toBe(true);
     const cluster = { apiVersion: 'cluster.x-k8s.io/v1beta2', kind: 'Cluster', name: 'c', uid: 'capi-uid' };
@@ -226,7 +226,7 @@ describe('hasDesiredMetadata', () => {
   });
   test.each<[string, ConfigMapParts]>([
     ['no label', { labels: {} }],
-    ['another deployment', OF_ANOTHER],
+    ['another deployment', OTHER_DEPLOYMENT],
     ['another digest', { annotations: { 'auditpolicy.dev/sha256': other.sha256 } }],
     ['marked as released', { annotations: { 'auditpolicy.dev/released-at': '2026-11-01T00:00:00Z' } }],
     ['no owner', { metadata: { ownerReferences: [] } }],

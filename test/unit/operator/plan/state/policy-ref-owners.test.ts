@@ -1,6 +1,6 @@
-import { areLeftovers, assess } from '../../../../../src/operator/plan/state/assess.ts';
-import { ownersInTheWay } from '../../../../../src/operator/plan/state/deployed-state.ts';
-import { nameOwners } from '../../../../../src/operator/plan/messages.ts';
+import { areKcmLeftovers, assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
+import { listConflictingManagers } from '../../../../../src/operator/plan/state/deployed-state.ts';
+import { formatManagers } from '../../../../../src/operator/plan/messages.ts';
 import { readHelmRelease } from '../../../../../src/operator/plan/objects/helm-release.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
@@ -51,7 +51,7 @@ describe('ownersInTheWay: the managers whose keys would change', () => {
     ['several', { ...REF, key: 'x' }, { a: ['hash'], b: ['key'], c: ['name'] }, other.hash, ['a', 'b']],
     ['a key that is not ours to set', REF, { a: ['more'] }, other.hash, []],
   ])('%s', (_case, policyRef, owners, hash, expected) =>
-    expect(names(ownersInTheWay(owned(policyRef, owners), hash))).toEqual(expected),
+    expect(names(listConflictingManagers(owned(policyRef, owners), hash))).toEqual(expected),
   );
 });
 
@@ -61,8 +61,8 @@ describe('areLeftovers', () => {
     configMap: configMap(content, { labels: {}, annotations: {} }),
   });
   const check = (given: Observed) => {
-    const cluster = assess(given, settings);
-    return areLeftovers(cluster, cluster.otherOwners);
+    const cluster = assessCluster(given, settings);
+    return areKcmLeftovers(cluster, cluster.otherManagers);
   };
   const values = (policyRef: object) => helmRelease({ values: { audit: { policyRef } }, owners: [KCM] });
 
@@ -104,5 +104,5 @@ describe('areLeftovers', () => {
 
 test('nameOwners: each name once, quoted', () => {
   const owner = (manager: string) => ({ manager, applies: false, keys: [], timeMs: 0 });
-  expect(nameOwners([owner('b'), owner('a'), owner('b')])).toBe('"b", "a"');
+  expect(formatManagers([owner('b'), owner('a'), owner('b')])).toBe('"b", "a"');
 });

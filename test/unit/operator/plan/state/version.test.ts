@@ -1,5 +1,5 @@
-import { assess } from '../../../../../src/operator/plan/state/assess.ts';
-import { targetVersion } from '../../../../../src/operator/plan/state/version.ts';
+import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
+import { determineTargetVersion } from '../../../../../src/operator/plan/state/version.ts';
 import { SETTLED, deployment, helmRelease, observed, settings } from '../fixtures.ts';
 
 const ASSUMED = { major: 1, minor: 34 };
@@ -28,7 +28,7 @@ describe('targetVersion: the lowest version that may read the policy', () => {
     ['the annotation makes the version certain during a rollout', at('v1.36.0', '1.36'), rolling, 36, false],
     ['an unreadable status is ignored', at('latest'), settled, 34, true],
   ])('%s', (_case, cluster, release, minor, assumed) => {
-    expect(targetVersion({ deployment: cluster, helmRelease: release }, ASSUMED)).toMatchObject({
+    expect(determineTargetVersion({ deployment: cluster, helmRelease: release }, ASSUMED)).toMatchObject({
       version: { major: 1, minor },
       assumed,
     });
@@ -39,12 +39,14 @@ describe('targetVersion: the lowest version that may read the policy', () => {
     ['the status', at('v1.36.0'), 36],
     ['the lower of both', at('v1.36.0', '1.35'), 35],
   ])('messages name the version as if no rollout was in progress: by %s', (_case, deployment, minor) => {
-    const { settledTarget } = assess(observed({ deployment, helmRelease: rolling }), settings);
+    const { settledTarget } = assessCluster(observed({ deployment, helmRelease: rolling }), settings);
     expect(settledTarget).toEqual({ version: { major: 1, minor }, assumed: minor === 34 });
   });
 
   test('an invalid version annotation is reported and ignored', () => {
-    expect(targetVersion({ deployment: at('v1.36.0', 'newest'), helmRelease: settled }, ASSUMED)).toEqual({
+    expect(
+      determineTargetVersion({ deployment: at('v1.36.0', 'newest'), helmRelease: settled }, ASSUMED),
+    ).toEqual({
       version: { major: 1, minor: 36 },
       assumed: false,
       unreadableAnnotation: 'newest',

@@ -1,8 +1,8 @@
-import { clusterState } from '../../../../../src/operator/plan/status/cluster-state.ts';
+import { evaluateClusterState } from '../../../../../src/operator/plan/status/cluster-state.ts';
 import { deriveReportedState } from '../../../../../src/cli/fleet/report-source.ts';
 import { readClusterAuditReport } from '../../../../../src/operator/plan/objects/audit-report.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
-import { elapsedByRecord } from '../../../../../src/operator/plan/rollout/elapsed.ts';
+import { estimateElapsed } from '../../../../../src/operator/plan/rollout/elapsed.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
   accepted,
@@ -29,7 +29,7 @@ const FAILED = { ...SETTLED, conditions: [{ type: 'Stalled', status: 'True', rea
 const MANAGED = { labels: { 'k0rdent.mirantis.com/managed': 'true' } };
 const cleared = without({ ...inPlace, deployment: deployment({}) }, 'policy');
 
-function saying(reason: string, message: string) {
+function withCondition(reason: string, message: string) {
   const conditions = [
     { type: 'ClusterAuditPolicyReady', status: 'False', reason, message, observedGeneration: 3 },
   ];
@@ -58,14 +58,14 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
   { state: 'Pending', given: observed(), ok: false },
   {
     state: 'ChangeQueued',
-    given: observed({ deployment: saying('ChangeQueued', 'It waits for its turn.') }),
+    given: observed({ deployment: withCondition('ChangeQueued', 'It waits for its turn.') }),
     ok: false,
     message: 'It waits for its turn.',
   },
   {
     state: 'Pending',
     given: observed({
-      deployment: { ...saying('ChangeQueued', 'About an older generation.'), generation: 4 },
+      deployment: { ...withCondition('ChangeQueued', 'About an older generation.'), generation: 4 },
     }),
     ok: false,
   },
@@ -83,7 +83,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     state: 'NotConsumed',
     given: {
       ...inPlace,
-      deployment: saying('NotConsumed', `Policy "p" (hash ${metadata.hash}) is not in use.`),
+      deployment: withCondition('NotConsumed', `Policy "p" (hash ${metadata.hash}) is not in use.`),
     },
     ok: false,
     message: `Policy "p" (hash ${metadata.hash}) is not in use.`,
@@ -124,7 +124,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
     ok: false,
   },
   // The operator has stopped before it could report the halt.
-  { state: 'ChangeHalted', given: observed({ markedRevisions: [halted(metadata)] }), ok: false },
+  { state: 'ChangeHalted', given: observed({ annotatedRevisions: [halted(metadata)] }), ok: false },
   {
     state: 'NotWritten',
     given: without(
@@ -136,7 +136,7 @@ const cases: { state: string; given: Observed; ok: boolean; message?: string; is
 ];
 
 test.each(cases)('$state', ({ given, state, ok, message, isPruned = false }) => {
-  const found = clusterState(given, settings, isPruned);
+  const found = evaluateClusterState(given, settings, isPruned);
   expect({ state: found.state, ok: found.ok }).toEqual({ state, ok });
   expect(found.message).toBe(message ?? found.message);
   expect(found.message === '').toBe(found.state === 'InPlace' || found.state === 'NoPolicy');
@@ -154,7 +154,7 @@ test.each([
     deployment: deployment({ auditPolicy: 'p' }, { conditions }),
     helmRelease: delivered(metadata.hash, release),
   };
-  expect(clusterState(given, settings, false).ready).toBe(ready);
+  expect(evaluateClusterState(given, settings, false).ready).toBe(ready);
 });
 
 const UNREAD = {
@@ -186,7 +186,7 @@ test.each<[string, string, string, Partial<Observed>]>([
     helmRelease: delivered(metadata.hash, { status: ROLLING }),
     ...seen,
   };
-  expect(clusterState(given, settings, false).state).toBe(state);
+  expect(evaluateClusterState(given, settings, false).state).toBe(state);
 });
 
 test.each([
@@ -198,7 +198,7 @@ test.each([
     helmRelease: delivered(metadata.hash, release),
     markedRevisions: [halted(metadata)],
   };
-  const { message } = clusterState(given, settings, false);
+  const { message } = evaluateClusterState(given, settings, false);
   expect(message).toContain(advice);
   expect(message).not.toMatch(/Resume it|kubectl/);
 });
@@ -227,16 +227,17 @@ test.each([
       apiServerLost: {},
     },
   };
-  const found = clusterState({ ...given, elapsed: elapsedByRecord(given) }, settings, false);
+  const found = evaluateClusterState({ ...given, elapsed: estimateElapsed(given) }, settings, false);
   expect(found).toMatchObject({ state: 'RollingOut', ok: false });
   expect(found.message).toContain('Its API server does not answer.');
 });
 
 test('kubernetesVersion is the version that the control plane reports, as in the operator', () => {
   const controlPlane = { ...readControlPlane({}), version: 'v1.36.1' };
-  expect(clusterState({ ...inPlace, evidence: { controlPlane } }, settings, false).kubernetesVersion).toBe(
-    '1.36',
-  );
+  expect(
+    evaluateClusterState({ ...inPlace, controlPlaneStatus: { controlPlane } }, settings, false)
+      .kubernetesVersion,
+  ).toBe('1.36');
 });
 
 describe('beside KCM', () => {
@@ -275,7 +276,7 @@ describe('beside KCM', () => {
     ['RolloutFailed', 'RollOutFailed'],
     ['RollingOut', 'RollingOut'],
   ])("a user who sees only Flux's success gets the report's %s", (reason, state) =>
-    expect(clusterState(observeReport(reason), settings, false)).toMatchObject({
+    expect(evaluateClusterState(observeReport(reason), settings, false)).toMatchObject({
       ok: false,
       state,
       message: 'Reported.',
@@ -290,11 +291,11 @@ describe('beside KCM', () => {
     ['other values', { written: request.hash }],
     ['a deleted cluster of the same name', { uid: 'other' }],
   ])('a report about %s is ignored', (_, parts) =>
-    expect(clusterState(observeReport('RollingOut', parts), settings, false).state).toBe('InPlace'),
+    expect(evaluateClusterState(observeReport('RollingOut', parts), settings, false).state).toBe('InPlace'),
   );
 
   test("since is the time of the record, not that of KCM's last write", () =>
-    expect(clusterState(observeReport('RollingOut'), settings, false).since).toBe(
+    expect(evaluateClusterState(observeReport('RollingOut'), settings, false).since).toBe(
       '2026-11-01T11:55:00.000Z',
     ));
 
@@ -313,64 +314,74 @@ describe('beside KCM', () => {
 });
 
 test('missing objects and hashes are null', () => {
-  const found = clusterState(
+  const found = evaluateClusterState(
     without(observed({ deployment: deployment({}) }), 'policy', 'helmRelease'),
     settings,
     false,
   );
   expect(found).toMatchObject({ policy: null, configMap: null, helmRelease: null });
-  expect(clusterState(observed({ policy: policy([]) }), settings, false).policy).toEqual({
+  expect(evaluateClusterState(observed({ policy: policy([]) }), settings, false).policy).toEqual({
     name: 'p',
     hash: null,
   });
 });
 
 describe('the facts about the control plane', () => {
-  const factsOf = (given: Observed) => {
-    const { delivered, consumed, rolledOut, since } = clusterState(given, settings, false);
+  const evaluateFacts = (given: Observed) => {
+    const { delivered, consumed, rolledOut, since } = evaluateClusterState(given, settings, false);
     return { delivered, consumed, rolledOut, since };
   };
   const since = '2026-11-01T11:50:00.000Z';
 
   test('are unknown without any report about the nodes', () =>
-    expect(factsOf(inPlace)).toEqual({ delivered: true, consumed: 'unknown', rolledOut: 'unknown', since }));
+    expect(evaluateFacts(inPlace)).toEqual({
+      delivered: true,
+      consumed: 'unknown',
+      rolledOut: 'unknown',
+      since,
+    }));
 
   test('come from the annotation that the operator sets after a rollout', () => {
     const annotations = { 'auditpolicy.dev/done': `${metadata.hash}/2026-11-01T11:55:00Z` };
     const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
-    expect(factsOf(given)).toEqual({ delivered: true, consumed: 'yes', rolledOut: 'yes', since });
+    expect(evaluateFacts(given)).toEqual({ delivered: true, consumed: 'yes', rolledOut: 'yes', since });
   });
 
   test('include the annotation that the control plane does not read the policy', () => {
     const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/notConsumed/2026-11-01T11:55:00Z` };
     const given = { ...inPlace, configMap: configMap(metadata, { annotations }) };
-    expect(factsOf(given)).toMatchObject({ consumed: 'no', rolledOut: 'no' });
+    expect(evaluateFacts(given)).toMatchObject({ consumed: 'no', rolledOut: 'no' });
   });
 
   test('include the condition of the operator about nodes that the user cannot see', () => {
-    const given = { ...inPlace, deployment: saying('RollingOut', 'Not all nodes use it yet.') };
-    expect(factsOf(given)).toMatchObject({ consumed: 'unknown', rolledOut: 'no' });
-    expect(clusterState(given, settings, false).changes[0]?.state).toBe('rolling');
+    const given = { ...inPlace, deployment: withCondition('RollingOut', 'Not all nodes use it yet.') };
+    expect(evaluateFacts(given)).toMatchObject({ consumed: 'unknown', rolledOut: 'no' });
+    expect(evaluateClusterState(given, settings, false).changes[0]?.state).toBe('rolling');
   });
 
   test('know the deadline of the operator from its condition and annotations', () => {
     const owners = [{ manager: 'audit-policy-operator', operation: 'Apply', time: '2026-11-01T11:00:00Z' }];
     const rolling = delivered(metadata.hash, { status: ROLLING, owners });
-    const changeOf = (state: string) => {
+    const evaluateChange = (state: string) => {
       const annotations = { 'auditpolicy.dev/changes': `${metadata.hash}/${state}/2026-11-01T11:55:00Z` };
       const deployed = { ...inPlace, configMap: configMap(metadata, { annotations }), helmRelease: rolling };
-      const given = { ...deployed, deployment: saying('RollingOut', 'Not all nodes use it yet.') };
-      return clusterState(given, settings, false).changes[0]?.state;
+      const given = { ...deployed, deployment: withCondition('RollingOut', 'Not all nodes use it yet.') };
+      return evaluateClusterState(given, settings, false).changes[0]?.state;
     };
-    expect(['rolling', 'stuck'].map(changeOf)).toEqual(['rolling', 'stuck']);
+    expect(['rolling', 'stuck'].map(evaluateChange)).toEqual(['rolling', 'stuck']);
   });
 
   test('are null before the values name a policy', () =>
-    expect(factsOf(observed())).toEqual({ delivered: false, consumed: null, rolledOut: null, since: null }));
+    expect(evaluateFacts(observed())).toEqual({
+      delivered: false,
+      consumed: null,
+      rolledOut: null,
+      since: null,
+    }));
 });
 
 describe('the upgrade by Flux', () => {
-  const rollOut = (given: Observed) => clusterState(given, settings, false).helmRelease?.rollOut;
+  const rollOut = (given: Observed) => evaluateClusterState(given, settings, false).helmRelease?.rollOut;
   const rolling = { status: ROLLING };
 
   test('is null before the operator has written the values, whatever Flux does', () => {

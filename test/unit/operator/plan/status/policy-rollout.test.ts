@@ -18,7 +18,7 @@ function cluster(condition: string, parts: r.Parts, hasClusterApi = true): Obser
 
 const done = cluster('True/Succeeded', { record: [`${NEW}/done`], annotations: { verified: NEW } });
 const failed = cluster('False/RolloutFailed', { record: [`${NEW}/failed`] });
-const keeps = (condition: string) => cluster(condition, { record: [`${OLD}/done`] });
+const stillOld = (condition: string) => cluster(condition, { record: [`${OLD}/done`] });
 const unaudited = f.without(cluster('False/ChangeHalted', { values: 'none', record: [] }), 'configMap');
 const removal = (condition: string, state: string) =>
   cluster(condition, { desired: 'none', record: [`none/${state}`, `${NEW}/done`] });
@@ -39,7 +39,7 @@ test.each<[string, Observed[], string]>([
   ],
   [
     'one waits for its turn',
-    [keeps('False/ChangeQueued')],
+    [stillOld('False/ChangeQueued')],
     `Unknown/RollingOut: Rolling out ${NEW}: 0 of 1 cluster updated`,
   ],
   [
@@ -55,10 +55,14 @@ test.each<[string, Observed[], string]>([
   ],
   [
     'one needs manual action',
-    [done, keeps('False/FieldConflict')],
+    [done, stillOld('False/FieldConflict')],
     'False/FieldConflict: FieldConflict on c',
   ],
-  ['a report disagrees', [keeps('False/ConfigMapDiffers')], 'False/ConfigMapDiffers: ConfigMapDiffers on c'],
+  [
+    'a report disagrees',
+    [stillOld('False/ConfigMapDiffers')],
+    'False/ConfigMapDiffers: ConfigMapDiffers on c',
+  ],
   [
     'one is removing it',
     [removal('Unknown/RollingOut', 'rolling')],
@@ -78,10 +82,10 @@ test.each<[string, Observed[], string]>([
 ])('%s', (_case, clusters, expected) => expect(evaluate(clusters)).toBe(expected));
 
 test.each([
-  ['a success', keeps('True/Succeeded')],
-  ['a failure', keeps('False/RolloutFailed')],
-  ['a halt', keeps('False/ChangeHalted')],
-  ['a rejection', keeps('False/PolicyRefused')],
+  ['a success', stillOld('True/Succeeded')],
+  ['a failure', stillOld('False/RolloutFailed')],
+  ['a halt', stillOld('False/ChangeHalted')],
+  ['a rejection', stillOld('False/PolicyRefused')],
   [
     'a failure, right after the values were written',
     cluster('False/RolloutFailed', { flux: r.FLUX.untried }),
@@ -91,7 +95,7 @@ test.each([
 );
 
 describe('a halt', () => {
-  const waiting = keeps('False/ChangeHalted');
+  const waiting = stillOld('False/ChangeHalted');
 
   test('names the broken cluster, and what the others run', () =>
     expect(evaluate([failed, waiting, waiting, unaudited], 'ns/shop-1')).toBe(

@@ -1,10 +1,10 @@
 import { readClusterAuditPolicy } from '../../../../../src/operator/plan/objects/audit-policy.ts';
 import { planPolicyStatus } from '../../../../../src/operator/plan/status/policy-status.ts';
-import { rolledOutCondition } from '../../../../../src/operator/plan/status/rolled-out.ts';
+import { buildRolledOutCondition } from '../../../../../src/operator/plan/status/rolled-out.ts';
 import { NOW } from '../fixtures.ts';
 
 const COUNTS = { clusters: 3, clustersInPlace: 2 };
-const ROLLED_OUT = rolledOutCondition('RollingOut', '2 of 3');
+const ROLLED_OUT = buildRolledOutCondition('RollingOut', '2 of 3');
 
 /** The operator must write a status if any part of it is wrong, and only then. */
 
@@ -16,13 +16,13 @@ const read = (rules: unknown, status: unknown = {}) =>
   });
 const GOOD = [{ level: 'Metadata' }];
 const BAD = [{ level: 'Metdt' }];
-const written = (rules: unknown) => {
+const withStatus = (rules: unknown) => {
   const { status } = planPolicyStatus(read(rules), COUNTS, ROLLED_OUT, NOW);
   if (status === undefined) throw new Error('a status is expected');
   return status;
 };
-const good = written(GOOD);
-const bad = written(BAD);
+const good = withStatus(GOOD);
+const bad = withStatus(BAD);
 const [ready, stalled, rolledOut] = bad.conditions;
 
 test.each([

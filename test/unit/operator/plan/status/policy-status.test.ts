@@ -1,10 +1,10 @@
 import { readClusterAuditPolicy } from '../../../../../src/operator/plan/objects/audit-policy.ts';
 import { planPolicyStatus } from '../../../../../src/operator/plan/status/policy-status.ts';
-import { rolledOutCondition } from '../../../../../src/operator/plan/status/rolled-out.ts';
+import { buildRolledOutCondition } from '../../../../../src/operator/plan/status/rolled-out.ts';
 import { NOW } from '../fixtures.ts';
 
 const COUNTS = { clusters: 3, clustersInPlace: 2 };
-const ROLLED_OUT = rolledOutCondition('RollingOut', '2 of 3');
+const ROLLED_OUT = buildRolledOutCondition('RollingOut', '2 of 3');
 
 const read = (policy: unknown, status: unknown = {}, generation = 1) =>
   readClusterAuditPolicy({
@@ -134,7 +134,7 @@ describe('counts of clusters', () => {
 
 describe('condition RolledOut', () => {
   const { status } = planPolicyStatus(read(GOOD), COUNTS, ROLLED_OUT, NOW);
-  const halted = rolledOutCondition('ChangeHalted', 'Halted: broke shop-1');
+  const halted = buildRolledOutCondition('ChangeHalted', 'Halted: broke shop-1');
 
   test('progress may wait, like the counts', () => {
     const next = planPolicyStatus(read(GOOD, status), COUNTS, { ...ROLLED_OUT, message: '3 of 4' }, NOW);
@@ -149,7 +149,12 @@ describe('condition RolledOut', () => {
   });
 
   test('the end of a success does not wait', () => {
-    const done = planPolicyStatus(read(GOOD), COUNTS, rolledOutCondition('Succeeded', 'all'), NOW).status;
+    const done = planPolicyStatus(
+      read(GOOD),
+      COUNTS,
+      buildRolledOutCondition('Succeeded', 'all'),
+      NOW,
+    ).status;
     expect(planPolicyStatus(read(GOOD, done), COUNTS, ROLLED_OUT, NOW).delay).toBe('none');
   });
 

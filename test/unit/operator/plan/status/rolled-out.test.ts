@@ -17,7 +17,7 @@ function observed(
   { record = [`${NEW}/rolling`, `${OLD}/done`], ...parts }: r.Parts = {},
   verified?: string,
 ): Observed {
-  const changes = record.map((entry) => `${entry}/${r.timeAt(-10)}`).join(' ');
+  const changes = record.map((entry) => `${entry}/${r.formatMinute(-10)}`).join(' ');
   const annotations = {
     'auditpolicy.dev/changes': changes,
     'auditpolicy.dev/verified-helmrelease': verified,
@@ -40,12 +40,12 @@ function rolledOut(cluster: Observed): string {
   return `${status}/${reason}`;
 }
 
-const removed = r.atRest(r.naming(r.updated(), 'none'));
+const removed = r.atRest(r.withPolicy(r.updated(), 'none'));
 const removal = { values: 'none', record: [`${NEW}/done`] };
 
 test.each<[string, Observed, string]>([
   ['all nodes run the revision', observed(r.updated()), 'True/Succeeded'],
-  ['the provider has not begun', observed(r.naming(r.healthy())), 'Unknown/RollingOut'],
+  ['the provider has not begun', observed(r.withPolicy(r.healthy())), 'Unknown/RollingOut'],
   ['a new node is not ready yet', observed(r.broken()), 'Unknown/RollingOut'],
   ['a new node misses the deadline', observed(r.broken(), { minutes: 31 }), 'False/RolloutFailed'],
   ['the API server is down for three minutes', observed(r.down(), { minutes: 3 }), 'Unknown/RollingOut'],
@@ -81,7 +81,7 @@ test.each<[string, Observed, string]>([
   ],
   [
     'the policy is removed, and the nodes still have it',
-    observed(r.naming(r.updated(), 'none'), removal),
+    observed(r.withPolicy(r.updated(), 'none'), removal),
     'Unknown/RollingOut',
   ],
   ['all nodes have dropped the policy', observed(removed, removal), 'True/Succeeded'],
@@ -100,7 +100,7 @@ test.each<[string, Observed, string]>([
 describe('a finished rollout whose nodes are outdated later', () => {
   const outdated = (verified: string) =>
     rolledOut(
-      observed(r.naming(r.atRest(r.naming(r.healthy(), FIX))), { record: [`${NEW}/done`] }, verified),
+      observed(r.withPolicy(r.atRest(r.withPolicy(r.healthy(), FIX))), { record: [`${NEW}/done`] }, verified),
     );
 
   test('stays True after another change of the cluster', () =>

@@ -1,5 +1,5 @@
 import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
-import { rolloutImpact } from '../../../../../src/operator/plan/status/rollout-impact.ts';
+import { classifyPlan } from '../../../../../src/operator/plan/status/rollout-impact.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
   configMap,
@@ -22,7 +22,7 @@ const leftByKcm = configMap(metadata, {
 });
 
 /** Returns the cluster with the condition that the operator writes for it. */
-function said(given: Observed): Observed {
+function withPlannedCondition(given: Observed): Observed {
   const { condition } = planCluster(given, settings);
   if (typeof condition === 'string') throw new Error('no policy is named');
   const conditions = [{ ...condition, lastTransitionTime: '2026-11-01T11:00:00Z' }];
@@ -30,11 +30,11 @@ function said(given: Observed): Observed {
 }
 
 const rows: [state: string, given: Observed, outlook: string, willRoll: boolean, reason?: string][] = [
-  ['the policy is deployed', said(inPlace), 'nothing', false],
+  ['the policy is deployed', withPlannedCondition(inPlace), 'nothing', false],
   ['the policy is deployed, but has no condition yet', inPlace, 'condition', false],
   [
     'KCM has left the desired revision',
-    { ...inPlace, configMap: leftByKcm, keptRevisions: [] },
+    { ...inPlace, configMap: leftByKcm, storedRevisions: [] },
     'configMap',
     false,
   ],
@@ -105,7 +105,7 @@ const cases = rows.map(([state, given, outlook, willRoll, reason]) => ({
 }));
 
 test.each(cases)('$state', ({ given, expected }) => {
-  const { outlook, willRoll, reason } = rolloutImpact(given, planCluster(given, settings));
+  const { outlook, willRoll, reason } = classifyPlan(given, planCluster(given, settings));
   expect({ outlook, willRoll, reason }).toEqual(expected);
 });
 
@@ -115,7 +115,7 @@ test.each([
   [3, undefined],
 ])('%d control-plane nodes', (controlPlaneNumber, warning) => {
   const given = observed({ helmRelease: helmRelease({ values: { controlPlaneNumber } }) });
-  const found = rolloutImpact(given, planCluster(given, settings)).warning;
+  const found = classifyPlan(given, planCluster(given, settings)).warning;
   expect(found?.slice(0, warning?.length)).toBe(warning);
 });
 
@@ -124,5 +124,5 @@ test('a cluster without a rollout has no warning', () => {
     ...inPlace,
     deployment: deployment({ auditPolicy: 'p', config: { controlPlaneNumber: 1 } }),
   };
-  expect(rolloutImpact(given, planCluster(given, settings)).warning).toBeUndefined();
+  expect(classifyPlan(given, planCluster(given, settings)).warning).toBeUndefined();
 });

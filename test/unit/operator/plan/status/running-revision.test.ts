@@ -1,11 +1,11 @@
 import { listColumns } from '../../../../../src/cli/commands/status/columns.ts';
-import { clusterState } from '../../../../../src/operator/plan/status/cluster-state.ts';
+import { evaluateClusterState } from '../../../../../src/operator/plan/status/cluster-state.ts';
 import { findRunningRevision } from '../../../../../src/operator/plan/status/running-revision.ts';
 import { readChanges } from '../../../../../src/operator/plan/objects/changes.ts';
 import { settings, steady } from '../fixtures.ts';
 
 const [OLD, NEW] = ['11111111', '22222222'];
-const base = clusterState(steady, settings, false);
+const base = evaluateClusterState(steady, settings, false);
 
 test.each([
   ['a confirmed rollout', [`${NEW}/done`], 'verified', NEW],
