@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { REPORT_AFTER_MS } from '../../src/operator/controllers/enqueue.ts';
-import { REFRESH_MS } from '../../src/operator/controllers/report/reconcile.ts';
+import { REPORT_DEBOUNCE_MS } from '../../src/operator/controllers/enqueue.ts';
+import { CONFIG_MAP_REFRESH_MS } from '../../src/operator/controllers/report/reconcile.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api, type KubeObject } from '../support/api.ts';
@@ -187,7 +187,7 @@ test('a cluster names another policy: KCM delivers it, and the operator only upd
   const reported = writes(from);
   expect(new Set(reported)).toEqual(new Set(['mergePatch ClusterAuditReport/c']));
   // The operator reports simultaneous writes of KCM together. On a busy machine, the writes may be further apart.
-  expect(reported.length).toBeLessThanOrEqual(Math.floor((tookMs * SPEED) / REPORT_AFTER_MS));
+  expect(reported.length).toBeLessThanOrEqual(Math.floor((tookMs * SPEED) / REPORT_DEBOUNCE_MS));
 });
 
 test('KCM writes a policy that kube-apiserver refuses: the report has the reason PolicyRefused', async () => {
@@ -240,10 +240,10 @@ test('another writer changes or deletes the ConfigMap: the next refresh corrects
     const from = await own.settledWrites();
     const target = configMaps(own.namespace, 'c-audit-policy');
     await api.mergePatch(target, { data: { policy: 'rules: [{level: None}]' } });
-    await clock.pass(1.1 * REFRESH_MS);
+    await clock.pass(1.1 * CONFIG_MAP_REFRESH_MS);
     await eventually(async () => expect(await reason()).toBe('ConfigMapDiffers'));
     await api.delete(target);
-    await clock.pass(1.1 * REFRESH_MS);
+    await clock.pass(1.1 * CONFIG_MAP_REFRESH_MS);
     await eventually(async () => expect(await reason()).toBe('ConfigMapNotFound'));
     expect(own.writesSince(from)).toEqual([
       'mergePatch ClusterAuditReport/c',

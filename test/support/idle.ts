@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { CLUSTER_AUDIT_REPORTS } from '../../src/api/kinds.ts';
 import type { ClusterStore } from '../../src/operator/controllers/cluster-store.ts';
 import type { ControllerSet } from '../../src/operator/controllers/controller-set.ts';
-import { mapPlannedKinds, type Versions } from '../../src/operator/controllers/watched-kinds.ts';
+import { mapPlannedKinds, type KindVersions } from '../../src/operator/controllers/watched-kinds.ts';
 import { collectionPath } from '../../src/framework/kube/resources.ts';
 import type { Clock } from '../../src/framework/runtime/clock.ts';
 import { isOlder } from '../../src/framework/runtime/resource-version.ts';
@@ -82,7 +82,7 @@ export class IdleDetector {
 /** Resolves when a store has reached the resourceVersion of every object on the API server, and has dropped the deleted objects. */
 async function untilCaughtUp<T extends StoreItem>(
   api: Api,
-  versions: Versions,
+  versions: KindVersions,
   store: Store<T>,
   namespace: string | undefined,
   labelSelector?: string,
@@ -107,7 +107,7 @@ async function untilCaughtUp<T extends StoreItem>(
 /** Returns undefined if the API server serves none of the versions. */
 async function listServed(
   api: Api,
-  versions: Versions,
+  versions: KindVersions,
   namespace: string | undefined,
   labelSelector: string | undefined,
 ): Promise<KubeObject[] | undefined> {

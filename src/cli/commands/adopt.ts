@@ -137,7 +137,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
   for (const key of rejected) io.err(`${printableLine(explainRejectedEdit(key))}\n`);
   const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, options.selector);
   const settings = buildForecastSettings(options);
-  const { referenceIsPruned } = cache;
+  const { isReferencePruned: referenceIsPruned } = cache;
   const selected = [...cache.deployments.keys()]
     .filter((key) => keys === undefined || keys.has(key))
     .filter((key) => namespace === undefined || key.startsWith(`${namespace}/`))

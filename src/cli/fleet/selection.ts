@@ -32,7 +32,7 @@ export async function selectClusters(
   const found = cache.deployments.list().filter(isSelected(selection, keys)).sort(compareByKey);
   const observed = await fleet.observe(found.map(({ key }) => key));
   return observed
-    .map((each) => evaluateClusterState(each, settings, cache.referenceIsPruned))
+    .map((each) => evaluateClusterState(each, settings, cache.isReferencePruned))
     .map((state) => {
       const hash = state.policy?.hash;
       if (state.state !== 'ChangeHalted' || !hash) return state;

@@ -28,8 +28,8 @@ class ConfigMapStore extends Store<PolicyConfigMap> {
     resourceVersion: string,
     options?: ReplaceOptions<PolicyConfigMap>,
   ): void {
-    const kept = [...items].filter(({ name }) => deploymentOf(name) !== undefined);
-    super.replaceAll(kept, resourceVersion, options);
+    const matching = [...items].filter(({ name }) => deploymentOf(name) !== undefined);
+    super.replaceAll(matching, resourceVersion, options);
   }
 }
 
@@ -67,9 +67,9 @@ export class ClusterStore {
   readonly outages: { readonly until: number | undefined }[] = [];
 
   /** By sha256. */
-  readonly #accepted = new LruMap<string, WeakRef<AcceptedPolicy>>(1_000);
+  readonly #acceptedPolicies = new LruMap<string, WeakRef<AcceptedPolicy>>(1_000);
   /** By namespace; derived once for all its clusters. */
-  readonly #keptRevisions = new Map<string, readonly string[]>();
+  readonly #storedRevisions = new Map<string, readonly string[]>();
   readonly #expected = new Map<string, Condition | undefined>();
   /** For each collection the resource version up to which its items count as part of the initial list. */
   readonly #initialLists = new Map<object, string>();
@@ -81,7 +81,7 @@ export class ClusterStore {
       this.confirmed.delete(key);
     });
     this.revisions.subscribe(({ before, after }) => {
-      this.#keptRevisions.delete((after ?? before)?.namespace ?? '');
+      this.#storedRevisions.delete((after ?? before)?.namespace ?? '');
     });
   }
 
@@ -91,7 +91,7 @@ export class ClusterStore {
   }
 
   /** Reports whether the ClusterDeployment CRD drops `spec.auditPolicy` (KCM before 1.10), so that no cluster can reference a policy. */
-  get referenceIsPruned(): boolean {
+  get isReferencePruned(): boolean {
     return this.crd(CLUSTER_DEPLOYMENTS)?.keepsAuditPolicy === false;
   }
 
@@ -100,12 +100,12 @@ export class ClusterStore {
   }
 
   /** Returns the sha256 of each revision that is kept in the namespace. */
-  keptRevisions(namespace: string): readonly string[] {
-    const known = this.#keptRevisions.get(namespace);
-    const kept =
+  listStoredRevisions(namespace: string): readonly string[] {
+    const known = this.#storedRevisions.get(namespace);
+    const matching =
       known ?? this.revisions.byIndex('namespace', namespace).flatMap(({ sha256 }) => sha256 || []);
-    if (known === undefined) this.#keptRevisions.set(namespace, kept);
-    return kept;
+    if (known === undefined) this.#storedRevisions.set(namespace, matching);
+    return matching;
   }
 
   /**
@@ -123,15 +123,15 @@ export class ClusterStore {
     if (policy.content === before?.content) return policy;
     const { accepted, problems } = policy.content;
     const content = accepted
-      ? { accepted: this.#shared(accepted), problems }
+      ? { accepted: this.#intern(accepted), problems }
       : { problems: summarizeProblems(problems) };
     return { ...policy, content };
   }
 
   /** Returns the same object for the same bytes: thousands of namespaces can have a copy of one policy. */
-  #shared(accepted: AcceptedPolicy): AcceptedPolicy {
-    const known = this.#accepted.get(accepted.sha256)?.deref();
-    if (known === undefined) this.#accepted.set(accepted.sha256, new WeakRef(accepted));
+  #intern(accepted: AcceptedPolicy): AcceptedPolicy {
+    const known = this.#acceptedPolicies.get(accepted.sha256)?.deref();
+    if (known === undefined) this.#acceptedPolicies.set(accepted.sha256, new WeakRef(accepted));
     return known ?? accepted;
   }
 

@@ -13,7 +13,7 @@ import { Controller, type Reconcile, type ReconcileOutcome } from '../../framewo
 import { EventRecorder, type EventWriter } from '../../framework/runtime/recorder.ts';
 import { WorkQueue } from '../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from './cluster-store.ts';
-import { EvidenceReader } from './cluster/control-plane-reader.ts';
+import { ControlPlaneReader } from './cluster/control-plane-reader.ts';
 import { observe } from './cluster/observe.ts';
 import { ClusterReconciler } from './cluster/reconcile.ts';
 import { RolloutLimiter } from './cluster/rollout-limiter.ts';
@@ -23,7 +23,7 @@ import { PolicyReconciler } from './policy/reconcile.ts';
 import { ReportReconciler } from './report/reconcile.ts';
 import { deleteOldRevisions } from './revisions/reconcile.ts';
 
-export interface WorkOptions {
+export interface ControllerSettings {
   clock: Clock;
   random: Random;
   logger: Logger;
@@ -41,7 +41,7 @@ export interface WorkOptions {
   metrics?: Metrics;
 }
 
-export interface ControllerSetOptions extends WorkOptions {
+export interface ControllerSetOptions extends ControllerSettings {
   /** The client of the controllers. It may refuse writes when this process does not lead. */
   client: KubeClient;
   cache: ClusterStore;
@@ -56,7 +56,7 @@ export interface ControllerSetOptions extends WorkOptions {
 /** Repeated errors are logged in one line a minute. */
 const LOG_INTERVAL_MS = 60_000;
 /** Time between attempts to reconcile in a namespace that is not read yet. */
-const UNREAD_RETRY_MS = 10_000;
+const UNSYNCED_RETRY_MS = 10_000;
 const POLICY_WORKERS = 4;
 const REPORT_WORKERS = 4;
 
@@ -67,7 +67,7 @@ export class ControllerSet {
   readonly #queues: Record<'clusters' | 'policies' | 'revisions' | 'reports', WorkQueue>;
   readonly #controllers: readonly Controller[];
   readonly #recorder: EventRecorder;
-  readonly #tallies: readonly LogAggregator[];
+  readonly #aggregators: readonly LogAggregator[];
   readonly #ended = new AbortController();
 
   constructor(options: ControllerSetOptions) {
@@ -81,7 +81,7 @@ export class ControllerSet {
     const unreachable = new LogAggregator(clock, LOG_INTERVAL_MS, (controller, count) =>
       logger.error({ controller, count }, 'reconciles failed: the API server cannot be reached'),
     );
-    this.#tallies = [dropped, unreachable];
+    this.#aggregators = [dropped, unreachable];
     const queue = (name: string) =>
       new WorkQueue({
         clock,
@@ -96,7 +96,7 @@ export class ControllerSet {
     };
     this.#queues = queues;
     const recorder = new EventRecorder({
-      writer: eventWriter(client),
+      writer: createEventWriter(client),
       clock,
       random,
       component: FIELD_MANAGER,
@@ -120,12 +120,12 @@ export class ControllerSet {
         // Before a namespace is read completely, missing objects would look deleted.
         reconcile: async (key, signal) => {
           const [namespace = ''] = key.split('/');
-          if (!options.isCacheReady(namespace)) return { requeueAfterMs: UNREAD_RETRY_MS };
+          if (!options.isCacheReady(namespace)) return { requeueAfterMs: UNSYNCED_RETRY_MS };
           return (await reconcile(key, signal)) ?? undefined;
         },
         clock,
         ...(options.drainTimeoutMs === undefined ? {} : { drainTimeoutMs: options.drainTimeoutMs }),
-        wrap: (work) => withLogFields({ reconcile: shortId(random) }, work),
+        wrap: (work) => withLogFields({ reconcile: createReconcileId(random) }, work),
         onOutcome: (outcome) => {
           metrics?.recordReconcile(name, outcome);
           options.onOutcome?.(name, outcome);
@@ -138,10 +138,10 @@ export class ControllerSet {
         },
       });
     const wake = (key: string) => queues.clusters.add(key);
-    const evidence = new EvidenceReader({ client, cache, until });
+    const evidence = new ControlPlaneReader({ client, cache, until });
     const observeCluster = (key: string) => {
       const observed = observe(cache, key, clock.now());
-      return observed && evidence.lastKnown(observed);
+      return observed && evidence.withCachedStatus(observed);
     };
     const limiter = new RolloutLimiter({
       cache,
@@ -166,7 +166,7 @@ export class ControllerSet {
       controller('reports', REPORT_WORKERS, (key, stop) => reports.reconcile(key, stop)),
       controller('revisions', 1, (namespace, stop) => deleteOldRevisions(revisions, namespace, stop)),
     ];
-    enqueueOnChange(cache, queues, (key, configMap) => clusters.isOwnTry(key, configMap), until);
+    enqueueOnChange(cache, queues, (key, configMap) => clusters.isOwnRetryWrite(key, configMap), until);
     enqueuePolicies(cache, queues.policies, intervalsMs.short, until);
     enqueueReports(cache, queues.reports, until);
   }
@@ -194,20 +194,20 @@ export class ControllerSet {
     } finally {
       this.#ended.abort(new Error('the term has ended'));
       await recording;
-      for (const tally of this.#tallies) tally.flush();
+      for (const aggregator of this.#aggregators) aggregator.flush();
     }
   }
 }
 
 /** Eight digits identify the log lines of one reconcile among those of a day. */
-function shortId(random: Random): string {
+function createReconcileId(random: Random): string {
   return Math.floor(random() * 0x1_0000_0000)
     .toString(16)
     .padStart(8, '0');
 }
 
 /** Writes Events with low priority, after all other writes. */
-function eventWriter(client: KubeClient): EventWriter {
+function createEventWriter(client: KubeClient): EventWriter {
   return {
     async create(namespace, event, signal) {
       const name = { namespace, name: event.metadata.name };

@@ -15,12 +15,12 @@ export interface Queues {
 
 /**
  * Enqueues the keys that a change concerns. The controllers then decide from the cache alone.
- * @param isOwnTry whether a failed attempt of this operator left a cluster's ConfigMap as it is
+ * @param isOwnRetryWrite whether a failed attempt of this operator left a cluster's ConfigMap as it is
  */
 export function enqueueOnChange(
   cache: ClusterStore,
   { clusters, revisions }: Queues,
-  isOwnTry: (cluster: string, configMap: PolicyConfigMap | undefined) => boolean,
+  isOwnRetryWrite: (cluster: string, configMap: PolicyConfigMap | undefined) => boolean,
   until: AbortSignal,
 ): void {
   cache.deployments.follow(({ key, before, after }) => {
@@ -33,13 +33,13 @@ export function enqueueOnChange(
   }, until);
   cache.configMaps.follow(({ key, after }) => {
     const cluster = deploymentOf(key);
-    if (cluster !== undefined && !isOwnTry(cluster, after)) clusters.add(cluster);
+    if (cluster !== undefined && !isOwnRetryWrite(cluster, after)) clusters.add(cluster);
   }, until);
   cache.clusters.follow(({ before, after }) => {
     for (const item of [before, after]) if (item?.deploymentKey) clusters.add(item.deploymentKey);
   }, until);
   cache.policies.follow(({ key, before, after }) => {
-    if (isSameForClusters(before, after)) return;
+    if (isEquivalentPolicy(before, after)) return;
     for (const deployment of cache.deployments.byIndex('policy', key)) clusters.add(deployment.key);
   }, until);
   cache.revisions.follow(({ before, after }) => {
@@ -49,7 +49,7 @@ export function enqueueOnChange(
     for (const { key, policyRef } of cache.helmReleases.byIndex('namespace', revision.namespace)) {
       // A deleted revision is stored again if values reference it. A new one may be what a cluster without a reference still runs.
       const isAffected =
-        after === undefined ? policyRef?.hash === hash : !policyRef && desiresAnother(cache, key, hash);
+        after === undefined ? policyRef?.hash === hash : !policyRef && desiresOtherRevision(cache, key, hash);
       if (isAffected) clusters.add(key);
     }
   }, until);
@@ -60,7 +60,7 @@ export function enqueueOnChange(
   }, until);
 }
 
-function desiresAnother(cache: ClusterStore, key: string, hash: string): boolean {
+function desiresOtherRevision(cache: ClusterStore, key: string, hash: string): boolean {
   const { auditPolicy, namespace = '' } = cache.deployments.get(key) ?? {};
   return (
     auditPolicy !== undefined &&
@@ -70,20 +70,20 @@ function desiresAnother(cache: ClusterStore, key: string, hash: string): boolean
 
 /** Reports whether two versions of a deployment differ only in the operator's condition, as far as plans read them. */
 function differsOnlyInCondition(before: ClusterDeployment, after: ClusterDeployment): boolean {
-  const facts = (deployment: ClusterDeployment) => ({
+  const pickFields = (deployment: ClusterDeployment) => ({
     ...deployment,
     resourceVersion: '',
     condition: undefined,
     conditionIndex: 0,
     conditionCount: 0,
   });
-  return isDeepStrictEqual(facts(before), facts(after));
+  return isDeepStrictEqual(pickFields(before), pickFields(after));
 }
 
 /** Reports whether two versions of a policy are the same for its clusters. Mostly only the status differs. */
-export function isSameForClusters(before?: ClusterAuditPolicy, after?: ClusterAuditPolicy): boolean {
+export function isEquivalentPolicy(before?: ClusterAuditPolicy, after?: ClusterAuditPolicy): boolean {
   if (before === undefined || after === undefined) return false;
-  const facts = ({
+  const pickFields = ({
     uid,
     content,
     deleting,
@@ -94,17 +94,17 @@ export function isSameForClusters(before?: ClusterAuditPolicy, after?: ClusterAu
     soakMs,
   }: ClusterAuditPolicy) =>
     [uid, content, deleting, paused, propagation, requestedAt, changeNow, soakMs] as const;
-  const then = facts(before);
-  return facts(after).every((fact, index) => fact === then[index]);
+  const previous = pickFields(before);
+  return pickFields(after).every((fact, index) => fact === previous[index]);
 }
 
 /** KCM makes several writes for one change; one report covers them. */
-export const REPORT_AFTER_MS = 1_000;
+export const REPORT_DEBOUNCE_MS = 1_000;
 
 /** Enqueues the reports that a change concerns. Without KCM only existing reports matter. */
 export function enqueueReports(cache: ClusterStore, reports: WorkQueue, until: AbortSignal): void {
   const add = (key: string): void => {
-    if (cache.kcmPresent || cache.reports.get(key)) reports.addAfter(key, REPORT_AFTER_MS);
+    if (cache.kcmPresent || cache.reports.get(key)) reports.addAfter(key, REPORT_DEBOUNCE_MS);
   };
   cache.deployments.follow(({ key }) => add(key), until);
   cache.helmReleases.follow(({ key }) => add(key), until);

@@ -13,10 +13,10 @@ import {
 import { countByState } from './cluster-states.ts';
 import { ClusterStore } from './cluster-store.ts';
 import { observe } from './cluster/observe.ts';
-import { ControllerSet, type WorkOptions } from './controller-set.ts';
+import { ControllerSet, type ControllerSettings } from './controller-set.ts';
 import { Reflectors } from './reflectors.ts';
 
-export interface ManagerOptions extends WorkOptions {
+export interface ManagerOptions extends ControllerSettings {
   client: KubeClient;
   /** Watch these namespaces only; all of them when absent or empty. */
   namespaces?: readonly string[];
@@ -58,7 +58,7 @@ export type ServiceFactory = (context: ServiceContext) => Service;
 
 const LOG_INTERVAL_MS = 60_000;
 /** Another replica waits for the lease, so it is released within a second. The other replica finishes interrupted work. */
-const ELECTED = { drainTimeoutMs: 600, flushTimeoutMs: 300 };
+const HANDOVER_TIMEOUTS = { drainTimeoutMs: 600, flushTimeoutMs: 300 };
 
 /**
  * Runs the operator until `signal` is aborted: the watches and the services on every replica, the controllers while this process leads.
@@ -68,7 +68,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   const { client, clock, random, logger, metrics, readiness } = options;
   const cache = new ClusterStore();
   const reflectors = new Reflectors(cache, options);
-  const isCacheReady = (namespace: string): boolean => reflectors.isRead(namespace);
+  const isCacheReady = (namespace: string): boolean => reflectors.isSynced(namespace);
   readiness?.add('cache', () => reflectors.isReady);
   let controllers: ControllerSet | undefined;
   metrics?.setSources({
@@ -81,7 +81,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   });
   const work = async (writer: KubeClient, stop: AbortSignal, leadership?: Leadership): Promise<void> => {
     if (leadership !== undefined) reflectors.takeOver(leadership.resourceVersion);
-    const limits = leadership === undefined ? {} : ELECTED;
+    const limits = leadership === undefined ? {} : HANDOVER_TIMEOUTS;
     controllers = new ControllerSet({ ...options, ...limits, client: writer, cache, isCacheReady });
     options.onStarted?.(controllers, cache);
     await controllers.run(stop, leadership?.lost).finally(() => (controllers = undefined));
@@ -92,16 +92,19 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   const watching = reflectors.run(watches.signal);
   const failed = new AbortController();
   const context = { cache, isCacheReady, client, clock, random, logger, ...(metrics ? { metrics } : {}) };
-  const serving = serve(options, context, watches.signal);
+  const serving = runServices(options, context, watches.signal);
   serving.catch((error: unknown) => failed.abort(error));
   const stop = AbortSignal.any([signal, failed.signal]);
   try {
-    const isUp = await untilReady(cache, reflectors, logger, stop);
+    const isUp = await waitForCacheSync(cache, reflectors, logger, stop);
     if (isUp && options.election === undefined) await work(client, stop);
     if (isUp && options.election !== undefined) {
-      const { elector, flush } = electorOf(options, options.election);
+      const { elector, flush } = createElector(options, options.election);
       const writer = client.guarded(() => requireLease(elector));
-      await elector.run((leadership) => lead(logger, leadership, () => work(writer, stop, leadership)), stop);
+      await elector.run(
+        (leadership) => runAsLeader(logger, leadership, () => work(writer, stop, leadership)),
+        stop,
+      );
       flush();
     }
   } finally {
@@ -112,7 +115,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
 }
 
 /** Runs all services. Rejects with the first failure. */
-async function serve(
+async function runServices(
   { readiness, services = [] }: ManagerOptions,
   context: ServiceContext,
   signal: AbortSignal,
@@ -126,7 +129,7 @@ async function serve(
   );
 }
 
-function electorOf(
+function createElector(
   { clock, random, logger }: ManagerOptions,
   election: NonNullable<ManagerOptions['election']>,
 ): { elector: LeaderElector; flush: () => void } {
@@ -145,7 +148,7 @@ function electorOf(
   return { elector, flush: () => errors.flush() };
 }
 
-async function lead(logger: Logger, { lost }: Leadership, work: () => Promise<void>): Promise<void> {
+async function runAsLeader(logger: Logger, { lost }: Leadership, work: () => Promise<void>): Promise<void> {
   logger.info('leading');
   await work();
   if (lost.aborted)
@@ -163,7 +166,7 @@ function requireLease(elector: LeaderElector): void {
 }
 
 /** @returns false when the signal came first */
-async function untilReady(
+async function waitForCacheSync(
   cache: ClusterStore,
   reflectors: Reflectors,
   logger: Logger,
@@ -173,7 +176,7 @@ async function untilReady(
     if (signal.aborted) resolve(undefined);
     else signal.addEventListener('abort', () => resolve(undefined), { once: true });
   });
-  const notServed = await Promise.race([reflectors.ready(), aborted]);
+  const notServed = await Promise.race([reflectors.waitUntilReady(), aborted]);
   if (notServed === undefined) return false;
   if (notServed.length > 0) {
     logger.warn(
@@ -182,7 +185,7 @@ async function untilReady(
     );
   }
   logger.info({ clusters: cache.deployments.size, policies: cache.policies.size }, 'ready');
-  announceMode(cache, logger);
+  logModeChanges(cache, logger);
   return true;
 }
 
@@ -194,10 +197,10 @@ const MODES = {
 } as const;
 
 /** Logs the mode that the CRDs allow, now and after each change: KCM may be installed, upgraded or removed. */
-function announceMode(cache: ClusterStore, logger: Logger): void {
+function logModeChanges(cache: ClusterStore, logger: Logger): void {
   let logged = '';
   const announce = () => {
-    const mode = modeOf(cache);
+    const mode = detectMode(cache);
     if (mode === logged) return;
     logged = mode;
     logger[mode === 'impossible' ? 'warn' : 'info']({ mode }, MODES[mode]);
@@ -206,7 +209,7 @@ function announceMode(cache: ClusterStore, logger: Logger): void {
   announce();
 }
 
-function modeOf(cache: ClusterStore): keyof typeof MODES {
-  if (cache.referenceIsPruned) return 'impossible';
+function detectMode(cache: ClusterStore): keyof typeof MODES {
+  if (cache.isReferencePruned) return 'impossible';
   return cache.kcmPresent ? 'observer' : 'writer';
 }

@@ -7,7 +7,7 @@ import type { ListWatcher } from '../../framework/runtime/list-watcher.ts';
 import { Reflector, type ReflectorSink, type ReflectorState } from '../../framework/runtime/reflector.ts';
 import { Store, type StoreItem } from '../../framework/runtime/store.ts';
 import { readCrd, type ClusterStore, type Crd } from './cluster-store.ts';
-import { mapObservedKinds, WATCHED_DEFINITIONS, type Versions } from './watched-kinds.ts';
+import { mapObservedKinds, WATCHED_CRDS, type KindVersions } from './watched-kinds.ts';
 
 export interface ReflectorsOptions {
   client: KubeClient;
@@ -43,7 +43,7 @@ export class Reflectors {
     this.#cache = cache;
     this.#options = options;
     mapObservedKinds(cache, (...kind) => this.#reflectKind(...kind));
-    for (const kind of WATCHED_DEFINITIONS) this.#reflectCrd(kind);
+    for (const kind of WATCHED_CRDS) this.#reflectCrd(kind);
   }
 
   /** Watches until `signal` is aborted; never rejects. */
@@ -52,7 +52,7 @@ export class Reflectors {
   }
 
   /** Resolves when `isReady` is true for the first time. @returns the kinds that are not served */
-  async ready(): Promise<string[]> {
+  async waitUntilReady(): Promise<string[]> {
     await this.#ready.promise;
     const notServed = this.#reflectors.filter(({ reflector }) => reflector.state === 'notServed');
     return [...new Set(notServed.map(({ name }) => name))];
@@ -68,12 +68,12 @@ export class Reflectors {
       this.#reflectors.every(
         ({ reflector, sink }) => reflector.state !== 'starting' || this.#forbidden.has(sink),
       ) &&
-      (namespaces.length === 0 || namespaces.some((each) => this.isRead(each)))
+      (namespaces.length === 0 || namespaces.some((each) => this.isSynced(each)))
     );
   }
 
   /** Reports whether every kind has been read once in this namespace. Before that, a missing object may exist. */
-  isRead(namespace: string): boolean {
+  isSynced(namespace: string): boolean {
     return this.#reflectors.every(
       (each) => each.reflector.state !== 'starting' || (each.namespace ?? namespace) !== namespace,
     );
@@ -103,7 +103,7 @@ export class Reflectors {
   }
 
   #reflectKind<T extends StoreItem>(
-    versions: Versions,
+    versions: KindVersions,
     store: Store<T>,
     project: (raw: unknown) => T,
     labelSelector?: string,
@@ -113,7 +113,7 @@ export class Reflectors {
     const watch = (namespace: string | undefined): ListWatcher => {
       const scope = { namespace, ...(labelSelector === undefined ? {} : { labelSelector }) };
       const [newest, ...older] = versions;
-      return servedVersion([
+      return watchServedVersion([
         client.listWatcher(newest, scope),
         ...older.map((kind) => client.listWatcher(kind, scope)),
       ]);
@@ -162,7 +162,7 @@ export class Reflectors {
       random,
       hooks: {
         onError: ({ error, retryInMs }) => {
-          outage?.failed();
+          outage?.recordFailure();
           logger.warn({ ...subject, err: error, retryInMs }, 'watch interrupted');
           if (namespace !== undefined && isKubeError(error, 'Forbidden')) this.#setForbidden(sink, namespace);
           if (this.isReady) this.#ready.resolve(undefined);
@@ -170,11 +170,11 @@ export class Reflectors {
         onSkipped: ({ key, error }) =>
           logger.error({ ...subject, key, err: error }, 'object ignored, because it cannot be read'),
         onWatchOpen: () => {
-          outage?.ended();
+          outage?.recordSuccess();
           this.#setReadable(sink);
         },
         onSynced: ({ isReset }) => {
-          outage?.ended();
+          outage?.recordSuccess();
           if (isReset) logger.warn(subject, 'etcd was restored from a backup. Reading all objects again');
           const { resourceVersion } = sink;
           if ((isFirst || isReset) && resourceVersion !== undefined)
@@ -212,7 +212,7 @@ export class Reflectors {
  * another when it is no longer served. Resource versions are the same in all API versions of a kind.
  * @throws KubeError NotFound when none is served
  */
-export function servedVersion(candidates: readonly [ListWatcher, ...ListWatcher[]]): ListWatcher {
+export function watchServedVersion(candidates: readonly [ListWatcher, ...ListWatcher[]]): ListWatcher {
   let current = 0;
   const attempt = async <T>(call: (candidate: ListWatcher) => Promise<T>): Promise<T> => {
     for (let tried = 1; ; tried += 1) {
@@ -247,22 +247,22 @@ export class ApiOutage {
   }
 
   /** A list or watch has failed. */
-  failed(): void {
+  recordFailure(): void {
     this.#since ??= this.#clock.monotonic();
   }
 
   /** A list or watch has been answered. */
-  ended(): void {
-    if (this.#lasts()) this.#endedAt = this.#clock.now();
+  recordSuccess(): void {
+    if (this.#isOngoing()) this.#endedAt = this.#clock.now();
     this.#since = undefined;
   }
 
   /** Until when the outage lasted, epoch milliseconds; now while it lasts; undefined when there was none. */
   get until(): number | undefined {
-    return this.#lasts() ? this.#clock.now() : this.#endedAt;
+    return this.#isOngoing() ? this.#clock.now() : this.#endedAt;
   }
 
-  #lasts(): boolean {
+  #isOngoing(): boolean {
     return this.#since !== undefined && this.#clock.monotonic() - this.#since >= MIN_OUTAGE_MS;
   }
 }

@@ -10,30 +10,30 @@ import type { Store, StoreItem } from '../../framework/runtime/store.ts';
 import type { ClusterStore } from './cluster-store.ts';
 
 /** One kind; of several API versions the first that is served. */
-export type Versions = readonly [kinds.Resource, ...kinds.Resource[]];
+export type KindVersions = readonly [kinds.Resource, ...kinds.Resource[]];
 
-type Visit<R> = <T extends StoreItem>(
-  versions: Versions,
+type KindVisitor<R> = <T extends StoreItem>(
+  versions: KindVersions,
   store: Store<T>,
   project: (raw: unknown) => T,
   labelSelector?: string,
 ) => R;
 
 /** Calls `visit` for each kind that plans are made from, and returns the results. */
-export function mapPlannedKinds<R>(cache: ClusterStore, visit: Visit<R>): R[] {
-  const ours = `${LABEL_MANAGED_BY}=${FIELD_MANAGER}`;
+export function mapPlannedKinds<R>(cache: ClusterStore, visit: KindVisitor<R>): R[] {
+  const managedSelector = `${LABEL_MANAGED_BY}=${FIELD_MANAGER}`;
   return [
     visit([kinds.CLUSTER_DEPLOYMENTS], cache.deployments, readClusterDeployment),
     visit([kinds.CLUSTER_AUDIT_POLICIES], cache.policies, (raw) => cache.readPolicy(raw)),
     visit([kinds.HELM_RELEASES], cache.helmReleases, readHelmRelease),
     visit(kinds.CAPI_CLUSTER_VERSIONS, cache.clusters, readCapiCluster),
-    visit([kinds.CONFIG_MAPS], cache.configMaps, readPolicyConfigMap, ours),
-    visit([kinds.CONTROLLER_REVISIONS], cache.revisions, readKeptRevision, ours),
+    visit([kinds.CONFIG_MAPS], cache.configMaps, readPolicyConfigMap, managedSelector),
+    visit([kinds.CONTROLLER_REVISIONS], cache.revisions, readKeptRevision, managedSelector),
   ];
 }
 
 /** Calls `visit` for each kind that `observe` reads from the cache, and returns the results. */
-export function mapObservedKinds<R>(cache: ClusterStore, visit: Visit<R>): R[] {
+export function mapObservedKinds<R>(cache: ClusterStore, visit: KindVisitor<R>): R[] {
   return [
     ...mapPlannedKinds(cache, visit),
     visit([kinds.CLUSTER_AUDIT_REPORTS], cache.reports, readClusterAuditReport),
@@ -41,7 +41,7 @@ export function mapObservedKinds<R>(cache: ClusterStore, visit: Visit<R>): R[] {
 }
 
 /** The kinds whose CustomResourceDefinition the operator watches. */
-export const WATCHED_DEFINITIONS: readonly kinds.Resource[] = [
+export const WATCHED_CRDS: readonly kinds.Resource[] = [
   kinds.CLUSTER_AUDIT_POLICIES,
   kinds.CLUSTER_AUDIT_REPORTS,
   kinds.CLUSTER_DEPLOYMENTS,

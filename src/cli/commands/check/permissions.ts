@@ -5,7 +5,7 @@ import {
   controlPlaneVersions,
   READ_CONTROL_PLANES,
 } from '../../../operator/plan/objects/control-plane-kinds.ts';
-import { WATCHED_DEFINITIONS } from '../../../operator/controllers/watched-kinds.ts';
+import { WATCHED_CRDS } from '../../../operator/controllers/watched-kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { OperatorLocation } from '../../fleet/operator.ts';
@@ -178,7 +178,7 @@ export const WORK_PERMISSIONS: readonly Permission[] = [
 /** The permissions on certain CustomResourceDefinitions, which show the schema of a kind, and whether KCM is installed. */
 export const DEFINITION_PERMISSIONS = {
   kind: kinds.CUSTOM_RESOURCE_DEFINITIONS,
-  names: WATCHED_DEFINITIONS.map(kinds.crdName),
+  names: WATCHED_CRDS.map(kinds.crdName),
   verbs: ['list', 'watch'],
 } satisfies Permission & { names: string[] };
 

@@ -2,7 +2,7 @@ import { configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import { Applier } from '../../../operator/controllers/cluster/apply.ts';
 import { explainFailure } from '../../../operator/controllers/cluster/execute-actions.ts';
-import { refresh, refreshDeployment } from '../../../operator/controllers/cluster/refresh.ts';
+import { refreshDependencies, refreshDeployment } from '../../../operator/controllers/cluster/refresh.ts';
 import { RolloutTimers } from '../../../operator/controllers/cluster/timers.ts';
 import { writeCondition } from '../../../operator/controllers/cluster/write-status.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
@@ -101,7 +101,7 @@ export class Releaser {
     await refreshDeployment(session.client, cache, before, signal);
     const now = cache.deployments.get(key);
     if (now === undefined) return undefined;
-    await refresh(session.client, cache, now, signal);
+    await refreshDependencies(session.client, cache, now, signal);
     await fleet.refresh(key);
     return now;
   }

@@ -130,7 +130,7 @@ async function chosen(
   hint: string,
 ): Promise<Observed[]> {
   const { cache, namespace, session } = fleet;
-  if (cache.referenceIsPruned)
+  if (cache.isReferencePruned)
     throw new UsageError('the ClusterDeployment CRD drops spec.auditPolicy (KCM before 1.10): upgrade KCM.');
   const keys = await listSelectedKeys(session, CLUSTER_DEPLOYMENTS, namespace, selector);
   const all = cache.deployments.list().filter(({ key }) => keys === undefined || keys.has(key));

@@ -38,7 +38,7 @@ import { CONFIG_MAPS, CONTROLLER_REVISIONS, HELM_RELEASES } from '../../../api/k
 type SetPolicyRef = Extract<Action, { type: 'SetPolicyRef' }>;
 
 /** A write of the values that was sent but not confirmed. */
-interface UnfinishedWrite {
+interface UnconfirmedWrite {
   /** The hash that it should set. */
   hash: string;
   /** The last write of the ConfigMap since then. */
@@ -46,12 +46,12 @@ interface UnfinishedWrite {
 }
 
 /** The kept copy of a policy is deleted, or its content does not have the digest in its name. */
-export class DamagedRevision extends Error {
+export class CorruptRevisionError extends Error {
   override readonly name = 'DamagedRevision';
 }
 
 /** The API server accepted a write of the values but changed them. */
-export class ValuesNotKept extends Error {
+export class ValuesMutatedError extends Error {
   override readonly name = 'ValuesNotKept';
 }
 
@@ -60,11 +60,11 @@ export class Applier {
   readonly #client: KubeClient;
   readonly #cache: ClusterStore;
   /** Revisions that are being created: many clusters need the same one at the same moment. */
-  readonly #keeping = new Map<string, Promise<void>>();
+  readonly #pendingRevisions = new Map<string, Promise<void>>();
   /** Revisions with the right content that no watch shows, because someone removed our label. */
-  readonly #unlabelled = new Set<string>();
+  readonly #unlabelledRevisions = new Set<string>();
   /** By cluster. */
-  readonly #unfinished = new Map<string, UnfinishedWrite>();
+  readonly #unfinished = new Map<string, UnconfirmedWrite>();
 
   constructor(client: KubeClient, cache: ClusterStore, until?: AbortSignal) {
     this.#client = client;
@@ -77,7 +77,7 @@ export class Applier {
       if (after === undefined) this.#unfinished.delete(key);
     }, until);
     // A revision that the watch shows has our label, so the watch had only lagged behind.
-    cache.revisions.follow(({ key }) => this.#unlabelled.delete(key), until);
+    cache.revisions.follow(({ key }) => this.#unlabelledRevisions.delete(key), until);
   }
 
   /** Reports whether this process has sent values of a cluster without a confirmation that they were written. */
@@ -90,7 +90,7 @@ export class Applier {
    * restores it. These changes must not start the next try, which waits for its back-off. A change by others must, even if the policy in it
    * is the same.
    */
-  isOwnTry(key: string, configMap: PolicyConfigMap | undefined): boolean {
+  isOwnRetryWrite(key: string, configMap: PolicyConfigMap | undefined): boolean {
     const own = this.#unfinished.get(key)?.configMap;
     return (
       own !== undefined &&
@@ -119,16 +119,16 @@ export class Applier {
     const configMap = { namespace, name: configMapName(deployment.name) };
     switch (action.type) {
       case 'KeepRevision':
-        return this.#keepRevision(namespace, action.sha256, action.yaml);
+        return this.#storeRevision(namespace, action.sha256, action.yaml);
       case 'CreateConfigMap': {
-        const yaml = await this.#yamlOf(action.content, namespace, signal);
-        const body = buildConfigMap(deployment, desiredConfigMap(action, yaml));
+        const yaml = await this.#resolveYaml(action.content, namespace, signal);
+        const body = buildConfigMap(deployment, toDesiredConfigMap(action, yaml));
         this.#cacheConfigMap(await this.#client.create(CONFIG_MAPS, configMap, body, { signal }));
         return;
       }
       case 'PatchConfigMap': {
-        const yaml = await this.#yamlOf(action.content, namespace, signal);
-        const desired = desiredConfigMap(action, yaml);
+        const yaml = await this.#resolveYaml(action.content, namespace, signal);
+        const desired = toDesiredConfigMap(action, yaml);
         const unfinished = this.#unfinished.get(deployment.key);
         if (unfinished !== undefined)
           unfinished.configMap = { sha256: desired.sha256, reverts: desired.reverts };
@@ -136,27 +136,32 @@ export class Applier {
         return;
       }
       case 'MarkReleased':
-        return this.#annotate(
+        return this.#annotateConfigMap(
           action.configMap,
           buildReleasedPatch(action.configMap, deployment, action),
           signal,
         );
       case 'MarkChange':
-        return this.#annotate(action.configMap, buildRecordPatch(action.configMap, action), signal);
+        return this.#annotateConfigMap(action.configMap, buildRecordPatch(action.configMap, action), signal);
       case 'MarkRefused': {
         const patch = buildAnnotationPatch(action.configMap, { [ANNOTATION_REFUSED_BY]: action.chart });
-        return this.#annotate(action.configMap, patch, signal);
+        return this.#annotateConfigMap(action.configMap, patch, signal);
       }
       case 'MarkBroken':
-        if (action.yaml !== undefined) await this.#keepRevision(namespace, action.sha256, action.yaml);
-        return this.#markRevision(
+        if (action.yaml !== undefined) await this.#storeRevision(namespace, action.sha256, action.yaml);
+        return this.#annotateRevision(
           namespace,
           action,
-          (kept) => buildHaltPatch(kept, action.halt, action.endedMs),
+          (revision) => buildHaltPatch(revision, action.halt, action.endedMs),
           signal,
         );
       case 'MarkCanary':
-        return this.#markRevision(namespace, action, (kept) => buildCanaryPatch(kept, action.canary), signal);
+        return this.#annotateRevision(
+          namespace,
+          action,
+          (revision) => buildCanaryPatch(revision, action.canary),
+          signal,
+        );
       case 'DeleteConfigMap':
         return this.#deleteConfigMap(action, signal);
       case 'SetPolicyRef':
@@ -176,20 +181,20 @@ export class Applier {
     }
   }
 
-  async #annotate(configMap: PolicyConfigMap, patch: object, signal: AbortSignal) {
+  async #annotateConfigMap(configMap: PolicyConfigMap, patch: object, signal: AbortSignal) {
     this.#cacheConfigMap(await this.#client.mergePatch(CONFIG_MAPS, configMap, patch, { signal }));
   }
 
   /** Skips a revision that is deleted. */
-  async #markRevision(
+  async #annotateRevision(
     namespace: string,
     { sha256 }: { sha256: string },
-    patchOf: (revision: KeptRevision) => object,
+    buildPatch: (revision: KeptRevision) => object,
     signal: AbortSignal,
   ): Promise<void> {
     const revision = this.#cache.revisions.get(`${namespace}/${revisionName(sha256)}`);
     if (revision === undefined) return;
-    const patch = patchOf(revision);
+    const patch = buildPatch(revision);
     const { sent, object } = await this.#client.mergePatch(CONTROLLER_REVISIONS, revision, patch, { signal });
     if (sent) this.#cache.revisions.upsert(readKeptRevision(object));
   }
@@ -227,7 +232,7 @@ export class Applier {
     signal: AbortSignal,
   ): Promise<void> {
     try {
-      const { uid, resourceVersion, hasFinalizers } = await this.#labelled(configMap, signal);
+      const { uid, resourceVersion, hasFinalizers } = await this.#ensureLabel(configMap, signal);
       await this.#client.delete(CONFIG_MAPS, configMap, { uid, resourceVersion, signal });
       if (toMakeRoom === true && hasFinalizers)
         await this.#client.mergePatch(CONFIG_MAPS, configMap, buildFinalizerRemoval(configMap), { signal });
@@ -237,7 +242,7 @@ export class Applier {
   }
 
   /** Restores our label if someone has removed it: the operator's admission policy allows no deletion without it. */
-  async #labelled(configMap: PolicyConfigMap, signal: AbortSignal): Promise<PolicyConfigMap> {
+  async #ensureLabel(configMap: PolicyConfigMap, signal: AbortSignal): Promise<PolicyConfigMap> {
     if (configMap.labelled) return configMap;
     const patch = buildLabelPatch(configMap);
     const { sent, object } = await this.#client.mergePatch(CONFIG_MAPS, configMap, patch, { signal });
@@ -260,7 +265,7 @@ export class Applier {
   async #setPolicyRef(action: SetPolicyRef, signal: AbortSignal, serverDryRun = false): Promise<WriteResult> {
     const result = await this.#applyPolicyRef(action, signal, serverDryRun);
     if (result.sent && readHelmRelease(result.object).policyRef?.hash !== action.hash) {
-      throw new ValuesNotKept(
+      throw new ValuesMutatedError(
         'A mutating webhook or admission policy does not keep spec.values.audit.policyRef as it is written.',
       );
     }
@@ -293,13 +298,13 @@ export class Applier {
   }
 
   /** Creates a revision once for all clusters that need it. So it has its own time-out, not the signal of the first cluster. */
-  #keepRevision(namespace: string, sha256: string, yaml: string): Promise<void> {
+  #storeRevision(namespace: string, sha256: string, yaml: string): Promise<void> {
     const key = `${namespace}/${revisionName(sha256)}`;
-    if (this.#cache.revisions.get(key) || this.#unlabelled.has(key)) return Promise.resolve();
+    if (this.#cache.revisions.get(key) || this.#unlabelledRevisions.has(key)) return Promise.resolve();
     const pending =
-      this.#keeping.get(key) ??
-      this.#createRevision(namespace, sha256, yaml).finally(() => this.#keeping.delete(key));
-    this.#keeping.set(key, pending);
+      this.#pendingRevisions.get(key) ??
+      this.#createRevision(namespace, sha256, yaml).finally(() => this.#pendingRevisions.delete(key));
+    this.#pendingRevisions.set(key, pending);
     return pending;
   }
 
@@ -315,11 +320,11 @@ export class Applier {
     } catch (error) {
       if (!isKubeError(error, 'AlreadyExists')) throw error;
       await this.#readRevision(namespace, sha256);
-      this.#unlabelled.add(`${namespace}/${name.name}`);
+      this.#unlabelledRevisions.add(`${namespace}/${name.name}`);
     }
   }
 
-  async #yamlOf(content: ConfigMapContent, namespace: string, signal: AbortSignal): Promise<string> {
+  async #resolveYaml(content: ConfigMapContent, namespace: string, signal: AbortSignal): Promise<string> {
     return 'yaml' in content ? content.yaml : this.#readRevision(namespace, content.sha256, signal);
   }
 
@@ -329,13 +334,13 @@ export class Applier {
     const raw = await this.#client.find(CONTROLLER_REVISIONS, { namespace, name }, { signal });
     const yaml = stringAt(raw, 'data', 'policy');
     if (yaml === undefined || sha256Hex(yaml) !== sha256) {
-      throw new DamagedRevision(`ControllerRevision "${name}" is deleted, or its content was changed.`);
+      throw new CorruptRevisionError(`ControllerRevision "${name}" is deleted, or its content was changed.`);
     }
     return yaml;
   }
 }
 
-function desiredConfigMap(action: ConfigMapWrite, yaml: string): DesiredConfigMap {
+function toDesiredConfigMap(action: ConfigMapWrite, yaml: string): DesiredConfigMap {
   const { content, ...rest } = action;
   return { ...rest, yaml, sha256: content.sha256 };
 }

@@ -27,7 +27,7 @@ import { readRolloutRecord, getValuesHash } from '../../plan/rollout/record.ts';
 import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
-export interface EvidenceReaderOptions {
+export interface ControlPlaneReaderOptions {
   client: KubeClient;
   cache: ClusterStore;
   /** When it is aborted, the reader stops listening to the cache. */
@@ -39,11 +39,11 @@ export interface EvidenceReaderOptions {
  * watched, because an idle fleet needs none of them, and their specs are large and can hold passwords. Machines and StatefulSets are read
  * only for clusters that are in a rollout or not verified yet.
  */
-export class EvidenceReader {
+export class ControlPlaneReader {
   readonly #client: KubeClient;
   readonly #known = new Map<string, { subject: string; evidence: ControlPlaneStatus }>();
 
-  constructor({ cache, client, until }: EvidenceReaderOptions) {
+  constructor({ cache, client, until }: ControlPlaneReaderOptions) {
     this.#client = client;
     cache.deployments.follow(({ key, after }) => {
       if (after === undefined) this.#known.delete(key);
@@ -51,13 +51,17 @@ export class EvidenceReader {
   }
 
   /** Adds the last evidence, however old it is. It tells how much of the cluster can be seen at all. */
-  lastKnown(observed: Observed): Observed {
+  withCachedStatus(observed: Observed): Observed {
     const { evidence } = this.#known.get(observed.deployment.key) ?? {};
     return evidence ? { ...observed, controlPlaneStatus: evidence } : observed;
   }
 
   /** Adds the evidence of the control plane, and reads it unless the last one still holds. */
-  async complete(observed: Observed, isBeforeWrite: boolean, signal: AbortSignal): Promise<Observed> {
+  async withCurrentStatus(
+    observed: Observed,
+    isBeforeWrite: boolean,
+    signal: AbortSignal,
+  ): Promise<Observed> {
     const { capiCluster, configMap, deployment, helmRelease, report } = observed;
     const trace = deployment.auditPolicy ?? configMap ?? helmRelease?.policyRef ?? report;
     if (
@@ -81,12 +85,12 @@ export class EvidenceReader {
     // A change waits for the nodes of an unhealthy control plane, so they are followed until it is healthy.
     const isWaiting =
       getDesiredHash(observed) !== getValuesHash(observed) && describeHealthProblem(observed) !== undefined;
-    if (last !== undefined && !isBeforeWrite && !isWaiting && isAtRest(last)) return last;
+    if (last !== undefined && !isBeforeWrite && !isWaiting && canUseCachedStatus(last)) return last;
     const record = readRolloutRecord(observed);
     const isVerified = record === undefined || (record.isVerified && !record.isDisplaced);
     const withNodes =
       isBeforeWrite || isWaiting || !isVerified || (known !== undefined && hasNodeProblem(known.evidence));
-    const evidence = await new ControlPlaneRead(this.#client, capiCluster, signal).all(withNodes);
+    const evidence = await new ControlPlaneRead(this.#client, capiCluster, signal).run(withNodes);
     this.#known.set(deployment.key, { subject, evidence });
     return { ...observed, controlPlaneStatus: evidence };
   }
@@ -98,11 +102,11 @@ export async function readRunningVersion(
   cluster: CapiCluster,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  return (await new ControlPlaneRead(client, cluster, signal).all(false)).controlPlane?.version;
+  return (await new ControlPlaneRead(client, cluster, signal).run(false)).controlPlane?.version;
 }
 
 /** Whether the evidence of a cluster can become outdated only by a change of its HelmRelease. */
-function isAtRest(observed: Observed & { evidence: ControlPlaneStatus }): boolean {
+function canUseCachedStatus(observed: Observed & { evidence: ControlPlaneStatus }): boolean {
   const { controlPlaneStatus: evidence } = observed;
   const record = readRolloutRecord(observed);
   if (hasNodeProblem(evidence) || evidence.controlPlane?.isPaused) return false;
@@ -126,7 +130,7 @@ class ControlPlaneRead {
   readonly #client: KubeClient;
   readonly #cluster: CapiCluster;
   readonly #signal: AbortSignal;
-  readonly #evidence: ControlPlaneStatus = {};
+  readonly #status: ControlPlaneStatus = {};
   /** The permission that the present request needs. */
   #permission = '';
 
@@ -136,45 +140,47 @@ class ControlPlaneRead {
     this.#signal = signal;
   }
 
-  async all(withNodes: boolean): Promise<ControlPlaneStatus> {
+  async run(withNodes: boolean): Promise<ControlPlaneStatus> {
     const { kind = '', name = '' } = this.#cluster.controlPlane ?? {};
     try {
       const raw = await this.#get(controlPlaneVersions(kind), name);
       if (raw === NOT_SERVED) return { isVersionUnknown: true, nodes: 'unknown' };
       if (raw === undefined) return { nodes: 'silent' };
       const controlPlane = readControlPlane(raw);
-      this.#evidence.controlPlane = controlPlane;
+      this.#status.controlPlane = controlPlane;
       if (withNodes) await this.#readNodes(raw, controlPlane);
-      return this.#evidence;
+      return this.#status;
     } catch (error) {
       if (this.#signal.aborted || !isKubeError(error)) throw error;
       const failure =
         error.code === 'Forbidden'
           ? { missingPermission: this.#permission }
           : { isUnanswered: true as const };
-      return { ...this.#evidence, ...failure };
+      return { ...this.#status, ...failure };
     }
   }
 
   async #readNodes(raw: unknown, controlPlane: ControlPlane): Promise<void> {
-    const evidence = this.#evidence;
+    const evidence = this.#status;
     switch (
       controlPlane.isRemote ? undefined : getControlPlaneKind({ capiCluster: this.#cluster })?.audit?.nodes
     ) {
       case 'conditions':
         evidence.nodes = nodesByConditions(raw);
         if (getReportedNodes({ controlPlaneStatus: evidence })?.isSteady === false)
-          evidence.nodes = nodesByConditions(raw, await this.#machines());
+          evidence.nodes = nodesByConditions(raw, await this.#listMachines());
         break;
       case 'conditionsAndMachines': {
         // If the Machines cannot be listed, the nodes stay unreported: the conditions alone can claim a false success.
         const reported = nodesByConditions(raw);
         evidence.nodes =
-          typeof reported === 'object' ? nodesByConditionsAndMachines(raw, await this.#machines()) : reported;
+          typeof reported === 'object'
+            ? nodesByConditionsAndMachines(raw, await this.#listMachines())
+            : reported;
         break;
       }
       case 'machines':
-        evidence.nodes = nodesByMachines(controlPlane, await this.#machines());
+        evidence.nodes = nodesByMachines(controlPlane, await this.#listMachines());
         break;
       case 'statefulSet':
         evidence.nodes = nodesByStatefulSet(
@@ -204,7 +210,7 @@ class ControlPlaneRead {
   }
 
   /** Lists the control-plane Machines in the API version of their Cluster. */
-  async #machines(): Promise<Machine[]> {
+  async #listMachines(): Promise<Machine[]> {
     const { apiVersion, name, namespace } = this.#cluster;
     const kind =
       MACHINE_VERSIONS.find(({ version }) => apiVersion.endsWith(`/${version}`)) ?? MACHINE_VERSIONS[0];

@@ -4,7 +4,7 @@ import type { Logger } from '../../../framework/observability/logger.ts';
 import type { WriteFailure } from '../../plan/delivery/failure.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import type { Action } from '../../plan/types.ts';
-import { DamagedRevision, ValuesNotKept, type Applier } from './apply.ts';
+import { CorruptRevisionError, ValuesMutatedError, type Applier } from './apply.ts';
 
 /** Sends the writes of one cluster, and returns the refused one if a user must know of it. */
 export type SendActions = (actions: readonly Action[]) => Promise<WriteFailure | undefined>;
@@ -46,13 +46,13 @@ export async function executeActions(
     } catch (error) {
       return explain(error, action);
     }
-    writes.push(describe(action));
+    writes.push(describeAction(action));
   }
   return undefined;
 }
 
 /** Names a write for the log, with the short hash of its content. */
-function describe(action: Action): string {
+function describeAction(action: Action): string {
   switch (action.type) {
     case 'SetPolicyRef':
       return `${action.type}:${action.hash}`;
@@ -69,7 +69,7 @@ function describe(action: Action): string {
  * server), which is retried at once.
  */
 export function explainFailure(error: unknown, action: Action, deployment: string): WriteFailure | undefined {
-  const target = targetOf(action, deployment);
+  const target = describeTarget(action, deployment);
   const failed = (kind: WriteFailure['kind'], message: string): WriteFailure => ({
     kind,
     ...target,
@@ -77,7 +77,7 @@ export function explainFailure(error: unknown, action: Action, deployment: strin
     fields: [],
     owners: [],
   });
-  if (error instanceof DamagedRevision || error instanceof ValuesNotKept)
+  if (error instanceof CorruptRevisionError || error instanceof ValuesMutatedError)
     return failed('WriteRefused', error.message);
   if (!isKubeError(error)) return undefined;
   const { code, message, conflicts } = error;
@@ -91,11 +91,11 @@ export function explainFailure(error: unknown, action: Action, deployment: strin
   // A failed `test` of a JSON patch is also "Invalid", but only means that the object has moved on.
   if (action.type === 'RemovePolicyRef' && code === 'Invalid') return undefined;
   if (code === 'Forbidden') return failed('Forbidden', message);
-  const isRefused = code === 'Invalid' || code === 'BadRequest' || code === 'TooLarge';
-  return isRefused ? failed('WriteRefused', message) : undefined;
+  const isRejected = code === 'Invalid' || code === 'BadRequest' || code === 'TooLarge';
+  return isRejected ? failed('WriteRefused', message) : undefined;
 }
 
-function targetOf(action: Action, deployment: string): Pick<WriteFailure, 'target' | 'name'> {
+function describeTarget(action: Action, deployment: string): Pick<WriteFailure, 'target' | 'name'> {
   switch (action.type) {
     case 'KeepRevision':
     case 'MarkBroken':

@@ -31,7 +31,7 @@ export function observe(cache: ClusterStore, key: string, now: number): Observed
     ...(configMap ? { configMap } : {}),
     ...(capiCluster ? { capiCluster } : {}),
     ...(report ? { report } : {}),
-    storedRevisions: cache.keptRevisions(namespace),
+    storedRevisions: cache.listStoredRevisions(namespace),
     annotatedRevisions: cache.revisions.byIndex('markedInNamespace', namespace),
   };
 }

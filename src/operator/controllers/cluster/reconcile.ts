@@ -23,10 +23,10 @@ import type { ClusterStore } from '../cluster-store.ts';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { Applier } from './apply.ts';
 import { ConditionConflict } from './condition-conflict.ts';
-import type { EvidenceReader } from './control-plane-reader.ts';
+import type { ControlPlaneReader } from './control-plane-reader.ts';
 import { executeActions, type SendActions } from './execute-actions.ts';
 import { lookUpConfigMap, lookUpPolicy, mustLookUpConfigMap, mustLookUpPolicy, observe } from './observe.ts';
-import { refresh } from './refresh.ts';
+import { refreshDependencies } from './refresh.ts';
 import type { RolloutLimiter } from './rollout-limiter.ts';
 import { StaleCacheGuard } from './stale-cache-guard.ts';
 import { RolloutTimers } from './timers.ts';
@@ -40,7 +40,7 @@ export interface ClusterReconcilerOptions {
   clock: Clock;
   logger: Logger;
   limiter: RolloutLimiter;
-  evidence: EvidenceReader;
+  evidence: ControlPlaneReader;
   metrics?: Pick<Metrics, 'recordRepair' | 'recordConflict'> | undefined;
   /** When it is aborted, the reconciler stops listening to the cache. */
   until?: AbortSignal;
@@ -52,7 +52,7 @@ export class ClusterReconciler {
   readonly #applier: Applier;
   readonly #guard: StaleCacheGuard;
   readonly #conflict: ConditionConflict;
-  readonly #evidence: EvidenceReader;
+  readonly #evidence: ControlPlaneReader;
   readonly #timers: RolloutTimers;
   /** Conflicts in a row, by cluster. */
   readonly #conflicts = new Map<string, number>();
@@ -79,8 +79,8 @@ export class ClusterReconciler {
   }
 
   /** See `Applier.isOwnTry`. */
-  isOwnTry(key: string, configMap: PolicyConfigMap | undefined): boolean {
-    return this.#applier.isOwnTry(key, configMap);
+  isOwnRetryWrite(key: string, configMap: PolicyConfigMap | undefined): boolean {
+    return this.#applier.isOwnRetryWrite(key, configMap);
   }
 
   /**
@@ -90,7 +90,7 @@ export class ClusterReconciler {
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
     const { cache, limiter, settings } = this.#options;
     // The API server may drop every reference, so a cleared one proves nothing.
-    if (cache.referenceIsPruned) return undefined;
+    if (cache.isReferencePruned) return undefined;
     let reported: Plan | undefined;
     let isConfigMapHidden = false;
     let mustReadEvidence = false;
@@ -102,10 +102,10 @@ export class ClusterReconciler {
         if (found === undefined) return undefined;
         const observed = isObserver(found)
           ? found
-          : this.#timers.measure(await this.#evidence.complete(found, mustReadEvidence, signal));
+          : this.#timers.measure(await this.#evidence.withCurrentStatus(found, mustReadEvidence, signal));
 
         // No await from the count to the start: another cluster could take the same slot.
-        const fleet = limiter.fleet(observed);
+        const fleet = limiter.observeFleet(observed);
         // A halt may have begun while the control plane was read. Unless both views have it, its copy would overwrite it.
         const markedRevisions = cache.revisions.byIndex('markedInNamespace', observed.deployment.namespace);
         const plan = planCluster({ ...observed, fleet, annotatedRevisions: markedRevisions }, settings);
@@ -121,7 +121,7 @@ export class ClusterReconciler {
             mustReadEvidence = true;
             continue;
           }
-          limiter.start(key, values.type === 'SetPolicyRef' ? values.hash : NO_POLICY);
+          limiter.acquireSlot(key, values.type === 'SetPolicyRef' ? values.hash : NO_POLICY);
         }
 
         try {
@@ -138,7 +138,7 @@ export class ClusterReconciler {
       if (isKubeError(error, 'Conflict')) this.#conflicts.set(key, (this.#conflicts.get(key) ?? 0) + 1);
       throw error;
     } finally {
-      limiter.done(key, reported && waitsFor(reported));
+      limiter.finishReconcile(key, reported && waitsFor(reported));
     }
   }
 
@@ -151,7 +151,7 @@ export class ClusterReconciler {
     const { cache, client } = this.#options;
     const deployment = cache.deployments.get(key);
     if (deployment !== undefined && this.#requested.delete(key)) {
-      await refresh(client, cache, deployment, signal).catch((error: unknown) => {
+      await refreshDependencies(client, cache, deployment, signal).catch((error: unknown) => {
         this.#requested.add(key);
         throw error;
       });
@@ -225,12 +225,12 @@ export class ClusterReconciler {
     const { cache, client, limiter, logger, settings } = this.#options;
     const { key } = deployment;
     try {
-      await refresh(client, cache, deployment, signal);
+      await refreshDependencies(client, cache, deployment, signal);
       const observed = this.#observeCache(key);
       if (observed && !isObserver(observed))
         await send(repairInPlace(assessCluster(observed, settings)).actions);
     } catch (error) {
-      limiter.keep(key);
+      limiter.retainSlot(key);
       logger.warn({ cluster: key, err: error }, 'ConfigMap not restored yet');
     }
   }

@@ -14,7 +14,7 @@ import type { Store, StoreItem } from '../../../framework/runtime/store.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
 /** Reads everything that a ClusterDeployment refers to from the API server into the cache, because a watch may lag behind. */
-export async function refresh(
+export async function refreshDependencies(
   client: KubeClient,
   cache: ClusterStore,
   { namespace, name, auditPolicy = '' }: ClusterDeployment,
@@ -25,7 +25,7 @@ export async function refresh(
     store: Store<T>,
     object: string,
     project: (raw: unknown) => T | undefined,
-  ): Promise<void> => readInto(store, client, kind, { namespace, name: object }, project, signal);
+  ): Promise<void> => readIntoStore(store, client, kind, { namespace, name: object }, project, signal);
   await Promise.all([
     read(HELM_RELEASES, cache.helmReleases, name, readHelmRelease),
     read(CONFIG_MAPS, cache.configMaps, configMapName(name), (raw) => {
@@ -45,7 +45,7 @@ export function refreshDeployment(
   { namespace, name }: ClusterDeployment,
   signal: AbortSignal,
 ): Promise<void> {
-  return readInto(
+  return readIntoStore(
     deployments,
     client,
     CLUSTER_DEPLOYMENTS,
@@ -55,7 +55,7 @@ export function refreshDeployment(
   );
 }
 
-async function readInto<T extends StoreItem>(
+async function readIntoStore<T extends StoreItem>(
   store: Store<T>,
   client: KubeClient,
   kind: Resource,

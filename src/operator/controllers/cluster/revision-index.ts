@@ -19,7 +19,7 @@ export class RevisionIndex implements FleetIndex {
     this.#settings = settings;
   }
 
-  member(key: string): FleetMember | undefined {
+  getMember(key: string): FleetMember | undefined {
     return this.#members.get(key);
   }
 
@@ -36,32 +36,34 @@ export class RevisionIndex implements FleetIndex {
   }
 
   summary(namespace: string, hash: string): RevisionSummary {
-    const entry = this.#byRevision.get(this.#idOf(namespace, hash));
+    const entry = this.#byRevision.get(this.#toScopedKey(namespace, hash));
     if (entry?.summary) return entry.summary;
-    const marked = this.#revisions
+    const annotated = this.#revisions
       .byIndex('markedWithHash', hash)
-      .filter((revision) => this.#idOf(revision.namespace, hash) === this.#idOf(namespace, hash))
+      .filter(
+        (revision) => this.#toScopedKey(revision.namespace, hash) === this.#toScopedKey(namespace, hash),
+      )
       .sort((a, b) => (a.key < b.key ? -1 : 1));
-    const summary = (entry?.tally ?? new RevisionTally(hash)).summarize(marked, this.#settings);
+    const summary = (entry?.tally ?? new RevisionTally(hash)).summarize(annotated, this.#settings);
     if (entry) entry.summary = summary;
     return summary;
   }
 
   /** Drops the summary of a revision whose annotations have changed, and returns it. */
-  forget(namespace: string, hash: string): RevisionSummary | undefined {
-    const entry = this.#byRevision.get(this.#idOf(namespace, hash));
+  invalidate(namespace: string, hash: string): RevisionSummary | undefined {
+    const entry = this.#byRevision.get(this.#toScopedKey(namespace, hash));
     const summary = entry?.summary;
     if (entry) entry.summary = undefined;
     return summary;
   }
 
-  #idOf(namespace: string, hash: string): string {
+  #toScopedKey(namespace: string, hash: string): string {
     return this.#settings.rolloutScope === 'fleet' ? hash : `${namespace}/${hash}`;
   }
 
   #count(member: FleetMember, delta: 1 | -1): void {
     for (const hash of listMemberRevisions(member)) {
-      const id = this.#idOf(member.namespace, hash);
+      const id = this.#toScopedKey(member.namespace, hash);
       const tally = this.#byRevision.get(id)?.tally ?? new RevisionTally(hash);
       tally.count(member, delta);
       if (tally.size === 0) this.#byRevision.delete(id);

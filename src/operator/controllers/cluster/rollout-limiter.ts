@@ -10,7 +10,7 @@ import { getStateByKind } from '../../plan/rollout/summary.ts';
 import type { Gate, Observed, OtherClusters, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Timer } from '../../../framework/runtime/clock.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-import { isSameForClusters } from '../enqueue.ts';
+import { isEquivalentPolicy } from '../enqueue.ts';
 import { RevisionIndex } from './revision-index.ts';
 import { WaitingClusters } from './waiting-clusters.ts';
 
@@ -30,7 +30,7 @@ export interface RolloutLimiterOptions {
 const MIN_WAIT_MS = 1000;
 
 /** The condition must say when such a gate closes, and when it is replaced by another. */
-function needsUser(gate: Gate | undefined): boolean {
+function needsManualAction(gate: Gate | undefined): boolean {
   return gate === 'lostCanary' || gate === 'stuckCanary';
 }
 
@@ -46,7 +46,7 @@ export class RolloutLimiter {
   /** The clusters whose write of the values has ended without an answer. */
   readonly #unanswered = new Set<string>();
   readonly #waiting = new WaitingClusters((key) => {
-    const own = this.#index.member(key);
+    const own = this.#index.getMember(key);
     return own === undefined ? '' : findGateGroup(own, this.#index, this.#options.settings);
   });
   /** The waiting clusters that were queued and not reconciled since. */
@@ -72,10 +72,10 @@ export class RolloutLimiter {
       this.#update([before, after].flatMap((item) => (item?.deploymentKey ? [item.deploymentKey] : [])));
     }, until);
     cache.policies.follow(({ key, before, after }) => {
-      if (isSameForClusters(before, after)) return;
+      if (isEquivalentPolicy(before, after)) return;
       this.#update(cache.deployments.byIndex('policy', key).map((deployment) => deployment.key));
     }, until);
-    cache.revisions.follow(({ before, after }) => this.#revisionChanged(before, after), until);
+    cache.revisions.follow(({ before, after }) => this.#onRevisionChange(before, after), until);
     let kcmWasPresent = cache.kcmPresent;
     cache.crds.follow(() => {
       if (cache.kcmPresent === kcmWasPresent) return;
@@ -86,10 +86,10 @@ export class RolloutLimiter {
   }
 
   /** Describes the other clusters, for the plan of this one. */
-  fleet(observed: Observed): OtherClusters {
+  observeFleet(observed: Observed): OtherClusters {
     const { cache, settings } = this.#options;
     const { key, namespace } = observed.deployment;
-    const own = this.#index.member(key);
+    const own = this.#index.getMember(key);
     const desired = getDesiredHash(observed);
     const recorded = readRolloutRecord(observed)?.hash;
     // The watch of the policies may not have the policy that this plan has read by name.
@@ -111,14 +111,14 @@ export class RolloutLimiter {
   }
 
   /** Takes a slot, before the values of a cluster are written. */
-  start(key: string, hash: string): void {
+  acquireSlot(key: string, hash: string): void {
     this.#unanswered.delete(key);
     this.#starting.set(key, hash);
     this.#updateMember(key);
   }
 
   /** Keeps the slot until the next reconcile, because it is unknown whether the values were written. */
-  keep(key: string): void {
+  retainSlot(key: string): void {
     this.#unanswered.add(key);
   }
 
@@ -126,20 +126,20 @@ export class RolloutLimiter {
    * Ends a reconcile.
    * @param waitsFor undefined when the reconcile has failed, so that the last plan of the cluster counts
    */
-  done(key: string, waitsFor: LastPlan['waitsFor'] | undefined): void {
+  finishReconcile(key: string, waitsFor: LastPlan['waitsFor'] | undefined): void {
     if (!this.#unanswered.delete(key)) this.#starting.delete(key);
     const wasWoken = this.#woken.delete(key);
     const planning = this.#planning.get(key);
     this.#planning.delete(key);
     if (waitsFor === 'turn') this.#waiting.add(key, planning?.gate);
     else this.#waiting.delete(key);
-    if (planning !== undefined && waitsFor !== undefined) this.#plan(key, planning.desired, waitsFor);
+    if (planning !== undefined && waitsFor !== undefined) this.#recordPlan(key, planning.desired, waitsFor);
     const hasChanged = this.#updateMember(key);
     if (hasChanged || wasWoken) this.#wakeNext();
     else if (waitsFor === 'turn') this.#wakeNext([[key]]);
   }
 
-  #plan(key: string, desired: string | undefined, waitsFor: LastPlan['waitsFor']): void {
+  #recordPlan(key: string, desired: string | undefined, waitsFor: LastPlan['waitsFor']): void {
     const { clock, settings } = this.#options;
     const last = this.#planned.get(key);
     const deadlineMs =
@@ -175,14 +175,14 @@ export class RolloutLimiter {
     return hasChanged;
   }
 
-  #revisionChanged(before: KeptRevision | undefined, after: KeptRevision | undefined): void {
+  #onRevisionChange(before: KeptRevision | undefined, after: KeptRevision | undefined): void {
     const { cache, logger, wake } = this.#options;
-    const haltOf = (revision?: KeptRevision) => revision?.halt ?? revision?.haltEndedMs;
-    const isOnlyCanary = isDeepStrictEqual(haltOf(before), haltOf(after));
+    const readHaltState = (revision?: KeptRevision) => revision?.halt ?? revision?.haltEndedMs;
+    const isOnlyCanary = isDeepStrictEqual(readHaltState(before), readHaltState(after));
     if (isOnlyCanary && isDeepStrictEqual(before?.canary, after?.canary)) return;
     const { namespace = '', sha256 = '' } = after ?? before ?? {};
     const hash = sha256.slice(0, 8);
-    const last = this.#index.forget(namespace, hash);
+    const last = this.#index.invalidate(namespace, hash);
     const { halt } = this.#index.summary(namespace, hash);
     if (after?.canary) this.#waiting.regroup(after.canary.key);
     this.#wakeNext();
@@ -200,7 +200,7 @@ export class RolloutLimiter {
     for (const group of groups) {
       if (free <= 0) return;
       const [first = ''] = group;
-      if (!this.#isDue(first)) continue;
+      if (!this.#shouldWake(first)) continue;
       for (const key of group) {
         if (free <= 0) return;
         if (this.#woken.has(key)) continue;
@@ -212,10 +212,12 @@ export class RolloutLimiter {
   }
 
   /** Whether a waiting cluster may start now, or its condition must name another gate. */
-  #isDue(key: string): boolean {
-    const own = this.#index.member(key);
+  #shouldWake(key: string): boolean {
+    const own = this.#index.getMember(key);
     const gate = own && findGate(own, this.#index, this.#options.settings);
     const reported = this.#waiting.reportedGate(key);
-    return gate === undefined || (gate !== reported && (needsUser(gate) || needsUser(reported)));
+    return (
+      gate === undefined || (gate !== reported && (needsManualAction(gate) || needsManualAction(reported)))
+    );
   }
 }

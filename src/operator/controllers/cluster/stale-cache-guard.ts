@@ -2,7 +2,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { findDeployedRef } from '../../plan/state/deployed-state.ts';
 import type { Observed, Plan } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-import { refresh, refreshDeployment } from './refresh.ts';
+import { refreshDependencies, refreshDeployment } from './refresh.ts';
 
 /**
  * Keeps a process that has just started from replacing a deployed revision by an older revision (ADR 9). It knows only its first lists, and a
@@ -41,7 +41,7 @@ export class StaleCacheGuard {
     await refreshDeployment(this.#client, this.#cache, deployment, signal);
     const now = this.#cache.deployments.get(deployment.key);
     if (now === undefined) return;
-    await refresh(this.#client, this.#cache, now, signal);
+    await refreshDependencies(this.#client, this.#cache, now, signal);
     this.#cache.confirmed.set(now.key, now.auditPolicy ?? '');
   }
 }

@@ -32,7 +32,7 @@ export async function writeCondition(
   const condition = desired === 'remove' ? undefined : transition(before, desired, nowMs);
   const send = () => {
     if (condition === undefined)
-      return client.jsonPatch(CLUSTER_DEPLOYMENTS, target, removal(deployment), options);
+      return client.jsonPatch(CLUSTER_DEPLOYMENTS, target, buildRemovePatch(deployment), options);
     if (crd.conditionsAreMap) {
       const identity = {
         apiVersion: K0RDENT_API_VERSION,
@@ -54,7 +54,7 @@ export async function writeCondition(
       };
       return client.patchStatus(CLUSTER_DEPLOYMENTS, target, patch, { signal });
     }
-    return client.jsonPatch(CLUSTER_DEPLOYMENTS, target, replacement(deployment, condition), options);
+    return client.jsonPatch(CLUSTER_DEPLOYMENTS, target, buildSetPatch(deployment, condition), options);
   };
   cache.expectCondition(deployment.key, condition);
   const { sent, object } = await send();
@@ -63,19 +63,22 @@ export async function writeCondition(
 }
 
 /** A patched resourceVersion is a precondition: the API server answers 409 when the object has changed. */
-function onlyAsRead({ resourceVersion }: ClusterDeployment): object {
+function requireResourceVersion({ resourceVersion }: ClusterDeployment): object {
   return { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion };
 }
 
-function removal(deployment: ClusterDeployment): object[] {
-  return [onlyAsRead(deployment), { op: 'remove', path: `/status/conditions/${deployment.conditionIndex}` }];
+function buildRemovePatch(deployment: ClusterDeployment): object[] {
+  return [
+    requireResourceVersion(deployment),
+    { op: 'remove', path: `/status/conditions/${deployment.conditionIndex}` },
+  ];
 }
 
-function replacement(deployment: ClusterDeployment, value: object): object[] {
+function buildSetPatch(deployment: ClusterDeployment, value: object): object[] {
   const { conditionIndex } = deployment;
   const change =
     conditionIndex < 0
       ? { op: 'add', path: '/status/conditions/-', value }
       : { op: 'replace', path: `/status/conditions/${conditionIndex}`, value };
-  return [onlyAsRead(deployment), change];
+  return [requireResourceVersion(deployment), change];
 }

@@ -16,17 +16,17 @@ import type { Observed, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Random } from '../../../framework/runtime/clock.ts';
 import type { ReconcileResult } from '../../../framework/runtime/controller.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-import type { EvidenceReader } from '../cluster/control-plane-reader.ts';
+import type { ControlPlaneReader } from '../cluster/control-plane-reader.ts';
 import { lookUpConfigMap, observe } from '../cluster/observe.ts';
 import { RolloutTimers } from '../cluster/timers.ts';
 
 /** KCM's ConfigMap is read again after this time, even if nothing else has changed. */
-export const REFRESH_MS = 10 * 60_000;
+export const CONFIG_MAP_REFRESH_MS = 10 * 60_000;
 
 export interface ReportReconcilerOptions {
   client: KubeClient;
   cache: ClusterStore;
-  evidence: EvidenceReader;
+  evidence: ControlPlaneReader;
   settings: PlanSettings;
   clock: Clock;
   random: Random;
@@ -36,7 +36,7 @@ export interface ReportReconcilerOptions {
 }
 
 /** A ConfigMap as it was last read. */
-interface Reading {
+interface CachedConfigMap {
   reason: string;
   untilMs: number;
   configMap?: PolicyConfigMap;
@@ -47,7 +47,7 @@ interface Reading {
 export class ReportReconciler {
   readonly #options: ReportReconcilerOptions;
   /** The known ConfigMaps: KCM causes many reconciles, and not each of them reads the ConfigMap again. */
-  readonly #readings = new Map<string, Reading>();
+  readonly #configMaps = new Map<string, CachedConfigMap>();
 
   readonly #timers: RolloutTimers;
 
@@ -60,37 +60,41 @@ export class ReportReconciler {
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
     const { cache, clock, evidence, settings } = this.#options;
     const observed = observe(cache, key, clock.now());
-    if (observed === undefined) this.#readings.delete(key);
+    if (observed === undefined) this.#configMaps.delete(key);
     // The garbage collector deletes the report of a deleted deployment.
     if (observed === undefined || observed.deployment.deleting) return undefined;
     if (cache.crd(CLUSTER_AUDIT_REPORTS)?.served !== true) return undefined;
-    const reading = await this.#readConfigMap(key, observed, signal);
-    const found = reading?.configMap === undefined ? observed : { ...observed, configMap: reading.configMap };
+    const cached = await this.#readConfigMap(key, observed, signal);
+    const found = cached?.configMap === undefined ? observed : { ...observed, configMap: cached.configMap };
     // The report of a cluster that the operator writes itself is only deleted.
     const complete = isObserver(found)
-      ? this.#timers.measure(await evidence.complete(found, false, signal))
+      ? this.#timers.measure(await evidence.withCurrentStatus(found, false, signal))
       : found;
-    const plan = planReport(complete, settings, reading?.unreadable);
+    const plan = planReport(complete, settings, cached?.unreadable);
     await this.#execute(observed, plan, signal);
     const pollMs = isObserver(complete) ? evaluateRollout(complete, settings).requeueAfterMs : Infinity;
-    const delayMs = Math.min((reading?.untilMs ?? Infinity) - clock.now(), pollMs);
+    const delayMs = Math.min((cached?.untilMs ?? Infinity) - clock.now(), pollMs);
     return delayMs === Infinity ? undefined : { requeueAfterMs: Math.max(1000, delayMs) };
   }
 
   /** Reads a ConfigMap that is not watched; undefined when the report does not need it, or when it is watched after all. */
-  async #readConfigMap(key: string, observed: Observed, signal: AbortSignal): Promise<Reading | undefined> {
+  async #readConfigMap(
+    key: string,
+    observed: Observed,
+    signal: AbortSignal,
+  ): Promise<CachedConfigMap | undefined> {
     if (observed.configMap !== undefined || !needsConfigMapRead(observed)) {
-      this.#readings.delete(key);
+      this.#configMaps.delete(key);
       return undefined;
     }
     const reason = buildRefreshKey(observed);
-    const known = this.#readings.get(key);
+    const known = this.#configMaps.get(key);
     if (known?.reason === reason && observed.now < known.untilMs) return known;
     const { client, random } = this.#options;
-    const untilMs = observed.now + REFRESH_MS * (1 + random() / 10);
-    const reading = { reason, untilMs, ...(await findConfigMap(client, observed, signal)) };
-    this.#readings.set(key, reading);
-    return reading;
+    const untilMs = observed.now + CONFIG_MAP_REFRESH_MS * (1 + random() / 10);
+    const cached = { reason, untilMs, ...(await findConfigMap(client, observed, signal)) };
+    this.#configMaps.set(key, cached);
+    return cached;
   }
 
   async #execute({ deployment }: Observed, plan: ReportPlan, signal: AbortSignal): Promise<void> {
@@ -125,7 +129,7 @@ async function findConfigMap(
   client: KubeClient,
   observed: Observed,
   signal: AbortSignal,
-): Promise<Pick<Reading, 'configMap' | 'unreadable'>> {
+): Promise<Pick<CachedConfigMap, 'configMap' | 'unreadable'>> {
   try {
     const configMap = await lookUpConfigMap(client, observed, signal);
     return configMap === undefined ? {} : { configMap };

@@ -4,12 +4,12 @@ import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
 /** One pass covers all changes of this period. */
-const COLLECT_AFTER_MS = 5_000;
+const GC_DEBOUNCE_MS = 5_000;
 
 /** Enqueues a namespace when it gets a new revision, and when one of its revisions may no longer be needed (in-use.ts). */
 export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, until: AbortSignal): void {
   const add = ({ namespace }: { namespace: string }): void =>
-    namespaces.addAfter(namespace, cache.scaleDelay(COLLECT_AFTER_MS));
+    namespaces.addAfter(namespace, cache.scaleDelay(GC_DEBOUNCE_MS));
   const addAnnotated = (hash: string): void => cache.revisions.byIndex('markedWithHash', hash).forEach(add);
   cache.revisions.follow(({ before, after }) => {
     if (after !== undefined && (before === undefined || isMarked(before))) add(after);
@@ -22,7 +22,7 @@ export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, unt
     addAnnotated(hash);
   }, until);
   cache.configMaps.follow(({ before, after }) => {
-    if (before !== undefined && (after === undefined || describeUse(before) !== describeUse(after)))
+    if (before !== undefined && (after === undefined || fingerprintUsage(before) !== fingerprintUsage(after)))
       add(before);
   }, until);
   cache.helmReleases.follow(({ before, after }) => {
@@ -32,6 +32,6 @@ export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, unt
   }, until);
 }
 
-function describeUse({ annotatedSha256, changes, sha256, verified }: PolicyConfigMap): string {
+function fingerprintUsage({ annotatedSha256, changes, sha256, verified }: PolicyConfigMap): string {
   return [annotatedSha256, sha256, verified, changes[0]?.state].join();
 }

@@ -7,7 +7,7 @@ import type { ClusterStore } from '../cluster-store.ts';
 import { observe } from '../cluster/observe.ts';
 
 /** Lists the digests, or short hashes, that the objects of a namespace reference. */
-export function listReferenced(cache: ClusterStore, namespace: string): string[] {
+export function listReferencedDigests(cache: ClusterStore, namespace: string): string[] {
   const configMaps = cache.configMaps.byIndex('namespace', namespace);
   const digests = new Set([
     ...cache.helmReleases.byIndex('namespace', namespace).map(({ policyRef }) => policyRef?.hash),

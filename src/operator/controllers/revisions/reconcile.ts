@@ -3,7 +3,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { KeptRevision } from '../../plan/objects/revision.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-import { hasActiveAnnotation, listReferenced, listRevertTargets } from './in-use.ts';
+import { hasActiveAnnotation, listReferencedDigests, listRevertTargets } from './in-use.ts';
 
 /** Deletes the oldest unused revisions of one namespace beyond the limit. */
 export async function deleteOldRevisions(
@@ -15,11 +15,11 @@ export async function deleteOldRevisions(
     .byIndex('namespace', namespace)
     .filter((revision) => !hasActiveAnnotation(cache, revision));
   if (candidates.length <= limit) return;
-  const referenced = listReferenced(cache, namespace);
+  const referenced = listReferencedDigests(cache, namespace);
   // Reading the rollout record of every cluster is the expensive part, and most passes delete nothing.
-  if (revisionsToForget(candidates, referenced, limit).length === 0) return;
+  if (selectRevisionsToDelete(candidates, referenced, limit).length === 0) return;
   const inUse = [...referenced, ...listRevertTargets(cache, namespace)];
-  for (const { name, uid, resourceVersion } of revisionsToForget(candidates, inUse, limit)) {
+  for (const { name, uid, resourceVersion } of selectRevisionsToDelete(candidates, inUse, limit)) {
     try {
       await client.delete(CONTROLLER_REVISIONS, { namespace, name }, { uid, resourceVersion, signal });
     } catch (error) {
@@ -32,15 +32,15 @@ export async function deleteOldRevisions(
  * Chooses the kept revisions of one namespace to remove: those that nothing uses, but for the `limit` newest of them.
  * @param inUse digests, or their first 8 digits, that are still needed
  */
-export function revisionsToForget(
-  kept: readonly KeptRevision[],
+export function selectRevisionsToDelete(
+  revisions: readonly KeptRevision[],
   inUse: readonly string[],
   limit: number,
 ): KeptRevision[] {
   // Others can write the digests as well, and a shorter one would match many revisions.
   const digests = inUse.filter(({ length }) => length >= 8);
   const isUsed = (sha256: string) => digests.some((digest) => sha256.startsWith(digest));
-  return kept
+  return revisions
     .filter(({ sha256 }) => sha256 !== '' && !isUsed(sha256))
     .sort((a, b) => b.createdMs - a.createdMs || a.name.localeCompare(b.name))
     .slice(limit);

@@ -6,7 +6,7 @@ import { isSuspect, getStateByKind, type RevisionSummary } from './summary.ts';
 
 /** The members and revisions of a fleet. */
 export interface FleetIndex {
-  member(key: string): FleetMember | undefined;
+  getMember(key: string): FleetMember | undefined;
   summary(namespace: string, hash: string): RevisionSummary;
 }
 
@@ -38,7 +38,7 @@ export function findGate(own: FleetMember, fleet: FleetIndex, settings: PlanSett
   const willTry = (member?: FleetMember) => member?.isWaiting === true && member.desired === desired;
   const hasBetterCanary =
     (!isPromoted && wave === lowestWave && visibility < bestWaiting) ||
-    canaries.some((canary) => willTry(fleet.member(canary.key))) ||
+    canaries.some((canary) => willTry(fleet.getMember(canary.key))) ||
     [...unfinished].some((member) => needsFix(member, fleet));
   return hasBetterCanary ? 'canary' : undefined;
 }
@@ -64,7 +64,7 @@ function hasLostCanary(own: FleetMember, summary: RevisionSummary, fleet: FleetI
   const isUnproven = !isPromoted || bestFinished < own.visibility;
   const isNeeded = ({ kind }: Canary) =>
     isUnproven || (kind !== undefined && pendingKinds.has(kind) && !provenKinds.has(kind));
-  return canaries.some((canary) => isNeeded(canary) && !isSameCluster(canary, fleet.member(canary.key)));
+  return canaries.some((canary) => isNeeded(canary) && !isSameCluster(canary, fleet.getMember(canary.key)));
 }
 
 /** Whether the cluster has failed with a suspect revision, or is still trying one. It then gets the next edit first. */

@@ -37,8 +37,10 @@ test('a ConfigMap counts as written by the operator only while it is unchanged',
     signal,
   );
 
-  expect(applier.isOwnTry(cluster.key, found)).toBe(true);
-  expect(applier.isOwnTry(cluster.key, undefined)).toBe(false);
-  expect(applier.isOwnTry(cluster.key, { ...found, extraKeys: ['more'] })).toBe(false);
-  expect(applier.isOwnTry(cluster.key, { ...found, reverts: { helmReleaseUid: 'x', count: 1 } })).toBe(false);
+  expect(applier.isOwnRetryWrite(cluster.key, found)).toBe(true);
+  expect(applier.isOwnRetryWrite(cluster.key, undefined)).toBe(false);
+  expect(applier.isOwnRetryWrite(cluster.key, { ...found, extraKeys: ['more'] })).toBe(false);
+  expect(applier.isOwnRetryWrite(cluster.key, { ...found, reverts: { helmReleaseUid: 'x', count: 1 } })).toBe(
+    false,
+  );
 });

@@ -45,7 +45,7 @@ test('a ControllerRevision with the label but another name is not a stored revis
   const sha256 = 'ab'.repeat(32);
   for (const name of [`audit-policy-${sha256}`, 'theirs'])
     cache.revisions.upsert(readKeptRevision({ metadata: meta(name) }));
-  expect(cache.keptRevisions('ns')).toEqual([sha256]);
+  expect(cache.listStoredRevisions('ns')).toEqual([sha256]);
 });
 
 test('a report whose status is not written yet has an empty status', () =>

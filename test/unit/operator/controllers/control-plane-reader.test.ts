@@ -1,5 +1,5 @@
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
-import { EvidenceReader } from '../../../../src/operator/controllers/cluster/control-plane-reader.ts';
+import { ControlPlaneReader } from '../../../../src/operator/controllers/cluster/control-plane-reader.ts';
 import { KubeClient } from '../../../../src/framework/kube/client.ts';
 import { KubeError, type KubeErrorCode } from '../../../../src/framework/kube/errors.ts';
 import type { Transport } from '../../../../src/framework/kube/transport.ts';
@@ -24,11 +24,11 @@ import {
 
 /** Serves the objects of a control plane, and refuses each path that contains a key of `errors`. */
 function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
-  const asked: string[] = [];
+  const requested: string[] = [];
   const transport: Transport = {
     request({ path }) {
       const resource = path.split('/')[6] ?? '';
-      asked.push(resource);
+      requested.push(resource);
       const [, code] = Object.entries(errors).find(([part]) => path.includes(part)) ?? [];
       if (code !== undefined) return Promise.reject(new KubeError({ code, message: path }));
       const machines = { metadata: { resourceVersion: '1' }, items: machinesOf(plane) };
@@ -44,10 +44,10 @@ function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
     close: () => undefined,
   };
   const client = new KubeClient({ transport, fieldManager: 'test' });
-  const reader = new EvidenceReader({ client, cache: new ClusterStore() });
+  const reader = new ControlPlaneReader({ client, cache: new ClusterStore() });
   const read = async (given: Observed = cluster(plane), isBeforeWrite = false) =>
-    (await reader.complete(given, isBeforeWrite, new AbortController().signal)).controlPlaneStatus;
-  return { asked, read };
+    (await reader.withCurrentStatus(given, isBeforeWrite, new AbortController().signal)).controlPlaneStatus;
+  return { asked: requested, read };
 }
 
 test.each([
@@ -56,29 +56,29 @@ test.each([
   [K0S, 'machines'],
   [HOSTED, 'statefulsets'],
 ] as const)('a %s in a rollout is read with its %s in every reconcile', async (kind, nodes) => {
-  const { asked, read } = serve(broken(kind));
+  const { asked: requested, read } = serve(broken(kind));
   await read();
   expect(await read()).toEqual(buildControlPlaneStatus(broken(kind)));
   const once = [`${kind.toLowerCase()}s`, nodes];
-  expect(asked).toEqual([...once, ...once]);
+  expect(requested).toEqual([...once, ...once]);
 });
 
 test('a verified cluster is read once without its nodes, and with them before a write', async () => {
-  const { asked, read } = serve(updated(K0S));
+  const { asked: requested, read } = serve(updated(K0S));
   const verified = cluster(updated(K0S), { record: [`${NEW}/done`], annotations: { verified: NEW } });
   await read(verified);
   await read(verified);
-  expect(asked).toEqual(['k0scontrolplanes']);
+  expect(requested).toEqual(['k0scontrolplanes']);
   await read(verified, true);
-  expect(asked).toEqual(['k0scontrolplanes', 'k0scontrolplanes', 'machines']);
+  expect(requested).toEqual(['k0scontrolplanes', 'k0scontrolplanes', 'machines']);
 });
 
 test('an unverified done of an older operator is read until the provider confirms it', async () => {
-  const { asked, read } = serve(broken(K0S));
+  const { asked: requested, read } = serve(broken(K0S));
   const done = cluster(broken(K0S), { record: [`${NEW}/done`] });
   await read(done);
   await read(done);
-  expect(asked.filter((resource) => resource === 'machines')).toHaveLength(2);
+  expect(requested.filter((resource) => resource === 'machines')).toHaveLength(2);
 });
 
 test.each([
@@ -102,11 +102,11 @@ test('the Machines of an RKE2ControlPlane are listed even if its conditions repo
 test.each<[KubeErrorCode, string]>([
   ['Forbidden', 'permission to list machines.cluster.x-k8s.io'],
   ['ServerError', 'cannot be read'],
-])('an RKE2 rollout is not done if listing the Machines fails with %s', async (code, words) => {
+])('an RKE2 rollout is not done if listing the Machines fails with %s', async (code, expectedText) => {
   const evidence = await serve(updated(RKE2), { '/machines': code }).read();
   const observed = cluster(updated(RKE2), evidence && { controlPlaneStatus: evidence });
   expect(evaluatePhase(observed)).toBe('rolling');
-  expect(planMessage(observed)).toContain(words);
+  expect(planMessage(observed)).toContain(expectedText);
 });
 
 test.each<[string, Record<string, KubeErrorCode>, object]>([
@@ -126,7 +126,7 @@ test.each<[string, Record<string, KubeErrorCode>, object]>([
 test('the StatefulSet of a control plane in another cluster is not looked for', async () => {
   const plane = updated(HOSTED);
   const spec = { ...plane.desired.spec, remoteHostCluster: { kubeconfigRef: { name: 'host' } } };
-  const { asked, read } = serve({ ...plane, desired: { ...plane.desired, spec } });
+  const { asked: requested, read } = serve({ ...plane, desired: { ...plane.desired, spec } });
   expect(await read()).toMatchObject({ nodes: 'unknown' });
-  expect(asked).toEqual(['k0smotroncontrolplanes']);
+  expect(requested).toEqual(['k0smotroncontrolplanes']);
 });

@@ -7,15 +7,15 @@ test('failures for a minute or longer are an outage, until the first answer', as
   const clock = new FakeClock();
   const outage = new ApiOutage(clock);
   expect(outage.until).toBeUndefined();
-  outage.failed();
+  outage.recordFailure();
   await clock.advance(MINUTE_MS - 1);
-  outage.failed();
+  outage.recordFailure();
   expect(outage.until).toBeUndefined();
   await clock.advance(1);
   expect(outage.until).toBe(clock.now());
   await clock.advance(9 * MINUTE_MS);
   expect(outage.until).toBe(clock.now());
-  outage.ended();
+  outage.recordSuccess();
   const ended = clock.now();
   await clock.advance(MINUTE_MS);
   expect(outage.until).toBe(ended);
@@ -25,9 +25,9 @@ test('short interruptions are no outage, however many there are', async () => {
   const clock = new FakeClock();
   const outage = new ApiOutage(clock);
   for (let count = 0; count < 5; count += 1) {
-    outage.failed();
+    outage.recordFailure();
     await clock.advance(MINUTE_MS / 2);
-    outage.ended();
+    outage.recordSuccess();
     await clock.advance(MINUTE_MS);
   }
   expect(outage.until).toBeUndefined();

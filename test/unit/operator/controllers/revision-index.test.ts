@@ -14,7 +14,7 @@ const VISIBILITIES: Visibility[] = [0, 1, 2];
 
 /** Computes a summary from all members, without any state. */
 function summarizeAll(hash: string, members: FleetMember[]) {
-  const kindsOf = (some: FleetMember[]) => new Set(some.map(({ kind }) => kind));
+  const collectKinds = (some: FleetMember[]) => new Set(some.map(({ kind }) => kind));
   const isInProgress = ({ phase, recorded, starting }: FleetMember) =>
     starting === hash || (recorded === hash && ['rolling', 'stuck'].includes(phase));
   const desiring = members.filter(({ desired }) => desired === hash);
@@ -33,9 +33,11 @@ function summarizeAll(hash: string, members: FleetMember[]) {
   return {
     isPromoted: isProvenIn(() => true),
     bestFinished: Math.max(-1, ...members.map(({ finished }) => finished.get(hash) ?? -1)),
-    provenKinds: kindsOf(members.filter(({ kind }) => isProvenIn((member) => member.kind === kind))),
-    pendingKinds: kindsOf(pending),
-    failedKinds: kindsOf(members.filter(({ phase, recorded }) => recorded === hash && phase === 'failed')),
+    provenKinds: collectKinds(members.filter(({ kind }) => isProvenIn((member) => member.kind === kind))),
+    pendingKinds: collectKinds(pending),
+    failedKinds: collectKinds(
+      members.filter(({ phase, recorded }) => recorded === hash && phase === 'failed'),
+    ),
     inProgress: new Map([...byKind].map(([kind, group]) => [kind, new Set(group)])),
     unfinished: new Set(
       desiring.filter(({ isWaiting, phase }) => isWaiting && ['rolling', 'failed'].includes(phase)),

@@ -3,7 +3,7 @@ import { ClusterStore } from '../../../../src/operator/controllers/cluster-store
 import { enqueueOnChange } from '../../../../src/operator/controllers/enqueue.ts';
 import {
   deleteOldRevisions,
-  revisionsToForget,
+  selectRevisionsToDelete,
 } from '../../../../src/operator/controllers/revisions/reconcile.ts';
 import { KubeClient, type WriteRequest } from '../../../../src/framework/kube/client.ts';
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
@@ -35,41 +35,41 @@ const revision = (digit: string, day: number, metadata: object = {}) =>
       ...metadata,
     },
   });
-const kept = [revision('a', 1), revision('b', 2), revision('c', 3), revision('d', 4)];
-const forgotten = (inUse: string[], limit: number) =>
-  revisionsToForget(kept, inUse, limit).map(({ uid }) => uid);
+const stored = [revision('a', 1), revision('b', 2), revision('c', 3), revision('d', 4)];
+const selectUids = (inUse: string[], limit: number) =>
+  selectRevisionsToDelete(stored, inUse, limit).map(({ uid }) => uid);
 
 describe('revisionsToForget', () => {
   test('keeps the newest unused revisions up to the limit', () => {
-    expect(forgotten([], 2)).toEqual(['b', 'a']);
-    expect(forgotten([], 4)).toEqual([]);
+    expect(selectUids([], 2)).toEqual(['b', 'a']);
+    expect(selectUids([], 4)).toEqual([]);
   });
 
   test('never selects a revision in use, named by its digest or short hash, however old', () => {
-    expect(forgotten(['a'.repeat(64), 'bbbbbbbb'], 0)).toEqual(['d', 'c']);
+    expect(selectUids(['a'.repeat(64), 'bbbbbbbb'], 0)).toEqual(['d', 'c']);
   });
 
   test('a text shorter than a short hash keeps no revision', () => {
-    expect(forgotten(['', 'a'], 0)).toEqual(['d', 'c', 'b', 'a']);
+    expect(selectUids(['', 'a'], 0)).toEqual(['d', 'c', 'b', 'a']);
   });
 
   test('for revisions of the same age the name decides', () => {
     const same = [revision('c', 1), revision('a', 1), revision('b', 1)];
-    expect(revisionsToForget(same, [], 1).map(({ uid }) => uid)).toEqual(['b', 'c']);
+    expect(selectRevisionsToDelete(same, [], 1).map(({ uid }) => uid)).toEqual(['b', 'c']);
   });
 
   test('a short hash matches only the beginning of a digest', () => {
     const mixed = readKeptRevision({
       metadata: { name: `audit-policy-${'a'.repeat(56)}${'b'.repeat(8)}`, namespace: 'ns' },
     });
-    expect(revisionsToForget([mixed], ['bbbbbbbb'], 0)).toEqual([mixed]);
-    expect(revisionsToForget([mixed], ['aaaaaaaa'], 0)).toEqual([]);
+    expect(selectRevisionsToDelete([mixed], ['bbbbbbbb'], 0)).toEqual([mixed]);
+    expect(selectRevisionsToDelete([mixed], ['aaaaaaaa'], 0)).toEqual([]);
   });
 
   test('an object with another name is never selected', () => {
     const other = readKeptRevision({ metadata: { name: 'audit-policy-not-a-digest', namespace: 'ns' } });
     expect(other.sha256).toBe('');
-    expect(revisionsToForget([other], [], 0)).toEqual([]);
+    expect(selectRevisionsToDelete([other], [], 0)).toEqual([]);
   });
 });
 
@@ -87,14 +87,14 @@ async function collect(cache: ClusterStore): Promise<string[]> {
   return writes.map(({ name }) => name.name.slice('audit-policy-'.length, -56)).sort();
 }
 
-function storeWith(revisions = kept): ClusterStore {
+function createStore(revisions = stored): ClusterStore {
   const cache = new ClusterStore();
   cache.revisions.replaceAll(revisions, '1');
   return cache;
 }
 
 test('the revision of a released ConfigMap stays, although another writer edited the content', async () => {
-  const cache = storeWith(kept.slice(0, 2));
+  const cache = createStore(stored.slice(0, 2));
   const annotations = { 'auditpolicy.dev/sha256': 'a'.repeat(64) };
   const metadata = { name: 'c-audit-policy', namespace: 'ns', resourceVersion: '2', annotations };
   cache.configMaps.upsert(readPolicyConfigMap({ metadata, data: { policy: 'x' } }));
@@ -134,7 +134,7 @@ test.each<[string, string[], Plane | undefined, Parts]>([
   'the previous revision stays as long as a revert may need it: the rollout %s',
   async (_, deleted, plane, parts) => {
     const { capiCluster, configMap, deployment, helmRelease } = cluster(plane, parts);
-    const cache = storeWith([OLD, NEW, FIX].map((hash) => revisionOf(hash, {})));
+    const cache = createStore([OLD, NEW, FIX].map((hash) => revisionOf(hash, {})));
     cache.deployments.replaceAll([deployment], '1');
     cache.configMaps.replaceAll(configMap ? [configMap] : [], '1');
     cache.helmReleases.replaceAll(helmRelease ? [helmRelease] : [], '1');
@@ -153,19 +153,19 @@ const withCanary = revision('a', 1, {
 const haltElsewhere = revision('a', 1, { namespace: 'other', annotations: HALT });
 
 test('a halted revision stays although nothing references it, because deleting it would end the halt', async () =>
-  expect(await collect(storeWith([revision('a', 1, { annotations: HALT }), revision('b', 2)]))).toEqual([
+  expect(await collect(createStore([revision('a', 1, { annotations: HALT }), revision('b', 2)]))).toEqual([
     'bbbbbbbb',
   ]));
 
 test('the end of a halt stays while another namespace still has the halt', async () => {
-  const cache = storeWith([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere]);
+  const cache = createStore([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere]);
   expect(await collect(cache)).toEqual([]);
   cache.revisions.replaceAll([revision('a', 1, { annotations: HALT_ENDED })], '2');
   expect(await collect(cache)).toEqual(['aaaaaaaa']);
 });
 
 test('a revision with a canary stays while a policy of another namespace has that revision', async () => {
-  const cache = storeWith([withCanary]);
+  const cache = createStore([withCanary]);
   cache.policies.replaceAll([policy], '1');
   expect(await collect(cache)).toEqual([]);
   cache.policies.replaceAll([], '2');
@@ -207,20 +207,20 @@ describe('the namespaces that are queued for garbage collection', () => {
         ),
     ],
   ])('when %s: %j', (_, expected, change) => {
-    const cache = storeWith([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere, withCanary]);
+    const cache = createStore([revision('a', 1, { annotations: HALT_ENDED }), haltElsewhere, withCanary]);
     cache.configMaps.replaceAll([configMap('d/rolling b/done')], '2');
     cache.helmReleases.replaceAll([release('dddddddd', '2')], '2');
     cache.policies.replaceAll([policy], '2');
     const queued = new Set<string>();
-    const queueInto = (keys: Set<string>) =>
+    const createQueue = (keys: Set<string>) =>
       ({
         add: (key: string) => keys.add(key),
         addAfter: (key: string) => keys.add(key),
       }) as unknown as WorkQueue;
     const queues = {
-      clusters: queueInto(new Set()),
-      policies: queueInto(new Set()),
-      revisions: queueInto(queued),
+      clusters: createQueue(new Set()),
+      policies: createQueue(new Set()),
+      revisions: createQueue(queued),
     };
     enqueueOnChange(cache, queues, () => false, new AbortController().signal);
     queued.clear();

@@ -10,14 +10,14 @@ import { followAdvice } from './rollout-model/person.ts';
 const HEALTHY: Traits = {
   kind: 'kubeadm',
   isFragile: false,
-  isRuinable: false,
-  isWeak: false,
+  needsManualRepair: false,
+  isSusceptible: false,
   minutes: 2,
   waits: false,
   retries: false,
   rollbacks: 0,
 };
-const WISH = { policy: 'p', wave: 0, isPaused: false, changeNow: '' } as const;
+const DEPLOYMENT = { policy: 'p', wave: 0, isPaused: false, changeNow: '' } as const;
 
 let model: RolloutModel;
 let clusters: SimulatedCluster[];
@@ -32,7 +32,7 @@ async function start(
   model = new RolloutModel(randomFrom(1), {});
   model.edit('p', { rules: 'first', propagation: 'Immediate' });
   clusters = fleet.map(([kind, wave, traits], id) =>
-    model.add(`c${id}`, { ...HEALTHY, kind, ...traits }, { ...WISH, wave }),
+    model.add(`c${id}`, { ...HEALTHY, kind, ...traits }, { ...DEPLOYMENT, wave }),
   );
   model.start();
   await pass(20);
@@ -46,9 +46,10 @@ async function start(
 
 afterEach(() => model.kill());
 
-const threeWaves = () => start(['kubeadm', 0], ['kubeadm', 1], ['kubeadm', 2]);
+const startThreeWaves = () => start(['kubeadm', 0], ['kubeadm', 1], ['kubeadm', 2]);
 const edit = (fault: Fault = 'none', rules = 'second') => model.edit('p', { rules }, fault);
-const running = () => clusters.filter((cluster) => cluster.runs(model.hashOf('p'))).map(({ name }) => name);
+const running = () =>
+  clusters.filter((cluster) => cluster.runs(model.getPolicyHash('p'))).map(({ name }) => name);
 const message = (cluster: SimulatedCluster | undefined) => model.condition(cluster!).message;
 
 async function pass(minutes: number): Promise<void> {
@@ -94,28 +95,31 @@ describe("only the revision's own failure halts it", () => {
   ];
 
   describe.each(['kubeadm', 'k0s'] as const)('%s', (kind) => {
-    test.each(problems)('%s in a later cluster holds up only that cluster', async (_, begin, words) => {
-      const [, second] = await start([kind, 0], [kind, 1], [kind, 2]);
-      edit();
-      await until(() => changed.includes('c1'));
-      await begin(second!);
-      await pass(70);
-      expect(model.halts()).toEqual([]);
-      expect(running()).toEqual(['c0', 'c2']);
-      expect(message(second)).toContain(words);
-      expect(message(second)).not.toMatch(/correct/i);
-      repair(second!);
-      second!.traits = { ...HEALTHY, kind };
-      await pass(60);
-      expect(running()).toEqual(['c0', 'c1', 'c2']);
-      expect(model.halts()).toEqual([]);
-    });
+    test.each(problems)(
+      '%s in a later cluster holds up only that cluster',
+      async (_, begin, expectedText) => {
+        const [, second] = await start([kind, 0], [kind, 1], [kind, 2]);
+        edit();
+        await until(() => changed.includes('c1'));
+        await begin(second!);
+        await pass(70);
+        expect(model.halts()).toEqual([]);
+        expect(running()).toEqual(['c0', 'c2']);
+        expect(message(second)).toContain(expectedText);
+        expect(message(second)).not.toMatch(/correct/i);
+        repair(second!);
+        second!.traits = { ...HEALTHY, kind };
+        await pass(60);
+        expect(running()).toEqual(['c0', 'c1', 'c2']);
+        expect(model.halts()).toEqual([]);
+      },
+    );
   });
 
   test.each(problems.filter(([name]) => /drain|old node/.test(name)))(
     'after %s in the canary, another cluster becomes the canary',
     async (_, begin) => {
-      const [canary] = await threeWaves();
+      const [canary] = await startThreeWaves();
       edit();
       await until(() => changed.length > 0);
       await begin(canary!);
@@ -126,21 +130,21 @@ describe("only the revision's own failure halts it", () => {
   );
 
   test('while the canary has a Machine that could still boot, the others wait and say how to go on', async () => {
-    const [canary, second] = await threeWaves();
+    const [canary, second] = await startThreeWaves();
     canary!.noQuotaUntil = Infinity;
     edit();
     await pass(120);
     expect([changed, model.halts()]).toEqual([['c0'], []]);
     expect(message(second)).toContain(
-      `clusterdeployment -n ns c1 auditpolicy.dev/change-now=${model.hashOf('p')}`,
+      `clusterdeployment -n ns c1 auditpolicy.dev/change-now=${model.getPolicyHash('p')}`,
     );
-    model.wish('c1', { changeNow: model.hashOf('p') });
+    model.editDeployment('c1', { changeNow: model.getPolicyHash('p') });
     await pass(40);
     expect(running()).toEqual(['c1', 'c2']);
   });
 
   test('a bad revision is halted once the quota lets its node boot', async () => {
-    const [canary] = await threeWaves();
+    const [canary] = await startThreeWaves();
     canary!.noQuotaUntil = model.now + 60;
     edit('breaks all');
     await pass(120);
@@ -148,18 +152,18 @@ describe("only the revision's own failure halts it", () => {
   });
 
   test('an API server that goes down before any node has the revision halts nothing', async () => {
-    const [canary] = await threeWaves();
+    const [canary] = await startThreeWaves();
     canary!.noQuotaUntil = Infinity;
     edit();
     await until(() => changed.length > 0);
-    canary!.isSick = true;
+    canary!.isApiServerDown = true;
     await pass(60);
     expect(model.halts()).toEqual([]);
   });
 
   test('a HelmRelease that was already failing is not the canary, and its rollback halts nothing', async () => {
     const [failing] = await start(['kubeadm', 0, { rollbacks: 1 }], ['kubeadm', 0], ['kubeadm', 0]);
-    failing!.refusesUntil = Infinity;
+    failing!.rejectsUntil = Infinity;
     model.changeValues(failing!, { changes: 1 });
     await pass(2);
     for (const rules of ['second', 'third']) {
@@ -180,21 +184,21 @@ describe("only the revision's own failure halts it", () => {
   });
 
   test('a cluster that is down, and then loses its reference, halts nothing', async () => {
-    const [cluster] = await threeWaves();
-    cluster!.isSick = true;
+    const [cluster] = await startThreeWaves();
+    cluster!.isApiServerDown = true;
     await pass(5);
     model.removeReference(cluster!);
     await pass(60);
-    expect([cluster!.values, model.halts()]).toEqual([model.hashOf('p'), []]);
+    expect([cluster!.values, model.halts()]).toEqual([model.getPolicyHash('p'), []]);
   });
 });
 
 describe('writing what already runs is not a change', () => {
-  const machinesMade = () => clusters.map(({ plane }) => plane.machinesMade);
+  const countMachines = () => clusters.map(({ plane }) => plane.machinesMade);
 
   test.each(['move', 'git'] as const)('after a restore from %s, no node is replaced', async (from) => {
     await start(['kubeadm', 0], ['k0s', 1], ['hosted', 2], ['single', 2]);
-    const before = machinesMade();
+    const before = countMachines();
     model.edit('p', { propagation: 'Hold' });
     for (const cluster of clusters) {
       Object.assign(cluster, { isSuspended: true, resumesAt: model.now + 90, silentUntil: model.now + 60 });
@@ -202,12 +206,12 @@ describe('writing what already runs is not a change', () => {
     }
     model.restore('ns', from);
     await pass(1);
-    expect(clusters.map(({ values }) => values)).toEqual(clusters.map(() => model.hashOf('p')));
+    expect(clusters.map(({ values }) => values)).toEqual(clusters.map(() => model.getPolicyHash('p')));
     await pass(70);
     clusters.forEach(repair);
     await pass(60);
     expect(changed).toHaveLength(2 * clusters.length);
-    expect(machinesMade()).toEqual(before);
+    expect(countMachines()).toEqual(before);
     expect(clusters.map((cluster) => model.condition(cluster).reason)).toEqual(
       clusters.map(() => 'Succeeded'),
     );
@@ -245,9 +249,9 @@ describe('writing what already runs is not a change', () => {
     expect(message(cluster)).toMatch(
       new RegExp(`Do not resume it yet: Flux would remove hash ${before}.*change-now=`),
     );
-    model.wish('c0', { changeNow: model.hashOf('p') });
+    model.editDeployment('c0', { changeNow: model.getPolicyHash('p') });
     await pass(90);
-    expect(cluster!.values).toBe(model.hashOf('p'));
+    expect(cluster!.values).toBe(model.getPolicyHash('p'));
     expect(message(cluster)).toContain('Resume it with');
   });
 });
@@ -255,16 +259,16 @@ describe('writing what already runs is not a change', () => {
 describe('a halt never silently leaves a new cluster unaudited', () => {
   async function create(): Promise<SimulatedCluster> {
     await until(() => model.halts().length > 0);
-    model.create('new', HEALTHY, WISH, 'ns');
+    model.create('new', HEALTHY, DEPLOYMENT, 'ns');
     await model.clock.advance(1000);
     await pass(30);
     return model.clusters.get('new')!;
   }
 
   test('it gets a halted revision that had been promoted, and its success does not end the halt', async () => {
-    await start(['kubeadm', 0], ['kubeadm', 1, { isWeak: true }], ['kubeadm', 2]);
+    await start(['kubeadm', 0], ['kubeadm', 1, { isSusceptible: true }], ['kubeadm', 2]);
     edit('breaks some');
-    expect((await create()).runs(model.hashOf('p'))).toBe(true);
+    expect((await create()).runs(model.getPolicyHash('p'))).toBe(true);
     expect([running(), model.halts()]).toMatchObject([['c0'], [{ name: 'c1' }]]);
   });
 
@@ -285,7 +289,7 @@ describe('the canary represents the clusters that follow it', () => {
     ['gets other values', (cluster) => model.changeValues(cluster, { changes: 1 })],
   ];
   test.each(busy)('production waits while staging %s', async (_, begin) => {
-    const [staging] = await threeWaves();
+    const [staging] = await startThreeWaves();
     begin(staging!);
     await pass(1);
     edit('breaks all');
@@ -294,7 +298,7 @@ describe('the canary represents the clusters that follow it', () => {
   });
 
   test('production waits for an unhealthy staging cluster only until the deadline', async () => {
-    const [staging] = await threeWaves();
+    const [staging] = await startThreeWaves();
     failOldestNode(staging!);
     await pass(2);
     edit();
@@ -344,7 +348,11 @@ describe('the canary represents the clusters that follow it', () => {
 
 describe('a halt ends only through recovery or change-now', () => {
   test('the command in the message ends it when the broken cluster is gone', async () => {
-    const [canary, second] = await start(['kubeadm', 0, { isWeak: true }], ['kubeadm', 1], ['kubeadm', 2]);
+    const [canary, second] = await start(
+      ['kubeadm', 0, { isSusceptible: true }],
+      ['kubeadm', 1],
+      ['kubeadm', 2],
+    );
     edit('breaks some');
     await until(() => model.halts().length > 0);
     model.remove(canary!);
@@ -352,7 +360,7 @@ describe('a halt ends only through recovery or change-now', () => {
     const [, hash = ''] =
       /clusterdeployment -n ns c1 auditpolicy\.dev\/change-now=(\w+)"/.exec(message(second)) ?? [];
     expect(running()).toEqual([]);
-    model.wish('c1', { changeNow: hash });
+    model.editDeployment('c1', { changeNow: hash });
     await pass(40);
     expect([running(), model.halts()]).toEqual([['c1', 'c2'], []]);
   });
@@ -362,7 +370,7 @@ describe('a halt ends only through recovery or change-now', () => {
     const before = canary!.values;
     edit();
     await model.clock.advance(1000);
-    canary!.refusesUntil = model.now + 2;
+    canary!.rejectsUntil = model.now + 2;
     await until(() => model.halts().length > 0);
     canary!.isSuspended = true;
     await pass(3);

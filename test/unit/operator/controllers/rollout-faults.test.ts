@@ -5,8 +5,8 @@ import { RolloutModel } from './rollout-model/model.ts';
 const HEALTHY: Traits = {
   kind: 'kubeadm',
   isFragile: false,
-  isRuinable: false,
-  isWeak: false,
+  needsManualRepair: false,
+  isSusceptible: false,
   minutes: 4,
   waits: false,
   retries: false,
@@ -22,7 +22,7 @@ async function start(traits: Partial<Traits> = {}): Promise<void> {
   model.edit('p', { rules: 'first' });
   const wish = { policy: 'p', wave: 0, isPaused: false, changeNow: '' } as const;
   clusters = ['a', 'b', 'c', 'd'].map((name) => model.add(name, { ...HEALTHY, ...traits }, wish));
-  for (const { name } of clusters) model.wish(name, { changeNow: model.wanted(name) });
+  for (const { name } of clusters) model.editDeployment(name, { changeNow: model.getDesiredHash(name) });
   model.start();
   await pass(40);
   expect(running()).toEqual(['a', 'b', 'c', 'd']);
@@ -42,7 +42,7 @@ async function pass(minutes: number, each: () => void = () => undefined): Promis
 }
 
 /** Returns the clusters whose values name the present policy. `running` returns the names of those whose nodes all run it. */
-const changed = () => clusters.filter(({ name, values }) => values === model.wanted(name));
+const changed = () => clusters.filter(({ name, values }) => values === model.getDesiredHash(name));
 const running = () =>
   changed()
     .filter((cluster) => cluster.runs(cluster.values))
@@ -67,7 +67,7 @@ test('a policy can be cleared although its ConfigMap and its kept copy are lost'
   await model.kill();
   const lost = [...model.api.objects.keys()].filter((path) => /configmaps|controllerrevisions/.test(path));
   for (const path of lost) model.api.remove(path);
-  for (const { name } of clusters) model.wish(name, { policy: undefined, changeNow: '' });
+  for (const { name } of clusters) model.editDeployment(name, { policy: undefined, changeNow: '' });
   model.start();
   await pass(60);
   expect(clusters.map(({ values }) => values)).toEqual(Array.from(clusters, () => 'none'));
@@ -102,7 +102,7 @@ test('a broken cluster still counts as failed if its ConfigMap is deleted while 
 test('a cluster to which Flux brings nothing delays a later edit only until the deadline, also after a restart', async () => {
   await start();
   const [blocked, ...others] = clusters;
-  for (const { name } of others) model.wish(name, { wave: 1 });
+  for (const { name } of others) model.editDeployment(name, { wave: 1 });
   blocked!.missingUntil = Infinity;
   edit('none');
   await pass(60);
@@ -175,14 +175,14 @@ test('an upgrade that fails again and again is reported once', async () => {
 
 test('a policy that Flux brings at a later attempt is rolling out, and has not failed', async () => {
   await start({ retries: true, minutes: 8 });
-  for (const cluster of clusters) cluster.refusesUntil = model.now + 20;
+  for (const cluster of clusters) cluster.rejectsUntil = model.now + 20;
   edit('none');
   const seen = new Set<string>();
   let reachedAt = Infinity;
   let first: SimulatedCluster | undefined;
   await pass(60, () => {
     first ??= changed()[0];
-    if (first?.names === first?.values) reachedAt = Math.min(reachedAt, model.now);
+    if (first?.mountedHash === first?.values) reachedAt = Math.min(reachedAt, model.now);
     const { reason = '' } = first ? model.condition(first) : {};
     seen.add(model.now > reachedAt + 1 ? `then ${reason}` : reason);
   });
@@ -193,7 +193,7 @@ test('a policy that Flux brings at a later attempt is rolling out, and has not f
 test('a first wave that is paused in Cluster API holds the next one until the deadline', async () => {
   await start();
   const [paused, ...others] = clusters;
-  for (const { name } of others) model.wish(name, { wave: 1 });
+  for (const { name } of others) model.editDeployment(name, { wave: 1 });
   paused!.plane = { ...paused!.plane, pause: 'spec' };
   await pass(1);
   edit('breaks all');

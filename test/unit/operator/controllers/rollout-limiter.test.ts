@@ -29,11 +29,11 @@ beforeEach(() => {
   woken = [];
   cache = new ClusterStore();
   cache.policies.upsert(POLICY);
-  slots = limiter();
+  slots = createLimiter();
   for (const name of ['a', 'b', 'c', 'd', 'e']) deployment(name);
 });
 
-function limiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {
+function createLimiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {
   return new RolloutLimiter({
     cache,
     observe: (key) => observe(cache, key, clock.now()),
@@ -54,17 +54,17 @@ function deployment(name: string, wave?: string): void {
 function fleet(key: string): OtherClusters {
   const observed = observe(cache, key, clock.now());
   if (observed === undefined) throw new Error(`no ${key}`);
-  return slots.fleet(observed);
+  return slots.observeFleet(observed);
 }
 
 /** Reconciles a cluster whose plan writes nothing. */
-function planned(key: string, waitsFor: LastPlan['waitsFor']): void {
+function reconcileWithoutWrites(key: string, waitsFor: LastPlan['waitsFor']): void {
   fleet(key);
-  slots.done(key, waitsFor);
+  slots.finishReconcile(key, waitsFor);
 }
 
 const waitsForWave = (key: string): boolean => fleet(key).gate === 'wave';
-const elsewhere = (key: string): number => fleet(key).changing;
+const countOthersChanging = (key: string): number => fleet(key).changing;
 
 function meta(name: string) {
   version += 1;
@@ -72,7 +72,7 @@ function meta(name: string) {
 }
 
 /** Installs KCM 1.10, or removes it. */
-function kcm(isPresent: boolean): void {
+function setKcmPresent(isPresent: boolean): void {
   version += 1;
   const resourceVersion = String(version);
   for (const kind of [CLUSTER_DEPLOYMENTS, MANAGEMENTS]) {
@@ -121,11 +121,11 @@ function release(
   };
   const wasInstalled = cache.helmReleases.get(`ns/${name}`) !== undefined;
   cache.helmReleases.upsert(readHelmRelease(raw));
-  if (state !== 'not installed' && !wasInstalled) began(name);
+  if (state !== 'not installed' && !wasInstalled) addRolloutRecord(name);
 }
 
 /** Adds the ConfigMap of a healthy cluster whose change has begun, with the record of the changes before it. */
-function began(name: string, earlier = '', last = 'da099788/rolling'): void {
+function addRolloutRecord(name: string, earlier = '', last = 'da099788/rolling'): void {
   const changes = `${last}/${new Date(clock.now()).toISOString()} ${earlier}`;
   const annotations = { 'auditpolicy.dev/well': 'true', 'auditpolicy.dev/changes': changes };
   cache.configMaps.upsert(
@@ -139,81 +139,81 @@ function began(name: string, earlier = '', last = 'da099788/rolling'): void {
 test('counts each cluster that rolls out or is being written once, without the asking cluster', () => {
   release('a', 'rolling');
   release('b', 'settled');
-  slots.start('ns/a', 'da099788');
-  slots.start('ns/b', 'da099788');
-  expect(elsewhere('ns/c')).toBe(2);
-  expect(elsewhere('ns/a')).toBe(1);
-  slots.done('ns/a', 'nothing');
-  slots.done('ns/b', 'nothing');
-  expect(elsewhere('ns/c')).toBe(1);
+  slots.acquireSlot('ns/a', 'da099788');
+  slots.acquireSlot('ns/b', 'da099788');
+  expect(countOthersChanging('ns/c')).toBe(2);
+  expect(countOthersChanging('ns/a')).toBe(1);
+  slots.finishReconcile('ns/a', 'nothing');
+  slots.finishReconcile('ns/b', 'nothing');
+  expect(countOthersChanging('ns/c')).toBe(1);
 });
 
 test.each(['settled', 'not installed'] as const)('%s: does not count', (state) => {
   release('a', state);
-  expect(elsewhere('ns/b')).toBe(0);
+  expect(countOthersChanging('ns/b')).toBe(0);
 });
 
 test('a HelmRelease without a ClusterDeployment, or with a deleted one, does not count', () => {
   release('x', 'rolling');
-  expect(elsewhere('ns/b')).toBe(0);
+  expect(countOthersChanging('ns/b')).toBe(0);
   release('a', 'rolling');
-  expect(elsewhere('ns/b')).toBe(1);
+  expect(countOthersChanging('ns/b')).toBe(1);
   cache.deployments.remove('ns/a');
-  expect(elsewhere('ns/b')).toBe(0);
+  expect(countOthersChanging('ns/b')).toBe(0);
 });
 
 test('a rollout by KCM does not count', () => {
-  kcm(true);
+  setKcmPresent(true);
   release('a', 'rolling', { 'k0rdent.mirantis.com/managed': 'true' });
-  expect(elsewhere('ns/b')).toBe(0);
+  expect(countOthersChanging('ns/b')).toBe(0);
   release('b', 'rolling');
-  expect(elsewhere('ns/c')).toBe(1);
+  expect(countOthersChanging('ns/c')).toBe(1);
 });
 
 test('rollouts of KCM free their places when KCM appears, and count again when KCM is gone', () => {
   release('a', 'rolling', { 'k0rdent.mirantis.com/managed': 'true' });
   release('b', 'rolling');
-  slots.done('ns/c', 'turn');
-  kcm(true);
-  expect(elsewhere('ns/c')).toBe(1);
+  slots.finishReconcile('ns/c', 'turn');
+  setKcmPresent(true);
+  expect(countOthersChanging('ns/c')).toBe(1);
   expect(woken).toEqual(['ns/c']);
-  kcm(false);
-  expect(elsewhere('ns/c')).toBe(2);
+  setKcmPresent(false);
+  expect(countOthersChanging('ns/c')).toBe(2);
 });
 
 test('wakes as many clusters as may start, oldest first, and the next if a woken cluster does nothing', () => {
   release('a', 'rolling');
   release('b', 'rolling');
-  for (const name of ['c', 'd', 'e']) slots.done(`ns/${name}`, 'turn');
+  for (const name of ['c', 'd', 'e']) slots.finishReconcile(`ns/${name}`, 'turn');
   expect(woken).toEqual([]);
   release('a', 'settled');
   expect(woken).toEqual(['ns/c']);
   release('b', 'settled');
   expect(woken).toEqual(['ns/c', 'ns/d']);
-  slots.done('ns/c', 'nothing');
+  slots.finishReconcile('ns/c', 'nothing');
   expect(woken).toEqual(['ns/c', 'ns/d', 'ns/e']);
 });
 
 test('a woken cluster that has to wait again is woken again', () => {
   release('a', 'rolling');
   release('b', 'rolling');
-  slots.done('ns/c', 'turn');
+  slots.finishReconcile('ns/c', 'turn');
   release('a', 'settled');
   release('d', 'settled');
-  slots.start('ns/d', 'da099788');
-  slots.done('ns/c', 'turn');
+  slots.acquireSlot('ns/d', 'da099788');
+  slots.finishReconcile('ns/c', 'turn');
   expect(woken).toEqual(['ns/c']);
-  slots.done('ns/d', 'nothing');
+  slots.finishReconcile('ns/d', 'nothing');
   expect(woken).toEqual(['ns/c', 'ns/c']);
 });
 
 test('an endless rollout keeps its place; a rollout that Flux has given up loses its place', () => {
   release('a', 'rolling');
   release('b', 'rolling');
-  began('a', '', 'da099788/stuck');
-  expect(elsewhere('ns/c')).toBe(2);
+  addRolloutRecord('a', '', 'da099788/stuck');
+  expect(countOthersChanging('ns/c')).toBe(2);
   release('a', 'failed');
-  expect(elsewhere('ns/c')).toBe(1);
+  expect(countOthersChanging('ns/c')).toBe(1);
 });
 
 describe('a new revision', () => {
@@ -224,7 +224,7 @@ describe('a new revision', () => {
     release('a', 'rolling');
     expect(waitsForCanary('a')).toBe(false);
     expect(waitsForCanary('b')).toBe(true);
-    slots.done('ns/b', 'turn');
+    slots.finishReconcile('ns/b', 'turn');
     expect(woken).toEqual([]);
     release('a', 'settled');
     expect(waitsForCanary('b')).toBe(false);
@@ -237,7 +237,7 @@ describe('a new revision', () => {
     cache.policies.upsert(
       readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
     );
-    slots.start('ns/a', '61d03756');
+    slots.acquireSlot('ns/a', '61d03756');
     expect(waitsForCanary('b')).toBe(true);
     expect(waitsForCanary('a')).toBe(false);
   });
@@ -250,7 +250,7 @@ describe('a new revision', () => {
         spec: { controlPlaneRef: { kind: 'K0sControlPlane', name: 'a' } },
       }),
     );
-    began('a', '', '61d03756/failed');
+    addRolloutRecord('a', '', '61d03756/failed');
     expect(waitsForCanary('a')).toBe(false);
     expect(waitsForCanary('b')).toBe(true);
   });
@@ -258,21 +258,21 @@ describe('a new revision', () => {
   test('goes to the other clusters when a stuck cluster succeeds after all', () => {
     release('c', 'settled', {}, '61d03756');
     release('a', 'failed');
-    began('a', '', 'da099788/stuck');
+    addRolloutRecord('a', '', 'da099788/stuck');
     release('b', 'rolling');
-    slots.done('ns/c', 'turn');
+    slots.finishReconcile('ns/c', 'turn');
     expect([waitsForCanary('c'), woken]).toEqual([true, []]);
     release('a', 'settled');
-    began('a', '', 'da099788/applied');
+    addRolloutRecord('a', '', 'da099788/applied');
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
   });
 
   test('takes each free place if --canary is off', () => {
-    slots = limiter({ canary: false });
+    slots = createLimiter({ canary: false });
     release('a', 'rolling');
     release('b', 'rolling');
     release('c', 'settled', {}, '61d03756');
-    slots.done('ns/c', 'turn');
+    slots.finishReconcile('ns/c', 'turn');
     expect(woken).toEqual([]);
     cache.deployments.remove('ns/a');
     expect([waitsForCanary('c'), woken]).toEqual([false, ['ns/c']]);
@@ -281,19 +281,19 @@ describe('a new revision', () => {
   test('waits for no canary if a cluster has run the revision before', () => {
     release('a', 'rolling');
     release('b', 'settled');
-    began('b', 'da099788/done/2025-12-31T00:00:00Z');
+    addRolloutRecord('b', 'da099788/done/2025-12-31T00:00:00Z');
     expect(waitsForCanary('c')).toBe(false);
   });
 });
 
 test('a write with an unknown outcome keeps its place until the next reconcile', () => {
   release('a', 'settled');
-  slots.start('ns/a', 'da099788');
-  slots.keep('ns/a');
-  slots.done('ns/a', 'nothing');
-  expect(elsewhere('ns/b')).toBe(1);
-  slots.done('ns/a', 'nothing');
-  expect(elsewhere('ns/b')).toBe(0);
+  slots.acquireSlot('ns/a', 'da099788');
+  slots.retainSlot('ns/a');
+  slots.finishReconcile('ns/a', 'nothing');
+  expect(countOthersChanging('ns/b')).toBe(1);
+  slots.finishReconcile('ns/a', 'nothing');
+  expect(countOthersChanging('ns/b')).toBe(0);
 });
 
 test('a cluster that moves to a higher wave no longer holds the next wave back', () => {
@@ -301,7 +301,7 @@ test('a cluster that moves to a higher wave no longer holds the next wave back',
   deployment('a', '0');
   release('c', 'settled');
   deployment('c', '1');
-  slots.done('ns/c', 'turn');
+  slots.finishReconcile('ns/c', 'turn');
   expect(woken).toEqual([]);
   deployment('a', '2');
   expect(woken).toEqual(['ns/c']);
@@ -323,9 +323,9 @@ test('a cluster whose reconcile has failed still holds the next wave back', () =
     readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
   );
   expect(waitsForWave('ns/c')).toBe(true);
-  slots.done('ns/a', undefined);
+  slots.finishReconcile('ns/a', undefined);
   expect(waitsForWave('ns/c')).toBe(true);
-  planned('ns/a', 'nothing');
+  reconcileWithoutWrites('ns/a', 'nothing');
   expect(waitsForWave('ns/c')).toBe(false);
 });
 
@@ -344,7 +344,7 @@ test.each([
     }),
   );
   cache.configMaps.remove('ns/a-audit-policy');
-  planned('ns/a', 'nothing');
+  reconcileWithoutWrites('ns/a', 'nothing');
   expect(waitsForWave('ns/c')).toBe(isBehind);
 });
 
@@ -357,7 +357,7 @@ test('an edit during a reconcile of the lower wave still waits for that wave', (
   cache.policies.upsert(
     readClusterAuditPolicy({ metadata: meta('p'), spec: { policy: { rules: [{ level: 'Request' }] } } }),
   );
-  slots.done('ns/a', 'nothing');
+  slots.finishReconcile('ns/a', 'nothing');
   expect(waitsForWave('ns/c')).toBe(true);
 });
 
@@ -372,13 +372,13 @@ test('an edit that is no longer on hold waits for the lower waves', () => {
   for (const [name, wave] of Object.entries({ a: '0', c: '1' })) {
     deployment(name, wave);
     release(name, 'settled');
-    planned(`ns/${name}`, 'release');
+    reconcileWithoutWrites(`ns/${name}`, 'release');
   }
   // A cluster with a changed reference does not wait for clusters whose change is on hold.
   expect(waitsForWave('ns/c')).toBe(false);
   edit({});
   expect(waitsForWave('ns/c')).toBe(true);
-  planned('ns/a', 'nothing');
+  reconcileWithoutWrites('ns/a', 'nothing');
   expect(waitsForWave('ns/c')).toBe(false);
 });
 
@@ -387,26 +387,30 @@ describe.each([
   ['namespace', false],
 ] as const)('with the scope %s, another namespace shares the rollout: %s', (rolloutScope, isShared) => {
   const { hash = '', sha256 = '' } = POLICY.content.accepted ?? {};
-  const inOther = (name: string) => ({ ...meta(name), namespace: 'other' });
+  const otherNamespaceMeta = (name: string) => ({ ...meta(name), namespace: 'other' });
 
   beforeEach(() => {
-    slots = limiter({ rolloutScope });
+    slots = createLimiter({ rolloutScope });
     release('c', 'settled', {}, '61d03756');
     woken = [];
   });
 
   test('its canary', () => {
     const spec = { policy: { rules: [{ level: 'Metadata' }] } };
-    cache.policies.upsert(readClusterAuditPolicy({ metadata: inOther('p'), spec }));
-    cache.deployments.upsert(readClusterDeployment({ metadata: inOther('a'), spec: { auditPolicy: 'p' } }));
-    cache.helmReleases.upsert(readHelmRelease({ metadata: inOther('a'), status: { history: [{}] } }));
-    slots.start('other/a', hash);
+    cache.policies.upsert(readClusterAuditPolicy({ metadata: otherNamespaceMeta('p'), spec }));
+    cache.deployments.upsert(
+      readClusterDeployment({ metadata: otherNamespaceMeta('a'), spec: { auditPolicy: 'p' } }),
+    );
+    cache.helmReleases.upsert(
+      readHelmRelease({ metadata: otherNamespaceMeta('a'), status: { history: [{}] } }),
+    );
+    slots.acquireSlot('other/a', hash);
     expect(fleet('ns/c')).toMatchObject({ changing: 1, gate: isShared ? 'canary' : undefined });
   });
 
   test('its halt', () => {
     const metadata = {
-      ...inOther(`audit-policy-${sha256}`),
+      ...otherNamespaceMeta(`audit-policy-${sha256}`),
       annotations: { 'auditpolicy.dev/broke': '{"a":"late"}' },
     };
     expect(fleet('ns/c').desired?.halt).toBeUndefined();
@@ -421,10 +425,10 @@ test('a waiting cluster is woken when its canary is deleted, so that its conditi
   release('a', 'rolling');
   release('c', 'settled', {}, '61d03756');
   cache.revisions.upsert(readKeptRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }));
-  planned('ns/c', 'turn');
+  reconcileWithoutWrites('ns/c', 'turn');
   expect(woken).toEqual([]);
   cache.deployments.remove('ns/a');
   expect([fleet('ns/c').gate, woken]).toEqual(['lostCanary', ['ns/c']]);
-  planned('ns/c', 'turn');
+  reconcileWithoutWrites('ns/c', 'turn');
   expect(woken).toEqual(['ns/c']);
 });

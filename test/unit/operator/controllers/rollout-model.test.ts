@@ -5,29 +5,34 @@ import { sampleOrFull } from '../../../support/sample-size.ts';
 /** `npm run test:long -- --only rollout-model` plays many more, and can print one. */
 const COUNT = sampleOrFull(40, 100);
 /** Seeds of histories that have found faults. */
-const FOUND_FAULTS = [
+const REGRESSION_SEEDS = [
   21, 51, 731, 776, 843, 1107, 1247, 1730, 1979, 2882, 2956, 3260, 4440, 4441, 4624, 5978, 6775, 7105, 7311,
   7719, 9030, 10880, 14462, 17571, 17866, 20110, 21987,
 ];
-const FOUND_WITHOUT_EVERYDAY_EVENTS = [1328, 1764, 5035, 6635, 8248, 9934, 13482, 14986, 22516, 22553, 22624];
+const REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS = [
+  1328, 1764, 5035, 6635, 8248, 9934, 13482, 14986, 22516, 22553, 22624,
+];
 
-async function findBreaches(seeds: number[], hasEverydayEvents: boolean): Promise<Record<string, number[]>> {
+async function findViolations(
+  seeds: number[],
+  hasEverydayEvents: boolean,
+): Promise<Record<string, number[]>> {
   const found: Record<string, number[]> = {};
   for (const seed of seeds)
-    for (const breach of await playHistory(seed, { hasEverydayEvents }))
-      if (!isException(breach)) found[breach] = [...(found[breach] ?? []), seed];
+    for (const violation of await playHistory(seed, { hasEverydayEvents }))
+      if (!isException(violation)) found[violation] = [...(found[violation] ?? []), seed];
   return found;
 }
 
 test(`${COUNT} random histories of edits, failures and outages break no promise of a rollout`, async () =>
   expect(
-    await findBreaches(
+    await findViolations(
       Array.from({ length: COUNT }, (_, index) => index + 1),
       true,
     ),
   ).toEqual({}));
 
 test('the histories that have found faults break no promise', async () => {
-  expect(await findBreaches(FOUND_FAULTS, true)).toEqual({});
-  expect(await findBreaches(FOUND_WITHOUT_EVERYDAY_EVENTS, false)).toEqual({});
+  expect(await findViolations(REGRESSION_SEEDS, true)).toEqual({});
+  expect(await findViolations(REGRESSION_SEEDS_WITHOUT_EVERYDAY_EVENTS, false)).toEqual({});
 });

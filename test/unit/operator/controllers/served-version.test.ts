@@ -1,4 +1,4 @@
-import { servedVersion } from '../../../../src/operator/controllers/reflectors.ts';
+import { watchServedVersion } from '../../../../src/operator/controllers/reflectors.ts';
 import { KubeError } from '../../../../src/framework/kube/errors.ts';
 import type { ListRequest, ListWatcher } from '../../../../src/framework/runtime/list-watcher.ts';
 
@@ -25,7 +25,7 @@ function version(name: string) {
 describe('servedVersion', () => {
   test('asks only the first version while that version is served', async () => {
     const [a, b] = [version('a'), version('b')];
-    const watcher = servedVersion([a.watcher, b.watcher]);
+    const watcher = watchServedVersion([a.watcher, b.watcher]);
     expect(await watcher.list(REQUEST)).toEqual(page('a'));
     await watcher.list(REQUEST);
     expect(b.state.asked).toBe(0);
@@ -34,7 +34,7 @@ describe('servedVersion', () => {
   test('stays with the version that answered, until that is gone', async () => {
     const [a, b] = [version('a'), version('b')];
     a.state.served = false;
-    const watcher = servedVersion([a.watcher, b.watcher]);
+    const watcher = watchServedVersion([a.watcher, b.watcher]);
     expect(await watcher.list(REQUEST)).toEqual(page('b'));
     a.state.served = true;
     expect(await watcher.list(REQUEST)).toEqual(page('b'));
@@ -46,7 +46,7 @@ describe('servedVersion', () => {
   test('no version served: NotFound, after each version was asked once', async () => {
     const [a, b] = [version('a'), version('b')];
     a.state.served = b.state.served = false;
-    await expect(servedVersion([a.watcher, b.watcher]).list(REQUEST)).rejects.toMatchObject({
+    await expect(watchServedVersion([a.watcher, b.watcher]).list(REQUEST)).rejects.toMatchObject({
       code: 'NotFound',
     });
     expect([a.state.asked, b.state.asked]).toEqual([1, 1]);
@@ -55,7 +55,7 @@ describe('servedVersion', () => {
   test('an error other than NotFound is thrown, and the next version is not asked', async () => {
     const [a, b] = [version('a'), version('b')];
     Object.assign(a.state, { served: false, error: 'Forbidden' });
-    await expect(servedVersion([a.watcher, b.watcher]).list(REQUEST)).rejects.toMatchObject({
+    await expect(watchServedVersion([a.watcher, b.watcher]).list(REQUEST)).rejects.toMatchObject({
       code: 'Forbidden',
     });
     expect(b.state.asked).toBe(0);

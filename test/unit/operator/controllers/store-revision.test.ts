@@ -25,15 +25,15 @@ test('a deleted revision is created again, even if its first creation was ahead 
   });
   const cache = new ClusterStore();
   const applier = new Applier(client, cache);
-  const keep = () =>
+  const store = () =>
     applier.apply({ type: 'KeepRevision', sha256, yaml }, deployment(), new AbortController().signal);
 
-  await keep();
+  await store();
   const revision = readKeptRevision(body);
   cache.revisions.upsert({ ...revision, resourceVersion: '1' });
   exists = false;
   cache.revisions.remove(revision.key, '2');
-  await keep();
+  await store();
 
   expect(exists).toBe(true);
 });

@@ -41,8 +41,8 @@ export interface Traits {
   /** Whether one broken node makes the whole API server fail. */
   isFragile: boolean;
   /** Whether its API server then stays down until a person repairs it. */
-  isRuinable: boolean;
-  isWeak: boolean;
+  needsManualRepair: boolean;
+  isSusceptible: boolean;
   /** The time to start one node. */
   minutes: number;
   /** Whether Flux waits for the nodes. It always waits for the provider to see the spec, and fails after five minutes. */
@@ -68,7 +68,7 @@ export interface Flux {
   state: 'settled' | 'working' | 'gave up' | 'retrying';
   since: number;
   failures: number;
-  isRefused: boolean;
+  isRejected: boolean;
   isRolledBack: boolean;
   /** The newest first. */
   history: readonly Release[];
@@ -96,13 +96,13 @@ export class SimulatedCluster {
   /** The minute until which Flux waits for a dependency. */
   missingUntil = 0;
   /** The minute until which a webhook refuses every change of the control plane. */
-  refusesUntil = 0;
+  rejectsUntil = 0;
   /** The minute until which the provider does nothing. */
   idleUntil = 0;
   /** The minute until which the objects of Cluster API have no status, as after a restore. */
   silentUntil = 0;
   /** Whether the API server is down until a person repairs it. */
-  isSick = false;
+  isApiServerDown = false;
   flux: Flux;
   plane: Plane;
   /** The revisions that all nodes have run at some time. */
@@ -114,7 +114,7 @@ export class SimulatedCluster {
     this.namespace = namespace;
     this.name = name;
     this.traits = traits;
-    this.plane = running(name, KINDS[traits.kind], this.#specOf(NONE));
+    this.plane = running(name, KINDS[traits.kind], this.#buildSpec(NONE));
     const history = [{ version: 1, config: this.config, isFailed: false }];
     const flags = { isRefused: false, isRolledBack: false };
     this.flux = {
@@ -132,15 +132,15 @@ export class SimulatedCluster {
     return [this.values, this.otherValues.kubernetes, this.otherValues.changes].join('/');
   }
   /** Whether the control plane can read a policy at all. */
-  get consumes(): boolean {
+  get consumesPolicy(): boolean {
     return this.traits.kind !== 'managed' && this.traits.kind !== 'deaf';
   }
   /** Whether the management cluster can see which policy the nodes run. */
-  get canBeSeen(): boolean {
+  get isObservable(): boolean {
     return ['kubeadm', 'single', 'k0s', 'hosted'].includes(this.traits.kind);
   }
   /** The hash that the control-plane object names. */
-  get names(): string {
+  get mountedHash(): string {
     return this.plane.desired.hash ?? NONE;
   }
   get deadNode(): Node | undefined {
@@ -157,10 +157,10 @@ export class SimulatedCluster {
 
   isBrokenBy(fault: Fault): boolean {
     if (fault === 'breaks kubeadm') return KINDS[this.traits.kind] === 'KubeadmControlPlane';
-    return fault === 'breaks all' || (fault === 'breaks some' && this.traits.isWeak);
+    return fault === 'breaks all' || (fault === 'breaks some' && this.traits.isSusceptible);
   }
 
-  fluxStep(now: number): void {
+  stepFlux(now: number): void {
     const { flux, plane, traits } = this;
     if (now === this.resumesAt) this.isSuspended = false;
     if (this.isSuspended) return;
@@ -179,7 +179,7 @@ export class SimulatedCluster {
       else this.#attempt(now);
     } else if (flux.state === 'working') {
       const isSeen = traits.kind === 'dark' || plane.accepted.generation === plane.desired.generation;
-      if (isSeen && (!traits.waits || this.runs(this.names))) {
+      if (isSeen && (!traits.waits || this.runs(this.mountedHash))) {
         this.flux = { ...flux, state: 'settled', failures: 0, isRolledBack: false };
         this.#release(flux.config, false);
       } else if (now >= flux.since + 5) this.#fail(now, false);
@@ -194,17 +194,17 @@ export class SimulatedCluster {
 
   #attempt(now: number): void {
     this.flux = { ...this.flux, state: 'working', since: now };
-    if (now < this.refusesUntil) this.#fail(now, true);
+    if (now < this.rejectsUntil) this.#fail(now, true);
     else this.#apply(this.flux.config);
   }
 
-  #fail(now: number, isRefused: boolean): void {
+  #fail(now: number, isRejected: boolean): void {
     const { retries, rollbacks } = this.traits;
     const failures = this.flux.failures + 1;
     const good = this.flux.history.find(({ isFailed }) => !isFailed);
     const isRolledBack = rollbacks > 0 && good !== undefined && good.config !== this.flux.config;
     const state = (rollbacks > 0 ? failures < rollbacks : retries) ? 'retrying' : 'gave up';
-    this.flux = { ...this.flux, state, since: now, failures, isRefused, isRolledBack };
+    this.flux = { ...this.flux, state, since: now, failures, isRejected, isRolledBack };
     this.#release(this.flux.config, true);
     if (!isRolledBack) return;
     this.#apply(good.config);
@@ -214,24 +214,29 @@ export class SimulatedCluster {
   /** Flux keeps the releases back to the last one that succeeded before the newest. */
   #release(config: string, isFailed: boolean): void {
     const { history } = this.flux;
-    const kept = [history[0], history.find((each) => !each.isFailed)].filter((each) => each !== undefined);
+    const retained = [history[0], history.find((each) => !each.isFailed)].filter(
+      (each) => each !== undefined,
+    );
     const version = (history[0]?.version ?? 0) + 1;
-    this.flux = { ...this.flux, history: [{ version, config, isFailed }, ...new Set(kept)] };
+    this.flux = { ...this.flux, history: [{ version, config, isFailed }, ...new Set(retained)] };
   }
 
   #apply(config: string): void {
     const [hash = NONE, upgrades] = config.split('/');
-    const spec = this.#specOf(this.consumes ? hash : NONE);
+    const spec = this.#buildSpec(this.consumesPolicy ? hash : NONE);
     spec.version = String(spec.version).replace('v1.35.', `v1.${35 + Number(upgrades)}.`);
     if (!this.isInstalled) {
       const empty = { ...running(this.name, this.plane.kind, spec), nodes: [] };
       this.plane = { ...unreachable(empty), isDown: false };
-    } else if (this.consumes && (this.names !== hash || this.plane.desired.spec.version !== spec.version))
+    } else if (
+      this.consumesPolicy &&
+      (this.mountedHash !== hash || this.plane.desired.spec.version !== spec.version)
+    )
       this.plane = withSpec(this.plane, spec);
     this.isInstalled = true;
   }
 
-  #specOf(hash: string): Json {
+  #buildSpec(hash: string): Json {
     const { kind } = this.traits;
     const named = hash === NONE ? undefined : hash;
     const spec = specOf(KINDS[kind], this.name, kind === 'single' ? 1 : 3, named);
@@ -246,11 +251,11 @@ export class SimulatedCluster {
    * Lets the provider work for one minute.
    * @returns the revision that has just broken a node
    */
-  nodeStep(now: number, faultOf: (hash: string) => Fault): string | undefined {
-    const isBad = (hash = NONE) => this.isBrokenBy(faultOf(hash));
+  stepNodes(now: number, getFault: (hash: string) => Fault): string | undefined {
+    const isBad = (hash = NONE) => this.isBrokenBy(getFault(hash));
     const wasDead = this.deadNode;
     const isIdle = now < this.idleUntil;
-    const isDown = this.isSick || (this.traits.isFragile && wasDead !== undefined);
+    const isDown = this.isApiServerDown || (this.traits.isFragile && wasDead !== undefined);
     if (this.plane.isIdle !== isIdle || this.plane.isDown !== isDown)
       this.plane = { ...this.plane, isIdle, isDown };
     this.#updateObstacles(now);
@@ -266,12 +271,12 @@ export class SimulatedCluster {
       else this.plane = next;
     }
     const hasAll = this.plane.nodes.every(
-      ({ revision, state }) => state === 'ready' && (revision.hash ?? NONE) === this.names,
+      ({ revision, state }) => state === 'ready' && (revision.hash ?? NONE) === this.mountedHash,
     );
-    if (hasAll && this.plane.nodes.length === this.plane.replicas) this.ran.add(this.names);
+    if (hasAll && this.plane.nodes.length === this.plane.replicas) this.ran.add(this.mountedHash);
     const dead = this.deadNode;
     if (dead === undefined || dead === wasDead) return undefined;
-    this.isSick ||= this.traits.isFragile && this.traits.isRuinable;
+    this.isApiServerDown ||= this.traits.isFragile && this.traits.needsManualRepair;
     return dead.revision.hash;
   }
 

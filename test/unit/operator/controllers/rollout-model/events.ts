@@ -1,12 +1,12 @@
 import { woken, type Pause } from '../../../../support/provider/model.ts';
 import { NONE, type Fault, type SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
-import type { Promises } from './promises.ts';
+import type { Invariants } from './promises.ts';
 
 /** One random history, as far as events change it. */
-export interface Play {
+export interface History {
   model: RolloutModel;
-  promises: Promises;
+  invariants: Invariants;
   upTo: (count: number) => number;
   pick: <T>(list: readonly T[]) => T;
   edits: number;
@@ -15,24 +15,24 @@ export interface Play {
   blackoutUntil: number;
 }
 
-export type Event = (play: Play, cluster: SimulatedCluster) => void;
+export type Event = (play: History, cluster: SimulatedCluster) => void;
 
 const PAUSES: readonly Pause[] = ['spec', 'cluster-annotation', 'control-plane-annotation'];
 const LOST = 'a second cluster breaks, because the records of the canary were lost';
 
-export function edit(play: Play, name: 'p' | 'q', fault: Fault): void {
+export function edit(play: History, name: 'p' | 'q', fault: Fault): void {
   play.edits += 1;
   play.model.edit(name, { rules: `rules-${play.edits}`, soak: play.pick(['', '', '10m']) }, fault);
 }
 
 /** Repairs what no message can advise on: the API server, and whatever made the cluster unfit for a revision. */
-export function repair({ promises }: Play, cluster: SimulatedCluster): void {
-  cluster.isSick = false;
-  cluster.traits = { ...cluster.traits, isWeak: false, isRuinable: false };
-  promises.repaired(cluster);
+export function repair({ invariants }: History, cluster: SimulatedCluster): void {
+  cluster.isApiServerDown = false;
+  cluster.traits = { ...cluster.traits, isSusceptible: false, needsManualRepair: false };
+  invariants.onRepair(cluster);
 }
 
-const editOf =
+const randomEdit =
   (...faults: Fault[]): Event =>
   (play) =>
     edit(play, play.pick(['p', 'p', 'q']), play.pick(faults));
@@ -43,7 +43,7 @@ export const onCanary =
   (play) => {
     const canary = [...play.model.clusters.values()].find(
       (cluster) =>
-        cluster.values !== NONE && play.model.record(cluster).state === 'rolling' && cluster.canBeSeen,
+        cluster.values !== NONE && play.model.record(cluster).state === 'rolling' && cluster.isObservable,
     );
     if (canary) event(play, canary);
   };
@@ -56,9 +56,10 @@ const suspend: Event = (_, cluster) => void (cluster.isSuspended = !cluster.isSu
 const removeReference: Event = ({ model }, cluster) => model.removeReference(cluster);
 const remove: Event = ({ model }, cluster) => (model.clusters.size > 4 ? model.remove(cluster) : undefined);
 
-export function loseRecords({ model, promises }: Play): void {
+export function loseRecords({ model, invariants }: History): void {
   const halted = model.halts().map(({ hash }) => hash);
-  for (const hash of new Set([model.hashOf('p'), model.hashOf('q'), ...halted])) promises.excuse(hash, LOST);
+  for (const hash of new Set([model.getPolicyHash('p'), model.getPolicyHash('q'), ...halted]))
+    invariants.allowException(hash, LOST);
 }
 
 function restore(from: 'backup' | 'git'): Event {
@@ -74,24 +75,25 @@ function restore(from: 'backup' | 'git'): Event {
 
 /** Everything that people, programs and clocks do to a fleet. Events that are listed twice are more frequent. */
 export const EVENTS: Readonly<Record<string, Event>> = {
-  edit: editOf('none', 'none', 'breaks all', 'breaks all', 'breaks some'),
-  'edit 2': editOf('none', 'breaks all'),
-  'edit 3': editOf('none', 'breaks all'),
-  'edit 4': editOf('none', 'breaks all'),
-  'edit 5': editOf('none', 'breaks all', 'breaks some'),
+  edit: randomEdit('none', 'none', 'breaks all', 'breaks all', 'breaks some'),
+  'edit 2': randomEdit('none', 'breaks all'),
+  'edit 3': randomEdit('none', 'breaks all'),
+  'edit 4': randomEdit('none', 'breaks all'),
+  'edit 5': randomEdit('none', 'breaks all', 'breaks some'),
   'an older revision returns': ({ edits, model, pick, upTo }) =>
     model.edit(pick(['p', 'q']), { rules: `rules-${upTo(edits + 1)}` }),
   'another policy': ({ model, pick }, { name }) =>
-    model.wish(name, { policy: pick(['p', 'p', 'q', undefined]) }),
+    model.editDeployment(name, { policy: pick(['p', 'p', 'q', undefined]) }),
   propagation: ({ model, pick }) =>
     model.edit(pick(['p', 'q']), { propagation: pick(['', '', 'Hold', 'Immediate']) }),
-  force: ({ model }, { name }) => model.wish(name, { changeNow: model.wanted(name) }),
-  pause: ({ model }, { name }) => model.wish(name, { isPaused: model.wishes.get(name)?.isPaused !== true }),
+  force: ({ model }, { name }) => model.editDeployment(name, { changeNow: model.getDesiredHash(name) }),
+  pause: ({ model }, { name }) =>
+    model.editDeployment(name, { isPaused: model.deployments.get(name)?.isPaused !== true }),
   suspend,
   'suspend the canary': onCanary(suspend),
   'resume all': ({ model }) => model.clusters.forEach((cluster) => (cluster.isSuspended = false)),
   'a dependency is missing': ({ model, upTo }, cluster) => void (cluster.missingUntil = model.now + upTo(90)),
-  'a webhook refuses': ({ model, upTo }, cluster) => void (cluster.refusesUntil = model.now + upTo(20)),
+  'a webhook refuses': ({ model, upTo }, cluster) => void (cluster.rejectsUntil = model.now + upTo(20)),
   'pause in Cluster API': pauseClusterApi,
   'pause the canary in Cluster API': onCanary(pauseClusterApi),
   'the providers are idle': ({ model, upTo }) => {
@@ -107,14 +109,14 @@ export const EVENTS: Readonly<Record<string, Event>> = {
     for (const cluster of model.clusters.values())
       if (cluster.deadNode && cluster.traits.kind !== 'hosted') cluster.deleteNode(cluster.deadNode.name);
   },
-  'the API server fails': (_, cluster) => void (cluster.isSick = true),
+  'the API server fails': (_, cluster) => void (cluster.isApiServerDown = true),
   repair,
   'repair 2': repair,
   delete: remove,
   'delete the canary': onCanary(remove),
   'a broken cluster is created again': ({ model }) => {
     const broken = [...model.clusters.values()].find((cluster) => cluster.deadNode);
-    const wish = model.wishes.get(broken?.name ?? '');
+    const wish = model.deployments.get(broken?.name ?? '');
     if (broken === undefined || wish === undefined) return;
     model.remove(broken);
     model.add(broken.name, broken.traits, { ...wish, changeNow: '' }, broken.namespace);

@@ -1,8 +1,8 @@
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
-import type { Breach, Exception } from './promises.ts';
+import type { Violation, Exception } from './promises.ts';
 
-type Report = (what: Breach | Exception, detail: string) => void;
+type Report = (what: Violation | Exception, detail: string) => void;
 
 /** What has happened to a cluster since its values got their revision. */
 interface Attempt {
@@ -15,7 +15,7 @@ interface Attempt {
 }
 
 /** Checks that a good revision is never halted unless its own node failed, and that an audited cluster keeps a policy. */
-export class EverydayPromises {
+export class EverydayInvariants {
   readonly #model: RolloutModel;
   readonly #report: Report;
   readonly #attempts = new Map<SimulatedCluster, Attempt>();
@@ -30,13 +30,13 @@ export class EverydayPromises {
     this.#report = report;
   }
 
-  valuesChanged(cluster: SimulatedCluster): void {
+  onValuesChange(cluster: SimulatedCluster): void {
     const { flux, name, values } = cluster;
-    if (values === NONE && this.#model.wanted(name) === NONE) this.#cleared.add(cluster);
+    if (values === NONE && this.#model.getDesiredHash(name) === NONE) this.#cleared.add(cluster);
     else this.#cleared.delete(cluster);
     if (values === NONE || values === this.#attempts.get(cluster)?.hash) return;
     const last = this.#attempts.get(cluster);
-    this.#follow(cluster);
+    this.#updateAttempt(cluster);
     this.#earlier.set(cluster, last);
     const wasReleaseHealthy = flux.state === 'settled' || flux.failures === 0;
     this.#attempts.set(cluster, { hash: values, wasReleaseHealthy, hasFailed: false, wasHidden: false });
@@ -45,19 +45,19 @@ export class EverydayPromises {
   /** @param hasWorked whether the operator has run during the whole last minute */
   check(hasWorked: boolean): void {
     for (const cluster of this.#model.clusters.values()) {
-      this.#follow(cluster);
+      this.#updateAttempt(cluster);
       if (hasWorked) this.#checkAudited(cluster);
     }
     for (const { hash, name, since } of this.#model.halts()) {
       if (this.#checkedHalts.has(`${hash} ${since}`)) continue;
       this.#checkedHalts.add(`${hash} ${since}`);
       const cluster = this.#model.clusters.get(name);
-      if (cluster !== undefined && !cluster.isBrokenBy(this.#model.faultOf(hash)))
+      if (cluster !== undefined && !cluster.isBrokenBy(this.#model.getFault(hash)))
         this.#checkHalt(cluster, hash);
     }
   }
 
-  #follow(cluster: SimulatedCluster): void {
+  #updateAttempt(cluster: SimulatedCluster): void {
     const model = this.#model;
     const attempt = this.#attempts.get(cluster);
     if (attempt === undefined) return;
@@ -77,9 +77,9 @@ export class EverydayPromises {
       !cluster.isHealthy &&
       plane.nodes.some(({ state }) => state === 'failing' || state === 'dead');
     // A timeout does not show whether Helm has waited for a node with the revision.
-    const hasTimedOut = flux.isRolledBack && !flux.isRefused;
+    const hasTimedOut = flux.isRolledBack && !flux.isRejected;
     attempt.wasHidden ||=
-      hasTimedOut || !cluster.canBeSeen || isPodUnknown || (isFrozen && !cluster.isHealthy);
+      hasTimedOut || !cluster.isObservable || isPodUnknown || (isFrozen && !cluster.isHealthy);
   }
 
   #checkHalt(cluster: SimulatedCluster, hash: string): void {
@@ -98,12 +98,13 @@ export class EverydayPromises {
   /** The control plane still has its policy, and Flux will remove it with its next step. */
   #checkAudited(cluster: SimulatedCluster): void {
     const model = this.#model;
-    const { name, names, values } = cluster;
+    const { name, mountedHash: names, values } = cluster;
     if (values !== NONE || names === NONE || !cluster.ran.has(names) || this.#cleared.has(cluster)) return;
     const { message, reason } = model.condition(cluster);
     // Users have told the operator to write nothing, or keep removing what it writes.
-    if (model.wanted(name) === NONE || reason === 'Paused' || model.timesReapplied(cluster) >= 2) return;
-    if (model.now <= (model.unreadableUntil.get(name) ?? 0) || cluster.isBrokenBy(model.faultOf(names)))
+    if (model.getDesiredHash(name) === NONE || reason === 'Paused' || model.countReapplies(cluster) >= 2)
+      return;
+    if (model.now <= (model.unreadableUntil.get(name) ?? 0) || cluster.isBrokenBy(model.getFault(names)))
       return;
     // Whoever removes a revision that is halted before it has finished may mean to.
     if (
@@ -113,7 +114,10 @@ export class EverydayPromises {
     )
       return;
     const isReadable = cluster.traits.kind !== 'dark' && cluster.traits.kind !== 'other';
-    const [isStored, isRecorded] = [model.hasBytes(cluster, names), model.record(cluster).hash === names];
+    const [isStored, isRecorded] = [
+      model.hasRevisionContent(cluster, names),
+      model.record(cluster).hash === names,
+    ];
     const isRecreated = cluster.flux.generation === 0 && model.record(cluster).state !== 'failed';
     const isFindable = isReadable ? isStored || isRecorded : isStored && isRecorded && isRecreated;
     this.#report(

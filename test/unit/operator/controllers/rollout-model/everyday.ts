@@ -5,9 +5,10 @@ import { edit, loseRecords, onCanary, type Event } from './events.ts';
 const MAX_CLUSTERS = 8;
 
 /** These need Machines, which a hosted control plane does not have. */
-const hasMachines = ({ consumes, traits }: SimulatedCluster) => consumes && traits.kind !== 'hosted';
+const hasMachines = ({ consumesPolicy: consumes, traits }: SimulatedCluster) =>
+  consumes && traits.kind !== 'hosted';
 
-const stickDrain: Event = ({ model, upTo }, cluster) => {
+const blockDrain: Event = ({ model, upTo }, cluster) => {
   if (hasMachines(cluster)) cluster.cannotDrainUntil = model.now + upTo(150);
 };
 const exhaustQuota: Event = ({ model, upTo }, cluster) => {
@@ -15,20 +16,20 @@ const exhaustQuota: Event = ({ model, upTo }, cluster) => {
 };
 const failNode: Event = ({ model, upTo }, cluster) => {
   const ready = cluster.plane.nodes.filter(({ state }) => state === 'ready');
-  if (!cluster.consumes || ready.length < 3) return;
+  if (!cluster.consumesPolicy || ready.length < 3) return;
   cluster.plane = withState(cluster.plane, ready.slice(0, 1), 'failing');
   cluster.nodeFailsUntil = model.now + upTo(150);
 };
 const upgrade: Event = ({ model }, cluster) => {
-  if (cluster.consumes) model.changeValues(cluster, { kubernetes: cluster.otherValues.kubernetes + 1 });
+  if (cluster.consumesPolicy) model.changeValues(cluster, { kubernetes: cluster.otherValues.kubernetes + 1 });
 };
 
 /** What happens to a fleet on an ordinary day. None of it is a reason to halt a revision, or to leave a cluster unaudited. */
 export const EVERYDAY_EVENTS: Readonly<Record<string, Event>> = {
   'a good edit': (play) => edit(play, 'p', 'none'),
   'an edit that breaks one kind': (play) => edit(play, 'p', 'breaks kubeadm'),
-  'a drain is stuck': stickDrain,
-  'a drain of the canary is stuck': onCanary(stickDrain),
+  'a drain is stuck': blockDrain,
+  'a drain of the canary is stuck': onCanary(blockDrain),
   'the quota is exhausted': exhaustQuota,
   'the quota of the canary is exhausted': onCanary(exhaustQuota),
   'the oldest node fails': failNode,
@@ -36,7 +37,7 @@ export const EVERYDAY_EVENTS: Readonly<Record<string, Event>> = {
   'Kubernetes is upgraded': upgrade,
   'Kubernetes is upgraded on the canary': onCanary(upgrade),
   'other values make the HelmRelease fail': ({ model, upTo }, cluster) => {
-    cluster.refusesUntil = model.now + upTo(300);
+    cluster.rejectsUntil = model.now + upTo(300);
     model.changeValues(cluster, { changes: cluster.otherValues.changes + 1 });
   },
   'a cluster is created': ({ model, pick, upTo }, { namespace, traits }) => {

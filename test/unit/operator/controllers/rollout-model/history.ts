@@ -1,11 +1,11 @@
 import { woken } from '../../../../support/provider/model.ts';
 import { randomFrom } from '../../../../support/random.ts';
 import { KINDS, NONE, type Kind, type SimulatedCluster, type Traits } from './cluster.ts';
-import { edit, EVENTS, repair, type Play } from './events.ts';
+import { edit, EVENTS, repair, type History } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
 import { RolloutModel } from './model.ts';
 import { chooseCanary, followAdvice } from './person.ts';
-import { LIMIT, Promises, type Breach, type Exception } from './promises.ts';
+import { LIMIT, Invariants, type Violation, type Exception } from './promises.ts';
 
 const QUICK = { minutes: 0, waits: false };
 
@@ -22,7 +22,7 @@ export interface HistoryOptions {
 export async function playHistory(
   seed: number,
   { hasEverydayEvents = true, trace }: HistoryOptions = {},
-): Promise<(Breach | Exception)[]> {
+): Promise<(Violation | Exception)[]> {
   const random = randomFrom(seed);
   const chance = (p: number) => random() < p;
   const upTo = (count: number) => Math.floor(random() * count);
@@ -30,34 +30,34 @@ export async function playHistory(
   const namespaces = chance(0.5) ? ['a', 'b', 'c'] : ['a'];
   const model = new RolloutModel(randomFrom(seed), { maxConcurrentChanges: LIMIT }, namespaces);
   const log = (line: string) => trace?.(`${model.now} ${line}`);
-  const promises = new Promises(model, log);
-  const play: Play = { model, promises, upTo, pick, edits: 0, downUntil: 0, blackoutUntil: 0 };
+  const invariants = new Invariants(model, log);
+  const play: History = { model, invariants, upTo, pick, edits: 0, downUntil: 0, blackoutUntil: 0 };
   const clusters = () => [...model.clusters.values()];
 
-  const said = new Map<string, string>();
-  const minute = async (): Promise<void> => {
+  const lastLines = new Map<string, string>();
+  const advanceMinute = async (): Promise<void> => {
     const isBlackout = model.now < play.blackoutUntil;
     const shouldRun = !isBlackout && model.now >= play.downUntil;
     if (model.isUp && !shouldRun) await model.kill();
     if (!model.isUp && shouldRun) {
       model.start();
-      promises.upSince = model.now;
+      invariants.upSince = model.now;
     }
     await model.pass(isBlackout);
     if (shouldRun && !model.isUp) play.downUntil = model.now + upTo(60);
-    promises.check();
+    invariants.check();
     for (const cluster of trace ? clusters() : []) {
       const line = [
         ...Object.values(model.record(cluster)),
         cluster.flux.state,
         ...Object.values(model.condition(cluster)),
       ].join(' ');
-      if (said.get(cluster.name) !== line) log(`    ${cluster.name}: ${line}`);
-      said.set(cluster.name, line);
+      if (lastLines.get(cluster.name) !== line) log(`    ${cluster.name}: ${line}`);
+      lastLines.set(cluster.name, line);
     }
   };
 
-  const happen = (events: typeof EVENTS): void => {
+  const triggerEvent = (events: typeof EVENTS): void => {
     const [name, event] = pick(Object.entries(events));
     const cluster = pick(clusters());
     log(`${name} (${cluster.name})`);
@@ -67,8 +67,8 @@ export async function playHistory(
   const randomTraits = (): Traits => ({
     kind: pick<Kind>(['kubeadm', 'kubeadm', 'k0s', 'hosted', ...(Object.keys(KINDS) as Kind[])]),
     isFragile: chance(0.3),
-    isRuinable: chance(0.4),
-    isWeak: chance(0.4),
+    needsManualRepair: chance(0.4),
+    isSusceptible: chance(0.4),
     minutes: 1 + upTo(5),
     waits: chance(0.25),
     retries: chance(0.3),
@@ -86,17 +86,17 @@ export async function playHistory(
         policy,
         wave: upTo(3),
         isPaused: false,
-        changeNow: own.kind === 'managed' ? '' : model.hashOf(policy),
+        changeNow: own.kind === 'managed' ? '' : model.getPolicyHash(policy),
       } as const;
       return model.add(`c${id}`, { ...own, ...QUICK }, wish, namespaces[id % namespaces.length]);
     });
-    while (model.now < 6) await minute();
+    while (model.now < 6) await advanceMinute();
     for (const [id, cluster] of fleet.entries()) cluster.traits = traits[id] ?? cluster.traits;
 
     for (const until = model.now + 40 + upTo(120); model.now < until;) {
-      if (chance(0.14)) happen(EVENTS);
-      if (hasEverydayEvents && chance(0.06)) happen(EVERYDAY_EVENTS);
-      await minute();
+      if (chance(0.14)) triggerEvent(EVENTS);
+      if (hasEverydayEvents && chance(0.06)) triggerEvent(EVERYDAY_EVENTS);
+      await advanceMinute();
     }
 
     // No more events happen. The operator must come to rest, even if clusters are broken.
@@ -105,19 +105,19 @@ export async function playHistory(
     let quiet = 0;
     for (const end = model.now + 900; model.now < end && quiet < 40; quiet += 1) {
       const before = model.api.writes.length;
-      await minute();
+      await advanceMinute();
       if (model.api.writes.length !== before) quiet = 0;
     }
     if (quiet < 40)
-      promises.report('the operator never comes to rest', JSON.stringify(model.api.writes.slice(-4)));
+      invariants.report('the operator never comes to rest', JSON.stringify(model.api.writes.slice(-4)));
 
     // People correct the policies, end all pauses and outages, and then do what the messages say. That must heal the fleet.
     log('all is repaired');
     for (const name of ['p', 'q'] as const) {
-      if (model.faultOf(model.hashOf(name)) !== 'none') edit(play, name, 'none');
+      if (model.getFault(model.getPolicyHash(name)) !== 'none') edit(play, name, 'none');
       model.edit(name, { propagation: '' });
     }
-    await minute();
+    await advanceMinute();
     model.frozenUntil = 0;
     for (const cluster of clusters()) {
       repair(play, cluster);
@@ -128,27 +128,28 @@ export async function playHistory(
       const isOwnRollout = ['rolling', 'stuck', 'failed'].includes(model.record(cluster).state);
       if (!isOwnRollout || cluster.otherValues.kubernetes > 0) cluster.plane = woken(cluster.plane);
       // Where only Flux can be seen, the operator takes its failure for one of the other values.
-      if (!cluster.canBeSeen && cluster.otherValues.changes > 0) cluster.reset();
+      if (!cluster.isObservable && cluster.otherValues.changes > 0) cluster.reset();
       cluster.traits = { ...cluster.traits, ...QUICK, rollbacks: 0 };
-      model.wish(cluster.name, { isPaused: false });
+      model.editDeployment(cluster.name, { isPaused: false });
       model.unreadableUntil.delete(cluster.name);
     }
     const isMissing = (cluster: SimulatedCluster) =>
-      cluster.consumes && !(cluster.values === model.wanted(cluster.name) && cluster.runs(cluster.values));
+      cluster.consumesPolicy &&
+      !(cluster.values === model.getDesiredHash(cluster.name) && cluster.runs(cluster.values));
     for (let minutes = 1; minutes < 900 && clusters().some(isMissing); minutes += 1) {
-      await minute();
+      await advanceMinute();
       if (minutes % 5 === 0) for (const cluster of clusters()) followAdvice(model, cluster);
-      if (minutes % 100 === 0) chooseCanary(model, promises, clusters().filter(isMissing));
+      if (minutes % 100 === 0) chooseCanary(model, invariants, clusters().filter(isMissing));
     }
     for (const cluster of clusters().filter(isMissing))
-      if (model.wanted(cluster.name) !== NONE || !promises.isForgotten(cluster))
-        promises.report(
+      if (model.getDesiredHash(cluster.name) !== NONE || !invariants.hasLostRecord(cluster))
+        invariants.report(
           'a good revision never arrives',
           `${cluster.name} has ${cluster.values}: ${model.condition(cluster).message}`,
         );
   } finally {
     await model.kill();
   }
-  promises.countVictims();
-  return [...promises.found];
+  invariants.countVictims();
+  return [...invariants.found];
 }

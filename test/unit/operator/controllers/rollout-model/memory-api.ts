@@ -39,13 +39,13 @@ export class MemoryApi implements Transport {
   // eslint-disable-next-line @typescript-eslint/require-await -- the interface is asynchronous
   async request({ method, path: full, body, contentType, query }: KubeRequest): Promise<KubeResponse> {
     const path = full.replace(/\/status$/, '');
-    const answer = (found: unknown): KubeResponse => ({ status: 200, headers: {}, body: found });
+    const respond = (found: unknown): KubeResponse => ({ status: 200, headers: {}, body: found });
     if (this.writesLeft <= 0) throw new KubeError({ code: 'Network', message: path });
-    if (path.includes('/events')) return answer(body);
+    if (path.includes('/events')) return respond(body);
     const found = this.objects.get(path) ?? this.read(path, String(query?.labelSelector ?? ''));
     if (method === 'GET') {
       if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
-      return answer(found);
+      return respond(found);
     }
     this.writesLeft -= 1;
     this.writes.push({ path: full, body });
@@ -53,7 +53,7 @@ export class MemoryApi implements Transport {
       const name = `${path}/${stringAt(body, 'metadata', 'name') ?? ''}`;
       if (this.objects.has(name)) throw new KubeError({ code: 'AlreadyExists', message: name });
       const created = body as JsonObject;
-      return answer(this.put(name, merged(created, { metadata: { uid: name } })));
+      return respond(this.put(name, mergePatch(created, { metadata: { uid: name } })));
     }
     if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
     const version = stringAt(body, 'metadata', 'resourceVersion') ?? at(found, 'metadata', 'resourceVersion');
@@ -61,25 +61,26 @@ export class MemoryApi implements Transport {
       throw new KubeError({ code: 'Conflict', message: path });
     if (method === 'DELETE') {
       this.remove(path);
-      return answer(undefined);
+      return respond(undefined);
     }
     // The operator uses a JSON patch only to remove its condition, the only one in the status.
     if (contentType === 'application/json-patch+json')
-      return answer(this.put(path, { ...found, status: {} }));
-    if (contentType !== 'application/apply-patch+yaml') return answer(this.put(path, merged(found, body)));
+      return respond(this.put(path, { ...found, status: {} }));
+    if (contentType !== 'application/apply-patch+yaml')
+      return respond(this.put(path, mergePatch(found, body)));
     const isStatus = full !== path;
-    return answer(
-      this.put(path, isStatus ? { ...found, status: at(body, 'status') } : this.#applied(found, body)),
+    return respond(
+      this.put(path, isStatus ? { ...found, status: at(body, 'status') } : this.#applyPolicyRef(found, body)),
     );
   }
 
   /** Applies `policyRef`. The operator applies nothing else here, and no other manager does. */
-  #applied(found: JsonObject, body: unknown): JsonObject {
+  #applyPolicyRef(found: JsonObject, body: unknown): JsonObject {
     const policyRef = at(body, 'spec', 'values', 'audit', 'policyRef');
     const fieldsV1 = { 'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': { 'f:hash': {} } } } } };
     const time = new Date(this.#now()).toISOString();
     const owner = { manager: 'audit-policy-operator', operation: 'Apply', time, fieldsV1 };
-    return merged(found, {
+    return mergePatch(found, {
       metadata: { managedFields: policyRef === undefined ? [] : [owner] },
       spec: { values: { audit: { policyRef: policyRef ?? null } } },
     });
@@ -95,11 +96,11 @@ export class MemoryApi implements Transport {
 }
 
 /** Returns the target after a JSON merge patch (RFC 7386). */
-export function merged(target: unknown, patch: unknown): JsonObject {
+export function mergePatch(target: unknown, patch: unknown): JsonObject {
   const result = new Map(Object.entries(isObject(target) ? target : {}));
   for (const [key, value] of Object.entries(isObject(patch) ? patch : {})) {
     if (value === null) result.delete(key);
-    else result.set(key, isObject(value) ? merged(result.get(key), value) : value);
+    else result.set(key, isObject(value) ? mergePatch(result.get(key), value) : value);
   }
   return Object.fromEntries(result);
 }

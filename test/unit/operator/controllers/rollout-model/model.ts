@@ -12,20 +12,20 @@ import { readClusterAuditPolicy } from '../../../../../src/operator/plan/objects
 import type { PlanSettings } from '../../../../../src/operator/plan/types.ts';
 import { FakeClock } from '../../../../support/fake-clock.ts';
 import { NONE, SimulatedCluster, type Fault, type Traits } from './cluster.ts';
-import { MemoryApi, merged } from './memory-api.ts';
-import { capiCluster, fluxStatus, providerObject } from './objects.ts';
+import { MemoryApi, mergePatch } from './memory-api.ts';
+import { buildCapiCluster, buildFluxStatus, buildProviderObject } from './objects.ts';
 
 const MINUTE_MS = 60_000;
 const silent = createLogger('silent');
 const [CAPI_CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
 const collections = new Map<string, string>();
-function pathOf(kind: kinds.Resource, { namespace, name }: { namespace: string; name: string }): string {
+function toPath(kind: kinds.Resource, { namespace, name }: { namespace: string; name: string }): string {
   const key = `${kind.plural}/${namespace}`;
   if (!collections.has(key)) collections.set(key, collectionPath(kind, namespace));
   return `${collections.get(key) ?? ''}/${name}`;
 }
-const configMapOf = ({ namespace, name }: SimulatedCluster) =>
-  pathOf(kinds.CONFIG_MAPS, { namespace, name: `${name}-audit-policy` });
+const toConfigMapPath = ({ namespace, name }: SimulatedCluster) =>
+  toPath(kinds.CONFIG_MAPS, { namespace, name: `${name}-audit-policy` });
 
 export type PolicyName = 'p' | 'q';
 
@@ -37,7 +37,7 @@ export interface Policy {
 }
 
 /** The settings of a user on a ClusterDeployment. */
-export interface Wish {
+export interface DeploymentSettings {
   policy: PolicyName | undefined;
   wave: number;
   isPaused: boolean;
@@ -54,7 +54,7 @@ export class RolloutModel {
   readonly clusters = new Map<string, SimulatedCluster>();
   /** Each namespace has a copy of these. */
   readonly policies = new Map<PolicyName, Policy>();
-  readonly wishes = new Map<string, Wish>();
+  readonly deployments = new Map<string, DeploymentSettings>();
   /** The minute until which the control plane of a cluster cannot be read. */
   readonly unreadableUntil = new Map<string, number>();
   /** Called when a revision has broken a node. */
@@ -90,7 +90,7 @@ export class RolloutModel {
       if (cluster === undefined) return undefined;
       if (this.now < (this.unreadableUntil.get(cluster.name) ?? 0))
         throw new KubeError({ code: 'Network', message: path });
-      return providerObject(cluster, plural, this.now < cluster.silentUntil);
+      return buildProviderObject(cluster, plural, this.now < cluster.silentUntil);
     };
   }
 
@@ -135,29 +135,29 @@ export class RolloutModel {
   }
 
   /** Adds a running cluster without a policy. */
-  add(name: string, traits: Traits, wish: Wish, namespace = 'ns'): SimulatedCluster {
+  add(name: string, traits: Traits, wish: DeploymentSettings, namespace = 'ns'): SimulatedCluster {
     const cluster = new SimulatedCluster(namespace, name, traits);
     this.clusters.set(name, cluster);
-    this.wishes.set(name, wish);
+    this.deployments.set(name, wish);
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
     this.publish(cluster);
-    this.wish(name, {});
+    this.editDeployment(name, {});
     return cluster;
   }
 
   /** Adds a cluster that Flux has not installed yet. */
-  create(name: string, traits: Traits, wish: Wish, namespace: string): void {
+  create(name: string, traits: Traits, wish: DeploymentSettings, namespace: string): void {
     const cluster = new SimulatedCluster(namespace, name, traits);
     cluster.isInstalled = false;
     this.clusters.set(name, cluster);
-    this.wishes.set(name, wish);
+    this.deployments.set(name, wish);
     this.recreateRelease(cluster);
-    this.wish(name, {});
+    this.editDeployment(name, {});
   }
 
   /** Deletes a HelmRelease without uninstalling it, and applies it again from Git. */
   recreateRelease(cluster: SimulatedCluster): void {
-    this.api.remove(pathOf(kinds.HELM_RELEASES, cluster));
+    this.api.remove(toPath(kinds.HELM_RELEASES, cluster));
     cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { values: {} } });
     this.publish(cluster);
@@ -171,12 +171,12 @@ export class RolloutModel {
   remove(cluster: SimulatedCluster): void {
     this.clusters.delete(cluster.name);
     for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
-      this.api.remove(pathOf(kind, cluster));
+      this.api.remove(toPath(kind, cluster));
     this.loseConfigMap(cluster);
   }
 
   loseConfigMap(cluster: SimulatedCluster): void {
-    this.api.remove(configMapOf(cluster));
+    this.api.remove(toConfigMapPath(cluster));
   }
 
   /**
@@ -185,10 +185,10 @@ export class RolloutModel {
    */
   restore(namespace: string, from: 'backup' | 'git' | 'move'): void {
     const clusters = [...this.clusters.values()].filter((cluster) => cluster.namespace === namespace);
-    const releases = clusters.map((cluster) => this.api.objects.get(pathOf(kinds.HELM_RELEASES, cluster)));
+    const releases = clusters.map((cluster) => this.api.objects.get(toPath(kinds.HELM_RELEASES, cluster)));
     for (const cluster of clusters)
       for (const kind of [kinds.CLUSTER_DEPLOYMENTS, kinds.HELM_RELEASES, CAPI_CLUSTERS])
-        this.api.remove(pathOf(kind, cluster));
+        this.api.remove(toPath(kind, cluster));
     const lost = {
       backup: [],
       git: [kinds.CONFIG_MAPS, kinds.CONTROLLER_REVISIONS],
@@ -200,10 +200,10 @@ export class RolloutModel {
     for (const [index, cluster] of clusters.entries()) {
       cluster.flux = { ...cluster.flux, generation: 0, state: 'settled', history: [] };
       const { metadata, spec } = releases[index] ?? {};
-      const kept = { metadata: { managedFields: at(metadata, 'managedFields') }, spec };
-      this.#put(kinds.HELM_RELEASES, cluster, from === 'backup' ? kept : { spec: { values: {} } });
+      const retained = { metadata: { managedFields: at(metadata, 'managedFields') }, spec };
+      this.#put(kinds.HELM_RELEASES, cluster, from === 'backup' ? retained : { spec: { values: {} } });
       this.publish(cluster);
-      this.wish(cluster.name, {});
+      this.editDeployment(cluster.name, {});
     }
   }
 
@@ -219,7 +219,7 @@ export class RolloutModel {
   forgetReverts({ namespace, name }: SimulatedCluster): void {
     const annotations = { 'auditpolicy.dev/reverted': null };
     const configMap = { namespace, name: `${name}-audit-policy` };
-    if (this.api.objects.has(pathOf(kinds.CONFIG_MAPS, configMap)))
+    if (this.api.objects.has(toPath(kinds.CONFIG_MAPS, configMap)))
       this.#put(kinds.CONFIG_MAPS, configMap, { metadata: { annotations } });
   }
 
@@ -239,16 +239,16 @@ export class RolloutModel {
     const spec = { policy: { rules: [{ level: 'Metadata', users: [policy.rules] }] } };
     if (!hashes.has(policy.rules))
       hashes.set(policy.rules, readClusterAuditPolicy({ spec }).content.accepted?.hash ?? '');
-    if (fault !== undefined) this.#faults.set(this.hashOf(name), fault);
+    if (fault !== undefined) this.#faults.set(this.getPolicyHash(name), fault);
     for (const namespace of this.#namespaces)
       this.#put(kinds.CLUSTER_AUDIT_POLICIES, { namespace, name }, { metadata: { annotations }, spec });
   }
 
-  wish(name: string, parts: Partial<Wish>): void {
-    const [cluster, before] = [this.clusters.get(name), this.wishes.get(name)];
+  editDeployment(name: string, parts: Partial<DeploymentSettings>): void {
+    const [cluster, before] = [this.clusters.get(name), this.deployments.get(name)];
     if (cluster === undefined || before === undefined) return;
     const wish = { ...before, ...parts };
-    this.wishes.set(name, wish);
+    this.deployments.set(name, wish);
     const annotations = {
       'auditpolicy.dev/wave': String(wish.wave),
       'auditpolicy.dev/paused': String(wish.isPaused),
@@ -260,22 +260,22 @@ export class RolloutModel {
     });
   }
 
-  hashOf(policy: PolicyName | undefined): string {
+  getPolicyHash(policy: PolicyName | undefined): string {
     return policy === undefined ? NONE : (hashes.get(this.policies.get(policy)?.rules ?? '') ?? '');
   }
 
   /** Returns the revision that a cluster should run. */
-  wanted(name: string): string {
-    return this.hashOf(this.wishes.get(name)?.policy);
+  getDesiredHash(name: string): string {
+    return this.getPolicyHash(this.deployments.get(name)?.policy);
   }
 
-  faultOf(hash: string): Fault {
+  getFault(hash: string): Fault {
     return this.#faults.get(hash) ?? 'none';
   }
 
   condition(cluster: SimulatedCluster): { reason: string; message: string } {
     const [found] = listAt(
-      this.api.objects.get(pathOf(kinds.CLUSTER_DEPLOYMENTS, cluster)),
+      this.api.objects.get(toPath(kinds.CLUSTER_DEPLOYMENTS, cluster)),
       'status',
       'conditions',
     );
@@ -284,7 +284,7 @@ export class RolloutModel {
 
   /** Returns the newest entry of a cluster's rollout record. */
   record(cluster: SimulatedCluster): { hash: string; state: string } {
-    const annotations = at(this.api.objects.get(configMapOf(cluster)), 'metadata', 'annotations');
+    const annotations = at(this.api.objects.get(toConfigMapPath(cluster)), 'metadata', 'annotations');
     const [hash = NONE, state = ''] = stringAt(annotations, 'auditpolicy.dev/changes')?.split('/', 2) ?? [];
     return { hash, state };
   }
@@ -312,10 +312,10 @@ export class RolloutModel {
   }
 
   /** Whether the namespace of a cluster still has a revision, in a policy or a ControllerRevision. */
-  hasBytes(cluster: SimulatedCluster, hash: string): boolean {
+  hasRevisionContent(cluster: SimulatedCluster, hash: string): boolean {
     const stored = `${collectionPath(kinds.CONTROLLER_REVISIONS, cluster.namespace)}/audit-policy-${hash}`;
     return (
-      this.wanted(cluster.name) === hash ||
+      this.getDesiredHash(cluster.name) === hash ||
       [...this.#revisions.keys()].some((path) => path.startsWith(stored))
     );
   }
@@ -325,13 +325,13 @@ export class RolloutModel {
     return this.#annotation(cluster, 'reverted') !== undefined;
   }
 
-  timesReapplied(cluster: SimulatedCluster): number {
+  countReapplies(cluster: SimulatedCluster): number {
     return Number(this.#annotation(cluster, 'reverted')?.split('/')[1] ?? 0);
   }
 
   #annotation(cluster: SimulatedCluster, name: string): string | undefined {
     return stringAt(
-      this.api.objects.get(configMapOf(cluster)),
+      this.api.objects.get(toConfigMapPath(cluster)),
       'metadata',
       'annotations',
       `auditpolicy.dev/${name}`,
@@ -342,11 +342,11 @@ export class RolloutModel {
   async pass(isBlackout = false): Promise<void> {
     this.now += 1;
     for (const cluster of isBlackout ? [] : this.clusters.values()) {
-      cluster.fluxStep(this.now);
+      cluster.stepFlux(this.now);
       const broken =
         this.now < this.frozenUntil || !cluster.isInstalled
           ? undefined
-          : cluster.nodeStep(this.now, (hash) => this.faultOf(hash));
+          : cluster.stepNodes(this.now, (hash) => this.getFault(hash));
       if (broken !== undefined) this.onBroken(cluster, broken);
       this.publish(cluster);
     }
@@ -361,8 +361,8 @@ export class RolloutModel {
     const before = this.#published.get(cluster);
     if (state().every((part, index) => part === before?.[index])) return;
     this.#put(kinds.HELM_RELEASES, cluster, { spec: { suspend: cluster.isSuspended || null } });
-    this.#put(kinds.HELM_RELEASES, cluster, {}, fluxStatus(cluster));
-    const { status, ...found } = capiCluster(cluster, isSilent) ?? {};
+    this.#put(kinds.HELM_RELEASES, cluster, {}, buildFluxStatus(cluster));
+    const { status, ...found } = buildCapiCluster(cluster, isSilent) ?? {};
     if (status) this.#put(CAPI_CLUSTERS, cluster, found, status);
     this.#published.set(cluster, state());
   }
@@ -374,9 +374,9 @@ export class RolloutModel {
     patch: JsonObject,
     status?: unknown,
   ): void {
-    const path = pathOf(kind, { namespace, name });
+    const path = toPath(kind, { namespace, name });
     const before = this.api.objects.get(path);
-    const patched = merged(
+    const patched = mergePatch(
       before ?? { metadata: { namespace, name, uid: `uid-${(this.#uids += 1)}` } },
       patch,
     );

@@ -12,12 +12,12 @@ import type { SimulatedCluster } from './cluster.ts';
 
 const PAUSED = { 'cluster.x-k8s.io/paused': '' };
 
-export function fluxStatus({ flux, generation }: SimulatedCluster): JsonObject {
+export function buildFluxStatus({ flux, generation }: SimulatedCluster): JsonObject {
   if (flux.generation === 0) return {};
   const condition = (type: string, status: string, reason: string, message = '') => {
     return { type, status, reason, message, observedGeneration: generation };
   };
-  const cause = flux.isRefused ? 'failed calling webhook' : 'context deadline exceeded';
+  const cause = flux.isRejected ? 'failed calling webhook' : 'context deadline exceeded';
   const failed = [
     condition('Released', 'False', 'UpgradeFailed', `Helm upgrade failed: ${cause}`),
     ...(flux.isRolledBack ? [condition('Remediated', 'True', 'RollbackSucceeded')] : []),
@@ -45,7 +45,7 @@ export function fluxStatus({ flux, generation }: SimulatedCluster): JsonObject {
 }
 
 /** Returns the Cluster of Cluster API; undefined where there is none. */
-export function capiCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject | undefined {
+export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): JsonObject | undefined {
   const { name, plane, traits } = cluster;
   if (traits.kind === 'dark' || !cluster.isInstalled) return undefined;
   const labels = { 'helm.toolkit.fluxcd.io/name': name };
@@ -58,7 +58,11 @@ export function capiCluster(cluster: SimulatedCluster, isSilent: boolean): JsonO
 }
 
 /** Answers a request for one of the kinds that the operator reads without a watch. */
-export function providerObject({ plane }: SimulatedCluster, plural: string, isSilent: boolean): JsonObject {
+export function buildProviderObject(
+  { plane }: SimulatedCluster,
+  plural: string,
+  isSilent: boolean,
+): JsonObject {
   const shown = (object: JsonObject) => (isSilent ? { ...object, status: {} } : object);
   if (plural === 'machines')
     return { metadata: { resourceVersion: '1' }, items: listMachines(plane).map(shown) };

@@ -1,7 +1,7 @@
 import { woken } from '../../../../support/provider/model.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
-import type { Promises } from './promises.ts';
+import type { Invariants } from './promises.ts';
 
 /** Does what the condition of a cluster advises. Where the operator cannot see the nodes, the person looks at them. */
 export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): void {
@@ -15,8 +15,8 @@ export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): vo
   // A node that broke for a cause that has been repaired needs a restart, which no message can know.
   else if (
     deadNode &&
-    !cluster.isBrokenBy(model.faultOf(plane.target.hash ?? '')) &&
-    (!cluster.canBeSeen || deadNode.revision.hash === plane.target.hash || isStillborn)
+    !cluster.isBrokenBy(model.getFault(plane.target.hash ?? '')) &&
+    (!cluster.isObservable || deadNode.revision.hash === plane.target.hash || isStillborn)
   )
     cluster.deleteNode(deadNode.name);
   if (message.includes('auditpolicy.dev/wake=')) cluster.plane = woken(cluster.plane);
@@ -29,13 +29,14 @@ export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): vo
 /** Chooses a new canary for a good revision that only a person can start. */
 export function chooseCanary(
   model: RolloutModel,
-  promises: Promises,
+  invariants: Invariants,
   waiting: readonly SimulatedCluster[],
 ): void {
-  const isForced = ({ name }: SimulatedCluster) => model.wishes.get(name)?.changeNow === model.wanted(name);
+  const isForced = ({ name }: SimulatedCluster) =>
+    model.deployments.get(name)?.changeNow === model.getDesiredHash(name);
   const candidates = waiting
     .filter((cluster) => !isForced(cluster))
-    .toSorted((a, b) => Number(b.canBeSeen) - Number(a.canBeSeen));
+    .toSorted((a, b) => Number(b.isObservable) - Number(a.isObservable));
   for (const cluster of candidates) {
     const { message, reason } = model.condition(cluster);
     const isUnrecorded = reason === 'ControlPlaneUnwell' && model.record(cluster).state === '';
@@ -43,12 +44,12 @@ export function chooseCanary(
       ['its canary was deleted', reason === 'CanaryDeleted'],
       ['it was halted', reason === 'ChangeHalted'],
       ['the record of a broken cluster was lost', isUnrecorded],
-      ['nobody saw what broke the cluster', reason === 'ControlPlaneUnwell' && !cluster.canBeSeen],
+      ['nobody saw what broke the cluster', reason === 'ControlPlaneUnwell' && !cluster.isObservable],
     ] as const;
     const [cause] = causes.find(([, isTrue]) => isTrue) ?? [];
     if (cause === undefined) continue;
-    promises.report(`a good revision waits for a person, because ${cause}`, `${cluster.name}: ${message}`);
-    model.wish(cluster.name, { changeNow: model.wanted(cluster.name) });
+    invariants.report(`a good revision waits for a person, because ${cause}`, `${cluster.name}: ${message}`);
+    model.editDeployment(cluster.name, { changeNow: model.getDesiredHash(cluster.name) });
     return;
   }
 }

@@ -1,12 +1,12 @@
 import { isUpToDate } from '../../../../support/provider/model.ts';
 import { NONE, type SimulatedCluster } from './cluster.ts';
-import { EverydayPromises } from './everyday-promises.ts';
+import { EverydayInvariants } from './everyday-promises.ts';
 import type { RolloutModel } from './model.ts';
 
 export const LIMIT = 2;
 
 /** Ways to break the promises of a rollout. */
-export type Breach =
+export type Violation =
   | 'a bad revision breaks several healthy clusters'
   | 'a revision that is bad for some clusters breaks more than the limit'
   | 'a good revision never arrives'
@@ -42,81 +42,89 @@ export function isException(found: string): found is Exception {
 }
 
 /** Watches a history, and collects the promises that were broken in it. It relies on the simulated world, not on the operator's code. */
-export class Promises {
-  readonly found = new Set<Breach | Exception>();
+export class Invariants {
+  readonly found = new Set<Violation | Exception>();
   /** The minute at which the present operator started. */
   upSince = 0;
   readonly #model: RolloutModel;
-  readonly #everyday: EverydayPromises;
+  readonly #everyday: EverydayInvariants;
   readonly #log: (line: string) => void;
   /** The clusters that were healthy when they got their values, without a person who forced that. */
-  readonly #ordinary = new Map<SimulatedCluster, { hash: string; isRepeated: boolean }>();
+  readonly #unforced = new Map<SimulatedCluster, { hash: string; isRepeated: boolean }>();
   readonly #victims = new Map<string, Set<SimulatedCluster>>();
   /** Explains by revision why it may break one more cluster. */
-  readonly #excuses = new Map<string, Exception[]>();
+  readonly #exceptions = new Map<string, Exception[]>();
   /** The minute since which a fact holds without a break, by cluster and fact. */
   readonly #since = new Map<string, number>();
 
   constructor(model: RolloutModel, log: (line: string) => void) {
     this.#model = model;
     this.#log = log;
-    this.#everyday = new EverydayPromises(model, (what, detail) => this.report(what, detail));
-    model.onValues = (cluster, before) => this.#valuesChanged(cluster, before);
+    this.#everyday = new EverydayInvariants(model, (what, detail) => this.report(what, detail));
+    model.onValues = (cluster, before) => this.#onValuesChange(cluster, before);
     model.onBroken = (cluster, hash) => {
       log(`${hash} breaks ${cluster.name}`);
-      if (this.#ordinary.get(cluster)?.hash === hash)
+      if (this.#unforced.get(cluster)?.hash === hash)
         this.#victims.set(hash, (this.#victims.get(hash) ?? new Set()).add(cluster));
     };
   }
 
-  report(what: Breach | Exception, detail: string): void {
+  report(what: Violation | Exception, detail: string): void {
     if (!this.found.has(what)) this.#log(`FOUND ${what}: ${detail}`);
     this.found.add(what);
   }
 
   /** Allows a revision to break one more cluster. */
-  excuse(hash: string, why: Exception): void {
-    this.#excuses.set(hash, [...(this.#excuses.get(hash) ?? []), why]);
+  allowException(hash: string, why: Exception): void {
+    this.#exceptions.set(hash, [...(this.#exceptions.get(hash) ?? []), why]);
   }
 
   /** Forgets the damage to a cluster that a person has made fit for its revision. */
-  repaired(cluster: SimulatedCluster): void {
+  onRepair(cluster: SimulatedCluster): void {
     for (const [hash, victims] of this.#victims)
-      if (this.#model.faultOf(hash) === 'breaks some') victims.delete(cluster);
+      if (this.#model.getFault(hash) === 'breaks some') victims.delete(cluster);
   }
 
-  #valuesChanged(cluster: SimulatedCluster, before: string): void {
+  #onValuesChange(cluster: SimulatedCluster, before: string): void {
     const model = this.#model;
     const { name, values } = cluster;
-    const wish = model.wishes.get(name);
-    this.#everyday.valuesChanged(cluster);
+    const wish = model.deployments.get(name);
+    this.#everyday.onValuesChange(cluster);
     const isForced =
       wish?.changeNow === values ||
       (wish?.policy && model.policies.get(wish.policy)?.propagation === 'Immediate');
     const isHealthy =
-      cluster.isInstalled && cluster.runs(cluster.names) && (cluster.names === before || before === NONE);
-    const isOrdinary = !isForced && isHealthy && values === model.wanted(name);
+      cluster.isInstalled &&
+      cluster.runs(cluster.mountedHash) &&
+      (cluster.mountedHash === before || before === NONE);
+    const isOrdinary = !isForced && isHealthy && values === model.getDesiredHash(name);
     this.#log(
-      `${name} (${cluster.traits.kind}, ${cluster.namespace}, wave ${wish?.wave ?? 0}): ${before} -> ${values} (${model.faultOf(values)})${isOrdinary ? '' : ', free'}`,
+      `${name} (${cluster.traits.kind}, ${cluster.namespace}, wave ${wish?.wave ?? 0}): ${before} -> ${values} (${model.getFault(values)})${isOrdinary ? '' : ', free'}`,
     );
     const hasReached =
-      cluster.names === before || cluster.plane.nodes.some(({ revision }) => revision.hash === before);
+      cluster.mountedHash === before || cluster.plane.nodes.some(({ revision }) => revision.hash === before);
     if (hasReached && !model.isHalted(before))
-      this.excuse(before, 'a second cluster breaks, because people took the revision out of the canary');
+      this.allowException(
+        before,
+        'a second cluster breaks, because people took the revision out of the canary',
+      );
     const isGone = (victim: SimulatedCluster) => model.clusters.get(victim.name) !== victim;
     if (isForced && [...(this.#victims.get(values) ?? [])].some(isGone))
-      this.excuse(values, 'a second cluster breaks, because a person has replaced a deleted canary');
-    if (isForced && model.faultOf(values) === 'breaks kubeadm' && !cluster.isBrokenBy('breaks kubeadm'))
-      this.excuse(values, 'a second cluster breaks, because a person has ended the halt on another kind');
+      this.allowException(values, 'a second cluster breaks, because a person has replaced a deleted canary');
+    if (isForced && model.getFault(values) === 'breaks kubeadm' && !cluster.isBrokenBy('breaks kubeadm'))
+      this.allowException(
+        values,
+        'a second cluster breaks, because a person has ended the halt on another kind',
+      );
     // Restoring a reference that another writer or a recreated HelmRelease has removed is no new change.
     const isRepeated = model.wasReapplied(cluster) || (cluster.isInstalled && cluster.flux.generation === 0);
-    const isSame = isRepeated && this.#ordinary.get(cluster)?.hash === values;
-    if (isOrdinary || isSame) this.#ordinary.set(cluster, { hash: values, isRepeated });
-    else if (!isRepeated && values !== NONE) this.#ordinary.delete(cluster);
+    const isSame = isRepeated && this.#unforced.get(cluster)?.hash === values;
+    if (isOrdinary || isSame) this.#unforced.set(cluster, { hash: values, isRepeated });
+    else if (!isRepeated && values !== NONE) this.#unforced.delete(cluster);
   }
 
   /** Whether nothing shows any longer that an unfinished cluster ever had a policy. */
-  isForgotten(cluster: SimulatedCluster): boolean {
+  hasLostRecord(cluster: SimulatedCluster): boolean {
     const isForgotten = cluster.values === NONE && this.#model.record(cluster).state === '';
     if (isForgotten)
       this.report('a removal is no longer followed, because its record was lost', cluster.name);
@@ -128,12 +136,13 @@ export class Promises {
     this.#everyday.check(this.#model.isUp);
     const changing: string[] = [];
     for (const cluster of this.#model.clusters.values()) {
-      if (!cluster.canBeSeen) continue;
+      if (!cluster.isObservable) continue;
       this.#checkReport(cluster);
-      const { hash, isRepeated } = this.#ordinary.get(cluster) ?? {};
-      const hasStopped = cluster.deadNode !== undefined || cluster.isSick || cluster.flux.isRolledBack;
+      const { hash, isRepeated } = this.#unforced.get(cluster) ?? {};
+      const hasStopped =
+        cluster.deadNode !== undefined || cluster.isApiServerDown || cluster.flux.isRolledBack;
       const isReplacing =
-        cluster.names === hash &&
+        cluster.mountedHash === hash &&
         cluster.values === hash &&
         cluster.plane.nodes.some(({ revision }) => (revision.hash ?? NONE) !== hash);
       const { state } = this.#model.record(cluster);
@@ -148,15 +157,15 @@ export class Promises {
         state === 'failed' ||
         (state === 'stuck' && hasWorkingNode)
       ) {
-        if (hash !== undefined) this.#ordinary.set(cluster, { hash, isRepeated: true });
-      } else if (isReplacing && !isRepeated && !this.isForgotten(cluster)) changing.push(cluster.name);
+        if (hash !== undefined) this.#unforced.set(cluster, { hash, isRepeated: true });
+      } else if (isReplacing && !isRepeated && !this.hasLostRecord(cluster)) changing.push(cluster.name);
     }
     if (changing.length > LIMIT) this.report('more clusters change than the limit allows', changing.join());
   }
 
   #checkReport(cluster: SimulatedCluster): void {
     const model = this.#model;
-    const { deadNode, name, names, plane, values } = cluster;
+    const { deadNode, name, mountedHash: names, plane, values } = cluster;
     const { message, reason } = model.condition(cluster);
     const { hash, state } = model.record(cluster);
     const detail = () => `${name}: ${hash}/${state} ${reason} ${message}`;
@@ -171,7 +180,7 @@ export class Promises {
     const isVisible =
       model.isUp && model.now > Math.max(hiddenUntil, this.upSince) && plane.pause === undefined;
     const isSettled = isVisible && names === values && hash === values && !plane.hasMissedSpec;
-    const lasts = (fact: string, isTrue: boolean, minutes: number): boolean => {
+    const hasLasted = (fact: string, isTrue: boolean, minutes: number): boolean => {
       const key = `${name} ${fact}`;
       const since = this.#since.get(key) ?? model.now;
       if (isTrue) this.#since.set(key, since);
@@ -180,7 +189,7 @@ export class Promises {
     };
     // A failed cluster is polled every five minutes.
     if (
-      lasts(
+      hasLasted(
         'failed',
         isSettled && cluster.runs(values) && state === 'failed' && !cluster.flux.isRolledBack,
         6,
@@ -188,10 +197,10 @@ export class Promises {
     )
       this.report('a healthy cluster with the right revision is called failed', detail());
     const isOpen = isSettled && deadNode?.revision.hash === values && reason === 'RollingOut';
-    if (lasts('dead', isOpen && plane.isDown && !message.includes('API server'), 5))
+    if (hasLasted('dead', isOpen && plane.isDown && !message.includes('API server'), 5))
       this.report('a dead API server is not named within five minutes', detail());
     if (
-      lasts(
+      hasLasted(
         'node',
         isOpen && !message.includes(`"${deadNode.name}"`) && !message.includes('one of the pods'),
         2,
@@ -203,25 +212,25 @@ export class Promises {
     // The counts of a StatefulSet cannot tell whether its unready pod has the old revision or, after an undo, the new one.
     const isNew = node !== undefined && isUpToDate(plane, node) && cluster.traits.kind !== 'hosted';
     const isWrong = node !== undefined && (node.state === 'ready' || isNew);
-    if (lasts('advice', isVisible && isWrong, 6))
+    if (hasLasted('advice', isVisible && isWrong, 6))
       this.report('a message advises to delete a node too early, or the wrong one', detail());
   }
 
   /** Counts the clusters that each revision has broken, at the end of a history. */
   countVictims(): void {
     for (const [hash, victims] of this.#victims) {
-      const seen = [...victims].filter(({ canBeSeen }) => canBeSeen);
+      const seen = [...victims].filter(({ isObservable: canBeSeen }) => canBeSeen);
       const detail = `${hash}: ${[...victims].map(({ name }) => name).join()}`;
-      const excuses = this.#excuses.get(hash) ?? [];
-      const allowed = this.#model.faultOf(hash) === 'breaks some' ? LIMIT : 1;
-      if (seen.length > allowed + excuses.length)
+      const exceptions = this.#exceptions.get(hash) ?? [];
+      const allowed = this.#model.getFault(hash) === 'breaks some' ? LIMIT : 1;
+      if (seen.length > allowed + exceptions.length)
         this.report(
           allowed === 1
             ? 'a bad revision breaks several healthy clusters'
             : 'a revision that is bad for some clusters breaks more than the limit',
           detail,
         );
-      else if (seen.length > allowed) this.report(excuses[0] ?? EXCEPTIONS[0], detail);
+      else if (seen.length > allowed) this.report(exceptions[0] ?? EXCEPTIONS[0], detail);
       else if (victims.size > allowed)
         this.report('several clusters break whose nodes nobody can see', detail);
     }
