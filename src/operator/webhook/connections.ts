@@ -17,7 +17,7 @@ export class ConnectionLimit {
 
   /** Counts a new connection until it is closed. */
   add(socket: Socket): void {
-    const peer = peerOf(socket);
+    const peer = formatPeer(socket);
     this.#open.set(peer, socket);
     socket.once('close', () => this.#remove(peer, socket));
     if (this.#open.size <= this.#max) return;
@@ -28,8 +28,8 @@ export class ConnectionLimit {
   }
 
   /** Records that the caller has made a request, or got an answer. */
-  renew(socket: Socket): void {
-    const peer = peerOf(socket);
+  touch(socket: Socket): void {
+    const peer = formatPeer(socket);
     const found = this.#open.get(peer);
     if (found === undefined) return;
     this.#open.delete(peer);
@@ -37,14 +37,14 @@ export class ConnectionLimit {
   }
 
   /** Keeps a connection open while `work` answers its caller. */
-  async during<T>(socket: Socket, work: () => Promise<T>): Promise<T> {
-    const peer = peerOf(socket);
+  async whileBusy<T>(socket: Socket, work: () => Promise<T>): Promise<T> {
+    const peer = formatPeer(socket);
     this.#busy.add(peer);
     try {
       return await work();
     } finally {
       this.#busy.delete(peer);
-      this.renew(socket);
+      this.touch(socket);
     }
   }
 
@@ -55,6 +55,6 @@ export class ConnectionLimit {
 }
 
 /** Identifies a connection. Node.js has one object for its TLS and another for its TCP. */
-function peerOf({ remoteAddress, remotePort }: Socket): string {
+function formatPeer({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }

@@ -4,7 +4,7 @@ import {
   type RequestSummary,
   allow,
   summarizeNames,
-  refuseForbidden,
+  denyAsForbidden,
 } from './review.ts';
 
 export interface DeletionFacts {
@@ -33,18 +33,18 @@ export function admitDeletion(
   if (oldObject.deleting) return allow();
   if (!facts.isSynced)
     return allow([
-      uncheckedWarning(name, 'the operator does not watch this namespace, or has not read it yet'),
+      formatUncheckedWarning(name, 'the operator does not watch this namespace, or has not read it yet'),
     ]);
   if (!isInUse(facts) || facts.isNamespaceTerminating === true) return allow();
   if (facts.isNamespaceTerminating === undefined)
-    return allow([uncheckedWarning(name, `namespace "${namespace}" could not be read`)]);
+    return allow([formatUncheckedWarning(name, `namespace "${namespace}" could not be read`)]);
   const names = summarizeNames(facts.references.filter(({ deleting }) => !deleting).map((each) => each.name));
   // k0rdent's message to the letter, followed by the names.
-  return refuseForbidden(
+  return denyAsForbidden(
     `cannot delete ClusterAuditPolicy ${namespace}/${name}: it is still referenced by one or more ClusterDeployments: ${names}`,
   );
 }
 
-function uncheckedWarning(name: string, why: string): string {
-  return `ClusterAuditPolicy "${name}": references were not checked, because ${why}. Clusters that reference it keep the deployed policy.`;
+function formatUncheckedWarning(name: string, reason: string): string {
+  return `ClusterAuditPolicy "${name}": references were not checked, because ${reason}. Clusters that reference it keep the deployed policy.`;
 }

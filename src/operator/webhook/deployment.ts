@@ -47,7 +47,7 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentFacts)
     ...(misspelled === undefined ? [] : [misspelled]),
     ...(facts.isKcmManaged
       ? warnAboutIgnoredDelays(`ClusterDeployment "${deployment.name}"`, newDelays)
-      : named(deployment, badWave)),
+      : prefixWithCluster(deployment, badWave)),
   ];
   if (auditPolicy === undefined || !isPolicyChange(request)) return allow(warnings);
   const isNewReference = auditPolicy !== before.auditPolicy;
@@ -55,22 +55,23 @@ export function admitDeployment(request: RequestSummary, facts: DeploymentFacts)
   const quorum = describeQuorumRisk({ deployment, ...(helmRelease ? { helmRelease } : {}) });
   return allow([
     ...warnings,
-    ...policyWarnings(deployment, auditPolicy, facts),
-    ...(isNewReference ? named(deployment, quorum) : []),
+    ...warnAboutPolicy(deployment, auditPolicy, facts),
+    ...(isNewReference ? prefixWithCluster(deployment, quorum) : []),
   ]);
 }
 
 /** Names the cluster. kubectl prints equal warnings only once, and one command can apply many clusters. */
-function named({ name }: ClusterDeployment, warning: string | undefined): string[] {
+function prefixWithCluster({ name }: ClusterDeployment, warning: string | undefined): string[] {
   return warning === undefined ? [] : [`ClusterDeployment "${name}": ${warning}`];
 }
 
-const KCM_STOPS = 'Until the policy exists, KCM applies nothing to this cluster, not even its deletion.';
+const KCM_BLOCKED_WARNING =
+  'Until the policy exists, KCM applies nothing to this cluster, not even its deletion.';
 
-function policyWarnings(deployment: ClusterDeployment, name: string, facts: DeploymentFacts): string[] {
+function warnAboutPolicy(deployment: ClusterDeployment, name: string, facts: DeploymentFacts): string[] {
   const { isKcmManaged, isSynced, policy, target } = facts;
   if (!isObjectName(name))
-    return named(
+    return prefixWithCluster(
       deployment,
       joinSentences(
         `spec.auditPolicy: ${quoted(name)} is not a valid name.`,
@@ -83,9 +84,9 @@ function policyWarnings(deployment: ClusterDeployment, name: string, facts: Depl
     if (!isSynced) return [];
     const missing = `does not exist in namespace "${deployment.namespace}"`;
     return isKcmManaged
-      ? named(
+      ? prefixWithCluster(
           deployment,
-          `${subject} ${missing}. ${KCM_STOPS} Create the policy, or correct spec.auditPolicy.`,
+          `${subject} ${missing}. ${KCM_BLOCKED_WARNING} Create the policy, or correct spec.auditPolicy.`,
         )
       : [`${subject}: ${missing} yet. It will be delivered automatically once it does.`];
   }

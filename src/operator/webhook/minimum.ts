@@ -10,7 +10,7 @@ import {
   allow,
   isBeingDeleted,
   isSpecChange,
-  refuseForbidden,
+  denyAsForbidden,
 } from './review.ts';
 
 /** The content of the ConfigMap with the minimum. Plain data, which can be sent to a thread. */
@@ -42,9 +42,9 @@ export const UNDECIDED_WARNING =
   'minimum: the comparison reached its work limit, so the policy may record too little. Merge or remove rules.';
 
 /** About one second for each search. */
-const BOUNDS = { maxTotal: 10_000_000 };
+const SEARCH_BOUNDS = { maxTotal: 10_000_000 };
 /** The API server cuts all warnings if they exceed 4,096 characters together. */
-const MAX_DEMAND_WARNINGS = 5;
+const MAX_REQUIREMENT_WARNINGS = 5;
 
 /**
  * Refuses a policy that breaks the key `refuse`, and warns about one that breaks `warn`.
@@ -52,36 +52,36 @@ const MAX_DEMAND_WARNINGS = 5;
  */
 export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): AdmissionResponse {
   if (isBeingDeleted(request.object) || !isSpecChange(request)) return allow();
-  const policy = policyOf(request.object);
+  const policy = readValidPolicy(request.object);
   if (policy === undefined) return allow();
   const search = (minimum: Minimum | undefined, before?: AuditPolicy) =>
     minimum === undefined
       ? { shortfalls: [], isUndecided: false }
-      : belowMinimum(minimum, policy, { bounds: BOUNDS, before });
+      : belowMinimum(minimum, policy, { bounds: SEARCH_BOUNDS, before });
   const enforced = search(minimums.refuse);
-  const before = enforced.shortfalls.length > 0 ? policyOf(request.oldObject) : undefined;
+  const before = enforced.shortfalls.length > 0 ? readValidPolicy(request.oldObject) : undefined;
   const added = before === undefined ? enforced : search(minimums.refuse, before);
-  const [first, ...others] = oneForEachReason(added.shortfalls);
+  const [first, ...others] = dedupeByReason(added.shortfalls);
   if (first !== undefined) {
     const more = others.length > 0 ? ` (and ${count(others.length, 'more requirement')})` : '';
-    return { ...refuseForbidden(`${BELOW_MINIMUM}: ${shortfallText(first)}${more}`), cause: MINIMUM_CAUSE };
+    return { ...denyAsForbidden(`${BELOW_MINIMUM}: ${shortfallText(first)}${more}`), cause: MINIMUM_CAUSE };
   }
   const advised = search(minimums.warn);
-  const broken = oneForEachReason([...enforced.shortfalls, ...advised.shortfalls]);
-  const hidden = broken.length - MAX_DEMAND_WARNINGS;
+  const unmet = dedupeByReason([...enforced.shortfalls, ...advised.shortfalls]);
+  const hidden = unmet.length - MAX_REQUIREMENT_WARNINGS;
   return allow([
     ...minimums.problems.map((problem) => `minimum: ${problem}`),
-    ...broken.slice(0, MAX_DEMAND_WARNINGS).map((each) => `${BELOW_MINIMUM}: ${shortfallText(each)}`),
+    ...unmet.slice(0, MAX_REQUIREMENT_WARNINGS).map((each) => `${BELOW_MINIMUM}: ${shortfallText(each)}`),
     ...(hidden > 0 ? [`minimum: the policy fails ${count(hidden, 'more requirement')}`] : []),
     ...([enforced, added, advised].some(({ isUndecided }) => isUndecided) ? [UNDECIDED_WARNING] : []),
   ]);
 }
 
-function policyOf(object: unknown): AuditPolicy | undefined {
+function readValidPolicy(object: unknown): AuditPolicy | undefined {
   return readClusterAuditPolicy(object).content.accepted?.policy;
 }
 
-function oneForEachReason(shortfalls: readonly Shortfall[]): Shortfall[] {
+function dedupeByReason(shortfalls: readonly Shortfall[]): Shortfall[] {
   const reasons = shortfalls.map(({ reason }) => reason);
   return shortfalls.filter(({ reason }, index) => reasons.indexOf(reason) === index);
 }

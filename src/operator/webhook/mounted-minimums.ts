@@ -9,7 +9,7 @@ import { type Minimums, readMinimums } from './minimum.ts';
  * Returns a function that reads the mounted ConfigMap at each call, so that an edit counts as soon as the kubelet has written it.
  * The files are parsed only when they have changed.
  */
-export function mountedMinimums(dir: string): () => Minimums | undefined {
+export function createMinimumsReader(dir: string): () => Minimums | undefined {
   let last = { data: {}, minimums: readMinimums({}) };
   return () => {
     try {

@@ -12,7 +12,7 @@ import {
   hasMoreValuesThan,
   isBeingDeleted,
   isSpecChange,
-  refuseInvalid,
+  denyAsInvalid,
 } from './review.ts';
 import { findRejections, type Rejection } from './version-warnings.ts';
 
@@ -42,10 +42,10 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): Poli
   const { object } = request;
   if (isBeingDeleted(object) || !isSpecChange(request)) return allow();
   const { accepted, problems } = readClusterAuditPolicy(object).content;
-  if (accepted === undefined) return refuseInvalid(refusalMessage(object.spec, problems));
+  if (accepted === undefined) return denyAsInvalid(formatDenial(object.spec, problems));
   const response = allow([
-    ...problemWarnings(problems),
-    ...ruleCountWarnings(accepted),
+    ...warnAboutProblems(problems),
+    ...warnAboutRuleCount(accepted),
     ...(facts.hasKcmSchema === true ? warnAboutDroppedFields(accepted) : []),
     ...(facts.lint === undefined ? [] : lintForAdmission(accepted, facts.lint)),
   ]);
@@ -56,42 +56,42 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): Poli
 /** kubectl prints each on a line. */
 const MAX_PROBLEM_WARNINGS = 10;
 
-function problemWarnings(problems: readonly Problem[]): string[] {
+function warnAboutProblems(problems: readonly Problem[]): string[] {
   const shown = problems.slice(0, MAX_PROBLEM_WARNINGS).map(problemText);
   const more = problems.length - shown.length;
   return more > 0 ? [...shown, `and ${more} more. Run kubectl audit-policy lint to see all`] : shown;
 }
 
 /** Quotes the beginning of k0rdent's message to the letter. */
-const REFUSAL_PREFIX = 'the ClusterAuditPolicy is invalid: invalid audit policy provided: ';
+const DENIAL_PREFIX = 'the ClusterAuditPolicy is invalid: invalid audit policy provided: ';
 
 /**
  * Starts with k0rdent's message if upstream's validator rejects the policy, so that both webhooks give the same answer. Other problems
  * and suggestions follow.
  */
-function refusalMessage(spec: unknown, problems: readonly Problem[]): string {
+function formatDenial(spec: unknown, problems: readonly Problem[]): string {
   const errors = problems.filter(({ severity }) => severity === 'error');
   const upstream = upstreamRefusal(spec);
-  const isCut = errors.some(({ code }) => code === 'MoreProblems');
+  const hasMore = errors.some(({ code }) => code === 'MoreProblems');
   const others = errors
     .filter(({ code }) => !['InvalidValue', 'MoreProblems'].includes(code))
     .map(problemText);
-  const meant = errors.flatMap(({ code, path, suggestion, advice }) => {
+  const hints = errors.flatMap(({ code, path, suggestion, advice }) => {
     if (code !== 'InvalidValue') return [];
     if (advice !== undefined) return `${path}: ${advice}`;
     return suggestion === undefined ? [] : `${path}: did you mean "${suggestion}"?`;
   });
-  const known =
+  const truncated =
     upstream.length > MAX_UPSTREAM_LENGTH ? `${upstream.slice(0, MAX_UPSTREAM_LENGTH)}…` : upstream;
   const parts = [
-    known,
-    others.length > 0 ? summarize(others, isCut) : '',
-    meant.length > 0 ? summarize(meant, isCut) : '',
+    truncated,
+    others.length > 0 ? summarize(others, hasMore) : '',
+    hints.length > 0 ? summarize(hints, hasMore) : '',
   ];
-  return `${upstream === '' ? '' : REFUSAL_PREFIX}${parts.filter((part) => part !== '').join('; ')}`;
+  return `${upstream === '' ? '' : DENIAL_PREFIX}${parts.filter((part) => part !== '').join('; ')}`;
 }
 
-function ruleCountWarnings({ rules }: AcceptedPolicy): string[] {
+function warnAboutRuleCount({ rules }: AcceptedPolicy): string[] {
   if (rules <= MAX_RULES_WITHOUT_WARNING) return [];
   return [`policy: ${rules} rules slow down every request to an API server. Merge or remove rules.`];
 }

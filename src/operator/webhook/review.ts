@@ -100,15 +100,15 @@ export function isSpecChange({ operation, object, oldObject }: AdmissionRequest)
 
 /** Counts the fields and list entries of a JSON value at any depth, and stops at the limit. */
 export function hasMoreValuesThan(root: unknown, limit: number): boolean {
-  const open = [root];
+  const queue = [root];
   let count = 0;
   // The loop appends to the array that it iterates over.
-  for (const value of open) {
+  for (const value of queue) {
     if (typeof value !== 'object' || value === null) continue;
-    const inner: unknown[] = Array.isArray(value) ? value : Object.values(value);
-    count += inner.length;
+    const children: unknown[] = Array.isArray(value) ? value : Object.values(value);
+    count += children.length;
     if (count > limit) return true;
-    for (const each of inner) open.push(each);
+    for (const each of children) queue.push(each);
   }
   return false;
 }
@@ -132,12 +132,12 @@ export function allow(warnings: readonly string[] = []): AdmissionResponse {
 }
 
 /** Refuses an invalid object (422). */
-export function refuseInvalid(message: string): AdmissionResponse {
+export function denyAsInvalid(message: string): AdmissionResponse {
   return { ...allow(), allowed: false, message: messageText(message), code: 422, reason: 'Invalid' };
 }
 
 /** Refuses an operation that is not allowed now, although the object may be valid (403). */
-export function refuseForbidden(message: string): AdmissionResponse {
+export function denyAsForbidden(message: string): AdmissionResponse {
   return { ...allow(), allowed: false, message: messageText(message), code: 403, reason: 'Forbidden' };
 }
 

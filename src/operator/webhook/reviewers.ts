@@ -41,18 +41,18 @@ const NAMESPACE_TIMEOUT_MS = 3_000;
 /**
  * Creates the four webhooks, by path. Each gathers facts from the cache and passes them to a pure function.
  */
-export function reviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewer> {
+export function createReviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewer> {
   const { cache, client, validator, assumedVersion, lint, isSynced } = options;
   const validate = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
     const hasKcmSchema = cache.crd(CLUSTER_AUDIT_POLICIES)?.isSpecImmutable === true;
     const { rejections, ...response } = await validator.admitPolicy(body, { lint, hasKcmSchema });
     if (rejections === undefined) return response;
-    const clusters = await readPolicyClusters(options, keyOf(request));
+    const clusters = await readPolicyClusters(options, toKey(request));
     const { warnings } = allow(warnAboutVersions(request.name, rejections, clusters));
     return { ...response, warnings: [...warnings, ...response.warnings] };
   };
 
-  const policy = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
+  const reviewPolicy = async (request: RequestSummary, body: Buffer): Promise<AdmissionResponse> => {
     const validated = await validate(request, body);
     const minimums = options.minimums?.();
     if (!validated.allowed || minimums === undefined) return validated;
@@ -62,8 +62,8 @@ export function reviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewe
     return { ...compared, warnings: [...compared.warnings, ...validated.warnings] };
   };
 
-  const deletion = async (request: RequestSummary): Promise<AdmissionResponse> => {
-    const references = cache.deployments.byIndex('policy', keyOf(request));
+  const reviewDeletion = async (request: RequestSummary): Promise<AdmissionResponse> => {
+    const references = cache.deployments.byIndex('policy', toKey(request));
     const facts = { isSynced: isSynced(request.namespace), references };
     if (!facts.isSynced || !isInUse(facts)) return admitDeletion(request, facts);
     const isNamespaceTerminating = await readNamespaceTerminating(client, request.namespace);
@@ -73,20 +73,21 @@ export function reviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewe
     });
   };
 
-  const annotations = (request: RequestSummary): AdmissionResponse => {
+  const reviewAnnotations = (request: RequestSummary): AdmissionResponse => {
     if (!cache.kcmPresent || request.newDelays.length === 0) return allow();
-    const references = cache.deployments.byIndex('policy', keyOf(request));
+    const references = cache.deployments.byIndex('policy', toKey(request));
     // The annotations work on a policy that only the operator delivers.
     if (references.length > 0 && !references.some((each) => isKcmManaged(cache, each))) return allow();
     return allow(warnAboutIgnoredDelays(`ClusterAuditPolicy "${request.name}"`, request.newDelays));
   };
 
-  const deployment = async (request: RequestSummary): Promise<AdmissionResponse> => {
+  const reviewDeployment = async (request: RequestSummary): Promise<AdmissionResponse> => {
     const { object } = request;
     const { key, namespace, auditPolicy } = object;
-    const named = auditPolicy === undefined ? undefined : cache.policies.get(`${namespace}/${auditPolicy}`);
+    const referenced =
+      auditPolicy === undefined ? undefined : cache.policies.get(`${namespace}/${auditPolicy}`);
     const helmRelease = cache.helmReleases.get(key);
-    const accepted = named?.content.accepted;
+    const accepted = referenced?.content.accepted;
     const needsVersion =
       isPolicyChange(request) && accepted !== undefined && findRejections(accepted).length > 0;
     return admitDeployment(request, {
@@ -95,7 +96,7 @@ export function reviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewe
       target: needsVersion
         ? await readClusterVersion(options, object)
         : determineTargetVersion({ deployment: object, helmRelease }, assumedVersion),
-      ...(named ? { policy: named } : {}),
+      ...(referenced ? { policy: referenced } : {}),
       ...(helmRelease ? { helmRelease } : {}),
     });
   };
@@ -103,14 +104,14 @@ export function reviewers(options: ReviewerOptions): ReadonlyMap<string, Reviewe
   const policies = `${K0RDENT_GROUP}/${CLUSTER_AUDIT_POLICIES.kind}`;
   const deployments = `${K0RDENT_GROUP}/${CLUSTER_DEPLOYMENTS.kind}`;
   return new Map<string, Reviewer>([
-    ['/validate-clusterauditpolicy', { kind: policies, review: policy }],
-    ['/validate-clusterauditpolicy-deletion', { kind: policies, review: deletion }],
-    ['/validate-clusterauditpolicy-annotations', { kind: policies, review: annotations }],
-    ['/validate-clusterdeployment', { kind: deployments, review: deployment }],
+    ['/validate-clusterauditpolicy', { kind: policies, review: reviewPolicy }],
+    ['/validate-clusterauditpolicy-deletion', { kind: policies, review: reviewDeletion }],
+    ['/validate-clusterauditpolicy-annotations', { kind: policies, review: reviewAnnotations }],
+    ['/validate-clusterdeployment', { kind: deployments, review: reviewDeployment }],
   ]);
 }
 
-function keyOf({ namespace, name }: RequestSummary): string {
+function toKey({ namespace, name }: RequestSummary): string {
   return `${namespace}/${name}`;
 }
 

@@ -6,7 +6,7 @@ import type { Logger } from '../../framework/observability/logger.ts';
 import type { Clock } from '../../framework/runtime/clock.ts';
 import { ConnectionLimit } from './connections.ts';
 import type { Validator } from './validator.ts';
-import { NotValidated, TooManyWaiting } from './validator-thread.ts';
+import { ValidationAbortedError, QueueFullError } from './validator-thread.ts';
 import { writeReview } from './review.ts';
 import type { Reviewer } from './reviewers.ts';
 
@@ -36,7 +36,7 @@ const MIN_TLS_VERSION = 'TLSv1.2';
  */
 const KEEP_ALIVE_MS = 120_000;
 /** Limits the time for running requests to end after the stop. */
-const GRACE_MS = 5_000;
+const SHUTDOWN_GRACE_MS = 5_000;
 /** Limits all bodies together that are being read or reviewed. */
 const MAX_BUFFERED_BYTES = 64 * 1024 * 1024;
 
@@ -78,7 +78,7 @@ export class WebhookServer {
         keepAliveTimeout: KEEP_ALIVE_MS,
         connectionsCheckingInterval: Math.min(1_000, requestTimeoutMs / 4),
       },
-      (request, response) => void this.#answer(request, response),
+      (request, response) => void this.#handle(request, response),
     );
     server.on('connection', (socket: Socket) => this.#connections.add(socket));
     // Port probes, and callers that do not trust the certificate, are harmless.
@@ -96,7 +96,7 @@ export class WebhookServer {
    * Uses a certificate for all new connections.
    * @throws Error for an unusable certificate; the previous one stays in use
    */
-  use(certificate: ServingCertificate): void {
+  setCertificate(certificate: ServingCertificate): void {
     this.#server?.setSecureContext({ ...certificate, minVersion: MIN_TLS_VERSION });
     this.#hasCertificate = true;
   }
@@ -107,43 +107,46 @@ export class WebhookServer {
     if (server === undefined) return;
     this.#isClosing = true;
     const closed = new Promise((resolve) => server.close(resolve));
-    const timer = this.#options.clock.setTimeout(() => server.closeAllConnections(), GRACE_MS);
+    const timer = this.#options.clock.setTimeout(() => server.closeAllConnections(), SHUTDOWN_GRACE_MS);
     await closed;
     timer.cancel();
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    this.#connections.renew(request.socket);
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    this.#connections.touch(request.socket);
     try {
       const reviewer = this.#options.reviewers.get(request.url?.split('?', 1)[0] ?? '');
-      const refused = reviewer === undefined ? NOT_FOUND : refusalOf(request);
-      if (reviewer === undefined || refused !== undefined) {
-        this.#send(response, refused ?? NOT_FOUND);
+      const errorReply = reviewer === undefined ? NOT_FOUND : checkHeaders(request);
+      if (reviewer === undefined || errorReply !== undefined) {
+        this.#send(response, errorReply ?? NOT_FOUND);
         return;
       }
-      const answer = await this.#budget.withBody(request, (body) =>
-        this.#connections.during(request.socket, () => this.#review(reviewer, body)),
+      const reply = await this.#budget.withBody(request, (body) =>
+        this.#connections.whileBusy(request.socket, () => this.#review(reviewer, body)),
       );
-      this.#send(response, answer === 413 ? TOO_LARGE : answer === 503 ? BUSY : answer);
+      this.#send(response, reply === 413 ? TOO_LARGE : reply === 503 ? BUSY : reply);
     } catch (error) {
       // The caller closed the connection, which is not an error of the webhook.
       if (request.destroyed && !request.complete) return;
-      const level = error instanceof TooManyWaiting ? 'debug' : 'error';
+      const level = error instanceof QueueFullError ? 'debug' : 'error';
       this.#options.logger[level]({ err: error, path: request.url?.slice(0, 100) }, 'webhook: review failed');
-      this.#send(response, error instanceof NotValidated ? { ...FAILED, body: error.message } : FAILED);
+      this.#send(
+        response,
+        error instanceof ValidationAbortedError ? { ...FAILED, body: error.message } : FAILED,
+      );
     }
   }
 
-  async #review(reviewer: Reviewer, body: Buffer): Promise<Answer> {
+  async #review(reviewer: Reviewer, body: Buffer): Promise<Reply> {
     const request = await this.#options.validator.read(body);
-    if (request === undefined) return NO_REVIEW;
+    if (request === undefined) return NOT_A_REVIEW;
     if (request.kind !== reviewer.kind) {
       return { status: 400, body: `path: accepts only ${reviewer.kind}` };
     }
     return { status: 200, body: writeReview(request.uid, await reviewer.review(request, body)) };
   }
 
-  #send(response: ServerResponse, { status, headers = {}, body }: Answer): void {
+  #send(response: ServerResponse, { status, headers = {}, body }: Reply): void {
     if (response.destroyed || response.headersSent) return;
     // The connection cannot be reused if the body was not read completely. An API server causes no 4xx.
     const isLast = this.#isClosing || !response.req.complete || (status >= 400 && status < 500);
@@ -156,25 +159,25 @@ export class WebhookServer {
   }
 }
 
-interface Answer {
+interface Reply {
   status: number;
   headers?: Readonly<Record<string, string>>;
   body: string | object;
 }
 
-const NOT_FOUND: Answer = { status: 404, body: 'path: unknown' };
-const NOT_POST: Answer = { status: 405, headers: { allow: 'POST' }, body: 'method: not allowed. Use POST.' };
-const NOT_JSON: Answer = { status: 415, body: 'content type: not supported. Use application/json.' };
-const TOO_LARGE: Answer = { status: 413, body: 'body: larger than 3 MiB' };
-const BUSY: Answer = {
+const NOT_FOUND: Reply = { status: 404, body: 'path: unknown' };
+const NOT_POST: Reply = { status: 405, headers: { allow: 'POST' }, body: 'method: not allowed. Use POST.' };
+const NOT_JSON: Reply = { status: 415, body: 'content type: not supported. Use application/json.' };
+const TOO_LARGE: Reply = { status: 413, body: 'body: larger than 3 MiB' };
+const BUSY: Reply = {
   status: 503,
   headers: { 'retry-after': '1' },
   body: 'webhook: too many concurrent requests. Try again.',
 };
-const FAILED: Answer = { status: 500, body: 'webhook: internal error. See its log.' };
-const NO_REVIEW: Answer = { status: 400, body: 'body: not an AdmissionReview of admission.k8s.io/v1' };
+const FAILED: Reply = { status: 500, body: 'webhook: internal error. See its log.' };
+const NOT_A_REVIEW: Reply = { status: 400, body: 'body: not an AdmissionReview of admission.k8s.io/v1' };
 
-function refusalOf({ method, headers }: IncomingMessage): Answer | undefined {
+function checkHeaders({ method, headers }: IncomingMessage): Reply | undefined {
   if (method !== 'POST') return NOT_POST;
   const [type = ''] = (headers['content-type'] ?? '').split(';', 1);
   return type.trim().toLowerCase() === 'application/json' ? undefined : NOT_JSON;
@@ -183,10 +186,10 @@ function refusalOf({ method, headers }: IncomingMessage): Answer | undefined {
 /** Limit of the API server itself for one request. */
 export const MAX_BODY_BYTES = 3 * 1024 * 1024;
 
-type Incoming = Pick<IncomingMessage, 'headers' | 'iterator'> & { destroy(): unknown };
+type IncomingRequest = Pick<IncomingMessage, 'headers' | 'iterator'> & { destroy(): unknown };
 
-interface Reading {
-  request: Incoming;
+interface BufferedBody {
+  request: IncomingRequest;
   bytes: number;
 }
 
@@ -197,7 +200,7 @@ interface Reading {
 export class BodyBudget {
   readonly #maxBytes: number;
   /** The oldest first. */
-  readonly #arriving = new Set<Reading>();
+  readonly #incomplete = new Set<BufferedBody>();
   #heldBytes = 0;
 
   /** @param maxBytes limit for all bodies together */
@@ -209,51 +212,51 @@ export class BodyBudget {
    * Reads a whole body, and releases its memory when `use` has ended.
    * @returns the result of `use`, or the HTTP status of a refusal
    */
-  async withBody<T>(request: Incoming, use: (body: Buffer) => Promise<T>): Promise<T | 413 | 503> {
+  async withBody<T>(request: IncomingRequest, use: (body: Buffer) => Promise<T>): Promise<T | 413 | 503> {
     if (Number(request.headers['content-length'] ?? 0) > MAX_BODY_BYTES) return 413;
     const chunks: Buffer[] = [];
-    const reading: Reading = { request, bytes: 0 };
-    this.#arriving.add(reading);
+    const buffered: BufferedBody = { request, bytes: 0 };
+    this.#incomplete.add(buffered);
     try {
       // The refusal of a large body is sent over the same connection.
       const read = request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
       for await (const chunk of read) {
-        reading.bytes += chunk.length;
+        buffered.bytes += chunk.length;
         this.#heldBytes += chunk.length;
-        if (reading.bytes > MAX_BODY_BYTES) return 413;
-        if (!this.#makeRoom(reading)) return 503;
+        if (buffered.bytes > MAX_BODY_BYTES) return 413;
+        if (!this.#makeRoom(buffered)) return 503;
         chunks.push(chunk);
       }
-      this.#arriving.delete(reading);
+      this.#incomplete.delete(buffered);
       return await use(Buffer.concat(chunks));
     } finally {
-      this.#release(reading);
+      this.#release(buffered);
     }
   }
 
   /** Returns false if only complete bodies and newer ones are left. */
-  #makeRoom(reading: Reading): boolean {
-    for (const oldest of this.#arriving) {
+  #makeRoom(buffered: BufferedBody): boolean {
+    for (const oldest of this.#incomplete) {
       if (this.#heldBytes <= this.#maxBytes) break;
-      if (oldest === reading) return false;
+      if (oldest === buffered) return false;
       this.#release(oldest);
       oldest.request.destroy();
     }
     return this.#heldBytes <= this.#maxBytes;
   }
 
-  #release(reading: Reading): void {
-    this.#arriving.delete(reading);
-    this.#heldBytes -= reading.bytes;
-    reading.bytes = 0;
+  #release(buffered: BufferedBody): void {
+    this.#incomplete.delete(buffered);
+    this.#heldBytes -= buffered.bytes;
+    buffered.bytes = 0;
   }
 }
 
 /** See `WebhookServer.use`. */
-export type UseCertificate = (certificate: ServingCertificate) => void;
+export type SetCertificate = (certificate: ServingCertificate) => void;
 
 /** Provides the certificate of the server. */
 export interface CertificateSource {
   /** Passes on the first certificate and each new one until `signal` is aborted. Never rejects. */
-  run(use: UseCertificate, signal: AbortSignal): Promise<void>;
+  run(use: SetCertificate, signal: AbortSignal): Promise<void>;
 }

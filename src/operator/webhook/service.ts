@@ -7,9 +7,9 @@ import { SelfSignedCertificates } from './certificates/self-signed.ts';
 import { type CertificateSource, WebhookServer } from './server.ts';
 import { localValidator } from './validator.ts';
 import { ValidatorThread } from './validator-thread.ts';
-import { mountedMinimums } from './mounted-minimums.ts';
+import { createMinimumsReader } from './mounted-minimums.ts';
 import type { AdmissionLint } from './policy.ts';
-import { reviewers } from './reviewers.ts';
+import { createReviewers } from './reviewers.ts';
 
 export interface WebhookOptions {
   /** Undefined listens on all addresses. */
@@ -41,7 +41,7 @@ export interface SelfSignedCertificateNames {
 }
 
 /** Creates the service of the admission webhooks, which runs on every replica. */
-export function webhookService(options: WebhookOptions): ServiceFactory {
+export function createWebhookService(options: WebhookOptions): ServiceFactory {
   return (context) => {
     const { assumedVersion, certificates, lint, namespaces = [] } = options;
     const isSynced = (namespace: string): boolean =>
@@ -49,13 +49,13 @@ export function webhookService(options: WebhookOptions): ServiceFactory {
     const { startThread, deadlineMs } = options;
     const thread = startThread && new ValidatorThread({ ...context, startThread, deadlineMs });
     const validator = thread ?? localValidator;
-    const minimums = options.minimumDir === undefined ? undefined : mountedMinimums(options.minimumDir);
+    const minimums = options.minimumDir === undefined ? undefined : createMinimumsReader(options.minimumDir);
     context.metrics?.setMinimumProblems(() => minimums?.()?.problems.length ?? 0);
     const server = new WebhookServer({
       ...options,
       ...context,
       validator,
-      reviewers: reviewers({ ...context, validator, assumedVersion, lint, minimums, isSynced }),
+      reviewers: createReviewers({ ...context, validator, assumedVersion, lint, minimums, isSynced }),
     });
     const source: CertificateSource =
       'dir' in certificates
@@ -68,7 +68,7 @@ export function webhookService(options: WebhookOptions): ServiceFactory {
         await server.listen();
         try {
           await source.run((certificate) => {
-            server.use(certificate);
+            server.setCertificate(certificate);
             context.metrics?.recordCertificateExpiry(new X509Certificate(certificate.cert).validToDate);
           }, signal);
         } finally {

@@ -6,17 +6,17 @@ import type { PolicyFacts, PolicyResponse } from './policy.ts';
 import type { AdmissionResponse, RequestSummary } from './review.ts';
 
 /** More requests than this would wait for longer than the API server does. */
-const MAX_WAITING = 16;
+const MAX_QUEUE_LENGTH = 16;
 /** The API server waits ten seconds for the check of a policy. */
 const DEADLINE_MS = 5_000;
 
 /** A request that could not be validated. The message is meant for its author. */
-export class NotValidated extends Error {
+export class ValidationAbortedError extends Error {
   override readonly name: string = 'NotValidated';
 }
 
 /** The caller may try again at once, and many may do so. */
-export class TooManyWaiting extends NotValidated {
+export class QueueFullError extends ValidationAbortedError {
   override readonly message = 'webhook: too many objects wait for their check. Try again.';
 }
 
@@ -27,10 +27,10 @@ export interface ValidatorThreadOptions {
   deadlineMs?: number | undefined;
 }
 
-interface Waiting {
+interface QueuedTask {
   task: ValidatorTask;
-  settle: (answer: unknown) => void;
-  refuse: (error: Error) => void;
+  resolve: (answer: unknown) => void;
+  reject: (error: Error) => void;
 }
 
 /**
@@ -39,8 +39,8 @@ interface Waiting {
  */
 export class ValidatorThread implements Validator {
   readonly #options: ValidatorThreadOptions;
-  readonly #waiting: Waiting[] = [];
-  #current: Waiting | undefined;
+  readonly #queue: QueuedTask[] = [];
+  #current: QueuedTask | undefined;
   #deadline: Timer | undefined;
   #worker: Worker | undefined;
 
@@ -49,74 +49,80 @@ export class ValidatorThread implements Validator {
   }
 
   read(body: Buffer): Promise<RequestSummary | undefined> {
-    if (this.#waiting.length >= MAX_WAITING) return Promise.reject(new TooManyWaiting());
-    return this.#ask({ body }, (each) => this.#waiting.push(each)) as Promise<RequestSummary | undefined>;
+    if (this.#queue.length >= MAX_QUEUE_LENGTH) return Promise.reject(new QueueFullError());
+    return this.#submit({ body }, (each) => this.#queue.push(each)) as Promise<RequestSummary | undefined>;
   }
 
   admitPolicy(body: Buffer, facts: PolicyFacts): Promise<PolicyResponse> {
     // It has waited already.
-    return this.#ask({ body, facts }, (each) => this.#waiting.unshift(each)) as Promise<AdmissionResponse>;
+    return this.#submit({ body, facts }, (each) => this.#queue.unshift(each)) as Promise<AdmissionResponse>;
   }
 
   admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse> {
-    return this.#ask({ body, minimums }, (each) => this.#waiting.unshift(each)) as Promise<AdmissionResponse>;
+    return this.#submit({ body, minimums }, (each) =>
+      this.#queue.unshift(each),
+    ) as Promise<AdmissionResponse>;
   }
 
   /** Ends the thread. Requests that still wait get no answer. */
   async close(): Promise<void> {
     const worker = this.#worker;
     this.#worker = undefined;
-    this.#waiting.length = 0;
+    this.#queue.length = 0;
     this.#deadline?.cancel();
     await worker?.terminate();
   }
 
-  #ask(task: ValidatorTask, enqueue: (waiting: Waiting) => void): Promise<unknown> {
-    return new Promise((settle, refuse) => {
-      enqueue({ task, settle, refuse });
-      if (this.#current === undefined) this.#next();
+  #submit(task: ValidatorTask, enqueue: (queued: QueuedTask) => void): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      enqueue({ task, resolve, reject });
+      if (this.#current === undefined) this.#runNext();
     });
   }
 
-  #next(): void {
-    this.#current = this.#waiting.shift();
+  #runNext(): void {
+    this.#current = this.#queue.shift();
     if (this.#current === undefined) return;
     let worker: Worker;
     try {
-      worker = this.#worker ??= this.#start();
+      worker = this.#worker ??= this.#startWorker();
     } catch (error) {
       // The system has no thread left. The next request tries again.
-      this.#end(({ refuse }) => refuse(error as Error));
+      this.#finishTask(({ reject }) => reject(error as Error));
       return;
     }
     const { clock, deadlineMs = DEADLINE_MS } = this.#options;
     const problem = `took longer than ${deadlineMs / 1000} seconds`;
-    this.#deadline = clock.setTimeout(() => this.#replace(worker, problem), deadlineMs);
+    this.#deadline = clock.setTimeout(() => this.#replaceWorker(worker, problem), deadlineMs);
     worker.postMessage(this.#current.task);
   }
 
-  #start(): Worker {
+  #startWorker(): Worker {
     const worker = this.#options.startThread();
     worker.on('message', (answer) => {
-      if (worker === this.#worker) this.#end(({ settle }) => settle(answer));
+      if (worker === this.#worker) this.#finishTask(({ resolve }) => resolve(answer));
     });
-    worker.on('error', (error) => this.#replace(worker, 'failed', error));
-    worker.on('exit', () => this.#replace(worker, 'failed'));
+    worker.on('error', (error) => this.#replaceWorker(worker, 'failed', error));
+    worker.on('exit', () => this.#replaceWorker(worker, 'failed'));
     return worker;
   }
 
-  #replace(worker: Worker, problem: string, cause?: unknown): void {
+  #replaceWorker(worker: Worker, problem: string, cause?: unknown): void {
     if (worker !== this.#worker) return;
     this.#worker = undefined;
     void worker.terminate();
-    this.#end(({ refuse }) =>
-      refuse(new NotValidated(`webhook: the check of the object ${problem}. Shorten the object.`, { cause })),
+    this.#finishTask(({ reject }) =>
+      reject(
+        new ValidationAbortedError(`webhook: the check of the object ${problem}. Shorten the object.`, {
+          cause,
+        }),
+      ),
     );
   }
 
-  #end(answer: (waiting: Waiting) => void): void {
+  #finishTask(answer: (queued: QueuedTask) => void): void {
     this.#deadline?.cancel();
     if (this.#current !== undefined) answer(this.#current);
-    this.#next();
+    this.#runNext();
   }
 }

@@ -48,12 +48,12 @@ export function warnAboutVersions(
   return [...Map.groupBy(unsupported, ({ target }) => target.assumed)].flatMap(([isAssumed, group]) => {
     const [first] = group;
     if (first === undefined) return [];
-    const which = `${group.length} of ${clusters.length} clusters (${summarizeNames(group.map(({ name }) => name))})`;
+    const affected = `${group.length} of ${clusters.length} clusters (${summarizeNames(group.map(({ name }) => name))})`;
     const version = formatVersion(first.target.version);
     const hasKcm = group.some(({ isKcmManaged }) => isKcmManaged);
     const finding = isAssumed
-      ? `may not be supported by ${which}, whose version was not determined. The assumed kube-apiserver ${version}`
-      : `${hasKcm ? 'not supported by' : 'not delivered to'} ${which}. kube-apiserver ${version}`;
+      ? `may not be supported by ${affected}, whose version was not determined. The assumed kube-apiserver ${version}`
+      : `${hasKcm ? 'not supported by' : 'not delivered to'} ${affected}. kube-apiserver ${version}`;
     const warning = `ClusterAuditPolicy "${policy}": ${finding} would reject it: ${first.problem}`;
     return hasKcm ? [warning, `ClusterAuditPolicy "${policy}": ${KCM_DELIVERS_ANYWAY}`] : [warning];
   });

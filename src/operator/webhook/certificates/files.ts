@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import type { Clock } from '../../../framework/runtime/clock.ts';
-import type { CertificateSource, UseCertificate } from '../server.ts';
+import type { CertificateSource, SetCertificate } from '../server.ts';
 
 export interface CertificateFilesOptions {
   /** Contains tls.crt and tls.key, like a mounted Secret of cert-manager. */
@@ -24,7 +24,7 @@ export class CertificateFiles implements CertificateSource {
     this.#options = options;
   }
 
-  async run(use: UseCertificate, signal: AbortSignal): Promise<void> {
+  async run(setCertificate: SetCertificate, signal: AbortSignal): Promise<void> {
     const { dir, clock, logger } = this.#options;
     let inUse = '';
     let lastError = '';
@@ -33,7 +33,7 @@ export class CertificateFiles implements CertificateSource {
         const cert = await readFile(join(dir, 'tls.crt'), 'utf8');
         const key = await readFile(join(dir, 'tls.key'), 'utf8');
         if (cert + key !== inUse) {
-          use({ cert, key });
+          setCertificate({ cert, key });
           inUse = cert + key;
           logger.info({ dir }, 'webhook certificate: in use');
         }

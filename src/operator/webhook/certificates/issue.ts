@@ -2,7 +2,7 @@ import type { webcrypto } from 'node:crypto';
 import type * as X509 from '@peculiar/x509';
 
 /** Certificate and key, PEM. */
-export interface Issued {
+export interface IssuedCertificate {
   cert: string;
   key: string;
 }
@@ -13,18 +13,18 @@ export const AUTHORITY_LIFETIME_MS = 365 * DAY_MS;
 /** Shorter than the rest of an authority's lifetime at its renewal. No certificate outlives its issuer. */
 export const CERTIFICATE_LIFETIME_MS = 90 * DAY_MS;
 /** Tolerates API servers whose clocks are this far behind. */
-export const BACKDATED_MS = 10 * 60_000;
+export const BACKDATE_MS = 10 * 60_000;
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const SUBJECT = 'CN=audit-policy-operator-webhook-ca';
 
 /** @param now epoch milliseconds */
-export async function issueAuthority(now: number): Promise<Issued> {
-  const x509 = await load();
+export async function issueAuthority(now: number): Promise<IssuedCertificate> {
+  const x509 = await loadX509();
   const keys = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name: SUBJECT,
-    ...validity(now, AUTHORITY_LIFETIME_MS),
+    ...toValidityPeriod(now, AUTHORITY_LIFETIME_MS),
     signingAlgorithm: ALGORITHM,
     keys,
     extensions: [
@@ -41,17 +41,17 @@ export async function issueAuthority(now: number): Promise<Issued> {
  * @param now epoch milliseconds
  */
 export async function issueCertificate(
-  authority: Issued,
+  authority: IssuedCertificate,
   hosts: readonly string[],
   now: number,
-): Promise<Issued> {
-  const x509 = await load();
+): Promise<IssuedCertificate> {
+  const x509 = await loadX509();
   const keys = await generateKeys();
   const issuer = new x509.X509Certificate(authority.cert);
   const certificate = await x509.X509CertificateGenerator.create({
     subject: `CN=audit-policy-operator-webhook`,
     issuer: issuer.subject,
-    ...validity(now, CERTIFICATE_LIFETIME_MS),
+    ...toValidityPeriod(now, CERTIFICATE_LIFETIME_MS),
     signingAlgorithm: ALGORITHM,
     publicKey: keys.publicKey,
     signingKey: await importKey(authority.key),
@@ -67,13 +67,13 @@ export async function issueCertificate(
 }
 
 /** Loads the library on demand, since most commands never need it. */
-async function load(): Promise<typeof X509> {
+async function loadX509(): Promise<typeof X509> {
   provideReflectMetadata();
   return await import('@peculiar/x509');
 }
 
-function validity(now: number, lifetimeMs: number): { notBefore: Date; notAfter: Date } {
-  return { notBefore: new Date(now - BACKDATED_MS), notAfter: new Date(now + lifetimeMs) };
+function toValidityPeriod(now: number, lifetimeMs: number): { notBefore: Date; notAfter: Date } {
+  return { notBefore: new Date(now - BACKDATE_MS), notAfter: new Date(now + lifetimeMs) };
 }
 
 function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
@@ -98,22 +98,22 @@ type Metadata = Map<unknown, unknown>;
  */
 export function provideReflectMetadata(): void {
   if ('getMetadata' in Reflect) return;
-  const known = new WeakMap<object, Metadata>();
-  const getOwnMetadata = (key: unknown, target: object): unknown => known.get(target)?.get(key);
+  const registry = new WeakMap<object, Metadata>();
+  const getOwnMetadata = (key: unknown, target: object): unknown => registry.get(target)?.get(key);
   const getMetadata = (key: unknown, target: object): unknown => {
-    for (let each: unknown = target; isHolder(each); each = Object.getPrototypeOf(each)) {
+    for (let each: unknown = target; canHoldMetadata(each); each = Object.getPrototypeOf(each)) {
       const found = getOwnMetadata(key, each);
       if (found !== undefined) return found;
     }
     return undefined;
   };
   const defineMetadata = (key: unknown, value: unknown, target: object): void => {
-    const own = known.get(target) ?? new Map<unknown, unknown>();
-    known.set(target, own.set(key, value));
+    const own = registry.get(target) ?? new Map<unknown, unknown>();
+    registry.set(target, own.set(key, value));
   };
   Object.assign(Reflect, { getOwnMetadata, getMetadata, defineMetadata });
 }
 
-function isHolder(value: unknown): value is object {
+function canHoldMetadata(value: unknown): value is object {
   return typeof value === 'function' || (typeof value === 'object' && value !== null);
 }

@@ -1,6 +1,6 @@
 import { X509Certificate, createPrivateKey } from 'node:crypto';
 import { stringAt } from '../../../api/json.ts';
-import type { Issued } from './issue.ts';
+import type { IssuedCertificate } from './issue.ts';
 
 /** Holds the certificates and keys that all replicas share. */
 export interface Material {
@@ -8,7 +8,7 @@ export interface Material {
   authorities: readonly [string, ...string[]];
   /** Key of the newest authority. */
   authorityKey: string;
-  serving: Issued;
+  serving: IssuedCertificate;
 }
 
 /** Epoch milliseconds. */
@@ -37,21 +37,21 @@ export function readMaterial(secret: unknown): Material | undefined {
 }
 
 /** Returns the `data` of the Secret. */
-export function secretData(material: Material): Record<string, string> {
+export function toSecretData(material: Material): Record<string, string> {
   const { authorityKey, serving } = material;
-  const texts = {
-    'ca.crt': trustBundle(material),
+  const files = {
+    'ca.crt': toTrustBundle(material),
     'ca.key': authorityKey,
     'tls.crt': serving.cert,
     'tls.key': serving.key,
   };
   return Object.fromEntries(
-    Object.entries(texts).map(([name, text]) => [name, Buffer.from(text).toString('base64')]),
+    Object.entries(files).map(([name, text]) => [name, Buffer.from(text).toString('base64')]),
   );
 }
 
 /** Returns the authorities that the API server must trust. */
-export function trustBundle({ authorities }: Pick<Material, 'authorities'>): string {
+export function toTrustBundle({ authorities }: Pick<Material, 'authorities'>): string {
   return authorities.map((pem) => `${pem.trim()}\n`).join('');
 }
 
@@ -64,22 +64,22 @@ export function inspectMaterial(material: Material, host: string): MaterialFacts
     const [newest, ...older] = material.authorities.map((pem) => new X509Certificate(pem));
     const serving = new X509Certificate(material.serving.cert);
     if (newest === undefined) return undefined;
-    const isWhole =
+    const isConsistent =
       newest.ca &&
       newest.checkPrivateKey(createPrivateKey(material.authorityKey)) &&
       serving.checkPrivateKey(createPrivateKey(material.serving.key)) &&
       serving.checkHost(host) !== undefined &&
       [newest, ...older].some((authority) => serving.verify(authority.publicKey));
-    if (!isWhole) return undefined;
+    if (!isConsistent) return undefined;
     return {
-      authorities: [validityOf(newest), ...older.map(validityOf)],
-      serving: { ...validityOf(serving), isByNewest: serving.verify(newest.publicKey) },
+      authorities: [readValidity(newest), ...older.map(readValidity)],
+      serving: { ...readValidity(serving), isByNewest: serving.verify(newest.publicKey) },
     };
   } catch {
     return undefined;
   }
 }
 
-export function validityOf(certificate: X509Certificate): Validity {
+export function readValidity(certificate: X509Certificate): Validity {
   return { notBefore: certificate.validFromDate.getTime(), notAfter: certificate.validToDate.getTime() };
 }

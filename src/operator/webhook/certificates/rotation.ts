@@ -8,7 +8,7 @@ import type { Material, MaterialFacts, Validity } from './material.ts';
  * - `certificate`: issue a new certificate with the newest authority.
  * - `forget`: remove the older authorities, because none of their certificates is in use.
  */
-export type Step = 'all' | 'authority' | 'certificate' | 'forget';
+export type RotationStep = 'all' | 'authority' | 'certificate' | 'forget';
 
 /** After this time every replica and every API server uses a change. */
 export const PROPAGATION_MS = 60 * 60_000;
@@ -22,20 +22,20 @@ const RENEWAL_FRACTION = 1 / 3;
  * @param now epoch milliseconds
  * @param isTrusted the webhook configuration contains the newest authority, or there is none
  */
-export function nextStep(
+export function chooseRotationStep(
   facts: MaterialFacts | undefined,
   now: number,
   isTrusted: boolean,
-): Step | undefined {
+): RotationStep | undefined {
   if (facts === undefined) return 'all';
   const { serving } = facts;
   const [newest, ...older] = facts.authorities;
   if (isExpired(newest, now)) return 'all';
   if (needsRenewal(newest, now)) return 'authority';
-  const isSettled = isTrusted && now - newest.notBefore >= PROPAGATION_MS;
+  const isPropagated = isTrusted && now - newest.notBefore >= PROPAGATION_MS;
   const isFirst = older.length === 0;
   const isRenewalDue = needsRenewal(serving, now) || !serving.isByNewest;
-  if (isRenewalDue && (isSettled || isFirst || isExpired(serving, now))) return 'certificate';
+  if (isRenewalDue && (isPropagated || isFirst || isExpired(serving, now))) return 'certificate';
   const isUnused = serving.isByNewest && now - serving.notBefore >= PROPAGATION_MS;
   return !isFirst && isUnused ? 'forget' : undefined;
 }
@@ -54,8 +54,8 @@ function needsRenewal({ notBefore, notAfter }: Validity, now: number): boolean {
  * @param before required for every step but `all`
  * @param now epoch milliseconds
  */
-export async function renew(
-  step: Step,
+export async function applyRotationStep(
+  step: RotationStep,
   before: Material | undefined,
   hosts: readonly string[],
   now: number,

@@ -15,9 +15,9 @@ import {
   type ServiceName,
   type WebhookConfiguration,
 } from './configuration.ts';
-import { inspectMaterial, readMaterial, secretData, trustBundle, type Material } from './material.ts';
-import { nextStep, renew } from './rotation.ts';
-import type { CertificateSource, UseCertificate } from '../server.ts';
+import { inspectMaterial, readMaterial, toSecretData, toTrustBundle, type Material } from './material.ts';
+import { chooseRotationStep, applyRotationStep } from './rotation.ts';
+import type { CertificateSource, SetCertificate } from '../server.ts';
 
 export interface SelfSignedCertificatesOptions {
   client: KubeClient;
@@ -44,12 +44,12 @@ export class SelfSignedCertificates implements CertificateSource {
   readonly #options: SelfSignedCertificatesOptions;
   readonly #hosts: readonly [string, ...string[]];
   readonly #configurations = new Store<WebhookConfiguration>();
-  readonly #failures: Backoff;
-  readonly #corrections: Backoff;
+  readonly #errorBackoff: Backoff;
+  readonly #bundleBackoff: Backoff;
   #isSynced: boolean;
   /** Authorities for the API server; empty until the Secret has been read. */
   #bundle = '';
-  #inUse: string | undefined;
+  #servingCert: string | undefined;
   /** In a dry run, the material that would be in the Secret. */
   #dryRunMaterial: Material | undefined;
   #wake: () => void = () => undefined;
@@ -59,27 +59,27 @@ export class SelfSignedCertificates implements CertificateSource {
     this.#options = options;
     this.#hosts = [`${service.name}.${service.namespace}.svc`];
     this.#isSynced = configuration === undefined;
-    this.#failures = new Backoff(clock, random, { baseMs: 500, maxMs: 60_000, resetAfterMs: 120_000 });
+    this.#errorBackoff = new Backoff(clock, random, { baseMs: 500, maxMs: 60_000, resetAfterMs: 120_000 });
     // A second writer that restores its own bundle must not cause a write storm.
-    this.#corrections = new Backoff(clock, random, { baseMs: 50, maxMs: 300_000, resetAfterMs: 600_000 });
+    this.#bundleBackoff = new Backoff(clock, random, { baseMs: 50, maxMs: 300_000, resetAfterMs: 600_000 });
   }
 
-  async run(use: UseCertificate, signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#watchConfiguration(signal), this.#keepCertificates(use, signal)]);
+  async run(setCertificate: SetCertificate, signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#watchConfiguration(signal), this.#runRotationLoop(setCertificate, signal)]);
   }
 
-  async #keepCertificates(use: UseCertificate, signal: AbortSignal): Promise<void> {
+  async #runRotationLoop(setCertificate: SetCertificate, signal: AbortSignal): Promise<void> {
     const { random, logger } = this.#options;
     while (!signal.aborted) {
       const wakeUp = new AbortController();
       this.#wake = () => wakeUp.abort();
       let pauseMs = 0;
       try {
-        await this.#syncSecret(use, signal);
-        if (await this.#syncCaBundle(signal)) pauseMs = this.#corrections.next();
+        await this.#syncSecret(setCertificate, signal);
+        if (await this.#syncCaBundle(signal)) pauseMs = this.#bundleBackoff.next();
       } catch (error) {
         if (isKubeError(error, 'Aborted')) return;
-        pauseMs = this.#failures.next();
+        pauseMs = this.#errorBackoff.next();
         logger.warn({ err: error, retryInMs: pauseMs }, 'webhook certificates: update failed');
         wakeUp.abort();
       }
@@ -95,19 +95,19 @@ export class SelfSignedCertificates implements CertificateSource {
   }
 
   /** Reads the Secret, performs the steps that are due, and uses the result. */
-  async #syncSecret(use: UseCertificate, signal: AbortSignal): Promise<void> {
+  async #syncSecret(setCertificate: SetCertificate, signal: AbortSignal): Promise<void> {
     const { client, clock, secret, service, logger } = this.#options;
     const name = { namespace: service.namespace, name: secret };
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const raw = await client.find(SECRETS, name, { signal });
       const found = this.#dryRunMaterial ?? readMaterial(raw);
       const facts = found && inspectMaterial(found, this.#hosts[0]);
-      const step = nextStep(facts, clock.now(), this.#isTrusted(found));
+      const step = chooseRotationStep(facts, clock.now(), this.#isTrusted(found));
       if (found !== undefined && step === undefined) {
-        this.#useMaterial(found, use);
+        this.#useMaterial(found, setCertificate);
         return;
       }
-      const material = await renew(step ?? 'all', found, this.#hosts, clock.now());
+      const material = await applyRotationStep(step ?? 'all', found, this.#hosts, clock.now());
       const isWritten = await this.#writeSecret(name, raw, material, signal);
       if (isWritten) logger.info({ step, secret }, 'webhook certificates: renewed');
     }
@@ -122,7 +122,7 @@ export class SelfSignedCertificates implements CertificateSource {
     signal: AbortSignal,
   ): Promise<boolean> {
     const { client } = this.#options;
-    const data = secretData(material);
+    const data = toSecretData(material);
     try {
       const { sent } =
         before === undefined
@@ -152,11 +152,11 @@ export class SelfSignedCertificates implements CertificateSource {
     }
   }
 
-  #useMaterial({ authorities, serving }: Material, use: UseCertificate): void {
-    this.#bundle = trustBundle({ authorities });
-    if (this.#inUse === serving.cert) return;
-    use(serving);
-    this.#inUse = serving.cert;
+  #useMaterial({ authorities, serving }: Material, setCertificate: SetCertificate): void {
+    this.#bundle = toTrustBundle({ authorities });
+    if (this.#servingCert === serving.cert) return;
+    setCertificate(serving);
+    this.#servingCert = serving.cert;
   }
 
   #isTrusted(material: Material | undefined): boolean {
@@ -174,8 +174,8 @@ export class SelfSignedCertificates implements CertificateSource {
   /** @returns whether a change was necessary; the watch triggers the next attempt if it still is */
   async #syncCaBundle(signal: AbortSignal): Promise<boolean> {
     const { client, configuration: name = '', service, logger } = this.#options;
-    const seen = this.#configuration;
-    const patch = seen === undefined ? [] : createBundlePatch(seen, this.#bundle);
+    const current = this.#configuration;
+    const patch = current === undefined ? [] : createBundlePatch(current, this.#bundle);
     if (patch.length === 0) return false;
     try {
       const { object, sent } = await client.jsonPatch(VALIDATING_WEBHOOK_CONFIGURATIONS, { name }, patch, {

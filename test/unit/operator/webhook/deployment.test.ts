@@ -9,32 +9,32 @@ const FACTS: DeploymentFacts = {
   target: { version: { major: 1, minor: 34 }, assumed: false },
 };
 const GOOD = policy({ rules: [{ level: 'Metadata' }] });
-const FROM_1_36 = policy({ rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] });
-const NAMES = { auditPolicy: 'baseline' };
-const ONE_NODE = { ...NAMES, config: { controlPlaneNumber: 1 } };
+const REQUIRES_1_36 = policy({ rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] });
+const WITH_REFERENCE = { auditPolicy: 'baseline' };
+const ONE_NODE = { ...WITH_REFERENCE, config: { controlPlaneNumber: 1 } };
 
-const warningsOf = (facts: DeploymentFacts, spec: Record<string, unknown> = NAMES) => {
-  const verdict = admitDeployment(summarizeRequest(create(deploymentObject(spec))), facts);
-  expect(verdict.allowed).toBe(true);
-  return verdict.warnings;
+const getWarnings = (facts: DeploymentFacts, spec: Record<string, unknown> = WITH_REFERENCE) => {
+  const response = admitDeployment(summarizeRequest(create(deploymentObject(spec))), facts);
+  expect(response.allowed).toBe(true);
+  return response.warnings;
 };
 
 test('a reference to a good policy gives no warning', () =>
-  expect(warningsOf({ ...FACTS, policy: GOOD })).toEqual([]));
+  expect(getWarnings({ ...FACTS, policy: GOOD })).toEqual([]));
 
 test('a ClusterDeployment without a reference gets no warning', () =>
-  expect(warningsOf(FACTS, {})).toEqual([]));
+  expect(getWarnings(FACTS, {})).toEqual([]));
 
 test.each(['auditpolicy', 'AuditPolicy', 'auditPolicyRef', 'audit-policy', 'audit_policy', 'auditPolciy'])(
   'spec.%s gets a warning that the field references no policy',
   (field) =>
-    expect(warningsOf(FACTS, { [field]: 'baseline' })).toEqual([
+    expect(getWarnings(FACTS, { [field]: 'baseline' })).toEqual([
       `ClusterDeployment "edge-1": spec has a field "${field}", which references no policy. Write spec.auditPolicy.`,
     ]),
 );
 
 test.each(['updatePolicy', 'credential', 'serviceSpec', 'policy'])('spec.%s gets no warning', (field) =>
-  expect(warningsOf(FACTS, { [field]: 'baseline' })).toEqual([]),
+  expect(getWarnings(FACTS, { [field]: 'baseline' })).toEqual([]),
 );
 
 test.each([
@@ -52,20 +52,25 @@ test.each<[string, DeploymentFacts, Record<string, unknown>, string]>([
   [
     'a missing policy',
     FACTS,
-    NAMES,
+    WITH_REFERENCE,
     'ClusterAuditPolicy "baseline": does not exist in namespace "fleet" yet',
   ],
   [
     'a refused policy',
     { ...FACTS, policy: policy({ rules: [] }) },
-    NAMES,
+    WITH_REFERENCE,
     '"baseline": invalid and not delivered. ',
   ],
-  ['an unfit policy', { ...FACTS, policy: FROM_1_36 }, NAMES, 'not supported by kube-apiserver 1.34'],
+  [
+    'an unfit policy',
+    { ...FACTS, policy: REQUIRES_1_36 },
+    WITH_REFERENCE,
+    'not supported by kube-apiserver 1.34',
+  ],
   ['a name that is none', FACTS, { auditPolicy: '../x' }, 'spec.auditPolicy: "../x" is not a valid name.'],
   ['a control plane of one node', { ...FACTS, policy: GOOD }, ONE_NODE, 'The control plane has 1 node'],
 ])('%s is a warning, never a refusal', (_, facts, spec, part) => {
-  expect(warningsOf(facts, spec)).toEqual([expect.stringContaining(part)]);
+  expect(getWarnings(facts, spec)).toEqual([expect.stringContaining(part)]);
 });
 
 test('a warning about a cluster names it, because one command can apply many clusters', () => {
@@ -78,11 +83,11 @@ test('a warning about a cluster names it, because one command can apply many clu
 
 test('the deployed size of the control plane counts, not the size in the ClusterDeployment', () => {
   const helmRelease = readHelmRelease({ spec: { values: { controlPlaneNumber: 3 } } });
-  expect(warningsOf({ ...FACTS, policy: GOOD, helmRelease }, ONE_NODE)).toEqual([]);
+  expect(getWarnings({ ...FACTS, policy: GOOD, helmRelease }, ONE_NODE)).toEqual([]);
 });
 
 test('no policy is reported as missing until the operator has read all policies', () =>
-  expect(warningsOf({ ...FACTS, isSynced: false })).toEqual([]));
+  expect(getWarnings({ ...FACTS, isSynced: false })).toEqual([]));
 
 describe('an update', () => {
   const before = deploymentObject(ONE_NODE);
@@ -110,20 +115,24 @@ describe('an update', () => {
     expect(
       validate(after, {
         ...FACTS,
-        policy: FROM_1_36,
+        policy: REQUIRES_1_36,
         target: { version: { major: 1, minor: 35 }, assumed: false },
       }),
     ).toEqual([expect.stringContaining('not supported by kube-apiserver 1.35')]);
   });
 
   test('to a ClusterDeployment that is being deleted gets no warning', () => {
-    const going = deploymentObject({ auditPolicy: 'other' }, { deletionTimestamp: 'x' });
-    expect(validate(going)).toEqual([]);
+    const terminating = deploymentObject({ auditPolicy: 'other' }, { deletionTimestamp: 'x' });
+    expect(validate(terminating)).toEqual([]);
   });
 });
 
 test("an assumed version is not called the cluster's version", () => {
-  const [warning] = warningsOf({ ...FACTS, policy: FROM_1_36, target: { ...FACTS.target, assumed: true } });
+  const [warning] = getWarnings({
+    ...FACTS,
+    policy: REQUIRES_1_36,
+    target: { ...FACTS.target, assumed: true },
+  });
   expect(warning).toContain(
     'whose version was not determined. The assumed kube-apiserver 1.34 would reject it.',
   );
@@ -134,7 +143,7 @@ describe('a cluster that KCM manages', () => {
   const KCM = { ...FACTS, isKcmManaged: true };
 
   test.each<[string, DeploymentFacts, Record<string, unknown>, string]>([
-    ['a missing policy', KCM, NAMES, 'KCM applies nothing to this cluster, not even its deletion.'],
+    ['a missing policy', KCM, WITH_REFERENCE, 'KCM applies nothing to this cluster, not even its deletion.'],
     [
       'an invalid name',
       KCM,
@@ -144,12 +153,12 @@ describe('a cluster that KCM manages', () => {
     [
       'an invalid policy',
       { ...KCM, policy: policy({ rules: [] }) },
-      NAMES,
+      WITH_REFERENCE,
       'invalid, but KCM delivers it anyway.',
     ],
-    ['an unsupported policy', { ...KCM, policy: FROM_1_36 }, NAMES, 'KCM delivers it anyway'],
+    ['an unsupported policy', { ...KCM, policy: REQUIRES_1_36 }, WITH_REFERENCE, 'KCM delivers it anyway'],
   ])('%s: the warning says what KCM does', (_, facts, spec, part) =>
-    expect(warningsOf(facts, spec)).toEqual([expect.stringContaining(part)]),
+    expect(getWarnings(facts, spec)).toEqual([expect.stringContaining(part)]),
   );
 
   test.each([

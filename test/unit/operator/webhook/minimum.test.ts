@@ -9,20 +9,20 @@ import {
   readMinimums,
   UNDECIDED_WARNING,
 } from '../../../../src/operator/webhook/minimum.ts';
-import { mountedMinimums } from '../../../../src/operator/webhook/mounted-minimums.ts';
+import { createMinimumsReader } from '../../../../src/operator/webhook/mounted-minimums.ts';
 import { allow, summarizeRequest } from '../../../../src/operator/webhook/review.ts';
-import { reviewers } from '../../../../src/operator/webhook/reviewers.ts';
-import { NotValidated } from '../../../../src/operator/webhook/validator-thread.ts';
+import { createReviewers } from '../../../../src/operator/webhook/reviewers.ts';
+import { ValidationAbortedError } from '../../../../src/operator/webhook/validator-thread.ts';
 import { localValidator } from '../../../../src/operator/webhook/validator.ts';
 import { drop, EVERYTHING, exemptions, MINIMUM, minimumText } from '../../../support/webhook-minimum.ts';
 import { create, policyObject, update } from './requests.ts';
 
 const REFUSE = readMinimums({ refuse: MINIMUM });
-const objectOf = (rules: object[], metadata = {}) =>
+const buildPolicy = (rules: object[], metadata = {}) =>
   policyObject({ rules: [...rules, EVERYTHING] }, metadata);
-const creation = (...rules: object[]) => create(objectOf(rules));
+const creation = (...rules: object[]) => create(buildPolicy(rules));
 const edit = (before: object[], after: object[]) =>
-  update(objectOf(before), objectOf(after, { generation: 2 }));
+  update(buildPolicy(before), buildPolicy(after, { generation: 2 }));
 
 describe('a new policy', () => {
   test('that keeps the minimum passes without a warning', () => {
@@ -46,16 +46,19 @@ describe('a new policy', () => {
   });
 
   test('gets five warnings, and the number of the others', () => {
-    const demands = Array.from({ length: 7 }, (_, index) => ({ level: 'Request', users: [`u${index}`] }));
-    const { warnings } = admitByMinimums(creation(), readMinimums({ warn: minimumText(demands) }));
+    const requirements = Array.from({ length: 7 }, (_, index) => ({
+      level: 'Request',
+      users: [`u${index}`],
+    }));
+    const { warnings } = admitByMinimums(creation(), readMinimums({ warn: minimumText(requirements) }));
     expect(warnings.slice(5)).toEqual(['minimum: the policy fails 2 more requirements']);
   });
 
   test('that is too large for the search passes with a warning', () => {
-    const demands = Array.from({ length: 100 }, (_, index) =>
+    const requirements = Array.from({ length: 100 }, (_, index) =>
       drop('secrets', { level: 'Metadata', namespaces: [`team-${index}`] }),
     );
-    const minimums = readMinimums({ refuse: minimumText(demands) });
+    const minimums = readMinimums({ refuse: minimumText(requirements) });
     expect(admitByMinimums(creation(...exemptions(1000)), minimums)).toEqual(allow([UNDECIDED_WARNING]));
   });
 });
@@ -76,14 +79,17 @@ describe('a policy that is below the minimum already', () => {
   test.each([
     ['another demand', [drop('pods/exec'), ...BELOW], '"Shells in containers"'],
     ['the same demand for more requests', [drop('secrets', { users: ['a', 'b', 'c'] })], 'user=c '],
-  ])('is refused if an edit breaks %s', (_, rules, words) => {
-    expect(admitByMinimums(edit(BELOW, rules), REFUSE).message).toContain(words);
+  ])('is refused if an edit breaks %s', (_, rules, expectedText) => {
+    expect(admitByMinimums(edit(BELOW, rules), REFUSE).message).toContain(expectedText);
   });
 
   test('may get a label, and may lose its finalizers', () => {
-    const deleted = objectOf([drop('secrets')], { generation: 2, deletionTimestamp: '2026-01-01T00:00:00Z' });
-    for (const object of [objectOf(BELOW, { labels: { a: 'b' } }), deleted])
-      expect(admitByMinimums(update(objectOf(BELOW), object), REFUSE)).toEqual(allow());
+    const deleted = buildPolicy([drop('secrets')], {
+      generation: 2,
+      deletionTimestamp: '2026-01-01T00:00:00Z',
+    });
+    for (const object of [buildPolicy(BELOW, { labels: { a: 'b' } }), deleted])
+      expect(admitByMinimums(update(buildPolicy(BELOW), object), REFUSE)).toEqual(allow());
   });
 });
 
@@ -99,10 +105,10 @@ test.each([
   ['has too many rules', { refuse: minimumText(Array<object>(101).fill(EVERYTHING)) }, 'more than 100 rules'],
   ['has too many bytes', { refuse: `${MINIMUM}#${'x'.repeat(65_536)}` }, 'larger than 64 KiB'],
   ['has another key', { 'minimum.yaml': MINIMUM }, 'only the keys "warn" and "refuse"'],
-])('a minimum that %s stops nobody, and is reported', (_, data, words) => {
+])('a minimum that %s stops nobody, and is reported', (_, data, expectedText) => {
   expect(admitByMinimums(creation(drop('secrets')), readMinimums(data))).toMatchObject({
     allowed: true,
-    warnings: [expect.stringContaining(words)],
+    warnings: [expect.stringContaining(expectedText)],
   });
 });
 
@@ -112,7 +118,7 @@ test('an unreadable key does not switch off the other one', () => {
 });
 
 test('a search that misses the deadline of the thread lets the policy pass, with all warnings', async () => {
-  const reviewer = reviewers({
+  const reviewer = createReviewers({
     cache: new ClusterStore(),
     client: new KubeClient({ transport: {} as Transport, fieldManager: 'unused' }),
     assumedVersion: { major: 1, minor: 34 },
@@ -121,7 +127,7 @@ test('a search that misses the deadline of the thread lets the policy pass, with
     validator: {
       ...localValidator,
       admitPolicy: () => Promise.resolve(allow(['lint'])),
-      admitByMinimums: () => Promise.reject(new NotValidated()),
+      admitByMinimums: () => Promise.reject(new ValidationAbortedError()),
     },
   }).get('/validate-clusterauditpolicy');
   const response = await reviewer?.review(summarizeRequest(creation()), Buffer.from(''));
@@ -136,7 +142,7 @@ test('the mounted ConfigMap is read again after the kubelet has switched its lin
     symlinkSync(version, join(dir, '..data_tmp'));
     renameSync(join(dir, '..data_tmp'), join(dir, '..data'));
   };
-  const read = mountedMinimums(dir);
+  const read = createMinimumsReader(dir);
   try {
     expect(read()).toBeUndefined();
     mount('..1', MINIMUM);

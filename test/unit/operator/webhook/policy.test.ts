@@ -11,7 +11,7 @@ import { create, policyObject, update } from './requests.ts';
 const FACTS: PolicyFacts = {};
 const GOOD = { rules: [{ level: 'Metadata' }] };
 const BAD = { rules: [{ level: 'Metdata' }] };
-const FROM_1_36 = { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] };
+const REQUIRES_1_36 = { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] };
 
 const validate = (policy: unknown, facts = FACTS) => admitPolicy(create(policyObject(policy)), facts);
 
@@ -85,8 +85,8 @@ describe('accepted objects', () => {
     expect(validate(GOOD)).toEqual({ allowed: true, warnings: [] }));
 
   test('an object that is being deleted, whatever it holds', () => {
-    const going = { deletionTimestamp: '2026-01-01T00:00:00Z', generation: 2 };
-    expect(admitPolicy(update(policyObject(GOOD), policyObject(BAD, going)), FACTS).allowed).toBe(true);
+    const terminating = { deletionTimestamp: '2026-01-01T00:00:00Z', generation: 2 };
+    expect(admitPolicy(update(policyObject(GOOD), policyObject(BAD, terminating)), FACTS).allowed).toBe(true);
   });
 
   test('an update that does not change the spec', () => {
@@ -103,7 +103,7 @@ describe('accepted objects', () => {
 });
 
 test('the response names the Kubernetes versions that reject a policy, if there are any', () => {
-  expect(validate(FROM_1_36).rejections?.map(({ version }) => version.minor)).toEqual([34, 35]);
+  expect(validate(REQUIRES_1_36).rejections?.map(({ version }) => version.minor)).toEqual([34, 35]);
   expect(validate(GOOD)).not.toHaveProperty('rejections');
 });
 
@@ -154,11 +154,11 @@ describe('a huge policy', () => {
 
 describe('findings of lint', () => {
   const LINT: PolicyFacts = { ...FACTS, lint: { profiles: ['baseline'] } };
-  const UNSEEN = { rules: [{ level: 'Metadata' }, { level: 'Request', verbs: ['get'] }] };
+  const SHADOWED = { rules: [{ level: 'Metadata' }, { level: 'Request', verbs: ['get'] }] };
   const users = (count: number) => Array.from({ length: count }, (_, i) => `user-${i}`);
 
   test('are warnings, in the words of the lint command', () => {
-    const { allowed, warnings } = validate(UNSEEN, LINT);
+    const { allowed, warnings } = validate(SHADOWED, LINT);
     expect(allowed).toBe(true);
     expect(warnings).toContainEqual(
       'AP011 rule 1: rule 2 never matches, because this rule already matches every request',
@@ -192,13 +192,13 @@ describe('findings of lint', () => {
     'capital letters: one warning, also with lint: %j',
     (rule) => {
       const policy = { rules: [{ level: 'None', ...rule }, { level: 'Metadata' }] };
-      const isAboutIt = (warning: string) => /GET|Pods/.test(warning);
+      const isAboutCase = (warning: string) => /GET|Pods/.test(warning);
       expect(validate(policy).warnings).toEqual([expect.stringContaining('because of the capital letter')]);
-      expect(validate(policy, LINT).warnings.filter(isAboutIt)).toEqual(validate(policy).warnings);
+      expect(validate(policy, LINT).warnings.filter(isAboutCase)).toEqual(validate(policy).warnings);
     },
   );
 
-  test('are reported only if lint is switched on', () => expect(validate(UNSEEN).warnings).toEqual([]));
+  test('are reported only if lint is switched on', () => expect(validate(SHADOWED).warnings).toEqual([]));
 
   test('give at most five warnings, after the warnings of the webhook itself', () => {
     const bad = { kind: 'Policy', rules: Array(20).fill({ level: 'Request', verbs: ['edit'] }) };
@@ -221,12 +221,12 @@ describe('findings of lint', () => {
   });
 
   test('are skipped when only labels change, or when the object is being deleted', () => {
-    const before = policyObject(UNSEEN);
-    const same = update(before, policyObject(UNSEEN, { labels: { a: 'b' } }));
+    const before = policyObject(SHADOWED);
+    const same = update(before, policyObject(SHADOWED, { labels: { a: 'b' } }));
     expect(admitPolicy(same, LINT).warnings).toEqual([]);
-    const going = policyObject(UNSEEN, { deletionTimestamp: 'x', generation: 2 });
-    expect(admitPolicy(update(before, going), LINT).warnings).toEqual([]);
-    const edited = update(before, policyObject(UNSEEN, { generation: 2 }));
+    const terminating = policyObject(SHADOWED, { deletionTimestamp: 'x', generation: 2 });
+    expect(admitPolicy(update(before, terminating), LINT).warnings).toEqual([]);
+    const edited = update(before, policyObject(SHADOWED, { generation: 2 }));
     expect(admitPolicy(edited, LINT).warnings).not.toEqual([]);
   });
 

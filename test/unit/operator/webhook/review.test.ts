@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { allow, readReview, refuseForbidden, writeReview } from '../../../../src/operator/webhook/review.ts';
+import { allow, readReview, denyAsForbidden, writeReview } from '../../../../src/operator/webhook/review.ts';
 
 const REQUEST = {
   uid: 'u',
@@ -45,7 +45,7 @@ test('a verdict is written with the uid of the request', () => {
     kind: 'AdmissionReview',
     response: { uid: 'u', allowed: true },
   });
-  expect(writeReview('u', refuseForbidden('no'))).toMatchObject({
+  expect(writeReview('u', denyAsForbidden('no'))).toMatchObject({
     response: { uid: 'u', allowed: false, status: { code: 403, reason: 'Forbidden', message: 'no' } },
   });
   expect(writeReview('u', allow(['careful']))).toMatchObject({ response: { warnings: ['careful'] } });

@@ -42,7 +42,7 @@ async function start(requestTimeoutMs = 60_000): Promise<void> {
     reviewers: new Map([['/validate', { kind: 'g/K', review: (each, body) => reviewer(each, body) }]]),
   });
   await server.listen();
-  server.use(certificate);
+  server.setCertificate(certificate);
 }
 
 beforeEach(() => {
@@ -137,7 +137,7 @@ describe('calls that do not come from the API server', () => {
     ['1.2 is', { maxVersion: 'TLSv1.2' }, 'TLSv1.2'],
     ['1.3 is', {}, 'TLSv1.3'],
   ])('TLS %s', async (_, versions, expected) => {
-    const spoken = await new Promise<string>((resolve) => {
+    const negotiated = await new Promise<string>((resolve) => {
       // OpenSSL offers TLS 1.1 only at security level 0.
       const ciphers = 'DEFAULT:@SECLEVEL=0';
       const socket = connect({ host: '127.0.0.1', port, ca: authority.ca, ciphers, ...versions }, () => {
@@ -146,7 +146,7 @@ describe('calls that do not come from the API server', () => {
       });
       socket.on('error', () => resolve('refused'));
     });
-    expect(spoken).toBe(expected);
+    expect(negotiated).toBe(expected);
   });
 
   test.each([
@@ -215,12 +215,12 @@ describe('clients that occupy all connections', () => {
       await release.promise;
       return allow(['late']);
     };
-    const underWay = call();
+    const inFlight = call();
     await called.promise;
     const others = [];
     for (let i = 0; i < 2 * MAX_CONNECTIONS; i++) others.push(await occupy(''));
     release.resolve(undefined);
-    expect((await underWay).text).toContain('late');
+    expect((await inFlight).text).toContain('late');
     for (const socket of others) socket.destroy();
   });
 
@@ -259,12 +259,12 @@ test('during shutdown, calls in progress are answered, and new calls are refused
     return allow(['late']);
   };
   const agent = new Agent({ keepAlive: true });
-  const underWay = call({ agent });
+  const inFlight = call({ agent });
   await called.promise;
   const closed = server.close();
   await expect(call()).rejects.toThrow('ECONNREFUSED');
   release.resolve(undefined);
-  const { text, headers } = await underWay;
+  const { text, headers } = await inFlight;
   expect(text).toContain('late');
   expect(headers.connection).toBe('close');
   await closed;
@@ -273,16 +273,16 @@ test('during shutdown, calls in progress are answered, and new calls are refused
 
 test('a new certificate is used from the next connection on', async () => {
   const other = createAuthority('other ca');
-  server.use(other.issue('webhook', ['127.0.0.1']));
+  server.setCertificate(other.issue('webhook', ['127.0.0.1']));
   await expect(call()).rejects.toThrow(/certificate/);
-  server.use(certificate);
+  server.setCertificate(certificate);
   await expectAlive();
 });
 
 test('an unusable certificate is refused, and the previous certificate stays', async () => {
   const other = authority.issue('webhook', ['127.0.0.1']);
-  expect(() => server.use({ cert: certificate.cert, key: other.key })).toThrow(/key/);
-  expect(() => server.use({ cert: 'x', key: 'y' })).toThrow();
+  expect(() => server.setCertificate({ cert: certificate.cert, key: other.key })).toThrow(/key/);
+  expect(() => server.setCertificate({ cert: 'x', key: 'y' })).toThrow();
   await expectAlive();
 });
 

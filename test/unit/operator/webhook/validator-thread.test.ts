@@ -3,7 +3,7 @@ import { ValidatorThread } from '../../../../src/operator/webhook/validator-thre
 import { FakeClock } from '../../../support/fake-clock.ts';
 
 /** The code that a thread runs for a task. `answer` stands for the code of the program. */
-const DOES = {
+const BEHAVIOURS = {
   answer: 'parentPort.postMessage("validated")',
   hang: 'for (;;);',
   crash: 'throw new Error("a bug")',
@@ -16,14 +16,14 @@ let validator: ValidatorThread;
 afterEach(() => validator.close());
 
 /** Starts a validator whose threads behave like this, in the order in which they start. */
-function startValidator(...does: (keyof typeof DOES | 'not start')[]): ValidatorThread {
+function startValidator(...does: (keyof typeof BEHAVIOURS | 'not start')[]): ValidatorThread {
   validator = new ValidatorThread({
     clock,
     startThread: () => {
       const next = does.shift() ?? 'answer';
       if (next === 'not start') throw new Error('EAGAIN');
       const code = `const { parentPort } = require('node:worker_threads');
-        parentPort.on('message', () => { ${DOES[next]} });`;
+        parentPort.on('message', () => { ${BEHAVIOURS[next]} });`;
       return new Worker(code, { eval: true, resourceLimits: { maxOldGenerationSizeMb: 16 } });
     },
   });
@@ -36,9 +36,9 @@ test.each(['crash', 'exit', 'fill the memory'] as const)(
   'a thread that would %s is replaced, and only its own request is refused',
   async (does) => {
     startValidator(does);
-    const refused = validator.read(BODY);
+    const rejected = validator.read(BODY);
     const next = validator.read(BODY);
-    await expect(refused).rejects.toThrow('webhook: the check of the object failed. Shorten the object.');
+    await expect(rejected).rejects.toThrow('webhook: the check of the object failed. Shorten the object.');
     expect(await next).toBe('validated');
   },
 );
@@ -47,21 +47,21 @@ test('a thread that cannot start is tried again with the next request', async ()
   startValidator('not start', 'crash', 'not start');
   await expect(validator.read(BODY)).rejects.toThrow('EAGAIN');
   const requests = [validator.read(BODY), validator.read(BODY), validator.read(BODY)];
-  const [crashed, refused, validated] = await Promise.allSettled(requests);
+  const [crashed, rejected, validated] = await Promise.allSettled(requests);
   expect(crashed).toMatchObject({
     status: 'rejected',
     reason: { message: expect.stringContaining('failed') as string },
   });
-  expect(refused).toMatchObject({ status: 'rejected', reason: { message: 'EAGAIN' } });
+  expect(rejected).toMatchObject({ status: 'rejected', reason: { message: 'EAGAIN' } });
   expect(validated).toEqual({ status: 'fulfilled', value: 'validated' });
 });
 
 test('a thread that takes too long is replaced, and only its own request is refused', async () => {
   startValidator('hang');
-  const refused = validator.read(BODY);
+  const rejected = validator.read(BODY);
   const next = validator.read(BODY);
   const message = 'webhook: the check of the object took longer than 5 seconds. Shorten the object.';
-  await Promise.all([expect(refused).rejects.toThrow(message), clock.advance(5_000)]);
+  await Promise.all([expect(rejected).rejects.toThrow(message), clock.advance(5_000)]);
   expect(await next).toBe('validated');
 });
 

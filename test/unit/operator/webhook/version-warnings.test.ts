@@ -4,13 +4,13 @@ import { readClusterAuditReport } from '../../../../src/operator/plan/objects/au
 import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
 import { MAX_CONTROL_PLANE_READS } from '../../../../src/operator/webhook/cluster-versions.ts';
 import { summarizeRequest } from '../../../../src/operator/webhook/review.ts';
-import { reviewers } from '../../../../src/operator/webhook/reviewers.ts';
+import { createReviewers } from '../../../../src/operator/webhook/reviewers.ts';
 import { localValidator } from '../../../../src/operator/webhook/validator.ts';
 import { create, deployment, policyObject } from './requests.ts';
 
 /** Which Kubernetes version the policy webhook uses for a cluster, and how many requests that takes. */
 
-const FROM_1_36 = [{ level: 'Metadata', resources: [{ group: '*' }] }];
+const REQUIRES_1_36 = [{ level: 'Metadata', resources: [{ group: '*' }] }];
 
 let cache: ClusterStore;
 let reads: number;
@@ -38,7 +38,7 @@ function addClusters(count: number, prefix = 'c', metadata = {}): void {
 }
 
 /** @param version of every control plane; without one, the reads fail */
-async function admit(version?: string, rules: object[] = FROM_1_36, assumedMinor = 34) {
+async function admit(version?: string, rules: object[] = REQUIRES_1_36, assumedMinor = 34) {
   const get = () => {
     reads += 1;
     return version === undefined
@@ -47,7 +47,7 @@ async function admit(version?: string, rules: object[] = FROM_1_36, assumedMinor
   };
   const request = create(policyObject({ rules }));
   const body = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request };
-  const response = await reviewers({
+  const response = await createReviewers({
     cache,
     client: { get } as unknown as KubeClient,
     validator: localValidator,
@@ -69,7 +69,7 @@ test.each(['1.30', '1.35'])(
   'clusters of version %s are named, up to ten, although the assumed version is newer',
   async (version) => {
     addClusters(12);
-    expect(await admit(`v${version}.1`, FROM_1_36, 36)).toEqual([
+    expect(await admit(`v${version}.1`, REQUIRES_1_36, 36)).toEqual([
       expect.stringContaining(
         `not delivered to 12 of 12 clusters (c-0, c-1, c-10, c-11, c-2, c-3, c-4, c-5, c-6, c-7 and 2 more). kube-apiserver ${version} would reject it: `,
       ),
@@ -96,7 +96,7 @@ test('a failed read leaves the version assumed, and the warning says so', async 
       '(c-0), whose version was not determined. The assumed kube-apiserver 1.34 would reject it',
     ),
   ]);
-  expect(await admit(undefined, FROM_1_36, 36)).toEqual([]);
+  expect(await admit(undefined, REQUIRES_1_36, 36)).toEqual([]);
 });
 
 describe('a policy with thousands of clusters', () => {
