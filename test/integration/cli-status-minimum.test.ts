@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { objectPath } from '../../src/framework/kube/resources.ts';
-import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { parsed, runOn } from '../support/cli.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
@@ -150,7 +150,7 @@ test('later changes of a control plane count, although its rollout has finished'
   await expectCluster('unknown', 'not all its nodes have the current spec of the control plane');
   await planes.rolled('edge', KIND, true);
   await s.api.mergePatch(
-    objectPath(controlPlaneVersions(KIND)[0], { namespace: s.namespace, name: 'edge' }),
+    objectPath(getControlPlaneVersions(KIND)[0], { namespace: s.namespace, name: 'edge' }),
     {
       spec: { k0sConfigSpec: { k0s: { spec: { api: { extraArgs: { 'audit-log-path': null } } } } } },
     },

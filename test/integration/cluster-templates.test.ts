@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { objectPath } from '../../src/framework/kube/resources.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
@@ -119,7 +119,7 @@ function render(audit: object, chart: string, version = 'v1.36.3'): Promise<stri
 }
 
 describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
-  const [version] = controlPlaneVersions(kind);
+  const [version] = getControlPlaneVersions(kind);
   const controlPlane = (): Promise<KubeObject> =>
     s.api.get(objectPath(version, { namespace: s.namespace, name: chart }));
 

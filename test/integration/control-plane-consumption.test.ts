@@ -1,4 +1,4 @@
-import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { objectPath } from '../../src/framework/kube/resources.ts';
 import { ControlPlanes, type ControlPlaneKind } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
@@ -82,7 +82,7 @@ describe('a policy counts as deployed when the control plane reads it', () => {
     await s.fleet.setReference('own', 'p');
     await rollOut('own', 'K0sControlPlane', METADATA);
     await s.waitFor('own', 'True', 'Succeeded');
-    const path = objectPath(controlPlaneVersions('K0sControlPlane')[0], {
+    const path = objectPath(getControlPlaneVersions('K0sControlPlane')[0], {
       namespace: s.namespace,
       name: 'own',
     });

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { objectPath } from '../../src/framework/kube/resources.ts';
 import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
@@ -435,7 +435,7 @@ test('Flux gives up during a rollout: the state of the nodes decides, and no clu
   const own = await world.scenario('waits', { pollIntervalMs: 300 });
   const planes = new ControlPlanes(own.api, own.namespace);
   const controlPlane = (name: string) =>
-    objectPath(controlPlaneVersions(kind)[0], { namespace: own.namespace, name });
+    objectPath(getControlPlaneVersions(kind)[0], { namespace: own.namespace, name });
   /** Waits until Helm has given the policy to the control plane. */
   const reads = (name: string, hash: string) =>
     eventuallyRolled(async () => {

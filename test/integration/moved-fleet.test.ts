@@ -1,5 +1,5 @@
 import { objectPath } from '../../src/framework/kube/resources.ts';
-import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import type { ControlPlaneKind } from '../support/control-planes.ts';
 import { deploymentManifest, METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import {
@@ -57,7 +57,7 @@ async function moveControlPlane(name: Name): Promise<() => Promise<void>> {
   });
   const paths = [
     ...ownMachines.map(({ metadata }) => machines(namespace, metadata.name)),
-    objectPath(controlPlaneVersions(KINDS[name])[0], { namespace, name }),
+    objectPath(getControlPlaneVersions(KINDS[name])[0], { namespace, name }),
     capiClusters(namespace, name),
   ];
   const objects = await Promise.all(paths.map(async (path) => ({ path, object: await api.get(path) })));

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseAllDocuments, stringify } from 'yaml';
 import { objectPath } from '../../src/framework/kube/resources.ts';
-import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { ADMIN_USER } from '../control-plane/credentials.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
@@ -66,7 +66,7 @@ async function startManagement(set: CrdSet, moreCrds: string[]): Promise<void> {
 }
 
 const planePath = (kind: ControlPlaneKind, name: string) =>
-  objectPath(controlPlaneVersions(kind)[0], { namespace: 'fleet', name });
+  objectPath(getControlPlaneVersions(kind)[0], { namespace: 'fleet', name });
 
 /** Starts kube-apiserver with the files and flags of the control plane, and publishes its kubeconfig like Cluster API. */
 async function bootCluster(kind: ControlPlaneKind): Promise<void> {

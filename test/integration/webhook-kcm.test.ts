@@ -1,5 +1,5 @@
 import { objectPath } from '../../src/framework/kube/resources.ts';
-import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import type { Api, RawResponse } from '../support/api.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
@@ -109,7 +109,7 @@ test.each([
   await expectWarning(reference, 'not supported by kube-apiserver 1.35 of this cluster');
   await expectWarning(createPolicy, policyWarning);
 
-  const [kind] = controlPlaneVersions('KubeadmControlPlane');
+  const [kind] = getControlPlaneVersions('KubeadmControlPlane');
   await api.patchStatus(objectPath(kind, { namespace, name }), { version: 'v1.36.1' });
   for (const send of [reference, createPolicy]) await expectWarning(send, undefined);
 });

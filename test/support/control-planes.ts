@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { collectionPath, objectPath } from '../../src/framework/kube/resources.ts';
-import { controlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { upstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import type { Api, KubeObject } from './api.ts';
@@ -65,7 +65,7 @@ export class ControlPlanes {
   async create(cluster: string, kind: ControlPlaneKind, nodes = 3, hash?: string): Promise<void> {
     const namespace = this.#namespace;
     if (hasObject(kind)) {
-      const [version] = controlPlaneVersions(kind);
+      const [version] = getControlPlaneVersions(kind);
       await this.#api.create(collectionPath(version, namespace), {
         apiVersion: `${version.group}/${version.version}`,
         kind,
@@ -95,7 +95,7 @@ export class ControlPlanes {
 
   /** Renders the chart with other values, so that the control plane gets the file with this hash. */
   async render(cluster: string, kind: ControlPlaneKind, hash: string | undefined): Promise<KubeObject> {
-    const [version] = controlPlaneVersions(kind);
+    const [version] = getControlPlaneVersions(kind);
     const path = objectPath(version, { namespace: this.#namespace, name: cluster });
     const found = await this.#api.get(path);
     return this.#api.replace(path, { ...found, spec: { ...found.spec, ...auditSpec(kind, cluster, hash) } });
@@ -197,7 +197,7 @@ export class ControlPlanes {
     const kind = kindOf(found.object);
     const name = asString(dig(found.object, 'spec', 'controlPlaneRef', 'name'), 'controlPlaneRef.name');
     const controlPlane = hasObject(kind)
-      ? await get(objectPath(controlPlaneVersions(kind)[0], { namespace, name }))
+      ? await get(objectPath(getControlPlaneVersions(kind)[0], { namespace, name }))
       : undefined;
     return { api, namespace, cluster: found, controlPlane };
   }

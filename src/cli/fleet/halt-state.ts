@@ -1,6 +1,6 @@
 import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { ANNOTATION_BROKE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
-import { ELSEWHERE, type Halt, type KeptRevision } from '../../operator/plan/objects/revision.ts';
+import { OTHER_NAMESPACE, type Halt, type StoredRevision } from '../../operator/plan/objects/revision.ts';
 import { formatChangeNowCommand } from '../../operator/plan/rollout/commands.ts';
 import { isBrokenBy, readRolloutRecord } from '../../operator/plan/rollout/record.ts';
 import { findHalt } from '../../operator/plan/rollout/summary.ts';
@@ -43,7 +43,7 @@ export async function listHalts(
 }
 
 /** A copy has the time of its original. With `--rollout-scope=namespace`, one revision can have several originals. */
-function findHalts(copies: readonly KeptRevision[]): Halt[] {
+function findHalts(copies: readonly StoredRevision[]): Halt[] {
   const ends = copies.filter(({ haltEndedMs }) => haltEndedMs !== undefined);
   const byTime = Map.groupBy(copies, ({ halt }) => halt?.sinceMs);
   return [...byTime.values()].flatMap(
@@ -66,7 +66,7 @@ async function describeHalt(
       .byIndex('hash', hash)
       .sort((a, b) => a.key.localeCompare(b.key))
       .map((policy) => ({ namespace: policy.namespace, name: policy.name })),
-    broke: cluster === ELSEWHERE ? null : { namespace, name: cluster, error },
+    broke: cluster === OTHER_NAMESPACE ? null : { namespace, name: cluster, error },
     ...(await findRemedy(fleet, clusters, sha256, halt)),
   };
 }

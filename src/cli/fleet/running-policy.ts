@@ -9,7 +9,7 @@ import {
   VISIBILITY,
   determineVisibility,
 } from '../../operator/plan/state/control-plane.ts';
-import { isFinished, NO_POLICY, type RecordEntry } from '../../operator/plan/objects/changes.ts';
+import { isFinished, NO_POLICY, type RolloutEntry } from '../../operator/plan/objects/changes.ts';
 import type { Observed } from '../../operator/plan/types.ts';
 import { readPolicyFile } from '../../policy/content.ts';
 import { sha256Hex } from '../../policy/hash.ts';
@@ -62,7 +62,7 @@ function readNodeStatus(observed: Observed | undefined): NodeStatus {
 export function determineRunningPolicy(
   cluster: ClusterState,
   status: NodeStatus,
-  recorded?: RecordEntry,
+  recorded?: RolloutEntry,
 ): RunningPolicy {
   const { changes, configMap, consumed, delivered, helmRelease, mode, policy, rolledOut } = cluster;
   const state = formatState(cluster.state);

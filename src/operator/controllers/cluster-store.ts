@@ -9,7 +9,7 @@ import type { CapiCluster } from '../plan/objects/capi-cluster.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import type { PolicyConfigMap } from '../plan/objects/config-map.ts';
 import type { HelmRelease } from '../plan/objects/helm-release.ts';
-import { isMarked, type KeptRevision } from '../plan/objects/revision.ts';
+import { isAnnotated, type StoredRevision } from '../plan/objects/revision.ts';
 import type { AcceptedPolicy } from '../../policy/content.ts';
 import { summarizeProblems } from '../../policy/problem.ts';
 import { LruMap } from '../../framework/runtime/lru-map.ts';
@@ -51,10 +51,10 @@ export class ClusterStore {
     namespace: byNamespace,
     policy: ({ namespace, policy }) => (policy === undefined ? [] : [`${namespace}/${policy}`]),
   });
-  readonly revisions = new Store<KeptRevision>({
+  readonly revisions = new Store<StoredRevision>({
     namespace: byNamespace,
-    markedInNamespace: (revision) => (isMarked(revision) ? [revision.namespace] : []),
-    markedWithHash: (revision) => (isMarked(revision) ? [revision.sha256.slice(0, 8)] : []),
+    markedInNamespace: (revision) => (isAnnotated(revision) ? [revision.namespace] : []),
+    markedWithHash: (revision) => (isAnnotated(revision) ? [revision.sha256.slice(0, 8)] : []),
   });
   readonly clusters = new Store<CapiCluster>({
     deployment: ({ deploymentKey }) => (deploymentKey ? [deploymentKey] : []),

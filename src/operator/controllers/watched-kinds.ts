@@ -5,7 +5,7 @@ import { readCapiCluster } from '../plan/objects/capi-cluster.ts';
 import { readClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import { readPolicyConfigMap } from '../plan/objects/config-map.ts';
 import { readHelmRelease } from '../plan/objects/helm-release.ts';
-import { readKeptRevision } from '../plan/objects/revision.ts';
+import { readStoredRevision } from '../plan/objects/revision.ts';
 import type { Store, StoreItem } from '../../framework/runtime/store.ts';
 import type { ClusterStore } from './cluster-store.ts';
 
@@ -28,7 +28,7 @@ export function mapPlannedKinds<R>(cache: ClusterStore, visit: KindVisitor<R>): 
     visit([kinds.HELM_RELEASES], cache.helmReleases, readHelmRelease),
     visit(kinds.CAPI_CLUSTER_VERSIONS, cache.clusters, readCapiCluster),
     visit([kinds.CONFIG_MAPS], cache.configMaps, readPolicyConfigMap, managedSelector),
-    visit([kinds.CONTROLLER_REVISIONS], cache.revisions, readKeptRevision, managedSelector),
+    visit([kinds.CONTROLLER_REVISIONS], cache.revisions, readStoredRevision, managedSelector),
   ];
 }
 

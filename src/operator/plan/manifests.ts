@@ -24,11 +24,11 @@ import {
 } from '../../api/names.ts';
 import type { ClusterDeployment } from './objects/cluster-deployment.ts';
 import { listForeignOwners, buildSecondOwner } from './state/deployed-state.ts';
-import { changesText } from './objects/changes.ts';
-import { HEALTH_VALUES, type FoundOwner, type Owner, type PolicyConfigMap } from './objects/config-map.ts';
+import { formatRolloutEntries } from './objects/changes.ts';
+import { HEALTH_VALUES, type ObservedOwner, type Owner, type PolicyConfigMap } from './objects/config-map.ts';
 import type { HelmRelease } from './objects/helm-release.ts';
 import type { ObjectMeta } from './objects/object-meta.ts';
-import type { Canary, Halt, KeptRevision } from './objects/revision.ts';
+import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 import type { ConfigMapWrite, RecordWrite } from './types.ts';
 
 /** The bodies of all writes, as plain JSON. Objects from files have no uid, and the fields that need one are left out. */
@@ -122,7 +122,7 @@ export function buildFinalizerRemoval({ uid }: PolicyConfigMap): object {
 function buildMetadata(
   deployment: ClusterDeployment,
   desired: DesiredConfigMap,
-  retainedOwners: FoundOwner[] = [],
+  retainedOwners: ObservedOwner[] = [],
 ) {
   const { sha256, owner, policy, delivered } = desired;
   return {
@@ -139,7 +139,11 @@ function buildMetadata(
 }
 
 /** A Cluster gets no second owner beside it, because `clusterctl move` follows owner references and does not move ClusterDeployments. */
-function buildOwnerReferences(deployment: ClusterDeployment, owner: Owner, foreign: FoundOwner[]): object[] {
+function buildOwnerReferences(
+  deployment: ClusterDeployment,
+  owner: Owner,
+  foreign: ObservedOwner[],
+): object[] {
   const needsSecondOwner =
     owner.kind === 'HelmRelease' &&
     deployment.uid !== '' &&
@@ -165,7 +169,7 @@ function formatRecord(record: RecordWrite): Record<string, string> {
   const [last] = changes;
   if (last === undefined) return {};
   return {
-    [ANNOTATION_CHANGES]: changesText(changes),
+    [ANNOTATION_CHANGES]: formatRolloutEntries(changes),
     ...(last.state === 'done' && {
       [ANNOTATION_DONE]: `${last.hash}/${new Date(last.sinceMs).toISOString()}`,
     }),
@@ -238,7 +242,7 @@ export function buildAnnotationPatch(
 const MAX_HALT_LENGTH = 256;
 
 /** Records on a kept revision that it has broken a cluster or, without a halt, when the halt ended. */
-export function buildHaltPatch(revision: KeptRevision, halt?: Required<Halt>, endedMs?: number): object {
+export function buildHaltPatch(revision: StoredRevision, halt?: Required<Halt>, endedMs?: number): object {
   const text = ({ cluster, error }: Halt) => JSON.stringify({ [cluster]: error });
   const truncated = halt && {
     ...halt,
@@ -252,7 +256,7 @@ export function buildHaltPatch(revision: KeptRevision, halt?: Required<Halt>, en
 }
 
 /** Names the canary on a kept revision, or removes the name. */
-export function buildCanaryPatch(revision: KeptRevision, canary?: Canary): object {
+export function buildCanaryPatch(revision: StoredRevision, canary?: Canary): object {
   const text = canary && [canary.key, canary.uid, canary.kind].filter(Boolean).join('/');
   return buildAnnotationPatch(revision, { [ANNOTATION_CANARY]: text ?? null });
 }

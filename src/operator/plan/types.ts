@@ -6,12 +6,12 @@ import type { ClusterAuditPolicy } from './objects/audit-policy.ts';
 import type { ClusterAuditReport } from './objects/audit-report.ts';
 import type { CapiCluster } from './objects/capi-cluster.ts';
 import type { ClusterDeployment } from './objects/cluster-deployment.ts';
-import type { RecordEntry } from './objects/changes.ts';
+import type { RolloutEntry } from './objects/changes.ts';
 import type { HelmReleaseVersion, Owner, PolicyConfigMap, Reverts } from './objects/config-map.ts';
 import type { ControlPlane } from './objects/control-plane.ts';
 import type { HelmRelease, PolicyRef, Release } from './objects/helm-release.ts';
 import type { NodeReport } from './objects/nodes.ts';
-import type { Canary, Halt, KeptRevision } from './objects/revision.ts';
+import type { Canary, Halt, StoredRevision } from './objects/revision.ts';
 
 /** Everything that decides about one cluster, as one value. */
 export interface Observed {
@@ -46,7 +46,7 @@ export interface Observed {
   /** The sha256 of each revision that is kept in the namespace. */
   storedRevisions: readonly string[];
   /** Those of them that have a halt or a canary. */
-  annotatedRevisions?: readonly KeptRevision[];
+  annotatedRevisions?: readonly StoredRevision[];
   /**
    * The parts that a command could not read. They may exist although their fields are absent, so their absence proves no success. The
    * operator does not set this: it waits until it can list every kind, and `evidence` has its other failures.
@@ -181,7 +181,7 @@ export interface ConfigMapWrite extends RecordWrite {
 /** The rollout record in a write of the ConfigMap. Without `stateBefore` or `before`, the stored ones stay. */
 export interface RecordWrite {
   /** The rollouts of the cluster, the newest first. */
-  changes: readonly RecordEntry[];
+  changes: readonly RolloutEntry[];
   /** The provider has confirmed the newest one. */
   isVerified?: boolean;
   stateBefore?: NonNullable<PolicyConfigMap['stateBefore']>;

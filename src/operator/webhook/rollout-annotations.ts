@@ -4,7 +4,7 @@ import {
   ANNOTATION_SOAK,
   ANNOTATION_WAVE,
 } from '../../api/names.ts';
-import { annotation } from '../plan/objects/object-meta.ts';
+import { getAnnotation } from '../plan/objects/object-meta.ts';
 
 /** The annotations that stop or delay a rollout of the operator, and whether a value does so. KCM ignores them all. */
 const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
@@ -17,8 +17,8 @@ const DELAYS: Readonly<Record<string, (value: string) => boolean>> = {
 /** Returns the names of the annotations that a request adds or changes in order to stop or delay a rollout. */
 export function findNewDelays(object: unknown, oldObject: unknown): string[] {
   return Object.entries(DELAYS).flatMap(([name, isDelay]) => {
-    const value = annotation(object, name);
-    return value !== undefined && value !== annotation(oldObject, name) && isDelay(value) ? [name] : [];
+    const value = getAnnotation(object, name);
+    return value !== undefined && value !== getAnnotation(oldObject, name) && isDelay(value) ? [name] : [];
   });
 }
 

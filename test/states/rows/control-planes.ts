@@ -1,5 +1,5 @@
 import { objectPath } from '../../../src/framework/kube/resources.ts';
-import { controlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { crds, roleBindings } from '../../support/kinds.ts';
@@ -14,7 +14,7 @@ const ENDED = ['patch ConfigMap', 'patch ControllerRevision', 'status'] as const
 
 /** Simulates a chart that sets no audit log. */
 async function renderWithoutLog(w: World): Promise<void> {
-  const [version] = controlPlaneVersions(K0S);
+  const [version] = getControlPlaneVersions(K0S);
   const api = { extraArgs: { 'audit-log-path': null } };
   await w.planes.render(w.name, K0S, await w.policyHash());
   await w.api.mergePatch(objectPath(version, w), { spec: { k0sConfigSpec: { k0s: { spec: { api } } } } });

@@ -1,5 +1,5 @@
 import { collectionPath } from '../../../src/framework/kube/resources.ts';
-import { controlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { capiClusters } from '../../support/kinds.ts';
 import { specOf } from '../../support/provider/specs.ts';
@@ -41,7 +41,7 @@ async function installed(w: World): Promise<void> {
   await w.createRelease();
   await w.createDeployment();
   await w.untilDesired();
-  const [version] = controlPlaneVersions(HOSTED);
+  const [version] = getControlPlaneVersions(HOSTED);
   await api.create(collectionPath(version, namespace), {
     apiVersion: `${version.group}/${version.version}`,
     kind: HOSTED,

@@ -1,11 +1,11 @@
-import { readKeptRevision, type KeptRevision } from '../../../src/operator/plan/objects/revision.ts';
+import { readStoredRevision, type StoredRevision } from '../../../src/operator/plan/objects/revision.ts';
 import type { AcceptedPolicy } from '../../../src/policy/content.ts';
 
 /** Returns the ControllerRevision of a policy that has broken cluster `other`. */
-export function halted({ sha256 }: AcceptedPolicy): KeptRevision {
+export function halted({ sha256 }: AcceptedPolicy): StoredRevision {
   const annotations = {
     'auditpolicy.dev/broke': '{"other":"it is down"}',
     'auditpolicy.dev/broke-at': '2026-11-01T11:58:00Z',
   };
-  return readKeptRevision({ metadata: { name: `audit-policy-${sha256}`, namespace: 'ns', annotations } });
+  return readStoredRevision({ metadata: { name: `audit-policy-${sha256}`, namespace: 'ns', annotations } });
 }

@@ -4,7 +4,7 @@ import { readCrd } from '../../../operator/controllers/cluster-store.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
-import { annotation, label } from '../../../operator/plan/objects/object-meta.ts';
+import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
 import { findDefinition, isServed, POLICIES_HINT } from '../../fleet/read-fleet.ts';
 import { failed, info, ok, type Finding } from './finding.ts';
 import { mayDo } from './permissions.ts';
@@ -161,15 +161,16 @@ function formOf(raw: unknown, kind: kinds.Resource): string | undefined {
 
 /** Names the tool that installed a definition, by its labels, annotations or managed fields. */
 function ownerOf(raw: unknown): string {
-  const helm = annotation(raw, 'meta.helm.sh/release-name');
+  const helm = getAnnotation(raw, 'meta.helm.sh/release-name');
   if (helm !== undefined) {
-    return `Helm release ${annotation(raw, 'meta.helm.sh/release-namespace') ?? ''}/${helm}`;
+    return `Helm release ${getAnnotation(raw, 'meta.helm.sh/release-namespace') ?? ''}/${helm}`;
   }
-  const flux = label(raw, 'kustomize.toolkit.fluxcd.io/name');
+  const flux = getLabel(raw, 'kustomize.toolkit.fluxcd.io/name');
   if (flux !== undefined) {
-    return `Flux Kustomization ${label(raw, 'kustomize.toolkit.fluxcd.io/namespace') ?? ''}/${flux}`;
+    return `Flux Kustomization ${getLabel(raw, 'kustomize.toolkit.fluxcd.io/namespace') ?? ''}/${flux}`;
   }
-  const argo = label(raw, 'argocd.argoproj.io/instance') ?? annotation(raw, 'argocd.argoproj.io/tracking-id');
+  const argo =
+    getLabel(raw, 'argocd.argoproj.io/instance') ?? getAnnotation(raw, 'argocd.argoproj.io/tracking-id');
   if (argo !== undefined) return `Argo CD application ${argo.split(':')[0] ?? ''}`;
   const managers = listAt(raw, 'metadata', 'managedFields')
     .filter((entry) => !stringAt(entry, 'subresource'))

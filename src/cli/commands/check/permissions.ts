@@ -2,8 +2,8 @@ import { withImpliedGroups } from '../../../analysis/request-space/accounts.ts';
 import { at, stringAt } from '../../../api/json.ts';
 import * as kinds from '../../../api/kinds.ts';
 import {
-  controlPlaneVersions,
-  READ_CONTROL_PLANES,
+  getControlPlaneVersions,
+  SUPPORTED_KINDS,
 } from '../../../operator/plan/objects/control-plane-kinds.ts';
 import { WATCHED_CRDS } from '../../../operator/controllers/watched-kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
@@ -167,7 +167,7 @@ export const WORK_PERMISSIONS: readonly Permission[] = [
   { kind: kinds.HELM_RELEASES, verbs: ['get', 'list', 'watch', 'patch'] },
   { kind: kinds.CLUSTER_AUDIT_REPORTS, verbs: ['list', 'watch', 'create', 'patch', 'delete'] },
   { kind: kinds.CAPI_CLUSTER_VERSIONS[0], verbs: ['list', 'watch'] },
-  ...READ_CONTROL_PLANES.map((kind) => ({ kind: controlPlaneVersions(kind)[0], verbs: ['get'] })),
+  ...SUPPORTED_KINDS.map((kind) => ({ kind: getControlPlaneVersions(kind)[0], verbs: ['get'] })),
   { kind: kinds.MACHINE_VERSIONS[0], verbs: ['list'] },
   { kind: kinds.STATEFUL_SETS, verbs: ['get'] },
   { kind: kinds.CONFIG_MAPS, verbs: ['get', 'list', 'watch', 'create', 'patch', 'delete'] },

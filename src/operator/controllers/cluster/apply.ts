@@ -29,7 +29,7 @@ import {
   type Reverts,
 } from '../../plan/objects/config-map.ts';
 import { readHelmRelease } from '../../plan/objects/helm-release.ts';
-import { readKeptRevision, type KeptRevision } from '../../plan/objects/revision.ts';
+import { readStoredRevision, type StoredRevision } from '../../plan/objects/revision.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite } from '../../plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -189,14 +189,14 @@ export class Applier {
   async #annotateRevision(
     namespace: string,
     { sha256 }: { sha256: string },
-    buildPatch: (revision: KeptRevision) => object,
+    buildPatch: (revision: StoredRevision) => object,
     signal: AbortSignal,
   ): Promise<void> {
     const revision = this.#cache.revisions.get(`${namespace}/${revisionName(sha256)}`);
     if (revision === undefined) return;
     const patch = buildPatch(revision);
     const { sent, object } = await this.#client.mergePatch(CONTROLLER_REVISIONS, revision, patch, { signal });
-    if (sent) this.#cache.revisions.upsert(readKeptRevision(object));
+    if (sent) this.#cache.revisions.upsert(readStoredRevision(object));
   }
 
   /** Keeps the labels and annotations of others, unless they have filled the ConfigMap. */
@@ -316,7 +316,7 @@ export class Applier {
         name,
         buildRevision(namespace, sha256, yaml),
       );
-      if (sent) this.#cache.revisions.upsert(readKeptRevision(object));
+      if (sent) this.#cache.revisions.upsert(readStoredRevision(object));
     } catch (error) {
       if (!isKubeError(error, 'AlreadyExists')) throw error;
       await this.#readRevision(namespace, sha256);

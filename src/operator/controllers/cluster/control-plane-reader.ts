@@ -12,14 +12,14 @@ import {
 } from '../../plan/state/control-plane.ts';
 import type { CapiCluster } from '../../plan/objects/capi-cluster.ts';
 import { isFinished, NO_POLICY } from '../../plan/objects/changes.ts';
-import { controlPlaneVersions } from '../../plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../plan/objects/control-plane-kinds.ts';
 import { readControlPlane, type ControlPlane } from '../../plan/objects/control-plane.ts';
 import { readMachine, type Machine } from '../../plan/objects/machine.ts';
 import {
-  nodesByConditions,
-  nodesByConditionsAndMachines,
-  nodesByMachines,
-  nodesByStatefulSet,
+  readNodeConditions,
+  readRke2Nodes,
+  readK0sNodes,
+  readStatefulSetNodes,
   statefulSetName,
 } from '../../plan/objects/nodes.ts';
 import { getDesiredHash } from '../../plan/rollout/fleet.ts';
@@ -143,7 +143,7 @@ class ControlPlaneRead {
   async run(withNodes: boolean): Promise<ControlPlaneStatus> {
     const { kind = '', name = '' } = this.#cluster.controlPlane ?? {};
     try {
-      const raw = await this.#get(controlPlaneVersions(kind), name);
+      const raw = await this.#get(getControlPlaneVersions(kind), name);
       if (raw === NOT_SERVED) return { isVersionUnknown: true, nodes: 'unknown' };
       if (raw === undefined) return { nodes: 'silent' };
       const controlPlane = readControlPlane(raw);
@@ -166,24 +166,22 @@ class ControlPlaneRead {
       controlPlane.isRemote ? undefined : getControlPlaneKind({ capiCluster: this.#cluster })?.audit?.nodes
     ) {
       case 'conditions':
-        evidence.nodes = nodesByConditions(raw);
+        evidence.nodes = readNodeConditions(raw);
         if (getReportedNodes({ controlPlaneStatus: evidence })?.isSteady === false)
-          evidence.nodes = nodesByConditions(raw, await this.#listMachines());
+          evidence.nodes = readNodeConditions(raw, await this.#listMachines());
         break;
       case 'conditionsAndMachines': {
         // If the Machines cannot be listed, the nodes stay unreported: the conditions alone can claim a false success.
-        const reported = nodesByConditions(raw);
+        const reported = readNodeConditions(raw);
         evidence.nodes =
-          typeof reported === 'object'
-            ? nodesByConditionsAndMachines(raw, await this.#listMachines())
-            : reported;
+          typeof reported === 'object' ? readRke2Nodes(raw, await this.#listMachines()) : reported;
         break;
       }
       case 'machines':
-        evidence.nodes = nodesByMachines(controlPlane, await this.#listMachines());
+        evidence.nodes = readK0sNodes(controlPlane, await this.#listMachines());
         break;
       case 'statefulSet':
-        evidence.nodes = nodesByStatefulSet(
+        evidence.nodes = readStatefulSetNodes(
           controlPlane,
           await this.#get([STATEFUL_SETS], statefulSetName(this.#cluster.name)),
         );

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { deploymentOf } from '../../../api/names.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import { getConcurrencyLimit } from '../../plan/delivery/change-rules.ts';
-import type { Halt, KeptRevision } from '../../plan/objects/revision.ts';
+import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
 import { getDesiredHash, toFleetMember, type LastPlan } from '../../plan/rollout/fleet.ts';
 import { findGate, findGateGroup } from '../../plan/rollout/gate.ts';
 import { readRolloutRecord } from '../../plan/rollout/record.ts';
@@ -175,9 +175,9 @@ export class RolloutLimiter {
     return hasChanged;
   }
 
-  #onRevisionChange(before: KeptRevision | undefined, after: KeptRevision | undefined): void {
+  #onRevisionChange(before: StoredRevision | undefined, after: StoredRevision | undefined): void {
     const { cache, logger, wake } = this.#options;
-    const readHaltState = (revision?: KeptRevision) => revision?.halt ?? revision?.haltEndedMs;
+    const readHaltState = (revision?: StoredRevision) => revision?.halt ?? revision?.haltEndedMs;
     const isOnlyCanary = isDeepStrictEqual(readHaltState(before), readHaltState(after));
     if (isOnlyCanary && isDeepStrictEqual(before?.canary, after?.canary)) return;
     const { namespace = '', sha256 = '' } = after ?? before ?? {};

@@ -1,5 +1,5 @@
 import type { PolicyConfigMap } from '../../plan/objects/config-map.ts';
-import { isMarked } from '../../plan/objects/revision.ts';
+import { isAnnotated } from '../../plan/objects/revision.ts';
 import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 
@@ -12,7 +12,7 @@ export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, unt
     namespaces.addAfter(namespace, cache.scaleDelay(GC_DEBOUNCE_MS));
   const addAnnotated = (hash: string): void => cache.revisions.byIndex('markedWithHash', hash).forEach(add);
   cache.revisions.follow(({ before, after }) => {
-    if (after !== undefined && (before === undefined || isMarked(before))) add(after);
+    if (after !== undefined && (before === undefined || isAnnotated(before))) add(after);
     if (before?.halt !== undefined && after?.halt === undefined) addAnnotated(before.sha256.slice(0, 8));
   }, until);
   cache.policies.follow(({ before, after }) => {

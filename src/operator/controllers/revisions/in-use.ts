@@ -1,7 +1,7 @@
 import { deploymentOf } from '../../../api/names.ts';
 import { VISIBILITY, determineVisibility } from '../../plan/state/control-plane.ts';
 import { isFinished } from '../../plan/objects/changes.ts';
-import type { KeptRevision } from '../../plan/objects/revision.ts';
+import type { StoredRevision } from '../../plan/objects/revision.ts';
 import { readRolloutRecord } from '../../plan/rollout/record.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { observe } from '../cluster/observe.ts';
@@ -37,7 +37,7 @@ export function listRevertTargets(cache: ClusterStore, namespace: string): strin
 /** Whether deleting a revision would end a halt, revive an ended halt, or replace a canary. These apply to all namespaces. */
 export function hasActiveAnnotation(
   cache: ClusterStore,
-  { canary, halt, haltEndedMs, sha256 }: KeptRevision,
+  { canary, halt, haltEndedMs, sha256 }: StoredRevision,
 ): boolean {
   const hash = sha256.slice(0, 8);
   return (

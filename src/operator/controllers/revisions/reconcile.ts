@@ -1,7 +1,7 @@
 import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import type { KeptRevision } from '../../plan/objects/revision.ts';
+import type { StoredRevision } from '../../plan/objects/revision.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { hasActiveAnnotation, listReferencedDigests, listRevertTargets } from './in-use.ts';
 
@@ -33,10 +33,10 @@ export async function deleteOldRevisions(
  * @param inUse digests, or their first 8 digits, that are still needed
  */
 export function selectRevisionsToDelete(
-  revisions: readonly KeptRevision[],
+  revisions: readonly StoredRevision[],
   inUse: readonly string[],
   limit: number,
-): KeptRevision[] {
+): StoredRevision[] {
   // Others can write the digests as well, and a shorter one would match many revisions.
   const digests = inUse.filter(({ length }) => length >= 8);
   const isUsed = (sha256: string) => digests.some((digest) => sha256.startsWith(digest));

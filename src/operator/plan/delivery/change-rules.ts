@@ -10,8 +10,8 @@ import {
 } from '../state/control-plane.ts';
 import { getControlPlaneSize, joinSentences, describeInvalidWave } from '../messages.ts';
 import { durationText } from '../../../text/format.ts';
-import { isOpen, NO_POLICY } from '../objects/changes.ts';
-import { ELSEWHERE, HIDDEN_CLUSTER } from '../objects/revision.ts';
+import { isInProgress, NO_POLICY } from '../objects/changes.ts';
+import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import { formatChangeNowCommand, formatRollbackCommand } from '../rollout/commands.ts';
 import { isReplacing } from '../rollout/observation.ts';
@@ -99,7 +99,7 @@ function revisionIsHalted(cluster: Assessment, change: Change): FailedCheck | un
   if (halt === undefined) return undefined;
   if (isBrokenBy(cluster, halt) && rollout.changes.some(({ hash }) => hash === change.hash)) return undefined;
   // Tenants must not learn names or texts of other namespaces.
-  const isOwn = halt.namespace === deployment.namespace && halt.cluster !== ELSEWHERE;
+  const isOwn = halt.namespace === deployment.namespace && halt.cluster !== OTHER_NAMESPACE;
   const isUnaudited =
     (cluster.deployed ?? cluster.reverted ?? cluster.controlPlaneStatus?.controlPlane?.policyFile) ===
     undefined;
@@ -123,7 +123,12 @@ function describeRollback(cluster: Assessment, { policy }: Change): string | und
   const { arePoliciesImmutable, configMap, fleet, storedRevisions, rollout } = cluster;
   const { record, phase } = rollout;
   if (policy === undefined || arePoliciesImmutable || configMap?.policy !== policy.name) return undefined;
-  if (record === undefined || isOpen(phase) || phase === 'failed' || fleet?.recorded?.halt !== undefined)
+  if (
+    record === undefined ||
+    isInProgress(phase) ||
+    phase === 'failed' ||
+    fleet?.recorded?.halt !== undefined
+  )
     return undefined;
   const sha256 = storedRevisions.find((stored) => stored.startsWith(record.hash));
   return (
@@ -139,12 +144,12 @@ function clusterIsBroken(cluster: Assessment): 'passes' | undefined {
   const isUnhealthy = describeHealthProblem(cluster) !== undefined || nodes === 'down';
   const isBroken =
     (phase === 'failed' && (isUnhealthy || nodes === 'unreported' || !isObservable(cluster))) ||
-    (isUnhealthy && fleet?.recorded?.halt !== undefined && !isOpen(phase)) ||
+    (isUnhealthy && fleet?.recorded?.halt !== undefined && !isInProgress(phase)) ||
     nodes === 'blocked' ||
     // The policy itself may keep a new cluster from starting.
     (phase === 'stuck' && record?.stateBefore === 'new') ||
     // Without Cluster API, a failure in Flux is the only evidence of a broken cluster.
-    (isOpen(phase) && helmRelease?.failure !== undefined && !isObservable(cluster));
+    (isInProgress(phase) && helmRelease?.failure !== undefined && !isObservable(cluster));
   return isBroken ? 'passes' : undefined;
 }
 
@@ -160,7 +165,7 @@ function stuckClusterMayNeedFix(cluster: Assessment): 'passes' | undefined {
 
 function revisionWasRemoved({ reverted, rollout }: Assessment, { hash }: Change): 'passes' | undefined {
   const last = rollout.changes.find((entry) => entry.hash === hash);
-  const isFree = rollout.record?.hash === hash || !isOpen(rollout.phase);
+  const isFree = rollout.record?.hash === hash || !isInProgress(rollout.phase);
   return reverted?.sha256.startsWith(hash) && last && last.state !== 'failed' && isFree
     ? 'passes'
     : undefined;

@@ -10,7 +10,7 @@ import {
   describeReadProblem,
 } from '../state/control-plane.ts';
 import { buildClusterCondition, planProblemEvents, joinSentences } from '../messages.ts';
-import { isFinished, isOpen } from '../objects/changes.ts';
+import { isFinished, isInProgress } from '../objects/changes.ts';
 import { writeConfigMap } from './repair.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
 import { describeInProgress, describeRollout, type RolloutCondition } from '../rollout/condition.ts';
@@ -58,7 +58,7 @@ function buildDeliveryCondition(cluster: DeliverableCluster): ClusterCondition |
       : buildSuccessCondition(cluster);
   if (
     rollout.isInconclusive &&
-    !isOpen(rollout.phase) &&
+    !isInProgress(rollout.phase) &&
     isDeliveryCondition(deployment.condition) &&
     !rollout.isRecordOutdated
   )

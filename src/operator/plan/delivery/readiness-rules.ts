@@ -9,7 +9,7 @@ import {
   describeReadProblem,
 } from '../state/control-plane.ts';
 import { joinSentences } from '../messages.ts';
-import { isFinished, isOpen, NO_POLICY } from '../objects/changes.ts';
+import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
 import { formatRetryCommand } from '../rollout/commands.ts';
 import { isUntouched } from '../rollout/observation.ts';
 import { describeNotConsumed } from '../rollout/condition.ts';
@@ -23,7 +23,7 @@ import { type Change, describeChange, suggestChangeNow } from './change.ts';
 export function rolloutIsInProgress(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { helmRelease, rollout } = cluster;
   const { nodes, phase, record } = rollout;
-  if (record === undefined || !isOpen(phase)) return undefined;
+  if (record === undefined || !isInProgress(phase)) return undefined;
   // A rollout that replaces no node, and will not end by itself, gives way to the next one.
   const isAbandoned = phase === 'stuck' || helmRelease?.failure !== undefined;
   if (isAbandoned && (nodes === 'unchanged' || nodes === 'unknown' || isUntouched(cluster, rollout)))

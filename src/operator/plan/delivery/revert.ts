@@ -4,7 +4,7 @@ import { MAX_REWRITES } from '../defaults.ts';
 import { appliesPolicyRef } from '../state/deployed-state.ts';
 import { isProviderPaused, VISIBILITY, determineVisibility } from '../state/control-plane.ts';
 import { joinSentences } from '../messages.ts';
-import { isFinished, isOpen, NO_POLICY, type RecordEntry } from '../objects/changes.ts';
+import { isFinished, isInProgress, NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
 import { findContent, writeConfigMap } from './repair.ts';
 import type { Action, Plan } from '../types.ts';
 import { getDesiredHash } from '../rollout/fleet.ts';
@@ -44,7 +44,7 @@ function isRevertNeeded(cluster: Assessment, { earlier, hash }: RolloutRecord): 
   const { halt, isPromoted } = fleet.recorded;
   // After a rollback, Flux tries the revision again when the HelmRelease is resumed.
   const willRetry = helmRelease?.suspended === true && rollout.phase === 'failed' && !hasFluxApplied(cluster);
-  if (!isOpen(rollout.phase) && !willRetry) return false;
+  if (!isInProgress(rollout.phase) && !willRetry) return false;
   const needsManualResume = helmRelease?.suspended === true || isProviderPaused(cluster);
   // The person who resumes the cluster must not start a revision that was corrected or halted meanwhile.
   if (needsManualResume && (halt !== undefined || getDesiredHash(cluster) !== hash)) return true;
@@ -90,7 +90,7 @@ function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord)
   const { configMap, helmRelease, now, owner } = cluster;
   if (configMap === undefined || helmRelease === undefined) return undefined;
   const withoutPolicy = determineVisibility(cluster) === VISIBILITY.policy ? 'done' : 'applied';
-  const previous: RecordEntry = earlier[0] ?? { hash: NO_POLICY, state: withoutPolicy, sinceMs: now };
+  const previous: RolloutEntry = earlier[0] ?? { hash: NO_POLICY, state: withoutPolicy, sinceMs: now };
   // The reverted entry stays, because the process may be killed before the values are written.
   const changes = [previous, { hash, state: 'stuck', sinceMs: now } as const, ...earlier];
   const record = { ...withReleaseSnapshot(cluster, changes), isVerified: previous.state === 'done' };

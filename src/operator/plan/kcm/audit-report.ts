@@ -24,7 +24,7 @@ import { assessCluster, type Assessment } from '../state/assess.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
 import { isObserver, findRemoteTarget } from '../state/deployed-state.ts';
 import type { ClusterAuditReport } from '../objects/audit-report.ts';
-import { changesText } from '../objects/changes.ts';
+import { formatRolloutEntries } from '../objects/changes.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
 import { evaluateObservedRollout } from '../status/rolled-out.ts';
 import type { Observed, PlanSettings } from '../types.ts';
@@ -94,7 +94,7 @@ function findRecord({ helmRelease, rollout }: Assessment): RolloutHistory {
 /** Returns the annotations of a rollout record. Null removes one in a merge patch. */
 function formatRecord({ changes, verified }: RolloutHistory): JsonObject {
   return {
-    [ANNOTATION_CHANGES]: changesText(changes) || null,
+    [ANNOTATION_CHANGES]: formatRolloutEntries(changes) || null,
     [ANNOTATION_VERIFIED_HELM_RELEASE]: verified ? `${verified.uid}/${verified.generation}` : null,
   };
 }

@@ -11,7 +11,7 @@ import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { readPolicySpec, type PolicyContent } from '../../../policy/content.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import { durationMs } from '../../../text/format.ts';
-import { annotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** A ClusterAuditPolicy: decoded, checked and rendered once as it arrives, not once per cluster. */
 export interface ClusterAuditPolicy extends ObjectMeta {
@@ -47,14 +47,14 @@ export interface ClusterAuditPolicyStatus {
 }
 
 /** Other writers may add their own. */
-const OWNED: ReadonlySet<string> = new Set(['Ready', 'Stalled', ROLLED_OUT]);
+const OWNED_CONDITIONS: ReadonlySet<string> = new Set(['Ready', 'Stalled', ROLLED_OUT]);
 
 /**
  * Reads a ClusterAuditPolicy.
- * @param before an earlier version. Its content is reused if the spec has the same bytes: after a restore of etcd, uid and generation may
+ * @param previous an earlier version. Its content is reused if the spec has the same bytes: after a restore of etcd, uid and generation may
  * be those of another spec.
  */
-export function readClusterAuditPolicy(raw: unknown, before?: ClusterAuditPolicy): ClusterAuditPolicy {
+export function readClusterAuditPolicy(raw: unknown, previous?: ClusterAuditPolicy): ClusterAuditPolicy {
   const meta = readObjectMeta(raw);
   const spec = at(raw, 'spec');
   const specSha256 = sha256Hex(JSON.stringify(spec ?? null));
@@ -65,17 +65,17 @@ export function readClusterAuditPolicy(raw: unknown, before?: ClusterAuditPolicy
   const clusters = numberAt(raw, 'status', 'clusters');
   const clustersInPlace = numberAt(raw, 'status', 'clustersInPlace');
   const lastHandledReconcileAt = keptTextAt(raw, 'status', 'lastHandledReconcileAt');
-  const propagation = annotation(raw, ANNOTATION_PROPAGATION);
-  const changeNow = annotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
-  const requestedAt = annotation(raw, ANNOTATION_REQUESTED_AT);
+  const propagation = getAnnotation(raw, ANNOTATION_PROPAGATION);
+  const changeNow = getAnnotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
+  const requestedAt = getAnnotation(raw, ANNOTATION_REQUESTED_AT);
   return {
     ...meta,
-    paused: annotation(raw, ANNOTATION_PAUSED) === 'true',
+    paused: getAnnotation(raw, ANNOTATION_PAUSED) === 'true',
     ...(propagation !== undefined ? { propagation } : {}),
     ...(requestedAt ? { requestedAt } : {}),
     ...(changeNow ? { changeNow } : {}),
-    soakMs: durationMs(annotation(raw, ANNOTATION_SOAK) ?? '0'),
-    content: before?.specSha256 === specSha256 ? before.content : readPolicySpec(spec),
+    soakMs: durationMs(getAnnotation(raw, ANNOTATION_SOAK) ?? '0'),
+    content: previous?.specSha256 === specSha256 ? previous.content : readPolicySpec(spec),
     specSha256,
     status: {
       ...(observedGeneration !== undefined ? { observedGeneration } : {}),
@@ -85,7 +85,7 @@ export function readClusterAuditPolicy(raw: unknown, before?: ClusterAuditPolicy
       ...(clusters !== undefined ? { clusters } : {}),
       ...(clustersInPlace !== undefined ? { clustersInPlace } : {}),
       ...(lastHandledReconcileAt !== undefined ? { lastHandledReconcileAt } : {}),
-      conditions: readConditions(raw).filter(({ type }) => OWNED.has(type)),
+      conditions: readConditions(raw).filter(({ type }) => OWNED_CONDITIONS.has(type)),
     },
   };
 }

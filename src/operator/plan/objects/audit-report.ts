@@ -1,8 +1,8 @@
 import { at, ifSmall, isObject, listAt, stringAt, type JsonObject } from '../../../api/json.ts';
 import { ANNOTATION_CHANGES, ANNOTATION_VERIFIED_HELM_RELEASE } from '../../../api/names.ts';
-import { readChanges, type RecordEntry } from './changes.ts';
+import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
 import { readHelmReleaseVersion, type HelmReleaseVersion } from './config-map.ts';
-import { annotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** Has room for our two conditions, whose messages have up to 4,096 characters, and for some others. */
 const MAX_STATUS_LENGTH = 16_384;
@@ -12,7 +12,7 @@ export interface ClusterAuditReport extends ObjectMeta {
   owners: readonly JsonObject[];
   status: JsonObject;
   /** The rollout record, the newest entry first. It is in an annotation, because the CRDs of earlier releases would prune a new field. */
-  changes: readonly RecordEntry[];
+  changes: readonly RolloutEntry[];
   /** The last HelmRelease for which all nodes are known to run the newest entry's revision. */
   verified: HelmReleaseVersion | undefined;
 }
@@ -23,7 +23,7 @@ export function readClusterAuditReport(raw: unknown): ClusterAuditReport {
     ...readObjectMeta(raw),
     owners: (ifSmall(listAt(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject),
     status: isObject(status) ? status : {},
-    changes: readChanges(stringAt(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? ''),
-    verified: readHelmReleaseVersion(annotation(raw, ANNOTATION_VERIFIED_HELM_RELEASE)),
+    changes: parseRolloutEntries(stringAt(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? ''),
+    verified: readHelmReleaseVersion(getAnnotation(raw, ANNOTATION_VERIFIED_HELM_RELEASE)),
   };
 }

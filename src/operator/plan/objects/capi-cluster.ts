@@ -1,6 +1,6 @@
 import { at, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
 import { ANNOTATION_CAPI_PAUSED, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
-import { label, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** A Cluster API Cluster: the best owner of the ConfigMap, since its control plane mounts it. */
 export interface CapiCluster extends ObjectMeta {
@@ -42,14 +42,14 @@ const NODE_CONDITIONS = [
   'ControlPlaneMachinesUpToDate',
 ] as const;
 /** K0sControlPlane stays available without an API server. Only this probe of Cluster API shows the loss. */
-const PROBE = 'RemoteConnectionProbe';
-type ControlPlaneCondition = (typeof NODE_CONDITIONS)[number] | typeof PROBE;
+const REMOTE_PROBE = 'RemoteConnectionProbe';
+type ControlPlaneCondition = (typeof NODE_CONDITIONS)[number] | typeof REMOTE_PROBE;
 export type ControlPlaneConditions = Readonly<Partial<Record<ControlPlaneCondition, boolean>>>;
 
 export function readCapiCluster(raw: unknown): CapiCluster {
   const meta = readObjectMeta(raw);
-  const release = label(raw, LABEL_FLUX_NAME);
-  const isOfThisNamespace = (label(raw, LABEL_FLUX_NAMESPACE) ?? meta.namespace) === meta.namespace;
+  const release = getLabel(raw, LABEL_FLUX_NAME);
+  const isSameNamespace = (getLabel(raw, LABEL_FLUX_NAMESPACE) ?? meta.namespace) === meta.namespace;
   const kind = keptTextAt(raw, 'spec', 'controlPlaneRef', 'kind');
   const name = keptTextAt(raw, 'spec', 'controlPlaneRef', 'name');
   const pausedBy = at(raw, 'spec', 'paused') === true ? 'spec' : hasPauseAnnotation(raw) && 'annotation';
@@ -58,11 +58,11 @@ export function readCapiCluster(raw: unknown): CapiCluster {
     ...meta,
     ...(Number.isNaN(createdMs) ? {} : { createdMs }),
     apiVersion: stringAt(raw, 'apiVersion') ?? '',
-    deploymentKey: release && isOfThisNamespace ? `${meta.namespace}/${release}` : '',
+    deploymentKey: release && isSameNamespace ? `${meta.namespace}/${release}` : '',
     ...(kind && name ? { controlPlane: { kind, name } } : {}),
     nodes: readNodes(raw),
     ...readHealth(raw),
-    ...(stringAt(capiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False'
+    ...(stringAt(findCapiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False'
       ? { isInitializing: true }
       : {}),
     ...(pausedBy ? { pausedBy } : {}),
@@ -84,15 +84,15 @@ function readNodes(raw: unknown): NodeCounts {
 
 function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNodes' | 'apiServerLost'> {
   const conditions: Partial<Record<ControlPlaneCondition, boolean>> = {};
-  for (const type of [...NODE_CONDITIONS, PROBE] as const) {
-    const status = stringAt(capiCondition(raw, type), 'status');
+  for (const type of [...NODE_CONDITIONS, REMOTE_PROBE] as const) {
+    const status = stringAt(findCapiCondition(raw, type), 'status');
     if (status === 'True' || status === 'False') conditions[type] = status === 'True';
   }
-  const reportsNodes = NODE_CONDITIONS.every((type) => capiCondition(raw, type) !== undefined);
+  const reportsNodes = NODE_CONDITIONS.every((type) => findCapiCondition(raw, type) !== undefined);
   // Unknown counts as lost: Cluster API cannot ask an API server that does not answer.
   const lost =
-    (conditions.ControlPlaneAvailable ? undefined : capiCondition(raw, 'ControlPlaneAvailable')) ??
-    (conditions[PROBE] === false ? capiCondition(raw, PROBE) : undefined);
+    (conditions.ControlPlaneAvailable ? undefined : findCapiCondition(raw, 'ControlPlaneAvailable')) ??
+    (conditions[REMOTE_PROBE] === false ? findCapiCondition(raw, REMOTE_PROBE) : undefined);
   if (lost === undefined) return { conditions, reportsNodes };
   const sinceMs = Date.parse(stringAt(lost, 'lastTransitionTime') ?? '');
   return { conditions, reportsNodes, apiServerLost: Number.isNaN(sinceMs) ? {} : { sinceMs } };
@@ -100,12 +100,13 @@ function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNode
 
 function isTopologyPending(raw: unknown): boolean {
   return (
-    at(raw, 'spec', 'topology') !== undefined && !isTrueNow(raw, capiCondition(raw, 'TopologyReconciled'))
+    at(raw, 'spec', 'topology') !== undefined &&
+    !isCurrentlyTrue(raw, findCapiCondition(raw, 'TopologyReconciled'))
   );
 }
 
 /** Finds a condition of an object of Cluster API. The API version v1beta1 keeps those of v1beta2 in a field of their own. */
-export function capiCondition(raw: unknown, type: string): unknown {
+export function findCapiCondition(raw: unknown, type: string): unknown {
   const hasType = (entry: unknown) => stringAt(entry, 'type') === type;
   return (
     listAt(raw, 'status', 'v1beta2', 'conditions').find(hasType) ??
@@ -119,7 +120,7 @@ export function isObserved(raw: unknown, report: unknown): boolean {
   return (numberAt(report, 'observedGeneration') ?? generation) === generation;
 }
 
-function isTrueNow(raw: unknown, condition: unknown): boolean {
+function isCurrentlyTrue(raw: unknown, condition: unknown): boolean {
   return stringAt(condition, 'status') === 'True' && isObserved(raw, condition);
 }
 

@@ -7,11 +7,11 @@
  * - `notConsumed`: Flux has applied it, but the control plane does not read it
  * - `stuck`: the deadline has passed, and no node is known to be broken by it
  */
-const STATES = ['rolling', 'done', 'applied', 'failed', 'notConsumed', 'stuck'] as const;
-export type Phase = (typeof STATES)[number];
+const PHASES = ['rolling', 'done', 'applied', 'failed', 'notConsumed', 'stuck'] as const;
+export type Phase = (typeof PHASES)[number];
 
 /** One rollout in the record on a cluster's ConfigMap. */
-export interface RecordEntry {
+export interface RolloutEntry {
   /** The revision; `none` when the policy was removed. */
   hash: string;
   state: Phase;
@@ -22,30 +22,30 @@ export interface RecordEntry {
 /** The hash of a change that removes the policy. */
 export const NO_POLICY = 'none';
 
-const MAX_CHANGES = 20;
-const ENTRY = /^([0-9a-f]{8}|none)\/(\w+)\/(\S{20,24})$/;
+const MAX_ENTRIES = 20;
+const ENTRY_PATTERN = /^([0-9a-f]{8}|none)\/(\w+)\/(\S{20,24})$/;
 
 /** Reads `<hash>/<state>/<RFC 3339>`, separated by spaces, the newest first. Everybody may write it, so other text is ignored. */
-export function readChanges(text: string): RecordEntry[] {
+export function parseRolloutEntries(text: string): RolloutEntry[] {
   return text
-    .slice(0, 50 * MAX_CHANGES)
-    .split(' ', MAX_CHANGES)
+    .slice(0, 50 * MAX_ENTRIES)
+    .split(' ', MAX_ENTRIES)
     .flatMap((entry) => {
-      const [, hash = '', found, time = ''] = ENTRY.exec(entry) ?? [];
-      const state = STATES.find((each) => each === found);
+      const [, hash = '', found, time = ''] = ENTRY_PATTERN.exec(entry) ?? [];
+      const state = PHASES.find((each) => each === found);
       const sinceMs = Date.parse(time);
       return Number.isNaN(sinceMs) || state === undefined ? [] : [{ hash, state, sinceMs }];
     });
 }
 
-export function changesText(changes: readonly RecordEntry[]): string {
+export function formatRolloutEntries(changes: readonly RolloutEntry[]): string {
   return changes
-    .slice(0, MAX_CHANGES)
-    .map(({ hash, state, sinceMs }) => `${hash}/${state}/${secondsText(sinceMs)}`)
+    .slice(0, MAX_ENTRIES)
+    .map(({ hash, state, sinceMs }) => `${hash}/${state}/${formatTimestamp(sinceMs)}`)
     .join(' ');
 }
 
-function secondsText(ms: number): string {
+function formatTimestamp(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+/, '');
 }
 
@@ -55,6 +55,6 @@ export function isFinished(state: Phase): boolean {
 }
 
 /** Reports whether a change can still go on by itself. */
-export function isOpen(state: Phase): boolean {
+export function isInProgress(state: Phase): boolean {
   return state === 'rolling' || state === 'stuck';
 }

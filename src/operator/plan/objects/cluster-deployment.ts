@@ -9,7 +9,7 @@ import {
 } from '../../../api/names.ts';
 import { CLUSTER_CONDITION } from '../../../api/reasons.ts';
 import { nearest, normalise } from '../../../policy/suggest.ts';
-import { annotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** The fields of a ClusterDeployment that this program reads. */
 export interface ClusterDeployment extends ObjectMeta {
@@ -47,13 +47,13 @@ const ADOPTED_TEMPLATE = /^adopted-cluster(-\d|$)/;
 
 export function readClusterDeployment(raw: unknown): ClusterDeployment {
   const auditPolicy = keptTextAt(raw, 'spec', 'auditPolicy');
-  const misspelled = findMisspelled(at(raw, 'spec'));
+  const misspelled = findMisspelledField(at(raw, 'spec'));
   const region = keptTextAt(raw, 'status', 'region');
   const statusVersion = keptTextAt(raw, 'status', 'k8sVersion');
-  const annotatedVersion = annotation(raw, ANNOTATION_KUBERNETES_VERSION);
-  const requestedAt = annotation(raw, ANNOTATION_REQUESTED_AT);
+  const annotatedVersion = getAnnotation(raw, ANNOTATION_KUBERNETES_VERSION);
+  const requestedAt = getAnnotation(raw, ANNOTATION_REQUESTED_AT);
   const controlPlaneNumber = numberAt(raw, 'spec', 'config', 'controlPlaneNumber');
-  const changeNow = annotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
+  const changeNow = getAnnotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
   const conditions = listAt(raw, 'status', 'conditions');
   const conditionIndex = conditions.findIndex((entry) => stringAt(entry, 'type') === CLUSTER_CONDITION);
   const condition = readCondition(conditions[conditionIndex]);
@@ -61,7 +61,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
     ...readObjectMeta(raw),
     ...(auditPolicy ? { auditPolicy } : {}),
     ...(misspelled ? { misspelled } : {}),
-    paused: annotation(raw, ANNOTATION_PAUSED) === 'true',
+    paused: getAnnotation(raw, ANNOTATION_PAUSED) === 'true',
     dryRun: at(raw, 'spec', 'dryRun') === true,
     ...(ADOPTED_TEMPLATE.test(stringAt(raw, 'spec', 'template') ?? '') ? { isAdopted: true } : {}),
     ...(requestedAt ? { requestedAt } : {}),
@@ -69,7 +69,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
     ...(statusVersion ? { statusVersion } : {}),
     ...(annotatedVersion ? { annotatedVersion } : {}),
     ...(controlPlaneNumber !== undefined ? { controlPlaneNumber } : {}),
-    wave: readWave(annotation(raw, ANNOTATION_WAVE)),
+    wave: readWave(getAnnotation(raw, ANNOTATION_WAVE)),
     ...(changeNow ? { changeNow } : {}),
     ...(condition ? { condition } : {}),
     conditionIndex,
@@ -87,7 +87,7 @@ function readWave(text = '0'): number {
 
 const MAX_FIELD_LENGTH = 40;
 
-function findMisspelled(spec: unknown): string | undefined {
+function findMisspelledField(spec: unknown): string | undefined {
   return Object.keys(isObject(spec) ? spec : {}).find((field) => {
     if (field === 'auditPolicy' || field.length > MAX_FIELD_LENGTH) return false;
     const word = normalise(field);

@@ -10,9 +10,11 @@ const MAX_TAIL_LENGTH = 600;
  */
 export function quoteCondition(reason: string, condition: unknown): string {
   const [paragraph = ''] = (stringAt(condition, 'message') ?? '').slice(0, 32_768).split('\n\n', 1);
-  const words = paragraph.trim().replaceAll('\n', ' ').replace(/\.$/, '');
-  if (words === '') return reason;
-  const isLong = words.length > MAX_HEAD_LENGTH + MAX_TAIL_LENGTH;
-  const kept = isLong ? `${words.slice(0, MAX_HEAD_LENGTH)} … ${words.slice(-MAX_TAIL_LENGTH)}` : words;
-  return copyString(`${reason}: ${kept}`);
+  const message = paragraph.trim().replaceAll('\n', ' ').replace(/\.$/, '');
+  if (message === '') return reason;
+  const isLong = message.length > MAX_HEAD_LENGTH + MAX_TAIL_LENGTH;
+  const shortened = isLong
+    ? `${message.slice(0, MAX_HEAD_LENGTH)} … ${message.slice(-MAX_TAIL_LENGTH)}`
+    : message;
+  return copyString(`${reason}: ${shortened}`);
 }

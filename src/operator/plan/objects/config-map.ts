@@ -18,9 +18,9 @@ import {
   LABEL_MANAGED_BY,
   POLICY_KEY,
 } from '../../../api/names.ts';
-import { readChanges, type RecordEntry } from './changes.ts';
+import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
 import type { Release } from './helm-release.ts';
-import { annotation, label, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getAnnotation, getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 export interface Owner {
   apiVersion: string;
@@ -30,7 +30,7 @@ export interface Owner {
 }
 
 /** An owner as the object has it, with all fields of its entry. */
-export interface FoundOwner extends Owner {
+export interface ObservedOwner extends Owner {
   raw: JsonObject;
 }
 
@@ -71,7 +71,7 @@ export interface PolicyConfigMap extends ObjectMeta {
   /** How the cluster was before its last change: `new` when its chart was not installed yet. Absent for changes of older versions. */
   stateBefore?: keyof typeof HEALTH_VALUES;
   /** The changes of the cluster, the newest first. Version 0.1.0 has recorded only the last one, and only when it was done. */
-  changes: readonly RecordEntry[];
+  changes: readonly RolloutEntry[];
   /** The hash that the provider has confirmed on all nodes. */
   verified?: string;
   /** Flux' release before the last write of the values. Absent if an older operator wrote them. */
@@ -79,7 +79,7 @@ export interface PolicyConfigMap extends ObjectMeta {
   /** The chart whose values schema rejects the reference: `<chart>@<version>`. */
   refusedBy?: string;
   /** None when someone has added very many. */
-  owners: readonly FoundOwner[];
+  owners: readonly ObservedOwner[];
   /** The digest of `data.policy`; absent when there is none. */
   sha256?: string;
   /** Other keys of `data` and `binaryData`, up to `MAX_EXTRA_KEYS` of each. */
@@ -92,22 +92,22 @@ export interface PolicyConfigMap extends ObjectMeta {
 
 export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
   const content = stringAt(raw, 'data', POLICY_KEY);
-  const deploymentUid = annotation(raw, ANNOTATION_DEPLOYMENT_UID);
-  const annotatedSha256 = annotation(raw, ANNOTATION_SHA256);
-  const policy = annotation(raw, ANNOTATION_POLICY);
-  const releasedAt = annotation(raw, ANNOTATION_RELEASED_AT);
-  const reverts = readReverts(annotation(raw, ANNOTATION_REVERTED));
-  const before = readHelmReleaseVersion(annotation(raw, ANNOTATION_BEFORE));
-  const health = annotation(raw, ANNOTATION_WELL);
+  const deploymentUid = getAnnotation(raw, ANNOTATION_DEPLOYMENT_UID);
+  const annotatedSha256 = getAnnotation(raw, ANNOTATION_SHA256);
+  const policy = getAnnotation(raw, ANNOTATION_POLICY);
+  const releasedAt = getAnnotation(raw, ANNOTATION_RELEASED_AT);
+  const reverts = readReverts(getAnnotation(raw, ANNOTATION_REVERTED));
+  const before = readHelmReleaseVersion(getAnnotation(raw, ANNOTATION_BEFORE));
+  const health = getAnnotation(raw, ANNOTATION_WELL);
   const stateBefore = (['healthy', 'unhealthy', 'new'] as const).find(
     (state) => HEALTH_VALUES[state] === health,
   );
-  const changes = readChanges(stringAt(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? '');
-  const refusedBy = annotation(raw, ANNOTATION_REFUSED_BY);
+  const changes = parseRolloutEntries(stringAt(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? '');
+  const refusedBy = getAnnotation(raw, ANNOTATION_REFUSED_BY);
   return {
     ...readObjectMeta(raw),
-    labelled: label(raw, LABEL_MANAGED_BY) === FIELD_MANAGER,
-    managedByKcm: label(raw, LABEL_KCM_MANAGED) === 'true',
+    labelled: getLabel(raw, LABEL_MANAGED_BY) === FIELD_MANAGER,
+    managedByKcm: getLabel(raw, LABEL_KCM_MANAGED) === 'true',
     ...(deploymentUid ? { deploymentUid } : {}),
     ...(annotatedSha256 ? { annotatedSha256 } : {}),
     ...(policy ? { policy } : {}),
@@ -115,21 +115,21 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
     ...(reverts ? { reverts } : {}),
     ...(before ? { before } : {}),
     ...(stateBefore ? { stateBefore } : {}),
-    changes: changes.length > 0 ? changes : readDone(annotation(raw, ANNOTATION_DONE)),
+    changes: changes.length > 0 ? changes : readLegacyDone(getAnnotation(raw, ANNOTATION_DONE)),
     ...readVerification(raw, before),
     ...(refusedBy ? { refusedBy } : {}),
     owners: (ifSmall(listAt(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject).map(readOwner),
     ...(content !== undefined ? { sha256: createHash('sha256').update(content).digest('hex') } : {}),
-    extraKeys: keysOf(at(raw, 'data'))
+    extraKeys: listKeys(at(raw, 'data'))
       .filter((key) => key !== POLICY_KEY)
       .slice(0, MAX_EXTRA_KEYS),
-    extraBinaryKeys: keysOf(at(raw, 'binaryData')).slice(0, MAX_EXTRA_KEYS),
+    extraBinaryKeys: listKeys(at(raw, 'binaryData')).slice(0, MAX_EXTRA_KEYS),
     immutable: at(raw, 'immutable') === true,
     hasFinalizers: listAt(raw, 'metadata', 'finalizers').length > 0,
   };
 }
 
-function readOwner(raw: JsonObject): FoundOwner {
+function readOwner(raw: JsonObject): ObservedOwner {
   return {
     apiVersion: stringAt(raw, 'apiVersion') ?? '',
     kind: stringAt(raw, 'kind') ?? '',
@@ -157,9 +157,10 @@ function readVerification(
   raw: unknown,
   before: HelmReleaseVersion | undefined,
 ): Pick<PolicyConfigMap, 'release' | 'verified'> {
-  const verified = annotation(raw, ANNOTATION_VERIFIED);
+  const verified = getAnnotation(raw, ANNOTATION_VERIFIED);
   const [, generation, version, digest = '', failing] =
-    /^(\d{1,15})(?:\/(\d{1,15})\/(.*?)(\/failing)?)?$/.exec(annotation(raw, ANNOTATION_RELEASE) ?? '') ?? [];
+    /^(\d{1,15})(?:\/(\d{1,15})\/(.*?)(\/failing)?)?$/.exec(getAnnotation(raw, ANNOTATION_RELEASE) ?? '') ??
+    [];
   if (generation !== undefined && Number(generation) !== (before?.generation ?? 0)) return {};
   return {
     ...(verified ? { verified } : {}),
@@ -169,12 +170,12 @@ function readVerification(
   };
 }
 
-function readDone(text: string | undefined): RecordEntry[] {
+function readLegacyDone(text: string | undefined): RolloutEntry[] {
   const [, hash = '', time = ''] = /^([0-9a-f]{8})\/(.{1,40})$/.exec(text ?? '') ?? [];
   const sinceMs = Date.parse(time);
   return Number.isNaN(sinceMs) ? [] : [{ hash, state: 'done', sinceMs }];
 }
 
-function keysOf(value: unknown): string[] {
+function listKeys(value: unknown): string[] {
   return isObject(value) ? Object.keys(value) : [];
 }

@@ -82,7 +82,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
           const mountPath = stringAt(volume, 'mountPath') ?? '';
           const hostPath = stringAt(volume, 'hostPath') ?? '';
           if (path === mountPath) return [hostPath];
-          if (!isBelow(path, mountPath)) return [];
+          if (!isInDirectory(path, mountPath)) return [];
           return [`${hostPath}/${path.slice(mountPath.length)}`.replace(/\/+/g, '/')];
         });
         return onHost.some((each) => hasFile(listAt(spec, 'kubeadmConfigSpec', 'files'), each));
@@ -127,12 +127,12 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
 };
 
 /** The kinds that the operator reads. */
-export const READ_CONTROL_PLANES: readonly string[] = Object.keys(KINDS).filter(
+export const SUPPORTED_KINDS: readonly string[] = Object.keys(KINDS).filter(
   (kind) => KINDS[kind]?.audit !== undefined,
 );
 
 /** Returns the row of a kind; undefined if the operator does not know it. */
-export function controlPlaneKind(kind: string): ControlPlaneKind | undefined {
+export function findControlPlaneKind(kind: string): ControlPlaneKind | undefined {
   if (Object.hasOwn(KINDS, kind)) return KINDS[kind];
   // The providers of further clouds follow this convention, too.
   return kind.endsWith('ManagedControlPlane') ? MANAGED : undefined;
@@ -142,8 +142,8 @@ export function controlPlaneKind(kind: string): ControlPlaneKind | undefined {
  * Returns a kind in the API versions that the operator can read, newest first. All providers build the plural in the same way.
  * @throws Error for a kind that the operator does not read
  */
-export function controlPlaneVersions(kind: string): readonly [Resource, ...Resource[]] {
-  const { audit } = controlPlaneKind(kind) ?? {};
+export function getControlPlaneVersions(kind: string): readonly [Resource, ...Resource[]] {
+  const { audit } = findControlPlaneKind(kind) ?? {};
   if (audit === undefined) throw new Error(`${kind}: its audit policy is unknown`);
   const resource = (version: string) =>
     namespaced(`${CONTROL_PLANE_GROUP}/${version}`, `${kind.toLowerCase()}s`, kind);
@@ -157,13 +157,13 @@ function hasFile(files: readonly unknown[], path: string): boolean {
 
 /** Reports whether a volume that is mounted at `directory` has the file: the keys of its items name the files. */
 export function mountsFile(directory: string | undefined, volume: unknown, path: string): boolean {
-  if (directory === undefined || !isBelow(path, directory)) return false;
+  if (directory === undefined || !isInDirectory(path, directory)) return false;
   const file = path.slice(directory.length).replace(/^\/+/, '');
   return ['configMap', 'secret'].some((source) =>
     listAt(volume, source, 'items').some((item) => stringAt(item, 'path') === file),
   );
 }
 
-function isBelow(path: string, directory: string): boolean {
+function isInDirectory(path: string, directory: string): boolean {
   return directory !== '' && path.startsWith(directory.endsWith('/') ? directory : `${directory}/`);
 }

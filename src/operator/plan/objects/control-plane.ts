@@ -1,7 +1,7 @@
 import { at, isObject, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
 import { cutText } from '../../../text/escape.ts';
 import { hasPauseAnnotation } from './capi-cluster.ts';
-import { controlPlaneKind } from './control-plane-kinds.ts';
+import { findControlPlaneKind } from './control-plane-kinds.ts';
 
 /**
  * The facts of a control-plane object that show whether its API servers read the audit policy. Nothing else is kept, because specs can
@@ -31,9 +31,9 @@ export interface ControlPlane {
 /** Reads a control-plane object; of an unknown kind, only the size and the version. */
 export function readControlPlane(raw: unknown): ControlPlane {
   const spec = at(raw, 'spec');
-  const layout = controlPlaneKind(stringAt(raw, 'kind') ?? '')?.audit;
-  const flagOf = (name: string) => layout && lastFlag(at(spec, ...layout.flags), name);
-  const flag = flagOf('audit-policy-file');
+  const layout = findControlPlaneKind(stringAt(raw, 'kind') ?? '')?.audit;
+  const getFlag = (name: string) => layout && findFlag(at(spec, ...layout.flags), name);
+  const flag = getFlag('audit-policy-file');
   // RKE2 writes the policy of this Secret to a file of its own, so the name of the Secret has to carry the hash. It then logs by default.
   const secret = flag === undefined ? stringAt(spec, 'serverConfig', 'auditPolicySecret', 'name') : undefined;
   const policyFile = flag ?? secret;
@@ -42,7 +42,7 @@ export function readControlPlane(raw: unknown): ControlPlane {
   return {
     ...(policyFile === undefined ? {} : { policyFile: cutText(policyFile, 512) }),
     hasPolicyFile: secret !== undefined || (flag !== undefined && layout?.files(spec, flag) === true),
-    hasBackend: secret !== undefined || BACKENDS.some((name) => Boolean(flagOf(name))),
+    hasBackend: secret !== undefined || BACKEND_FLAGS.some((name) => Boolean(getFlag(name))),
     ...(nodes === undefined ? {} : { nodes }),
     ...(version === undefined ? {} : { version }),
     ...(isUpgrading(stringAt(spec, 'version'), version) ? { isUpgrading: true } : {}),
@@ -64,10 +64,10 @@ function isWithoutKubelet(spec: unknown): boolean {
   return at(spec, 'k0sConfigSpec') !== undefined && !hasKubelet;
 }
 
-const BACKENDS = ['audit-log-path', 'audit-webhook-config-file'];
+const BACKEND_FLAGS = ['audit-log-path', 'audit-webhook-config-file'];
 
 /** Finds a flag in the forms of all providers: a map, a list of `{name, value}`, a list of `--flag=value`. The last one counts. */
-function lastFlag(flags: unknown, name: string): string | undefined {
+function findFlag(flags: unknown, name: string): string | undefined {
   if (isObject(flags)) return stringAt(flags, name);
   const values = (Array.isArray(flags) ? flags : []).flatMap((entry: unknown) => {
     if (typeof entry !== 'string')

@@ -2,7 +2,7 @@ import { at, isObject, keptTextAt, listAt, numberAt, stringAt, type JsonObject }
 import { K0RDENT_GROUP, LABEL_KCM_MANAGED } from '../../../api/names.ts';
 import { copyString } from '../../../text/escape.ts';
 import { quoteCondition } from './condition-text.ts';
-import { label, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 import { readPolicyRefOwners, readValuesWriter, type PolicyRefOwner } from './managed-fields.ts';
 
 /** `spec.values.audit.policyRef`, of any writer. */
@@ -76,18 +76,18 @@ export function readHelmRelease(raw: unknown): HelmRelease {
   const failure = readFailure(raw, meta.generation);
   const valuesWriter = readValuesWriter(raw);
   const policyRefOwners = readPolicyRefOwners(raw);
-  const waitsFor = readWaitsFor(raw, meta.generation);
-  const refusal = failure === undefined ? undefined : readRefusal(raw);
+  const waitsFor = readPendingReason(raw, meta.generation);
+  const refusal = failure === undefined ? undefined : readSchemaError(raw);
   const chartVersion = keptTextAt(raw, 'status', 'lastAttemptedRevision');
   return {
     ...meta,
-    managedByKcm: label(raw, LABEL_KCM_MANAGED) === 'true' || isOwnedByDeployment(raw),
+    managedByKcm: getLabel(raw, LABEL_KCM_MANAGED) === 'true' || isOwnedByDeployment(raw),
     suspended: at(raw, 'spec', 'suspend') === true,
     ...(remoteTarget ? { remoteTarget } : {}),
     ...(isObject(policyRef) ? { policyRef: readPolicyRef(policyRef) } : {}),
     emptyContainers: [
-      ...(holdsNothing(at(raw, 'spec', 'values')) ? ['.spec.values'] : []),
-      ...(holdsNothing(at(raw, 'spec', 'values', 'audit')) ? ['.spec.values.audit'] : []),
+      ...(isEmpty(at(raw, 'spec', 'values')) ? ['.spec.values'] : []),
+      ...(isEmpty(at(raw, 'spec', 'values', 'audit')) ? ['.spec.values.audit'] : []),
     ],
     policyRefOwners,
     ...(valuesWriter === undefined ? {} : { valuesWriter }),
@@ -115,11 +115,11 @@ function isOwnedByDeployment(raw: unknown): boolean {
 function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
   const history = listAt(raw, 'status', 'history');
   if (history.length === 0) return {};
-  const releaseOf = (entry: unknown): Release => ({
+  const readRelease = (entry: unknown): Release => ({
     version: numberAt(entry, 'version') ?? 0,
     digest: keptTextAt(entry, 'configDigest') ?? '',
   });
-  const newest = releaseOf(history[0]);
+  const newest = readRelease(history[0]);
   const isAttempt = newest.digest === stringAt(raw, 'status', 'lastAttemptedConfigDigest');
   const deployed = history.find((entry) =>
     ['deployed', 'superseded'].includes(stringAt(entry, 'status') ?? ''),
@@ -128,7 +128,7 @@ function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
   return {
     newest: { ...newest, isAttempt },
     ...(deployed
-      ? { deployed: { ...releaseOf(deployed), ...(Number.isNaN(timeMs) ? {} : { timeMs }) } }
+      ? { deployed: { ...readRelease(deployed), ...(Number.isNaN(timeMs) ? {} : { timeMs }) } }
       : {}),
   };
 }
@@ -137,9 +137,9 @@ function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
 const SCHEMA_ERROR = /with chart (\S{1,253}): values don't meet the specifications of the schema/;
 
 /** Finds the message of a schema that refuses the operator's own part of the values. */
-function readRefusal(raw: unknown): HelmRelease['refusal'] {
+function readSchemaError(raw: unknown): HelmRelease['refusal'] {
   const message =
-    stringAt(condition(raw, 'Released'), 'message') ?? stringAt(condition(raw, 'Ready'), 'message');
+    stringAt(findCondition(raw, 'Released'), 'message') ?? stringAt(findCondition(raw, 'Ready'), 'message');
   const chart = SCHEMA_ERROR.exec(message?.slice(0, 4096) ?? '')?.[1];
   const words = message
     ?.slice(0, 4096)
@@ -151,7 +151,7 @@ function readRefusal(raw: unknown): HelmRelease['refusal'] {
     : { chart: copyString(chart), words: copyString(words.replace(/^-\s*/, '').slice(0, 200)) };
 }
 
-function holdsNothing(value: unknown): boolean {
+function isEmpty(value: unknown): boolean {
   return value === undefined || value === null || (isObject(value) && Object.keys(value).length === 0);
 }
 
@@ -173,7 +173,7 @@ function readRemoteTarget(raw: unknown, namespace: string): string | undefined {
   return target && target !== namespace ? `namespace "${target}" (spec.targetNamespace)` : undefined;
 }
 
-function condition(raw: unknown, type: string): unknown {
+function findCondition(raw: unknown, type: string): unknown {
   return listAt(raw, 'status', 'conditions').find((entry) => stringAt(entry, 'type') === type);
 }
 
@@ -187,7 +187,7 @@ function isSettled(raw: unknown, generation: number): boolean {
     at(raw, 'spec', 'suspend') !== true &&
     numberAt(raw, 'status', 'lastAttemptedGeneration') === generation &&
     numberAt(raw, 'status', 'observedGeneration') === generation &&
-    stringAt(condition(raw, 'Ready'), 'status') === 'True' &&
+    stringAt(findCondition(raw, 'Ready'), 'status') === 'True' &&
     stringAt(newest, 'status') === 'deployed' &&
     stringAt(newest, 'configDigest') === stringAt(raw, 'status', 'lastAttemptedConfigDigest')
   );
@@ -210,12 +210,13 @@ function hasFailedBefore(raw: unknown): boolean {
  * Helm's words when its wait ends. Its client's rate limiter can notice the deadline first. A webhook that does not answer has the same
  * words, and another cause.
  */
-const TIMEOUT = /context deadline exceeded|would exceed context deadline|timed out waiting|timeout waiting/;
+const TIMEOUT_ERROR =
+  /context deadline exceeded|would exceed context deadline|timed out waiting|timeout waiting/;
 
 function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
-  const isRetried = stringAt(condition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
-  const isTimeout = TIMEOUT.test(failure) && !failure.includes('calling webhook');
-  const isRemediated = stringAt(condition(raw, 'Remediated'), 'reason') === 'RollbackSucceeded';
+  const isRetried = stringAt(findCondition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
+  const isTimeout = TIMEOUT_ERROR.test(failure) && !failure.includes('calling webhook');
+  const isRemediated = stringAt(findCondition(raw, 'Remediated'), 'reason') === 'RollbackSucceeded';
   const lastReset = keptTextAt(raw, 'status', 'lastHandledResetAt');
   return {
     failure,
@@ -233,14 +234,14 @@ function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
 function readFailure(raw: unknown, generation: number): string | undefined {
   if (numberAt(raw, 'status', 'lastAttemptedGeneration') !== generation) return undefined;
   const failed = ['Released', 'Ready']
-    .map((type) => condition(raw, type))
+    .map((type) => findCondition(raw, type))
     .find(
       (found) =>
         (numberAt(found, 'observedGeneration') ?? generation) === generation &&
         stringAt(found, 'status') === 'False' &&
         FAILED_REASONS.has(stringAt(found, 'reason') ?? ''),
     );
-  const stalled = condition(raw, 'Stalled');
+  const stalled = findCondition(raw, 'Stalled');
   if (stringAt(stalled, 'status') === 'True')
     return quoteCondition(
       `Stalled (${keptTextAt(stalled, 'reason') ?? 'no reason given'})`,
@@ -250,8 +251,8 @@ function readFailure(raw: unknown, generation: number): string | undefined {
 }
 
 /** Returns why Flux holds a generation back before its first attempt. */
-function readWaitsFor(raw: unknown, generation: number): string | undefined {
-  const ready = condition(raw, 'Ready');
+function readPendingReason(raw: unknown, generation: number): string | undefined {
+  const ready = findCondition(raw, 'Ready');
   const isTried = numberAt(raw, 'status', 'lastAttemptedGeneration') === generation;
   const isOlder = numberAt(ready, 'observedGeneration') !== generation;
   if (isTried || isOlder || stringAt(ready, 'status') !== 'False') return undefined;

@@ -1,5 +1,5 @@
 import { at, keptTextAt, stringAt } from '../../../api/json.ts';
-import { capiCondition } from './capi-cluster.ts';
+import { findCapiCondition } from './capi-cluster.ts';
 import { quoteCondition } from './condition-text.ts';
 import { readControlPlane, type ControlPlane } from './control-plane.ts';
 
@@ -35,7 +35,7 @@ const BOOTSTRAP_ERROR = /(?<!WaitingFor)bootstrap|user.?data|custom.?data/i;
 
 export function readMachine(raw: unknown): Machine {
   const [ready, infrastructure, deleting] = ['Ready', 'InfrastructureReady', 'Deleting'].map((type) =>
-    capiCondition(raw, type),
+    findCapiCondition(raw, type),
   );
   const readiness = stringAt(ready, 'status');
   const isDeleting = at(raw, 'metadata', 'deletionTimestamp') !== undefined;
@@ -54,7 +54,7 @@ export function readMachine(raw: unknown): Machine {
     hasNode,
     isProvisioning: hasNoHost && !BOOTSTRAP_ERROR.test(error ?? stringAt(infrastructure, 'reason') ?? ''),
     isReady: readiness === undefined ? undefined : readiness === 'True',
-    isUpToDate: stringAt(capiCondition(raw, 'UpToDate'), 'status') !== 'False',
+    isUpToDate: stringAt(findCapiCondition(raw, 'UpToDate'), 'status') !== 'False',
     ...(error === undefined ? {} : { error }),
     ...(k0s ? { k0s } : {}),
     ...(rke2 ? { rke2 } : {}),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { at, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
 import { deploymentOf } from '../../../api/names.ts';
-import { capiCondition, isObserved, type NodeCounts } from './capi-cluster.ts';
+import { findCapiCondition, isObserved, type NodeCounts } from './capi-cluster.ts';
 import { mountsFile } from './control-plane-kinds.ts';
 import { readControlPlane, type ControlPlane } from './control-plane.ts';
 import type { Machine } from './machine.ts';
@@ -11,10 +11,10 @@ import type { Machine } from './machine.ts';
  * - `silent`: it has reported nothing yet, as after a restore
  * - `unknown`: it never reports which policy its nodes run
  */
-export type NodeReport = Nodes | 'silent' | 'unknown';
+export type NodeReport = NodeSummary | 'silent' | 'unknown';
 
 /** The Machines or pods of a control plane, compared with its present spec. */
-export interface Nodes {
+export interface NodeSummary {
   /** The desired number is ready, and none is being replaced. */
   isSteady: boolean;
   /** A node has another policy. If the Machines do not show their policy: a node has an earlier spec, or the provider has not seen this one. */
@@ -52,8 +52,8 @@ const CONDITIONS = ['Available', 'MachinesReady', 'MachinesUpToDate', 'RollingOu
  * Reads the conditions of a KubeadmControlPlane or RKE2ControlPlane. They count only together with the generation that they describe.
  * @param machines only needed while the nodes are not steady
  */
-export function nodesByConditions(raw: unknown, machines: readonly Machine[] = []): NodeReport {
-  const [available, ready, upToDate, rollingOut] = CONDITIONS.map((type) => capiCondition(raw, type));
+export function readNodeConditions(raw: unknown, machines: readonly Machine[] = []): NodeReport {
+  const [available, ready, upToDate, rollingOut] = CONDITIONS.map((type) => findCapiCondition(raw, type));
   if (available === undefined) return 'silent';
   // Providers from before Cluster API 1.9 have no such condition.
   if (upToDate === undefined) return 'unknown';
@@ -83,7 +83,7 @@ export function nodesByConditions(raw: unknown, machines: readonly Machine[] = [
 function isStatusCurrent(raw: unknown): boolean {
   return (
     numberAt(raw, 'status', 'observedGeneration') === numberAt(raw, 'metadata', 'generation') &&
-    CONDITIONS.every((type) => isObserved(raw, capiCondition(raw, type)))
+    CONDITIONS.every((type) => isObserved(raw, findCapiCondition(raw, type)))
   );
 }
 
@@ -91,8 +91,8 @@ function isStatusCurrent(raw: unknown): boolean {
  * Reads an RKE2ControlPlane and its Machines. When the provider fails to patch a Machine, it still reports all Machines as up to date
  * with the new generation (test/fixtures/recordings/rke2/machine-webhook.tsv). So only a Machine's annotation shows its policy.
  */
-export function nodesByConditionsAndMachines(raw: unknown, machines: readonly Machine[]): NodeReport {
-  const reported = nodesByConditions(raw);
+export function readRke2Nodes(raw: unknown, machines: readonly Machine[]): NodeReport {
+  const reported = readNodeConditions(raw);
   if (typeof reported !== 'object') return reported;
   if (machines.every(({ isReady }) => isReady === undefined)) return 'silent';
   if (machines.every(({ rke2 }) => rke2 === undefined)) return 'unknown';
@@ -110,7 +110,7 @@ export function countUpdated(counts: { [Count in keyof NodeCounts]: number | und
 }
 
 /** Reads the Machines of a K0sControlPlane. Its own status has no generation, so it cannot tell which spec it describes. */
-export function nodesByMachines(controlPlane: ControlPlane, all: readonly Machine[]): NodeReport {
+export function readK0sNodes(controlPlane: ControlPlane, all: readonly Machine[]): NodeReport {
   if (all.every(({ isReady }) => isReady === undefined)) return 'silent';
   // Older versions of k0smotron write no annotation.
   if (all.every(({ k0s }) => k0s === undefined)) return 'unknown';
@@ -123,7 +123,7 @@ function compareMachines(
   all: readonly Machine[],
   provider: 'k0s' | 'rke2',
   isCurrent: boolean,
-): Nodes {
+): NodeSummary {
   const machines = all.map((machine) => ({
     ...machine,
     ...(isWithoutKubelet && { hasNode: true, isReady: true }),
@@ -148,18 +148,18 @@ function compareMachines(
 function summarizeMachines(
   machines: readonly Machine[],
   isCurrent: boolean,
-): Pick<Nodes, 'newNodes' | 'waitsFor'> {
+): Pick<NodeSummary, 'newNodes' | 'waitsFor'> {
   // A Machine that is deleted before it has a Node may have failed, as when a MachineHealthCheck replaces it.
   const booted = machines.filter(({ isProvisioning, isUpToDate }) => isUpToDate && !isProvisioning);
   const hasStarted = ({ hasNode, isDeleting, isReady }: Machine) =>
     isReady === true || (isDeleting && hasNode);
   return {
     newNodes: booted.length === 0 ? 'none' : booted.every(hasStarted) ? 'ready' : 'unready',
-    waitsFor: pendingMachine(machines, isCurrent),
+    waitsFor: findPendingMachine(machines, isCurrent),
   };
 }
 
-function pendingMachine(machines: readonly Machine[], isCurrent: boolean): PendingNode | undefined {
+function findPendingMachine(machines: readonly Machine[], isCurrent: boolean): PendingNode | undefined {
   const unready = machines.filter(({ isDeleting, isReady }) => !isReady && !isDeleting);
   // Never the last working Machine, and never before the provider knows the spec from which it makes the next one.
   const canDelete = isCurrent && machines.some(({ isDeleting, isReady }) => isReady && !isDeleting);
@@ -186,7 +186,7 @@ export function statefulSetName(cluster: string): string {
 }
 
 /** Reads the StatefulSet of a K0smotronControlPlane. k0smotron's own conditions turn True before the last pod has started. */
-export function nodesByStatefulSet({ policyFile }: ControlPlane, raw: unknown): NodeReport {
+export function readStatefulSetNodes({ policyFile }: ControlPlane, raw: unknown): NodeReport {
   const observedGeneration = numberAt(raw, 'status', 'observedGeneration');
   if (observedGeneration === undefined) return 'silent';
   const desired = numberAt(raw, 'spec', 'replicas') ?? 1;
@@ -202,7 +202,7 @@ export function nodesByStatefulSet({ policyFile }: ControlPlane, raw: unknown): 
     updated: isCurrent ? Math.max(0, updated - (desired - ready)) : 0,
     // The counts do not say which pod is not ready, so it may be any updated one.
     newNodes: !isCurrent || updated === 0 ? 'none' : ready < desired ? 'unready' : 'ready',
-    waitsFor: ready < desired ? pendingPod(raw, desired, isCurrent) : undefined,
+    waitsFor: ready < desired ? findPendingPod(raw, desired, isCurrent) : undefined,
   };
 }
 
@@ -223,7 +223,7 @@ function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
  * Derives the pod that a StatefulSet waits for from its counts, so that the operator needs no permission to read pods. A StatefulSet
  * creates pods from the lowest ordinal, replaces them from the highest, and stops at one that is not ready.
  */
-function pendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingNode | undefined {
+function findPendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingNode | undefined {
   const count = (name: string) => numberAt(raw, 'status', name) ?? 0;
   const [present, updated] = [count('replicas'), count('updatedReplicas')];
   const pod = (ordinal: number, state: PendingNode['state']): PendingNode => ({

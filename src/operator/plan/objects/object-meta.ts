@@ -26,10 +26,10 @@ export function readObjectMeta(raw: unknown): ObjectMeta {
   };
 }
 
-export function annotation(raw: unknown, name: string): string | undefined {
+export function getAnnotation(raw: unknown, name: string): string | undefined {
   return keptTextAt(raw, 'metadata', 'annotations', name);
 }
 
-export function label(raw: unknown, name: string): string | undefined {
+export function getLabel(raw: unknown, name: string): string | undefined {
   return keptTextAt(raw, 'metadata', 'labels', name);
 }

@@ -1,10 +1,10 @@
 import { isObject, stringAt } from '../../../api/json.ts';
 import { ANNOTATION_BROKE, ANNOTATION_BROKE_AT, ANNOTATION_CANARY } from '../../../api/names.ts';
 import { cutText } from '../../../text/escape.ts';
-import { annotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
+import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** A ControllerRevision that keeps a rendered policy. Its content is read only to restore it. */
-export interface KeptRevision extends ObjectMeta {
+export interface StoredRevision extends ObjectMeta {
   /** From the name. */
   sha256: string;
   createdMs: number;
@@ -27,9 +27,9 @@ export interface Halt {
 }
 
 /** Stands for the cluster in the copy of another namespace's halt. No object can have this name, and older operators print it. */
-export const ELSEWHERE = 'in another namespace';
+export const OTHER_NAMESPACE = 'in another namespace';
 /** Stands for that cluster in a message. */
-export const HIDDEN_CLUSTER = `a cluster ${ELSEWHERE}`;
+export const HIDDEN_CLUSTER = `a cluster ${OTHER_NAMESPACE}`;
 
 /** The cluster that gets a revision first. A cluster that is created again has the same key and another uid. */
 export interface Canary {
@@ -44,10 +44,10 @@ export interface Canary {
 /** A new halt begins after the last end. Later ends are ignored, because the next halt would have no valid time. */
 const MAX_END_MS = Date.UTC(9000, 0);
 
-export function readKeptRevision(raw: unknown): KeptRevision {
+export function readStoredRevision(raw: unknown): StoredRevision {
   const meta = readObjectMeta(raw);
   const created = Date.parse(stringAt(raw, 'metadata', 'creationTimestamp') ?? '');
-  const atMs = Date.parse(annotation(raw, ANNOTATION_BROKE_AT) ?? '');
+  const atMs = Date.parse(getAnnotation(raw, ANNOTATION_BROKE_AT) ?? '');
   const halt = readHalt(raw, meta.namespace, atMs);
   const canary = readCanary(raw, meta.namespace);
   return {
@@ -60,7 +60,7 @@ export function readKeptRevision(raw: unknown): KeptRevision {
 }
 
 /** Whether a revision has an annotation about its rollout. Most have none. */
-export function isMarked({ canary, halt, haltEndedMs }: KeptRevision): boolean {
+export function isAnnotated({ canary, halt, haltEndedMs }: StoredRevision): boolean {
   return (canary ?? halt ?? haltEndedMs) !== undefined;
 }
 

@@ -2,7 +2,7 @@ import type { Assessment } from '../state/assess.ts';
 import { isForced } from '../delivery/change.ts';
 import { isObservable, isInstalled, getReportedNodes } from '../state/control-plane.ts';
 import { isFinished } from '../objects/changes.ts';
-import { ELSEWHERE, type Halt } from '../objects/revision.ts';
+import { OTHER_NAMESPACE, type Halt } from '../objects/revision.ts';
 import { isRunning } from '../state/recreated-release.ts';
 import type { Action, RevisionState } from '../types.ts';
 import { hasSuperseded } from './fleet.ts';
@@ -120,7 +120,7 @@ function planHaltCopy(cluster: Assessment, halt: Halt | undefined): Action | und
   if (findAnnotatedRevision(cluster, sha256)?.halt !== undefined) return undefined;
   const copy = {
     namespace: deployment.namespace,
-    cluster: ELSEWHERE,
+    cluster: OTHER_NAMESPACE,
     error: 'see "status -A"',
     sinceMs: halt.sinceMs,
   };

@@ -8,7 +8,7 @@ import {
   determineVisibility,
 } from '../state/control-plane.ts';
 import { getControlPlaneSize } from '../messages.ts';
-import { isFinished, isOpen, type Phase, type RecordEntry } from '../objects/changes.ts';
+import { isFinished, isInProgress, type Phase, type RolloutEntry } from '../objects/changes.ts';
 import type { Observed, PlanSettings } from '../types.ts';
 import { getDownLimitMs, isReplacing, deriveSignals, type RolloutSignals } from './observation.ts';
 import { readRolloutRecord, getValuesHash, type RolloutRecord } from './record.ts';
@@ -38,7 +38,7 @@ export interface Rollout extends RolloutSignals {
   /** Undefined if the values never named a policy. */
   record: RolloutRecord | undefined;
   /** The entries that the record should have now, the newest first. */
-  changes: readonly RecordEntry[];
+  changes: readonly RolloutEntry[];
   isVerified: boolean;
   /** The record must be written, because it differs from the two fields above. */
   isRecordOutdated: boolean;
@@ -141,7 +141,7 @@ function nextPhase(observed: Observed, record: RolloutRecord, signals: RolloutSi
   if (found === 'failed' && stateBefore === 'new') return 'stuck';
   if (state === 'notConsumed' && spec !== 'revision') return state;
   if (state === 'failed' && found === 'applied' && !hasRecovered(observed)) return state;
-  if (!isOpen(found)) return found;
+  if (!isInProgress(found)) return found;
   // A health check that replaces the broken Machine does not start the rollout again.
   if (state === 'failed') return isRetry(observed, record, signals) ? found : state;
   const hasBegun = nodes === 'changing' && spec !== 'other' && stateBefore !== 'new';
@@ -194,7 +194,7 @@ function nextCheckMs(
   const times: number[] = [];
   if (flux === 'settling' && (spec === 'other' || !isFinished(phase))) times.push(pollIntervalMs - settledMs);
   if (phase === 'rolling' && observed.helmRelease) times.push(timeLeftMs(observed, rollout, settings));
-  if (isOpen(phase) && observed.capiCluster?.apiServerLost)
+  if (isInProgress(phase) && observed.capiCluster?.apiServerLost)
     times.push(getDownLimitMs(observed) - apiServerLostMs);
   const isUnconfirmed =
     determineVisibility(observed) === VISIBILITY.policy ? !isVerified : !isFinished(phase);

@@ -1,6 +1,6 @@
 import type { Assessment } from '../state/assess.ts';
 import { isObservable, describeHealthProblem, isInstalled } from '../state/control-plane.ts';
-import { isFinished, type RecordEntry } from '../objects/changes.ts';
+import { isFinished, type RolloutEntry } from '../objects/changes.ts';
 import { findHashAtRisk, isRunning } from '../state/recreated-release.ts';
 import type { Action, RecordWrite } from '../types.ts';
 
@@ -47,7 +47,7 @@ function assessCurrentHealth(cluster: Assessment, hash: string): NonNullable<Rec
 /** Adds the state of the HelmRelease, by which later plans recognise an interrupted write and a rollback. */
 export function withReleaseSnapshot(
   { helmRelease }: Assessment,
-  changes: readonly RecordEntry[],
+  changes: readonly RolloutEntry[],
 ): RecordWrite {
   const { deployed, failure, generation = 0, hasFailedBefore, newest, settled, uid = '' } = helmRelease ?? {};
   // Flux rolls back to the last release that succeeded, which need not be the newest.

@@ -1,14 +1,14 @@
 import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from '../state/deployed-state.ts';
 import { isObservable, isInstalled, isManaged } from '../state/control-plane.ts';
-import { isFinished, NO_POLICY, type RecordEntry } from '../objects/changes.ts';
+import { isFinished, NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
-import type { Halt, KeptRevision } from '../objects/revision.ts';
+import type { Halt, StoredRevision } from '../objects/revision.ts';
 import type { Observed } from '../types.ts';
 
 /** The revision that the operator wrote last to a cluster, and how far it came. All other clusters decide by this record alone. */
-export interface RolloutRecord extends RecordEntry {
+export interface RolloutRecord extends RolloutEntry {
   /** The rollouts before it, the newest first. */
-  earlier: readonly RecordEntry[];
+  earlier: readonly RolloutEntry[];
   /** How the cluster was before the write; undefined if that is lost. */
   stateBefore: PolicyConfigMap['stateBefore'];
   /** The provider has confirmed that all nodes run the revision. A `done` of an older operator may be wrong. */
@@ -50,12 +50,12 @@ export function getValuesHash(observed: Observed): string {
 }
 
 /** Returns the entries as they are stored. Beside KCM, a record on the ConfigMap is a leftover that nobody updates. */
-export function readStoredEntries(observed: Observed): readonly RecordEntry[] {
+export function readStoredEntries(observed: Observed): readonly RolloutEntry[] {
   return (isObserver(observed) ? observed.report : observed.configMap)?.changes ?? [];
 }
 
 /** Returns the entries of a report, and a new one if KCM has written other values since. */
-function readReportEntries(observed: Observed): readonly RecordEntry[] {
+function readReportEntries(observed: Observed): readonly RolloutEntry[] {
   const stored = readStoredEntries(observed);
   const hash = getValuesHash(observed);
   if ((stored[0]?.hash ?? NO_POLICY) === hash) return stored;
@@ -71,7 +71,7 @@ function findWriteTimeMs({ helmRelease }: Observed): number | undefined {
 /** The operator sees KCM's write only afterwards, when the nodes may be changing already. So the previous rollout stands in for their health. */
 function inferStateBefore(
   observed: Observed,
-  previous: RecordEntry | undefined,
+  previous: RolloutEntry | undefined,
 ): RolloutRecord['stateBefore'] {
   if (!isInstalled(observed) || observed.capiCluster?.isInitializing) return 'new';
   return previous === undefined || isFinished(previous.state) ? 'healthy' : 'unhealthy';
@@ -84,7 +84,7 @@ function isStillVerified({ helmRelease, report }: Observed): boolean {
 }
 
 /** Returns the stored entries, corrected for writes that were interrupted or that an older operator did not record. */
-function readConfigMapEntries(observed: Observed): readonly RecordEntry[] {
+function readConfigMapEntries(observed: Observed): readonly RolloutEntry[] {
   const { configMap } = observed;
   const stored = configMap?.changes ?? [];
   const hash = getValuesHash(observed);
@@ -102,7 +102,7 @@ function readConfigMapEntries(observed: Observed): readonly RecordEntry[] {
 }
 
 /** Adds an entry for values that have none: another writer or an older operator wrote them, or the ConfigMap is lost. */
-function withUnrecorded(observed: Observed, earlier: readonly RecordEntry[]): readonly RecordEntry[] {
+function withUnrecorded(observed: Observed, earlier: readonly RolloutEntry[]): readonly RolloutEntry[] {
   const { configMap, deployment, helmRelease, now } = observed;
   const hash = getValuesHash(observed);
   const writtenMs =
@@ -119,7 +119,7 @@ function withUnrecorded(observed: Observed, earlier: readonly RecordEntry[]): re
 export function findAnnotatedRevision(
   { annotatedRevisions }: Observed,
   hash: string,
-): KeptRevision | undefined {
+): StoredRevision | undefined {
   return annotatedRevisions?.find(({ sha256 }) => sha256.startsWith(hash));
 }
 

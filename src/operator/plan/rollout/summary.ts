@@ -1,4 +1,4 @@
-import { ELSEWHERE, type Canary, type KeptRevision } from '../objects/revision.ts';
+import { OTHER_NAMESPACE, type Canary, type StoredRevision } from '../objects/revision.ts';
 import type { PlanSettings, RevisionState } from '../types.ts';
 import type { FleetMember } from './fleet.ts';
 
@@ -98,7 +98,7 @@ export class RevisionTally {
    * @param annotated the stored copies of the revision that have a halt or a canary
    */
   summarize(
-    annotated: readonly KeptRevision[],
+    annotated: readonly StoredRevision[],
     settings: Pick<PlanSettings, 'rolloutScope'>,
   ): RevisionSummary {
     const [finishedKinds, pendingKinds] = [this.#finished.groups(), this.#pending.groups()];
@@ -124,7 +124,7 @@ export class RevisionTally {
 
 /** Returns the halt that is in effect, from the stored copies of one revision. A halt that ends in one namespace ends in all. */
 export function findHalt(
-  annotated: readonly KeptRevision[],
+  annotated: readonly StoredRevision[],
   { rolloutScope }: Pick<PlanSettings, 'rolloutScope'>,
 ): Pick<RevisionState, 'halt' | 'haltEndedMs'> {
   const ends = annotated.flatMap(({ haltEndedMs }) => haltEndedMs ?? []);
@@ -132,7 +132,7 @@ export function findHalt(
   const halts = annotated
     .flatMap(({ halt }) => halt ?? [])
     .filter(({ sinceMs = Infinity }) => sinceMs > (haltEndedMs ?? -Infinity));
-  const original = halts.find(({ cluster }) => cluster !== ELSEWHERE);
+  const original = halts.find(({ cluster }) => cluster !== OTHER_NAMESPACE);
   return { halt: original ?? (rolloutScope === 'fleet' ? halts[0] : undefined), haltEndedMs };
 }
 

@@ -1,6 +1,6 @@
 import { quoted } from '../../../text/escape.ts';
-import { controlPlaneKind, type ControlPlaneKind } from '../objects/control-plane-kinds.ts';
-import type { Nodes } from '../objects/nodes.ts';
+import { findControlPlaneKind, type ControlPlaneKind } from '../objects/control-plane-kinds.ts';
+import type { NodeSummary } from '../objects/nodes.ts';
 import type { Observed } from '../types.ts';
 
 type Seen = Pick<Observed, 'capiCluster' | 'evidence'> & Partial<Pick<Observed, 'deployment'>>;
@@ -9,7 +9,7 @@ type Seen = Pick<Observed, 'capiCluster' | 'evidence'> & Partial<Pick<Observed, 
 export function getControlPlaneKind({
   capiCluster,
 }: Pick<Observed, 'capiCluster'>): ControlPlaneKind | undefined {
-  return controlPlaneKind(capiCluster?.controlPlane?.kind ?? '');
+  return findControlPlaneKind(capiCluster?.controlPlane?.kind ?? '');
 }
 
 /** Whether the API servers are configured elsewhere, so that no values reach them. */
@@ -59,7 +59,7 @@ export function isInstalled({
 }
 
 /** Returns the provider's report on its nodes, if it has made one. */
-export function getReportedNodes({ controlPlaneStatus }: Seen): Nodes | undefined {
+export function getReportedNodes({ controlPlaneStatus }: Seen): NodeSummary | undefined {
   return typeof controlPlaneStatus?.nodes === 'object' ? controlPlaneStatus.nodes : undefined;
 }
 

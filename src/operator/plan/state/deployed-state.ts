@@ -8,7 +8,7 @@ import {
 } from '../../../api/names.ts';
 import type { AcceptedPolicy } from '../../../policy/content.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
-import type { FoundOwner, Owner, PolicyConfigMap } from '../objects/config-map.ts';
+import type { ObservedOwner, Owner, PolicyConfigMap } from '../objects/config-map.ts';
 import type { HelmRelease, PolicyRef } from '../objects/helm-release.ts';
 import type { PolicyRefOwner } from '../objects/managed-fields.ts';
 import type { Observed } from '../types.ts';
@@ -151,12 +151,12 @@ export function buildSecondOwner({ name, uid }: ClusterDeployment): Owner & { co
   return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterDeployment', name, uid, controller: false };
 }
 
-function isSecondOwner({ apiVersion, kind, raw }: FoundOwner): boolean {
+function isSecondOwner({ apiVersion, kind, raw }: ObservedOwner): boolean {
   return apiVersion === K0RDENT_API_VERSION && kind === 'ClusterDeployment' && raw.controller === false;
 }
 
 /** Returns the owners that another writer has added. The operator does not remove them. */
-export function listForeignOwners(configMap: PolicyConfigMap): FoundOwner[] {
+export function listForeignOwners(configMap: PolicyConfigMap): ObservedOwner[] {
   return configMap.owners.filter((owner) => !isPrimaryOwner(owner) && !isSecondOwner(owner));
 }
 
@@ -194,7 +194,7 @@ export function hasDesiredMetadata(observed: Observed, sha256: string): boolean 
  * With a wrong name and the right uid, the garbage collector would delete the ConfigMap. Flags that we do not set could block the
  * deletion of the owner.
  */
-function matchesOwner(found: FoundOwner | undefined, { apiVersion, kind, name, uid }: Owner): boolean {
+function matchesOwner(found: ObservedOwner | undefined, { apiVersion, kind, name, uid }: Owner): boolean {
   return (
     found?.uid === uid &&
     found.name === name &&

@@ -1,6 +1,6 @@
 import type { Reason } from '../../../api/reasons.ts';
 import type { Assessment } from '../state/assess.ts';
-import { isFinished, type Phase, type RecordEntry } from '../objects/changes.ts';
+import { isFinished, type Phase, type RolloutEntry } from '../objects/changes.ts';
 import { checkPolicyMounted, VISIBILITY, determineVisibility } from '../state/control-plane.ts';
 import { findSoakEnd } from '../rollout/fleet.ts';
 import { readStoredEntries } from '../rollout/record.ts';
@@ -76,7 +76,7 @@ export function collectControlPlaneFacts(cluster: Assessment): ControlPlaneFacts
   };
 }
 
-export function toPastChange({ hash, state, sinceMs }: RecordEntry): PastChange {
+export function toPastChange({ hash, state, sinceMs }: RolloutEntry): PastChange {
   return { hash, state, since: new Date(sinceMs).toISOString() };
 }
 

@@ -1,11 +1,11 @@
-import { ELSEWHERE, type KeptRevision } from '../objects/revision.ts';
+import { OTHER_NAMESPACE, type StoredRevision } from '../objects/revision.ts';
 import { getDesiredHash } from '../rollout/fleet.ts';
 import { readRolloutRecord } from '../rollout/record.ts';
 import { findHalt } from '../rollout/summary.ts';
 import type { Observed, RevisionState } from '../types.ts';
 
 /** @param annotated the ControllerRevisions that have a halt or a canary */
-export function findRevisionState(hash: string, annotated: readonly KeptRevision[] = []): RevisionState {
+export function findRevisionState(hash: string, annotated: readonly StoredRevision[] = []): RevisionState {
   const copies = annotated.filter(({ sha256 }) => sha256.startsWith(hash));
   return { isPromoted: false, ...findHalt(copies, { rolloutScope: 'fleet' }) };
 }
@@ -35,14 +35,14 @@ export function withHalts(observed: Observed): Observed {
 export function describeForeignHalt(
   namespace: string,
   hash: string,
-  annotated: readonly KeptRevision[],
+  annotated: readonly StoredRevision[],
 ): string | undefined {
   const { halt } = findRevisionState(hash, annotated);
   const own = findRevisionState(
     hash,
     annotated.filter((revision) => revision.namespace === namespace),
   ).halt;
-  if (halt === undefined || halt.cluster === ELSEWHERE || (own && own.cluster !== ELSEWHERE))
+  if (halt === undefined || halt.cluster === OTHER_NAMESPACE || (own && own.cluster !== OTHER_NAMESPACE))
     return undefined;
   // Another tenant may have written this text, which must not look like a command of ours.
   const [name, error] = [halt.cluster, halt.error].map((text) => text.replaceAll('"', "'"));

@@ -6,7 +6,7 @@ import { count, listText, numberText } from '../../../text/format.ts';
 import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
-import { ELSEWHERE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
+import { OTHER_NAMESPACE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
 import { buildRolledOutCondition } from './rolled-out.ts';
 import { readRolloutRecord } from '../rollout/record.ts';
 import type { Observed } from '../types.ts';
@@ -44,7 +44,7 @@ export function evaluatePolicyRollout(
   const failed = inState('RolloutFailed');
   if (halt !== undefined && waiting.length + failed.length > 0) {
     // Tenants must not learn the names of other namespaces' clusters.
-    const isOwn = halt.namespace === policy.namespace && halt.cluster !== ELSEWHERE;
+    const isOwn = halt.namespace === policy.namespace && halt.cluster !== OTHER_NAMESPACE;
     const broken = isOwn ? halt.cluster : HIDDEN_CLUSTER;
     return buildRolledOutCondition(
       'ChangeHalted',

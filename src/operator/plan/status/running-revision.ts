@@ -1,4 +1,4 @@
-import { isFinished, type RecordEntry } from '../objects/changes.ts';
+import { isFinished, type RolloutEntry } from '../objects/changes.ts';
 
 /** The revision on the control-plane nodes of a cluster; the shape of `-o json`. The hash of a removed policy is `none`. */
 export interface RunningRevision {
@@ -25,7 +25,7 @@ export const UNKNOWN_REVISION: RunningRevision = { confidence: 'unknown', hash: 
  * @param areNodesObservable the provider is known to report the revision of its nodes
  */
 export function findRunningRevision(
-  changes: readonly Pick<RecordEntry, 'hash' | 'state'>[],
+  changes: readonly Pick<RolloutEntry, 'hash' | 'state'>[],
   { isVerified, areNodesObservable }: { isVerified: boolean; areNodesObservable: boolean },
 ): RunningRevision | null {
   const [last, previous] = changes;

@@ -2,7 +2,7 @@ import { ClusterStore } from '../../../../src/operator/controllers/cluster-store
 import { readClusterAuditPolicy } from '../../../../src/operator/plan/objects/audit-policy.ts';
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
 import { readClusterAuditReport } from '../../../../src/operator/plan/objects/audit-report.ts';
-import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { refusalText } from '../../../../src/policy/problem.ts';
 
 const meta = (name: string, resourceVersion = '1') => ({ namespace: 'ns', name, uid: 'u', resourceVersion });
@@ -44,7 +44,7 @@ test('a ControllerRevision with the label but another name is not a stored revis
   const cache = new ClusterStore();
   const sha256 = 'ab'.repeat(32);
   for (const name of [`audit-policy-${sha256}`, 'theirs'])
-    cache.revisions.upsert(readKeptRevision({ metadata: meta(name) }));
+    cache.revisions.upsert(readStoredRevision({ metadata: meta(name) }));
   expect(cache.listStoredRevisions('ns')).toEqual([sha256]);
 });
 

@@ -7,7 +7,7 @@ import {
 } from '../../../../src/operator/controllers/revisions/reconcile.ts';
 import { KubeClient, type WriteRequest } from '../../../../src/framework/kube/client.ts';
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
-import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import type { WorkQueue } from '../../../../src/framework/runtime/workqueue.ts';
 import type { Plane } from '../../../support/provider/model.ts';
 import * as f from '../plan/fixtures.ts';
@@ -25,7 +25,7 @@ import {
 } from '../plan/rollout/fixtures.ts';
 
 const revision = (digit: string, day: number, metadata: object = {}) =>
-  readKeptRevision({
+  readStoredRevision({
     metadata: {
       name: `audit-policy-${digit.repeat(64)}`,
       namespace: 'ns',
@@ -59,7 +59,7 @@ describe('revisionsToForget', () => {
   });
 
   test('a short hash matches only the beginning of a digest', () => {
-    const mixed = readKeptRevision({
+    const mixed = readStoredRevision({
       metadata: { name: `audit-policy-${'a'.repeat(56)}${'b'.repeat(8)}`, namespace: 'ns' },
     });
     expect(selectRevisionsToDelete([mixed], ['bbbbbbbb'], 0)).toEqual([mixed]);
@@ -67,7 +67,7 @@ describe('revisionsToForget', () => {
   });
 
   test('an object with another name is never selected', () => {
-    const other = readKeptRevision({ metadata: { name: 'audit-policy-not-a-digest', namespace: 'ns' } });
+    const other = readStoredRevision({ metadata: { name: 'audit-policy-not-a-digest', namespace: 'ns' } });
     expect(other.sha256).toBe('');
     expect(selectRevisionsToDelete([other], [], 0)).toEqual([]);
   });

@@ -9,7 +9,7 @@ import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-clus
 import { readClusterDeployment } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
 import { readHelmRelease } from '../../../../src/operator/plan/objects/helm-release.ts';
-import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import type { LastPlan } from '../../../../src/operator/plan/rollout/fleet.ts';
 import type { OtherClusters, PlanSettings } from '../../../../src/operator/plan/types.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
@@ -310,7 +310,9 @@ test('a cluster that moves to a higher wave no longer holds the next wave back',
 test('a revision that broke two clusters under version 0.1.0: the halt names the first cluster', () => {
   const { sha256 = '' } = POLICY.content.accepted ?? {};
   const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
-  cache.revisions.upsert(readKeptRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }));
+  cache.revisions.upsert(
+    readStoredRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }),
+  );
   expect(fleet('ns/c').desired?.halt).toEqual({ namespace: 'ns', cluster: 'a', error: 'late' });
 });
 
@@ -414,7 +416,7 @@ describe.each([
       annotations: { 'auditpolicy.dev/broke': '{"a":"late"}' },
     };
     expect(fleet('ns/c').desired?.halt).toBeUndefined();
-    cache.revisions.upsert(readKeptRevision({ metadata }));
+    cache.revisions.upsert(readStoredRevision({ metadata }));
     expect(fleet('ns/c').desired?.halt?.namespace).toBe(isShared ? 'other' : undefined);
   });
 });
@@ -424,7 +426,9 @@ test('a waiting cluster is woken when its canary is deleted, so that its conditi
   const annotations = { 'auditpolicy.dev/canary': 'ns/a/a' };
   release('a', 'rolling');
   release('c', 'settled', {}, '61d03756');
-  cache.revisions.upsert(readKeptRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }));
+  cache.revisions.upsert(
+    readStoredRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }),
+  );
   reconcileWithoutWrites('ns/c', 'turn');
   expect(woken).toEqual([]);
   cache.deployments.remove('ns/a');

@@ -3,7 +3,7 @@ import { Applier } from '../../../../src/operator/controllers/cluster/apply.ts';
 import { KubeClient } from '../../../../src/framework/kube/client.ts';
 import { KubeError } from '../../../../src/framework/kube/errors.ts';
 import { buildRevision } from '../../../../src/operator/plan/manifests.ts';
-import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { deployment, metadata } from '../plan/fixtures.ts';
 
 test('a deleted revision is created again, even if its first creation was ahead of the watch', async () => {
@@ -29,7 +29,7 @@ test('a deleted revision is created again, even if its first creation was ahead 
     applier.apply({ type: 'KeepRevision', sha256, yaml }, deployment(), new AbortController().signal);
 
   await store();
-  const revision = readKeptRevision(body);
+  const revision = readStoredRevision(body);
   cache.revisions.upsert({ ...revision, resourceVersion: '1' });
   exists = false;
   cache.revisions.remove(revision.key, '2');

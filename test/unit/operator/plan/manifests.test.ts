@@ -11,7 +11,7 @@ import {
   buildRevision,
   buildFinalizerRemoval,
 } from '../../../../src/operator/plan/manifests.ts';
-import { readKeptRevision } from '../../../../src/operator/plan/objects/revision.ts';
+import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { accepted, configMap, delivered, deployment, NOW, policy } from './fixtures.ts';
 
 /** The tests compare the whole body of each write, because these bytes are the contract with Flux, k0rdent and the user. */
@@ -228,11 +228,11 @@ describe('the ConfigMap', () => {
 });
 
 describe('a halt on the kept revision', () => {
-  const revision = readKeptRevision({
+  const revision = readStoredRevision({
     metadata: { name: `audit-policy-${sha256}`, uid: 'r', resourceVersion: '7' },
   });
   const recorded = (error: string, cluster = 'c') =>
-    readKeptRevision(buildHaltPatch(revision, { namespace: 'ns', cluster, error, sinceMs: NOW })).halt;
+    readStoredRevision(buildHaltPatch(revision, { namespace: 'ns', cluster, error, sinceMs: NOW })).halt;
 
   test('is read as it was recorded', () =>
     expect(recorded('late')).toMatchObject({ cluster: 'c', error: 'late', sinceMs: NOW }));
@@ -248,7 +248,7 @@ describe('a halt on the kept revision', () => {
     });
   });
   test('is replaced by the time of its end', () => {
-    const read = readKeptRevision(buildHaltPatch(revision, undefined, NOW));
+    const read = readStoredRevision(buildHaltPatch(revision, undefined, NOW));
     expect(read).toMatchObject({ haltEndedMs: NOW });
     expect(read).not.toHaveProperty('halt');
   });

@@ -4,12 +4,12 @@ import {
   getControlPlaneKind,
 } from '../../../../../src/operator/plan/state/control-plane.ts';
 import { readCapiCluster } from '../../../../../src/operator/plan/objects/capi-cluster.ts';
-import { controlPlaneVersions } from '../../../../../src/operator/plan/objects/control-plane-kinds.ts';
+import { getControlPlaneVersions } from '../../../../../src/operator/plan/objects/control-plane-kinds.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
 import * as f from '../fixtures.ts';
 
-const withPlane = (kind: string) => ({
+const withControlPlane = (kind: string) => ({
   capiCluster: readCapiCluster({
     metadata: { name: 'c', namespace: 'ns' },
     spec: { controlPlaneRef: { kind, name: 'c' } },
@@ -19,7 +19,7 @@ const withPlane = (kind: string) => ({
 test.each(['AWSManagedControlPlane', 'AROControlPlane', 'ROSAControlPlane', 'OCIManagedControlPlane'])(
   '%s: no policy is written, and no annotation is offered that would write one',
   (kind) => {
-    const cluster = withPlane(kind);
+    const cluster = withControlPlane(kind);
     expect([isManaged(cluster), isHosted(cluster)]).toEqual([true, false]);
     const { actions, condition } = planCluster(f.observed(cluster), f.settings);
     expect(actions).toEqual([]);
@@ -31,7 +31,7 @@ test.each(['AWSManagedControlPlane', 'AROControlPlane', 'ROSAControlPlane', 'OCI
 );
 
 test('a managed control plane is not halted or queued: its reference can always be cleared', () => {
-  const cluster = withPlane('AWSManagedControlPlane');
+  const cluster = withControlPlane('AWSManagedControlPlane');
   const fleet = { clusters: 2, changing: 100, gate: 'wave' } as const;
   const deployment = f.deployment({});
   const helmRelease = f.delivered('da099788');
@@ -42,12 +42,12 @@ test('a managed control plane is not halted or queued: its reference can always 
 });
 
 test('a kind is asked for in the versions that the operator can read, and in no others', () => {
-  expect(controlPlaneVersions('KamajiControlPlane').map(({ version }) => version)).toEqual([
+  expect(getControlPlaneVersions('KamajiControlPlane').map(({ version }) => version)).toEqual([
     'v1alpha2',
     'v1alpha1',
   ]);
-  expect(() => controlPlaneVersions('AROControlPlane')).toThrow('AROControlPlane');
-  expect(getControlPlaneKind(withPlane('toString'))).toBeUndefined();
+  expect(() => getControlPlaneVersions('AROControlPlane')).toThrow('AROControlPlane');
+  expect(getControlPlaneKind(withControlPlane('toString'))).toBeUndefined();
 });
 
 test.each([

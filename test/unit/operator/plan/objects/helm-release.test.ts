@@ -21,22 +21,22 @@ describe('a HelmRelease is settled only when Flux has rolled out exactly this ge
 });
 
 describe('a failure counts only for this generation', () => {
-  const failing = (reason: string, generation = 1, type = 'Ready', status = 'False') =>
+  const failedRelease = (reason: string, generation = 1, type = 'Ready', status = 'False') =>
     helmRelease({ status: { lastAttemptedGeneration: generation, conditions: [{ type, status, reason }] } })
       .failure;
 
   test.each(['UpgradeFailed', 'InstallFailed', 'RollbackFailed', 'TestFailed'])('%s', (reason) =>
-    expect(failing(reason)).toBe(reason),
+    expect(failedRelease(reason)).toBe(reason),
   );
   test('Released=False is a failure, too', () =>
-    expect(failing('UpgradeFailed', 1, 'Released')).toBe('UpgradeFailed'));
+    expect(failedRelease('UpgradeFailed', 1, 'Released')).toBe('UpgradeFailed'));
   test('Stalled', () =>
-    expect(failing('RetriesExceeded', 1, 'Stalled', 'True')).toBe('Stalled (RetriesExceeded)'));
+    expect(failedRelease('RetriesExceeded', 1, 'Stalled', 'True')).toBe('Stalled (RetriesExceeded)'));
   test('Stalled=False is no failure', () =>
-    expect(failing('RetriesExceeded', 1, 'Stalled', 'False')).toBeUndefined());
-  test('an older attempt does not count', () => expect(failing('UpgradeFailed', 0)).toBeUndefined());
+    expect(failedRelease('RetriesExceeded', 1, 'Stalled', 'False')).toBeUndefined());
+  test('an older attempt does not count', () => expect(failedRelease('UpgradeFailed', 0)).toBeUndefined());
   test('the previous attempt does not count while the next attempt runs', () => {
-    const running = (observedGeneration: number) =>
+    const upgradingRelease = (observedGeneration: number) =>
       helmRelease({
         metadata: { generation: 4 },
         status: {
@@ -47,14 +47,14 @@ describe('a failure counts only for this generation', () => {
           ],
         },
       });
-    expect(running(3).failure).toBeUndefined();
+    expect(upgradingRelease(3).failure).toBeUndefined();
     // Flux tries the same generation again, after it has failed once.
-    expect(running(4).failure).toBe('UpgradeFailed');
+    expect(upgradingRelease(4).failure).toBe('UpgradeFailed');
   });
   test('a temporary reason such as DependencyNotReady is no failure', () =>
-    expect(failing('DependencyNotReady')).toBeUndefined());
+    expect(failedRelease('DependencyNotReady')).toBeUndefined());
   test('Ready=True is no failure', () =>
-    expect(failing('UpgradeFailed', 1, 'Ready', 'True')).toBeUndefined());
+    expect(failedRelease('UpgradeFailed', 1, 'Ready', 'True')).toBeUndefined());
 });
 
 describe('fields read from spec', () => {
@@ -83,13 +83,20 @@ describe('fields read from spec', () => {
   });
 
   test('reads the owners of the reference with their keys, without owners of the status', () => {
-    const ref = (keys: object) => ({ 'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': keys } } } });
+    const policyRefFields = (keys: object) => ({
+      'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': keys } } },
+    });
     const release = readHelmRelease({
       metadata: {
         managedFields: [
-          { manager: 'a', operation: 'Apply', time: '2026-01-01T00:00:00Z', fieldsV1: ref({ 'f:hash': {} }) },
-          { manager: 'b', operation: 'Update', time: 'x', fieldsV1: ref({}) },
-          { manager: 'c', subresource: 'status', fieldsV1: ref({ 'f:hash': {} }) },
+          {
+            manager: 'a',
+            operation: 'Apply',
+            time: '2026-01-01T00:00:00Z',
+            fieldsV1: policyRefFields({ 'f:hash': {} }),
+          },
+          { manager: 'b', operation: 'Update', time: 'x', fieldsV1: policyRefFields({}) },
+          { manager: 'c', subresource: 'status', fieldsV1: policyRefFields({ 'f:hash': {} }) },
           { manager: 'd', fieldsV1: { 'f:spec': { 'f:values': { 'f:audit': { 'f:logPath': {} } } } } },
         ],
       },

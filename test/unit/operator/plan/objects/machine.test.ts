@@ -1,8 +1,13 @@
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
 
-const failing = (type: string, reason: string, message = '') => ({ type, status: 'False', reason, message });
-const NOT_READY = failing('Ready', 'NotReady', '* NodeHealthy: Waiting for a Node.');
-const QUOTA = failing('InfrastructureReady', 'InstanceProvisionFailed', 'VcpuLimitExceeded');
+const falseCondition = (type: string, reason: string, message = '') => ({
+  type,
+  status: 'False',
+  reason,
+  message,
+});
+const NOT_READY = falseCondition('Ready', 'NotReady', '* NodeHealthy: Waiting for a Node.');
+const QUOTA = falseCondition('InfrastructureReady', 'InstanceProvisionFailed', 'VcpuLimitExceeded');
 const DRAINING = {
   type: 'Deleting',
   status: 'True',
@@ -10,7 +15,7 @@ const DRAINING = {
   message: 'Drain not completed yet',
 };
 const withInfrastructure = (reason: string, message?: string) => ({
-  conditions: [NOT_READY, failing('InfrastructureReady', reason, message)],
+  conditions: [NOT_READY, falseCondition('InfrastructureReady', reason, message)],
 });
 
 test.each<[string, boolean, object]>([
@@ -59,7 +64,11 @@ test.each<[string, object, string | undefined]>([
     { metadata: { deletionTimestamp: 'now' }, status: { conditions: [NOT_READY, QUOTA, DRAINING] } },
     'DrainingNode: Drain not completed yet',
   ],
-  ['no condition without a message', { status: { conditions: [failing('Ready', 'NotReady')] } }, undefined],
+  [
+    'no condition without a message',
+    { status: { conditions: [falseCondition('Ready', 'NotReady')] } },
+    undefined,
+  ],
   [
     'a message on one line, without double quotes',
     { status: withInfrastructure('Failed', 'image "a"\nis missing') },

@@ -7,17 +7,17 @@ import { readClusterDeployment } from '../../../../../src/operator/plan/objects/
 import { readPolicyConfigMap } from '../../../../../src/operator/plan/objects/config-map.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readHelmRelease } from '../../../../../src/operator/plan/objects/helm-release.ts';
-import { readKeptRevision } from '../../../../../src/operator/plan/objects/revision.ts';
+import { readStoredRevision } from '../../../../../src/operator/plan/objects/revision.ts';
 
 /**
  * A text that another writer may put into every field that the operator reads. Only names stay short, because the API server
  * limits them.
  */
-const LONG = 'x'.repeat(300_000);
-const many = <T>(make: (index: number) => T): T[] => Array.from({ length: 5_000 }, (_, i) => make(i));
-const map = (value: string) => Object.fromEntries(many((i) => [`key-${i}`, value]));
+const LONG_STRING = 'x'.repeat(300_000);
+const generateMany = <T>(make: (index: number) => T): T[] => Array.from({ length: 5_000 }, (_, i) => make(i));
+const map = (value: string) => Object.fromEntries(generateMany((i) => [`key-${i}`, value]));
 const owned = {
-  'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': { 'f:hash': {}, [`f:${LONG}`]: {} } } } },
+  'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': { 'f:hash': {}, [`f:${LONG_STRING}`]: {} } } } },
 };
 
 const annotations = Object.fromEntries(
@@ -29,39 +29,49 @@ const annotations = Object.fromEntries(
     'auditpolicy.dev/released-at',
     'auditpolicy.dev/sha256',
     'reconcile.fluxcd.io/requestedAt',
-  ].map((name) => [name, LONG]),
+  ].map((name) => [name, LONG_STRING]),
 );
-const condition = { status: 'True', reason: LONG, message: LONG, lastTransitionTime: LONG };
-const FILLED = {
+const condition = {
+  status: 'True',
+  reason: LONG_STRING,
+  message: LONG_STRING,
+  lastTransitionTime: LONG_STRING,
+};
+const OVERSIZED_OBJECT = {
   metadata: {
     name: 'n',
     namespace: 'ns',
     annotations: {
       ...annotations,
-      'auditpolicy.dev/reverted': `${LONG}/1`,
-      'auditpolicy.dev/helmrelease-before': `${LONG}/1`,
+      'auditpolicy.dev/reverted': `${LONG_STRING}/1`,
+      'auditpolicy.dev/helmrelease-before': `${LONG_STRING}/1`,
     },
-    ownerReferences: many((i) => ({ apiVersion: 'v1', kind: 'k', name: LONG.slice(0, 50), uid: `${i}` })),
-    managedFields: many((i) => ({ manager: `m${i}`, operation: 'Apply', fieldsV1: owned })),
+    ownerReferences: generateMany((i) => ({
+      apiVersion: 'v1',
+      kind: 'k',
+      name: LONG_STRING.slice(0, 50),
+      uid: `${i}`,
+    })),
+    managedFields: generateMany((i) => ({ manager: `m${i}`, operation: 'Apply', fieldsV1: owned })),
   },
   spec: {
-    auditPolicy: LONG,
-    targetNamespace: LONG,
-    values: { audit: { policyRef: { name: LONG, key: LONG, hash: LONG, ...map('x') } } },
+    auditPolicy: LONG_STRING,
+    targetNamespace: LONG_STRING,
+    values: { audit: { policyRef: { name: LONG_STRING, key: LONG_STRING, hash: LONG_STRING, ...map('x') } } },
   },
   status: {
-    region: LONG,
-    k8sVersion: LONG,
-    hash: LONG,
-    sha256: LONG,
-    lastHandledReconcileAt: LONG,
+    region: LONG_STRING,
+    k8sVersion: LONG_STRING,
+    hash: LONG_STRING,
+    sha256: LONG_STRING,
+    lastHandledReconcileAt: LONG_STRING,
     lastAttemptedGeneration: 0,
     conditions: [
-      ...many((i) => ({ type: `t${i}`, status: 'True', reason: 'r', message: 'm' })),
+      ...generateMany((i) => ({ type: `t${i}`, status: 'True', reason: 'r', message: 'm' })),
       ...['ClusterAuditPolicyReady', 'Ready', 'Stalled', 'Agrees'].map((type) => ({ type, ...condition })),
     ],
   },
-  data: { policy: LONG, ...map('x') },
+  data: { policy: LONG_STRING, ...map('x') },
   binaryData: map('eA=='),
 };
 
@@ -72,25 +82,25 @@ test.each<[string, (raw: unknown) => unknown]>([
   ['ClusterDeployment', readClusterDeployment],
   ['ConfigMap', readPolicyConfigMap],
   ['HelmRelease', readHelmRelease],
-  ['ControllerRevision', readKeptRevision],
+  ['ControllerRevision', readStoredRevision],
 ])('a %s full of foreign data is kept in less than 12 kB', (_, read) => {
-  expect(JSON.stringify(read(FILLED)).length).toBeLessThan(12_000);
+  expect(JSON.stringify(read(OVERSIZED_OBJECT)).length).toBeLessThan(12_000);
 });
 
 const SCHEMA_ERROR =
   "with chart demo@1.0.0: values don't meet the specifications of the schema\n- at '/audit': not allowed ";
 
 test.each<[string, (raw: unknown) => unknown, object]>([
-  ['Cluster', readCapiCluster, { spec: { controlPlaneRef: { kind: LONG, name: LONG } } }],
+  ['Cluster', readCapiCluster, { spec: { controlPlaneRef: { kind: LONG_STRING, name: LONG_STRING } } }],
   [
     'HelmRelease',
     readHelmRelease,
     {
       status: {
         lastAttemptedGeneration: 0,
-        lastAttemptedRevision: LONG,
+        lastAttemptedRevision: LONG_STRING,
         conditions: [
-          { type: 'Released', status: 'False', reason: 'UpgradeFailed', message: SCHEMA_ERROR + LONG },
+          { type: 'Released', status: 'False', reason: 'UpgradeFailed', message: SCHEMA_ERROR + LONG_STRING },
         ],
       },
     },
@@ -100,8 +110,10 @@ test.each<[string, (raw: unknown) => unknown, object]>([
     readControlPlane,
     {
       kind: 'K0sControlPlane',
-      spec: { k0sConfigSpec: { k0s: { spec: { api: { extraArgs: { 'audit-policy-file': LONG } } } } } },
-      status: { version: LONG },
+      spec: {
+        k0sConfigSpec: { k0s: { spec: { api: { extraArgs: { 'audit-policy-file': LONG_STRING } } } } },
+      },
+      status: { version: LONG_STRING },
     },
   ],
 ])('the beginning of a text in a %s does not keep the rest of it in memory', (_, read, raw) => {
@@ -112,6 +124,6 @@ test.each<[string, (raw: unknown) => unknown, object]>([
   const before = process.memoryUsage().heapUsed;
   const kept = Array.from({ length: 50 }, () => read(JSON.parse(text)));
   collect();
-  expect(process.memoryUsage().heapUsed - before).toBeLessThan(10 * LONG.length);
+  expect(process.memoryUsage().heapUsed - before).toBeLessThan(10 * LONG_STRING.length);
   expect(kept).toHaveLength(50);
 });

@@ -1,10 +1,10 @@
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
 import {
-  nodesByConditions,
-  nodesByConditionsAndMachines,
-  nodesByMachines,
-  nodesByStatefulSet,
+  readNodeConditions,
+  readRke2Nodes,
+  readK0sNodes,
+  readStatefulSetNodes,
   statefulSetName,
   type NodeReport,
 } from '../../../../../src/operator/plan/objects/nodes.ts';
@@ -27,7 +27,7 @@ import {
 } from '../rollout/fixtures.ts';
 
 /** Reduces a report to what it says of the spec. */
-function verdict(report: NodeReport | undefined): string | undefined {
+function summarizeReport(report: NodeReport | undefined): string | undefined {
   if (typeof report !== 'object') return report;
   return report.hasOutdated ? 'outdated' : report.isSteady ? 'updated' : 'unready';
 }
@@ -85,7 +85,7 @@ describe('KubeadmControlPlane and RKE2ControlPlane', () => {
     ['unknown', 'the provider has only the old conditions', { ...current, conditions: legacy }],
     ['silent', 'the object is restored without status', {}],
   ])('%s: %s', (expected, _, status) =>
-    expect(verdict(nodesByConditions({ metadata: { generation: 2 }, status }))).toBe(expected),
+    expect(summarizeReport(readNodeConditions({ metadata: { generation: 2 }, status }))).toBe(expected),
   );
 
   const machine = (
@@ -132,7 +132,7 @@ describe('KubeadmControlPlane and RKE2ControlPlane', () => {
     ['the last one, never as a leftover', [machine('m', 'False', 'False')], { state: 'old' }],
   ])('the Machine that is named: %s', (_, machines, expected) => {
     const raw = { metadata: { generation: 2 }, status: { ...current, conditions: conditions() } };
-    expect(nodesByConditions(raw, machines)).toHaveProperty('waitsFor', {
+    expect(readNodeConditions(raw, machines)).toHaveProperty('waitsFor', {
       kind: 'Machine',
       name: 'm',
       ...expected,
@@ -149,7 +149,7 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
   const annotatedWith = (text: string) => withMetadata({ annotations: { [ANNOTATION]: text } });
   const unannotated = withMetadata({ annotations: {} });
   const read = (machines: unknown[], controlPlane = raw) =>
-    nodesByConditionsAndMachines(controlPlane, machines.map(readMachine));
+    readRke2Nodes(controlPlane, machines.map(readMachine));
 
   test.each<[string, string, unknown[]]>([
     ['updated', 'all Machines have the policy and are Ready', [first, ...others]],
@@ -164,7 +164,7 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
     ['unready', 'one Machine is being deleted', [withMetadata({ deletionTimestamp: 'now' }), ...others]],
     ['silent', 'the Machines are restored without status', [{ ...first, status: {} }]],
     ['silent', 'there are no Machines', []],
-  ])('%s: %s', (expected, _, machines) => expect(verdict(read(machines))).toBe(expected));
+  ])('%s: %s', (expected, _, machines) => expect(summarizeReport(read(machines))).toBe(expected));
 
   test.each([
     ['updated', annotatedWith('{}')],
@@ -172,7 +172,9 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
     ['unknown', unannotated],
   ])('%s after the policy is removed: %#', (expected, machine) =>
     expect(
-      verdict(read([machine, machine, machine], buildControlPlane(atRest(withPolicy(plane, 'none'))))),
+      summarizeReport(
+        read([machine, machine, machine], buildControlPlane(atRest(withPolicy(plane, 'none')))),
+      ),
     ).toBe(expected),
   );
 
@@ -182,7 +184,7 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
   ])('%s with auditPolicySecret "policy-new" if the Machines have "%s"', (expected, name) => {
     const spec = { replicas: 1, serverConfig: { auditPolicySecret: { name: 'policy-new' } } };
     const machine = annotatedWith(JSON.stringify({ auditPolicySecret: { name } }));
-    expect(verdict(read([machine], { ...raw, spec }))).toBe(expected);
+    expect(summarizeReport(read([machine], { ...raw, spec }))).toBe(expected);
   });
 
   test.each([
@@ -197,7 +199,7 @@ test('a Kubernetes upgrade of an RKE2ControlPlane never looks like an outdated p
   const plane = healthy(RKE2);
   const upgrading = withSpec(plane, { ...plane.desired.spec, version: 'v1.36.3+rke2r1' });
   const verdicts = [upgrading, ...stepsToRest(upgrading)].map((each) =>
-    verdict(buildControlPlaneStatus(each).nodes),
+    summarizeReport(buildControlPlaneStatus(each).nodes),
   );
   expect(new Set(verdicts)).toEqual(new Set(['unready', 'updated']));
   expect(verdicts.at(-1)).toBe('updated');
@@ -249,7 +251,7 @@ test.each([
   const machines = listMachines(plane)
     .map(readMachine)
     .map((machine) => (machine.isUpToDate ? { ...machine, isDeleting: true, hasNode } : machine));
-  expect(nodesByConditions(buildControlPlane(plane), machines)).toHaveProperty('newNodes', newNodes);
+  expect(readNodeConditions(buildControlPlane(plane), machines)).toHaveProperty('newNodes', newNodes);
 });
 
 test.each<[string, string, Plane]>([
@@ -257,7 +259,7 @@ test.each<[string, string, Plane]>([
   ['unready', 'a Machine is not ready', broken()],
   ['ready', 'all Machines are ready', updated()],
 ])('without the Machines, new nodes are %s if %s', (newNodes, _, plane) =>
-  expect(nodesByConditions(buildControlPlane(plane))).toHaveProperty('newNodes', newNodes),
+  expect(readNodeConditions(buildControlPlane(plane))).toHaveProperty('newNodes', newNodes),
 );
 
 describe('K0sControlPlane', () => {
@@ -285,7 +287,7 @@ describe('K0sControlPlane', () => {
     ],
     ['silent', 'there are none yet', []],
   ])('%s: %s', (expected, _, machines) =>
-    expect(verdict(nodesByMachines(controlPlane, machines.map(readMachine)))).toBe(expected),
+    expect(summarizeReport(readK0sNodes(controlPlane, machines.map(readMachine)))).toBe(expected),
   );
 
   test('only the path of the policy is kept of the annotation, which can hold passwords', () =>
@@ -316,7 +318,9 @@ describe('K0smotronControlPlane', () => {
     ['silent', 'the StatefulSet is restored without status', { ...statefulSet, status: {} }],
     ['silent', 'there is no StatefulSet', undefined],
     ['silent', 'it is scaled to zero', { ...statefulSet, spec: { replicas: 0 } }],
-  ])('%s: %s', (expected, _, raw) => expect(verdict(nodesByStatefulSet(controlPlane, raw))).toBe(expected));
+  ])('%s: %s', (expected, _, raw) =>
+    expect(summarizeReport(readStatefulSetNodes(controlPlane, raw))).toBe(expected),
+  );
 
   test.each<[string, Plane, string, string]>([
     ['a bad edit', broken(HOSTED), 'kmc-c-2', 'new'],

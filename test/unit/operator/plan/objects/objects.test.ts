@@ -10,11 +10,11 @@ import {
   readPolicyRefOwners,
   readValuesWriter,
 } from '../../../../../src/operator/plan/objects/managed-fields.ts';
-import { readKeptRevision } from '../../../../../src/operator/plan/objects/revision.ts';
+import { readStoredRevision } from '../../../../../src/operator/plan/objects/revision.ts';
 
 const META = { name: 'n', namespace: 'ns', uid: 'u', resourceVersion: '7', generation: 3 };
-const READ_META = { key: 'ns/n', ...META, deleting: false };
-const NO_META = {
+const PARSED_META = { key: 'ns/n', ...META, deleting: false };
+const EMPTY_META = {
   key: '/',
   name: '',
   namespace: '',
@@ -23,7 +23,7 @@ const NO_META = {
   generation: 0,
   deleting: false,
 };
-const NOTHINGS: [string, unknown][] = [
+const EMPTY_INPUTS: [string, unknown][] = [
   ['an empty object', {}],
   ['null', null],
   ['text', 'x'],
@@ -44,7 +44,7 @@ describe('a ClusterDeployment', () => {
       status: { region: 'eu', k8sVersion: 'v1.35.1', conditions: [{ type: 'Ready' }, condition] },
     };
     expect(readClusterDeployment(raw)).toStrictEqual({
-      ...READ_META,
+      ...PARSED_META,
       deleting: true,
       auditPolicy: 'p',
       paused: true,
@@ -61,8 +61,8 @@ describe('a ClusterDeployment', () => {
   });
 
   const NONE = { paused: false, dryRun: false, wave: 0, conditionIndex: -1, conditionCount: 0 };
-  test.each(NOTHINGS)('%s', (_case, raw) =>
-    expect(readClusterDeployment(raw)).toStrictEqual({ ...NO_META, ...NONE }),
+  test.each(EMPTY_INPUTS)('%s', (_case, raw) =>
+    expect(readClusterDeployment(raw)).toStrictEqual({ ...EMPTY_META, ...NONE }),
   );
   test('empty texts are ignored, and paused and dryRun must be exactly true', () => {
     const raw = {
@@ -72,7 +72,7 @@ describe('a ClusterDeployment', () => {
       spec: { auditPolicy: '', dryRun: 'true' },
       status: { region: '', k8sVersion: '' },
     };
-    expect(readClusterDeployment(raw)).toStrictEqual({ ...NO_META, ...NONE });
+    expect(readClusterDeployment(raw)).toStrictEqual({ ...EMPTY_META, ...NONE });
   });
 });
 
@@ -118,7 +118,7 @@ describe('a ConfigMap of a policy', () => {
       binaryData: { policy: 'eA==', more: 'eA==' },
     };
     expect(readPolicyConfigMap(raw)).toStrictEqual({
-      ...READ_META,
+      ...PARSED_META,
       labelled: true,
       managedByKcm: true,
       deploymentUid: 'd',
@@ -150,8 +150,8 @@ describe('a ConfigMap of a policy', () => {
     immutable: false,
     hasFinalizers: false,
   };
-  test.each(NOTHINGS)('%s', (_case, raw) =>
-    expect(readPolicyConfigMap(raw)).toStrictEqual({ ...NO_META, ...NONE }),
+  test.each(EMPTY_INPUTS)('%s', (_case, raw) =>
+    expect(readPolicyConfigMap(raw)).toStrictEqual({ ...EMPTY_META, ...NONE }),
   );
   test('ignores foreign labels and empty annotations, and reads an empty policy as content', () => {
     const raw = {
@@ -167,7 +167,7 @@ describe('a ConfigMap of a policy', () => {
       data: { policy: '' },
     };
     expect(readPolicyConfigMap(raw)).toStrictEqual({
-      ...NO_META,
+      ...EMPTY_META,
       ...NONE,
       sha256: 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855',
     });
@@ -201,7 +201,7 @@ describe('a HelmRelease', () => {
       status: { lastAttemptedGeneration: 2, history: [{ version: 4, configDigest: 'sha256:a' }] },
     };
     expect(readHelmRelease(raw)).toStrictEqual({
-      ...READ_META,
+      ...PARSED_META,
       managedByKcm: true,
       suspended: true,
       policyRef: { name: 'c-audit-policy', key: 'policy', hash: 'h', isComplete: false },
@@ -224,9 +224,9 @@ describe('a HelmRelease', () => {
     expect(read('x')).toBeUndefined();
   });
 
-  test.each(NOTHINGS.slice(0, 3))('%s', (_case, raw) =>
+  test.each(EMPTY_INPUTS.slice(0, 3))('%s', (_case, raw) =>
     expect(readHelmRelease(raw)).toStrictEqual({
-      ...NO_META,
+      ...EMPTY_META,
       managedByKcm: false,
       suspended: false,
       emptyContainers: ['.spec.values', '.spec.values.audit'],
@@ -259,7 +259,7 @@ describe('a HelmRelease', () => {
 });
 
 describe('the owners of the reference, from managedFields', () => {
-  const owned = (policyRef: unknown) => ({
+  const ownedFields = (policyRef: unknown) => ({
     'f:spec': { 'f:values': { 'f:audit': { 'f:policyRef': policyRef } } },
   });
   const read = (...managedFields: unknown[]) => readPolicyRefOwners({ metadata: { managedFields } });
@@ -272,9 +272,9 @@ describe('the owners of the reference, from managedFields', () => {
           manager: 'a',
           operation: 'Apply',
           time: TIME,
-          fieldsV1: owned({ 'f:hash': {}, 'f:name': {}, '.': {} }),
+          fieldsV1: ownedFields({ 'f:hash': {}, 'f:name': {}, '.': {} }),
         },
-        { manager: 'b', operation: 'Update', time: TIME, fieldsV1: owned({ 'f:key': {} }) },
+        { manager: 'b', operation: 'Update', time: TIME, fieldsV1: ownedFields({ 'f:key': {} }) },
       ),
     ).toStrictEqual([
       { manager: 'a', applies: true, keys: ['name', 'hash'], timeMs: Date.parse(TIME) },
@@ -283,7 +283,7 @@ describe('the owners of the reference, from managedFields', () => {
   });
 
   test('an owner of the whole map owns each key', () =>
-    expect(read({ manager: 'a', time: TIME, fieldsV1: owned({}) })[0]?.keys).toStrictEqual([
+    expect(read({ manager: 'a', time: TIME, fieldsV1: ownedFields({}) })[0]?.keys).toStrictEqual([
       'name',
       'key',
       'hash',
@@ -293,15 +293,18 @@ describe('the owners of the reference, from managedFields', () => {
     expect(
       read(
         { manager: 'a', fieldsV1: { 'f:spec': { 'f:values': { 'f:audit': { 'f:logPath': {} } } } } },
-        { manager: 'b', subresource: 'status', fieldsV1: owned({ 'f:hash': {} }) },
-        { manager: 'c', fieldsV1: owned('x') },
+        { manager: 'b', subresource: 'status', fieldsV1: ownedFields({ 'f:hash': {} }) },
+        { manager: 'c', fieldsV1: ownedFields('x') },
         'd',
       ),
     ).toStrictEqual([]));
 
   test('an entry without name and time gets an empty name and time 0', () =>
     expect(
-      read({ fieldsV1: owned({ 'f:hash': {} }) }, { time: 'x', fieldsV1: owned({ 'f:hash': {} }) }),
+      read(
+        { fieldsV1: ownedFields({ 'f:hash': {} }) },
+        { time: 'x', fieldsV1: ownedFields({ 'f:hash': {} }) },
+      ),
     ).toStrictEqual([
       { manager: '', applies: false, keys: ['hash'], timeMs: 0 },
       { manager: '', applies: false, keys: ['hash'], timeMs: 0 },
@@ -332,7 +335,7 @@ describe('other objects', () => {
   test('a CAPI Cluster finds its ClusterDeployment by the label of Flux, in the same namespace', () => {
     const labels = { 'helm.toolkit.fluxcd.io/name': 'c' };
     expect(readCapiCluster({ apiVersion: 'v9', metadata: { ...META, labels } })).toStrictEqual({
-      ...READ_META,
+      ...PARSED_META,
       apiVersion: 'v9',
       deploymentKey: 'ns/c',
       reportsNodes: false,
@@ -344,7 +347,7 @@ describe('other objects', () => {
     const here = { ...labels, 'helm.toolkit.fluxcd.io/namespace': 'ns' };
     expect(readCapiCluster({ metadata: { ...META, labels: here } }).deploymentKey).toBe('ns/c');
     expect(readCapiCluster({ metadata: META })).toStrictEqual({
-      ...READ_META,
+      ...PARSED_META,
       apiVersion: '',
       deploymentKey: '',
       nodes: {},
@@ -356,9 +359,9 @@ describe('other objects', () => {
   test('a kept revision gets its digest from its name', () => {
     const sha256 = '0123456789abcdef'.repeat(4);
     const read = (name: string, creationTimestamp?: string) =>
-      readKeptRevision({ metadata: { ...META, name, creationTimestamp } });
+      readStoredRevision({ metadata: { ...META, name, creationTimestamp } });
     expect(read(`audit-policy-${sha256}`, '2026-11-01T12:00:00Z')).toStrictEqual({
-      ...READ_META,
+      ...PARSED_META,
       key: `ns/audit-policy-${sha256}`,
       name: `audit-policy-${sha256}`,
       sha256,
@@ -366,7 +369,7 @@ describe('other objects', () => {
     });
     for (const name of [`x-audit-policy-${sha256}`, `audit-policy-${sha256}0`, 'audit-policy-AB', 'other'])
       expect(read(name, 'x')).toMatchObject({ sha256: '', createdMs: 0 });
-    expect(readKeptRevision({}).createdMs).toBe(0);
+    expect(readStoredRevision({}).createdMs).toBe(0);
   });
 
   test('a ClusterAuditPolicy: reads the status, with only the parts that exist', () => {
@@ -383,7 +386,7 @@ describe('other objects', () => {
     const status = { observedGeneration: 3, hash: 'h', sha256: 's', rules: 0, conditions };
     const annotations = { 'auditpolicy.dev/paused': 'true' };
     const read = readClusterAuditPolicy({ metadata: { ...META, annotations }, spec: { policy: {} }, status });
-    expect(read).toMatchObject({ ...READ_META, paused: true });
+    expect(read).toMatchObject({ ...PARSED_META, paused: true });
     expect(read.status).toStrictEqual(status);
     const bare = readClusterAuditPolicy({ metadata: META, spec: { policy: { rules: [{ level: 'None' }] } } });
     expect(bare).toMatchObject({ paused: false, content: { accepted: { rules: 1 } } });

@@ -3,12 +3,15 @@ import { readCapiCluster, type CapiCluster } from '../../../../../src/operator/p
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
 import {
-  nodesByConditions,
-  nodesByConditionsAndMachines,
-  nodesByMachines,
-  nodesByStatefulSet,
+  readNodeConditions,
+  readRke2Nodes,
+  readK0sNodes,
+  readStatefulSetNodes,
 } from '../../../../../src/operator/plan/objects/nodes.ts';
-import { readKeptRevision, type KeptRevision } from '../../../../../src/operator/plan/objects/revision.ts';
+import {
+  readStoredRevision,
+  type StoredRevision,
+} from '../../../../../src/operator/plan/objects/revision.ts';
 import type { FleetMember } from '../../../../../src/operator/plan/rollout/fleet.ts';
 import { evaluateRollout } from '../../../../../src/operator/plan/rollout/phase.ts';
 import { RevisionTally, type RevisionSummary } from '../../../../../src/operator/plan/rollout/summary.ts';
@@ -86,10 +89,9 @@ export function buildControlPlaneStatus(plane: Plane): ControlPlaneStatus {
   const controlPlane = readControlPlane(raw);
   const machines = listMachines(plane).map(readMachine);
   if (plane.kind === HOSTED)
-    return { controlPlane, nodes: nodesByStatefulSet(controlPlane, statefulSetOf(plane)) };
-  if (plane.kind === RKE2) return { controlPlane, nodes: nodesByConditionsAndMachines(raw, machines) };
-  const nodes =
-    plane.kind === K0S ? nodesByMachines(controlPlane, machines) : nodesByConditions(raw, machines);
+    return { controlPlane, nodes: readStatefulSetNodes(controlPlane, statefulSetOf(plane)) };
+  if (plane.kind === RKE2) return { controlPlane, nodes: readRke2Nodes(raw, machines) };
+  const nodes = plane.kind === K0S ? readK0sNodes(controlPlane, machines) : readNodeConditions(raw, machines);
   return { controlPlane, nodes };
 }
 
@@ -237,18 +239,22 @@ export function haltedBy(key: string) {
 }
 
 /** Returns the ControllerRevision of a hash with these annotations, without their prefix. */
-export function revision(hash: string, annotations: Record<string, string>, namespace = 'ns'): KeptRevision {
+export function revision(
+  hash: string,
+  annotations: Record<string, string>,
+  namespace = 'ns',
+): StoredRevision {
   const prefixed = Object.entries(annotations).map(
     ([name, value]) => [`auditpolicy.dev/${name}`, value] as const,
   );
   const name = `audit-policy-${findContent(hash).sha256}`;
-  return readKeptRevision({ metadata: { name, namespace, annotations: Object.fromEntries(prefixed) } });
+  return readStoredRevision({ metadata: { name, namespace, annotations: Object.fromEntries(prefixed) } });
 }
 
 export function summarize(
   hash: string,
   members: FleetMember[],
-  annotated: KeptRevision[] = [],
+  annotated: StoredRevision[] = [],
 ): RevisionSummary {
   const tally = new RevisionTally(hash);
   for (const member of members) tally.count(member, 1);

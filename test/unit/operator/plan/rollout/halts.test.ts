@@ -1,4 +1,4 @@
-import { ELSEWHERE, type KeptRevision } from '../../../../../src/operator/plan/objects/revision.ts';
+import { OTHER_NAMESPACE, type StoredRevision } from '../../../../../src/operator/plan/objects/revision.ts';
 import { findHalt } from '../../../../../src/operator/plan/rollout/summary.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import { NOW, settings } from '../fixtures.ts';
@@ -36,7 +36,7 @@ const broke = (minute: number, namespace = 'ns', name = 'c') =>
   );
 
 /** Returns the view of namespace `ns` on these copies of the edit. */
-function withRevisions(...revisions: KeptRevision[]): Parts {
+function withRevisions(...revisions: StoredRevision[]): Parts {
   const state = { isPromoted: false, ...findHalt(revisions, settings) };
   const annotatedRevisions = revisions.filter(({ namespace }) => namespace === 'ns');
   return { annotatedRevisions, fleet: fleet({ desired: state, recorded: state }) };
@@ -157,7 +157,7 @@ describe('a halt', () => {
 });
 
 describe('a halt in another namespace', () => {
-  const waiting = (...revisions: KeptRevision[]) => {
+  const waiting = (...revisions: StoredRevision[]) => {
     const { fleet: others, annotatedRevisions = [] } = withRevisions(...revisions);
     const state = fleet({ desired: others?.desired ?? PROMOTED });
     return cluster(healthy(), {
@@ -169,12 +169,12 @@ describe('a halt in another namespace', () => {
     });
   };
   const original = broke(-10, 'tenant', 'secret-name');
-  const copy = broke(-10, 'ns', ELSEWHERE);
+  const copy = broke(-10, 'ns', OTHER_NAMESPACE);
 
   test('is copied with its time, and none of its text reaches this namespace', () => {
     const given = waiting(original);
     expect(haltWrites(given)).toMatchObject([
-      { halt: { namespace: 'ns', cluster: ELSEWHERE, sinceMs: NOW - 10 * MINUTE } },
+      { halt: { namespace: 'ns', cluster: OTHER_NAMESPACE, sinceMs: NOW - 10 * MINUTE } },
     ]);
     expect(planMessage(given)).toContain('is halted, because it broke a cluster in another namespace.');
     expect(JSON.stringify(buildPlan(given))).not.toMatch(/tenant|secret/);

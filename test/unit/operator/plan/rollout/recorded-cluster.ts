@@ -1,6 +1,6 @@
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
-import { nodesByMachines, nodesByStatefulSet } from '../../../../../src/operator/plan/objects/nodes.ts';
+import { readK0sNodes, readStatefulSetNodes } from '../../../../../src/operator/plan/objects/nodes.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import { running } from '../../../../support/provider/model.ts';
 import { statefulSetOf } from '../../../../support/provider/objects.ts';
@@ -91,11 +91,11 @@ export class RecordedCluster {
     const capiCluster = this.#capiCluster();
     const nodes =
       kind === HOSTED
-        ? nodesByStatefulSet(
+        ? readStatefulSetNodes(
             controlPlane,
             this.#statefulSet(capiCluster.pausedBy ? OLD : (named ?? OLD), seconds),
           )
-        : nodesByMachines(controlPlane, this.#machines(seconds).map(readMachine));
+        : readK0sNodes(controlPlane, this.#machines(seconds).map(readMachine));
     const helmRelease = delivered(this.values, { status: flux, metadata: { generation: 2 } });
     return { capiCluster, helmRelease, controlPlaneStatus: { controlPlane, nodes } };
   }

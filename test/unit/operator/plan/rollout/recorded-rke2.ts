@@ -1,7 +1,7 @@
 import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
-import { nodesByConditionsAndMachines } from '../../../../../src/operator/plan/objects/nodes.ts';
+import { readRke2Nodes } from '../../../../../src/operator/plan/objects/nodes.ts';
 import {
   advanceTimers,
   measureElapsed,
@@ -87,7 +87,7 @@ function observeRow(row: Rke2Row, replicas: number, record: RecordWrite): Observ
     controlPlaneStatus:
       row.generation === undefined
         ? { nodes: 'silent' }
-        : { controlPlane: readControlPlane(raw), nodes: nodesByConditionsAndMachines(raw, machines) },
+        : { controlPlane: readControlPlane(raw), nodes: readRke2Nodes(raw, machines) },
   };
 }
 

@@ -1,10 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
-import {
-  nodesByConditions,
-  nodesByConditionsAndMachines,
-} from '../../../../../src/operator/plan/objects/nodes.ts';
+import { readNodeConditions, readRke2Nodes } from '../../../../../src/operator/plan/objects/nodes.ts';
 import { REPO_ROOT } from '../../../../control-plane/paths.ts';
 import { dig } from '../../../../support/json.ts';
 import { stepsToRest, type Plane } from '../../../../support/provider/model.ts';
@@ -124,8 +121,8 @@ test('bad: the broken Machine is named, and so is the command that healed the cl
 
 test('the objects from a webhook outage are read as outdated, although the conditions report success', () => {
   const [raw, machines] = [rke2Object('rke2-control-plane'), [readMachine(rke2Object('machine'))]];
-  expect(nodesByConditions(raw, machines)).toMatchObject({ isSteady: true, hasOutdated: false });
-  expect(nodesByConditionsAndMachines(raw, machines)).toEqual({
+  expect(readNodeConditions(raw, machines)).toMatchObject({ isSteady: true, hasOutdated: false });
+  expect(readRke2Nodes(raw, machines)).toEqual({
     isSteady: true,
     hasOutdated: true,
     updated: 0,

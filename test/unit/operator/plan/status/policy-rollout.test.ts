@@ -1,4 +1,4 @@
-import { ELSEWHERE } from '../../../../../src/operator/plan/objects/revision.ts';
+import { OTHER_NAMESPACE } from '../../../../../src/operator/plan/objects/revision.ts';
 import { evaluatePolicyRollout } from '../../../../../src/operator/plan/status/policy-rollout.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import * as f from '../fixtures.ts';
@@ -102,10 +102,12 @@ describe('a halt', () => {
       `False/ChangeHalted: Halted: broke shop-1; 2 clusters keep ${OLD}; 1 cluster has no policy`,
     ));
 
-  test.each(['other/secret', `ns/${ELSEWHERE}`])('does not name a cluster of another namespace: %s', (key) =>
-    expect(evaluate([waiting], key)).toBe(
-      `False/ChangeHalted: Halted: broke a cluster in another namespace; 1 cluster keeps ${OLD}`,
-    ),
+  test.each(['other/secret', `ns/${OTHER_NAMESPACE}`])(
+    'does not name a cluster of another namespace: %s',
+    (key) =>
+      expect(evaluate([waiting], key)).toBe(
+        `False/ChangeHalted: Halted: broke a cluster in another namespace; 1 cluster keeps ${OLD}`,
+      ),
   );
 
   test('in another namespace does not concern a policy whose clusters are done', () =>

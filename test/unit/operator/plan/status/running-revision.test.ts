@@ -1,7 +1,7 @@
 import { listColumns } from '../../../../../src/cli/commands/status/columns.ts';
 import { evaluateClusterState } from '../../../../../src/operator/plan/status/cluster-state.ts';
 import { findRunningRevision } from '../../../../../src/operator/plan/status/running-revision.ts';
-import { readChanges } from '../../../../../src/operator/plan/objects/changes.ts';
+import { parseRolloutEntries } from '../../../../../src/operator/plan/objects/changes.ts';
 import { settings, steady } from '../fixtures.ts';
 
 const [OLD, NEW] = ['11111111', '22222222'];
@@ -20,7 +20,7 @@ test.each([
   ['a policy that is not consumed', [`${NEW}/notConsumed`], 'observable', 'unknown'],
   ['a cluster that never had a policy', [], 'observable', '-'],
 ])('column RUNNING for %s', (_, entries, nodes, cell) => {
-  const changes = readChanges(entries.map((entry) => `${entry}/2026-11-01T11:55:00Z`).join(' '));
+  const changes = parseRolloutEntries(entries.map((entry) => `${entry}/2026-11-01T11:55:00Z`).join(' '));
   const running = findRunningRevision(changes, {
     isVerified: nodes === 'verified',
     areNodesObservable: nodes !== 'hidden',
