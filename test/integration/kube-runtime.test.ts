@@ -3,7 +3,7 @@ import type { KubeError } from '../../src/framework/kube/errors.ts';
 import { HttpTransport } from '../../src/framework/kube/http-transport.ts';
 import { CONFIG_MAPS, EVENTS, HELM_RELEASES, type Resource } from '../../src/api/kinds.ts';
 import { systemClock } from '../../src/framework/runtime/clock.ts';
-import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { EventRecorder } from '../../src/framework/runtime/recorder.ts';
 import { type Api, sharedApi, sharedKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
@@ -73,7 +73,7 @@ describe('a reflector on a real API server', () => {
     await client.mergePatch(CONFIG_MAPS, name, { data: { value: 'y' } });
     await client.delete(CONFIG_MAPS, name);
     await eventually(() => expect(changes.length).toBe(3));
-    expect(changes[0]).toBe(`${key}:->${metaOf(object).resourceVersion}`);
+    expect(changes[0]).toBe(`${key}:->${readIdentity(object).resourceVersion}`);
     expect(changes[2]).toMatch(/>-$/);
     expect([store.size, failures.length]).toEqual([count, isWatchList ? 0 : 1]);
   });
@@ -86,8 +86,8 @@ describe('a reflector on a real API server', () => {
     changes.length = 0;
     const name = { namespace, name: 'cm-7' };
     const written = await client.apply(CONFIG_MAPS, name, configMap('cm-7', 'mine'), { force: true });
-    const { resourceVersion } = metaOf(written.object);
-    store.upsert(metaOf(written.object));
+    const { resourceVersion } = readIdentity(written.object);
+    store.upsert(readIdentity(written.object));
     expect(changes.length).toBe(1);
     // The test waits for a later write by another writer. By then the watch has also delivered the first write.
     await api.mergePatch(configMaps(namespace, 'cm-7'), { data: { value: 'theirs' } });
@@ -97,7 +97,7 @@ describe('a reflector on a real API server', () => {
     await client.apply(CONFIG_MAPS, name, configMap('cm-7', 'mine'), { force: true });
     await eventually(() => expect(changes.length).toBe(3));
     const again = await client.apply(CONFIG_MAPS, name, configMap('cm-7', 'mine'), { force: true });
-    expect(store.upsert(metaOf(again.object))).toBe(false);
+    expect(store.upsert(readIdentity(again.object))).toBe(false);
   });
 
   test('reports a kind that is not served, and a kind that it may not read', async () => {

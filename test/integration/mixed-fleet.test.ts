@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
-import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES } from '../support/fleet.ts';
@@ -43,7 +43,7 @@ test('40 clusters of five kinds get one policy: each reports its result, and the
       listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace: s.namespace }),
       project: (raw) => {
         providers.note(asObject(raw));
-        return metaOf(raw);
+        return readIdentity(raw);
       },
     });
     await s.fleet.createPolicy('p', METADATA_RULES);

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
-import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
@@ -70,7 +70,7 @@ startReflector({
   listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace }),
   project: (raw) => {
     seen.note(asObject(raw));
-    return metaOf(raw);
+    return readIdentity(raw);
   },
 });
 const flux = fluxStandIn(api).run({ namespace, intervalMs: 100, upgradeMs: 100 });

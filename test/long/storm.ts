@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
-import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type KubeObject } from '../support/api.ts';
@@ -135,7 +135,7 @@ startReflector({
   listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace }),
   project: (raw) => {
     changeLog.note(asObject(raw));
-    return metaOf(raw);
+    return readIdentity(raw);
   },
 }).store.subscribe(({ after, key }) => {
   if (after === undefined) changeLog.noteDeletion(key.slice(namespace.length + 1));

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
 import { forEachLimit } from '../../src/cli/fleet/read-fleet.ts';
-import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
@@ -84,7 +84,7 @@ startReflector({
   listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace }),
   project: (raw) => {
     providers.note(asObject(raw));
-    return metaOf(raw);
+    return readIdentity(raw);
   },
 });
 // A dead node leaves its cluster available, so only the deadline reveals it.

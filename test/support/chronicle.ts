@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { CONFIG_MAPS, HELM_RELEASES, type Resource } from '../../src/api/kinds.ts';
-import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { sharedKubeconfig } from './api.ts';
 import { dig } from './json.ts';
 import { scaledClock } from './scaled-clock.ts';
@@ -35,7 +35,7 @@ export class Chronicle {
         clock: scaledClock(10),
         project: (raw) => {
           note(raw);
-          return metaOf(raw);
+          return readIdentity(raw);
         },
       });
       store.subscribe(({ after, key }) => {

@@ -95,7 +95,7 @@ async function untilCaughtUp<T extends StoreItem>(
   );
   const deleted = cached.filter(({ key }) => !listed.has(key));
   const hasSeen = ([key, version]: [string, string]) =>
-    [store.get(key), store.sinkOf(key)].some(
+    [store.get(key), store.getSink(key)].some(
       (seen) => seen?.resourceVersion !== undefined && !isOlder(seen.resourceVersion, version),
     );
   await until(

@@ -4,7 +4,7 @@ import { type ExchangeInfo, HttpTransport } from '../../src/framework/kube/http-
 import { loadConnection } from '../../src/framework/kube/kubeconfig.ts';
 import { systemClock } from '../../src/framework/runtime/clock.ts';
 import type { ListWatcher } from '../../src/framework/runtime/list-watcher.ts';
-import { metaOf } from '../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { Reflector, type ReflectorOptions } from '../../src/framework/runtime/reflector.ts';
 import type { ReflectorFailure, SyncInfo } from '../../src/framework/runtime/collection.ts';
 import { Store, type StoreItem } from '../../src/framework/runtime/store.ts';
@@ -77,7 +77,7 @@ export function startReflector(
   const reflector = new Reflector<StoreItem>({
     name: 'test',
     sink: store,
-    project: metaOf,
+    project: readIdentity,
     clock: systemClock,
     random: Math.random,
     hooks: { onSynced: (info) => synced.push(info), onError: (failure) => failures.push(failure) },

@@ -7,7 +7,7 @@ import { KubeError } from './errors.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 /** Holds the connections and the headers that authenticate the caller. */
-export interface Access {
+export interface Agents {
   readonly headers: Credentials['headers'];
   /** Keeps connections alive between requests. */
   readonly requests: HttpAgent;
@@ -27,14 +27,14 @@ const CREDENTIALS_TIMEOUT_MS = 30_000;
  * Credentials are read again after ten seconds. New connections are opened when their TLS settings have
  * changed. Running requests finish on their old connection.
  */
-export class AccessCache {
+export class AgentCache {
   readonly #connection: Connection;
   readonly #clock: Clock;
   readonly #maxSockets: number;
-  #access: Access | undefined;
+  #access: Agents | undefined;
   #credentials: Credentials | undefined;
   #freshUntil = Number.NEGATIVE_INFINITY;
-  #refreshing: Promise<Access> | undefined;
+  #refreshing: Promise<Agents> | undefined;
 
   constructor(connection: Connection, clock: Clock, maxSockets: number) {
     this.#connection = connection;
@@ -44,15 +44,15 @@ export class AccessCache {
 
   /**
    * Returns the current access.
-   * @param refused access that the server rejected: cached credentials are not used again
+   * @param rejected access that the server rejected: cached credentials are not used again
    * @throws KubeError Network if no credentials are available
    */
-  get(refused?: Access): Access | Promise<Access> {
+  get(rejected?: Agents): Agents | Promise<Agents> {
     const current = this.#access;
     // If several requests are refused together, one of them refreshes for all.
-    const isRefused = refused !== undefined && refused === current;
-    if (current !== undefined && !isRefused && this.#clock.monotonic() < this.#freshUntil) return current;
-    this.#refreshing ??= this.#refresh(isRefused).finally(() => {
+    const isRejected = rejected !== undefined && rejected === current;
+    if (current !== undefined && !isRejected && this.#clock.monotonic() < this.#freshUntil) return current;
+    this.#refreshing ??= this.#refresh(isRejected).finally(() => {
       this.#refreshing = undefined;
     });
     return this.#refreshing;
@@ -64,27 +64,27 @@ export class AccessCache {
     this.#access?.streams.destroy();
   }
 
-  async #refresh(isRefused: boolean): Promise<Access> {
+  async #refresh(isRejected: boolean): Promise<Agents> {
     const before = this.#access;
     try {
-      this.#useCredentials(await this.#credentialsWithTimeout(isRefused));
+      this.#useCredentials(await this.#credentialsWithTimeout(isRejected));
     } catch (error) {
       // A file may be unreadable while it is replaced. Until then the old credentials still work.
-      if (before === undefined || isRefused) throw noCredentials(error);
+      if (before === undefined || isRejected) throw noCredentialsError(error);
     }
     this.#freshUntil = this.#clock.monotonic() + CREDENTIALS_TTL_MS;
-    if (this.#access === undefined) throw noCredentials(undefined);
+    if (this.#access === undefined) throw noCredentialsError(undefined);
     return this.#access;
   }
 
-  async #credentialsWithTimeout(isRefused: boolean): Promise<Credentials> {
+  async #credentialsWithTimeout(isRejected: boolean): Promise<Credentials> {
     const timeout = Promise.withResolvers<never>();
     const timer = this.#clock.setTimeout(
       () => timeout.reject(new Error(`no answer within ${CREDENTIALS_TIMEOUT_MS} ms`)),
       CREDENTIALS_TIMEOUT_MS,
     );
     try {
-      return await Promise.race([this.#connection.credentials(isRefused), timeout.promise]);
+      return await Promise.race([this.#connection.credentials(isRejected), timeout.promise]);
     } finally {
       timer.cancel();
     }
@@ -102,20 +102,24 @@ export class AccessCache {
     this.#access = this.#createAgents(credentials);
   }
 
-  #createAgents({ headers, proxyAgent, tls }: Credentials): Access {
-    const kept = { keepAlive: true, maxSockets: this.#maxSockets, timeout: IDLE_SOCKET_MS };
+  #createAgents({ headers, proxyAgent, tls }: Credentials): Agents {
+    const poolOptions = { keepAlive: true, maxSockets: this.#maxSockets, timeout: IDLE_SOCKET_MS };
     if (proxyAgent !== undefined) {
       proxyAgent.maxSockets = Number.POSITIVE_INFINITY;
       return { headers, requests: proxyAgent, streams: proxyAgent };
     }
     if (this.#connection.server.protocol === 'http:') {
-      return { headers, requests: new HttpAgent(kept), streams: new HttpAgent() };
+      return { headers, requests: new HttpAgent(poolOptions), streams: new HttpAgent() };
     }
     const { ca, cert, key, ...checks } = tls;
     // Shared by all connections: the agent would otherwise build a context for each, and compare the PEM
     // texts at each request.
     const secure = { ...checks, secureContext: createSecureContext({ ca, cert, key }) };
-    return { headers, requests: new HttpsAgent({ ...secure, ...kept }), streams: new HttpsAgent(secure) };
+    return {
+      headers,
+      requests: new HttpsAgent({ ...secure, ...poolOptions }),
+      streams: new HttpsAgent(secure),
+    };
   }
 }
 
@@ -126,7 +130,7 @@ function drain(agent: HttpAgent): void {
     for (const socket of sockets ?? []) socket.destroy();
 }
 
-function noCredentials(cause: unknown): KubeError {
+function noCredentialsError(cause: unknown): KubeError {
   const why = cause instanceof Error ? cause.message : 'unknown';
   return new KubeError({ code: 'Network', message: `API server: no credentials (${why})`, cause });
 }

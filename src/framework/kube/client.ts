@@ -96,7 +96,7 @@ export class KubeClient {
     const response = await this.transport.request({
       method: 'GET',
       path: objectPath(resource, name),
-      ...callOf(options),
+      ...pickCallOptions(options),
     });
     return response.body;
   }
@@ -123,7 +123,7 @@ export class KubeClient {
   ): Promise<WriteResult> {
     return this.#write(
       { verb: 'create', resource, name, subresource: undefined, body },
-      { method: 'POST', path: collectionPath(resource, name.namespace), body, ...callOf(options) },
+      { method: 'POST', path: collectionPath(resource, name.namespace), body, ...pickCallOptions(options) },
       { fieldManager: this.fieldManager, dryRun: options.serverDryRun === true ? 'All' : undefined },
     );
   }
@@ -203,7 +203,7 @@ export class KubeClient {
     };
     return this.#write(
       { verb: 'delete', resource, name, subresource: undefined, body },
-      { method: 'DELETE', path: objectPath(resource, name), body, ...callOf(options) },
+      { method: 'DELETE', path: objectPath(resource, name), body, ...pickCallOptions(options) },
       {},
     );
   }
@@ -225,7 +225,7 @@ export class KubeClient {
     const path = objectPath(resource, name, options.subresource);
     return this.#write(
       { verb, resource, name, subresource: options.subresource, body },
-      { method: 'PATCH', path, contentType, body, ...callOf(options) },
+      { method: 'PATCH', path, contentType, body, ...pickCallOptions(options) },
       { fieldManager: this.fieldManager, ...query },
     );
   }
@@ -239,6 +239,6 @@ export class KubeClient {
   }
 }
 
-function callOf(options: CallOptions): Pick<KubeRequest, 'signal' | 'lowPriority' | 'timeoutMs'> {
+function pickCallOptions(options: CallOptions): Pick<KubeRequest, 'signal' | 'lowPriority' | 'timeoutMs'> {
   return { signal: options.signal, lowPriority: options.lowPriority, timeoutMs: options.timeoutMs };
 }

@@ -8,10 +8,10 @@ export interface Connection {
   readonly namespace: string | undefined;
   /**
    * Reads the current credentials. This is cheap enough for every few seconds, but not for every request.
-   * @param isRefused the server rejected the last credentials: ignore all caches
+   * @param isRejected the server rejected the last credentials: ignore all caches
    * @throws Error if a file or an exec plugin fails
    */
-  credentials(isRefused: boolean): Promise<Credentials>;
+  credentials(isRejected: boolean): Promise<Credentials>;
 }
 
 /** Authenticates the caller to the server, and the server to the caller. */
@@ -62,8 +62,8 @@ export interface Impersonation {
 export function withImpersonation(connection: Connection, { user, groups }: Impersonation): Connection {
   return {
     ...connection,
-    credentials: async (isRefused) => {
-      const credentials = await connection.credentials(isRefused);
+    credentials: async (isRejected) => {
+      const credentials = await connection.credentials(isRejected);
       const headers = {
         ...credentials.headers,
         'impersonate-user': user,

@@ -104,7 +104,7 @@ export function isKubeError(error: unknown, ...codes: readonly KubeErrorCode[]):
 export function errorFromStatus(status: number, body: unknown, retryAfterMs?: number): KubeError {
   const parsed = parseStatus(body);
   return new KubeError({
-    code: isTooLargeForStorage(status, parsed.message) ? 'TooLarge' : codeOf(status, parsed.reason),
+    code: isTooLargeForStorage(status, parsed.message) ? 'TooLarge' : toErrorCode(status, parsed.reason),
     message: parsed.message === '' ? `API server: answered with status ${status}` : parsed.message,
     status,
     reason: parsed.reason,
@@ -125,7 +125,7 @@ function isTooLargeForStorage(status: number, message: string): boolean {
   );
 }
 
-function codeOf(status: number, reason: string | undefined): KubeErrorCode {
+function toErrorCode(status: number, reason: string | undefined): KubeErrorCode {
   if (reason === 'Expired' || reason === 'Gone') return 'Gone';
   if (status === 409) return reason === 'AlreadyExists' ? 'AlreadyExists' : 'Conflict';
   return CODES_BY_STATUS.get(status) ?? (status >= 500 ? 'ServerError' : 'Unexpected');

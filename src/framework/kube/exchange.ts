@@ -32,7 +32,7 @@ export interface ExchangeRequest {
 }
 
 /** Consumes one answer. An error that it throws ends the exchange. */
-export interface AnswerReader<T> {
+export interface ResponseReader<T> {
   chunk(chunk: Buffer): void;
   /** Called when the answer is complete. */
   end(): T;
@@ -54,12 +54,12 @@ export function isStaleSocketError(error: KubeError): boolean {
  */
 export function exchange<T>(
   request: ExchangeRequest,
-  readerFor: (status: number, headers: IncomingHttpHeaders) => AnswerReader<T>,
+  createReader: (status: number, headers: IncomingHttpHeaders) => ResponseReader<T>,
 ): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     const { clock, signal } = request;
     const timers: Timer[] = [];
-    let isAnswered = false;
+    let hasResponse = false;
     let isSettled = false;
     const settle = (): boolean => {
       if (isSettled) return false;
@@ -82,7 +82,8 @@ export function exchange<T>(
       timers.push(timer);
       return timer;
     };
-    const onBroken = (error: Error): void => fail(connectionError(request, outgoing, error, isAnswered));
+    const onSocketError = (error: Error): void =>
+      fail(connectionError(request, outgoing, error, hasResponse));
 
     let outgoing: ClientRequest;
     try {
@@ -92,9 +93,9 @@ export function exchange<T>(
       reject(new KubeError({ code: 'Network', message: 'request: invalid path or header', cause }));
       return;
     }
-    outgoing.on('error', onBroken);
+    outgoing.on('error', onSocketError);
     const send = (): void =>
-      guarded(() => {
+      runStep(() => {
         request.guard?.();
         outgoing.end(request.body);
       });
@@ -115,21 +116,21 @@ export function exchange<T>(
       });
     });
     outgoing.on('response', (incoming: IncomingMessage) => {
-      isAnswered = true;
+      hasResponse = true;
       if (request.timeoutCovers === 'head') deadline.cancel();
-      incoming.on('error', onBroken);
-      guarded(() => {
-        const reader = readerFor(incoming.statusCode ?? 0, incoming.headers);
-        incoming.on('data', (chunk: Buffer) => guarded(() => reader.chunk(chunk)));
+      incoming.on('error', onSocketError);
+      runStep(() => {
+        const reader = createReader(incoming.statusCode ?? 0, incoming.headers);
+        incoming.on('data', (chunk: Buffer) => runStep(() => reader.chunk(chunk)));
         incoming.on('end', () =>
-          guarded(() => {
+          runStep(() => {
             const value = reader.end();
             if (settle()) resolve(value);
           }),
         );
       });
     });
-    const guarded = (step: () => void): void => {
+    const runStep = (step: () => void): void => {
       if (isSettled) return;
       try {
         step();
@@ -173,15 +174,15 @@ function connectionError(
   { server }: ExchangeRequest,
   outgoing: ClientRequest,
   error: Error,
-  isAnswered: boolean,
+  hasResponse: boolean,
 ): KubeError {
   const code: unknown = 'code' in error ? error.code : undefined;
   const broken = new KubeError({
     code: 'Network',
-    message: `API server ${server.host}: ${isAnswered ? 'connection lost' : 'not reachable'} (${error.message})`,
+    message: `API server ${server.host}: ${hasResponse ? 'connection lost' : 'not reachable'} (${error.message})`,
     cause: error,
   });
   const isReset = code === 'ECONNRESET' || code === 'EPIPE';
-  if (isReset && outgoing.reusedSocket && !isAnswered) staleSocketErrors.add(broken);
+  if (isReset && outgoing.reusedSocket && !hasResponse) staleSocketErrors.add(broken);
   return broken;
 }

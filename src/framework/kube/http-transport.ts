@@ -1,11 +1,11 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
-import { type Access, AccessCache } from './agents.ts';
+import { type Agents, AgentCache } from './agents.ts';
 import type { Connection } from './connection.ts';
 import { isKubeError, KubeError } from './errors.ts';
-import { type AnswerReader, type ExchangeRequest, exchange } from './exchange.ts';
+import { type ResponseReader, type ExchangeRequest, exchange } from './exchange.ts';
 import { Limiter } from './limiter.ts';
-import { LineSplitter, errorReader, jsonReader } from './readers.ts';
+import { LineSplitter, createErrorReader, createJsonReader } from './readers.ts';
 import { retryDelay } from './retry-rules.ts';
 import {
   type KubeRequest,
@@ -14,7 +14,7 @@ import {
   type KubeVerb,
   type Query,
   type Transport,
-  verbOf,
+  getVerb,
 } from './transport.ts';
 import type { Clock, Random } from '../runtime/clock.ts';
 
@@ -59,13 +59,13 @@ const STREAM_HEAD_TIMEOUT_MS = 60_000;
  */
 export class HttpTransport implements Transport {
   readonly #options: HttpTransportOptions;
-  readonly #access: AccessCache;
+  readonly #access: AgentCache;
   readonly #limiter: Limiter;
 
   constructor(options: HttpTransportOptions) {
     const { clock, connection, maxInFlight = 32 } = options;
     this.#options = options;
-    this.#access = new AccessCache(connection, clock, maxInFlight);
+    this.#access = new AgentCache(connection, clock, maxInFlight);
     this.#limiter = new Limiter(maxInFlight);
   }
 
@@ -113,8 +113,8 @@ export class HttpTransport implements Transport {
       return await this.#withCredentials((access) =>
         this.#exchange(
           this.#exchangeRequest(access, access.requests, request),
-          { path: request.path, verb: verbOf(request) },
-          (status, headers) => jsonReader(status, headers, request.maxBytes),
+          { path: request.path, verb: getVerb(request) },
+          (status, headers) => createJsonReader(status, headers, request.maxBytes),
         ),
       );
     } finally {
@@ -123,7 +123,7 @@ export class HttpTransport implements Transport {
   }
 
   /** Retries once with new credentials if the server answers Unauthorized. */
-  async #withCredentials<T>(send: (access: Access) => Promise<T>): Promise<T> {
+  async #withCredentials<T>(send: (access: Agents) => Promise<T>): Promise<T> {
     const access = await this.#access.get();
     try {
       return await send(access);
@@ -133,7 +133,7 @@ export class HttpTransport implements Transport {
     }
   }
 
-  #exchangeRequest(access: Access, agent: Access['requests'], request: KubeRequest): ExchangeRequest {
+  #exchangeRequest(access: Agents, agent: Agents['requests'], request: KubeRequest): ExchangeRequest {
     const { clock, connection, userAgent } = this.#options;
     const { body, contentType, guard, method, path, query, signal } = request;
     const timeoutMs = this.#options.timeoutMs ?? request.timeoutMs ?? DEFAULT_TIMEOUT_MS;
@@ -163,7 +163,7 @@ export class HttpTransport implements Transport {
   async #exchange<T>(
     wire: ExchangeRequest,
     what: Pick<ExchangeInfo, 'path' | 'verb'>,
-    readerFor: (status: number, headers: IncomingHttpHeaders) => AnswerReader<T>,
+    createReader: (status: number, headers: IncomingHttpHeaders) => ResponseReader<T>,
   ): Promise<T> {
     const { clock, onDate, onExchange } = this.#options;
     const startedAt = clock.monotonic();
@@ -173,7 +173,9 @@ export class HttpTransport implements Transport {
       return await exchange(wire, (code, headers) => {
         status = code;
         if (headers.date !== undefined) onDate?.(headers.date, clock.monotonic() - startedAt);
-        return code >= 200 && code < 300 ? readerFor(code, headers) : errorReader(code, headers, clock.now());
+        return code >= 200 && code < 300
+          ? createReader(code, headers)
+          : createErrorReader(code, headers, clock.now());
       });
     } catch (error) {
       failure = error;

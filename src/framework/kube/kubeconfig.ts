@@ -51,20 +51,20 @@ const SERVICE_ACCOUNT_TOKEN_FILE = '/var/run/secrets/kubernetes.io/serviceaccoun
  * @throws KubeConfigError if no kubeconfig exists or it is inconsistent
  */
 export function loadConnection(source: KubeConfigSource): Connection {
-  const load = loaderOf(source);
+  const load = selectLoader(source);
   const read = (): KubeConfig =>
-    restrictPrograms(load.read(), findKuberc(source.overrides?.kuberc, source.env));
+    restrictExecPlugins(load.read(), findKuberc(source.overrides?.kuberc, source.env));
   let fingerprint = load.fingerprint();
   let config = read();
-  const server = serverOf(config, load.description);
+  const server = parseServerUrl(config, load.description);
   return {
     server,
     namespace: config.getContextObject(config.getCurrentContext())?.namespace,
-    credentials: async (isRefused) => {
+    credentials: async (isRejected) => {
       const now = load.fingerprint();
-      if (isRefused || now !== fingerprint) config = read();
+      if (isRejected || now !== fingerprint) config = read();
       fingerprint = now;
-      return credentialsOf(config);
+      return readCredentials(config);
     },
   };
 }
@@ -78,7 +78,7 @@ interface Loader {
   fingerprint(): string;
 }
 
-function loaderOf(source: KubeConfigSource): Loader {
+function selectLoader(source: KubeConfigSource): Loader {
   const { path, env, overrides: { server } = {} } = source;
   if (path !== undefined) return fileLoader([path], source);
   const files = (env.KUBECONFIG ?? '').split(delimiter).filter((file) => file !== '');
@@ -137,9 +137,9 @@ function mergeFiles(files: readonly string[]): KubeConfig {
   const configs = present.map(readFile);
   const merged = new KubeConfig();
   merged.loadFromOptions({
-    clusters: firstByName(configs.flatMap((config) => config.getClusters())),
-    users: firstByName(configs.flatMap((config) => config.getUsers())),
-    contexts: firstByName(configs.flatMap((config) => config.getContexts())),
+    clusters: uniqueByName(configs.flatMap((config) => config.getClusters())),
+    users: uniqueByName(configs.flatMap((config) => config.getUsers())),
+    contexts: uniqueByName(configs.flatMap((config) => config.getContexts())),
     currentContext: configs.map((config) => config.getCurrentContext()).find(Boolean),
   });
   return merged;
@@ -189,7 +189,7 @@ function withTokenFiles(config: KubeConfig, text: string, dir: string): KubeConf
   return patched;
 }
 
-function firstByName<T extends { readonly name: string }>(all: readonly T[]): T[] {
+function uniqueByName<T extends { readonly name: string }>(all: readonly T[]): T[] {
   const byName = new Map<string, T>();
   for (const one of all) if (!byName.has(one.name)) byName.set(one.name, one);
   return [...byName.values()];
@@ -252,10 +252,10 @@ function withOverrides(cluster: Cluster, overrides: Overrides): Cluster {
 }
 
 /** Lets the kubeconfig run only those credential programs that the user allows. */
-function restrictPrograms(config: KubeConfig, kuberc: string | undefined): KubeConfig {
+function restrictExecPlugins(config: KubeConfig, kuberc: string | undefined): KubeConfig {
   const user = config.getCurrentUser();
-  const hasProgram = Boolean(at(user, 'exec') ?? at(user, 'authProvider', 'config', 'exec'));
-  if (!hasProgram || kuberc === undefined) return config;
+  const hasExecPlugin = Boolean(at(user, 'exec') ?? at(user, 'authProvider', 'config', 'exec'));
+  if (!hasExecPlugin || kuberc === undefined) return config;
   try {
     config.setExecCredentialPluginPolicy(readCredentialPolicy(kuberc));
   } catch (error) {
@@ -266,7 +266,7 @@ function restrictPrograms(config: KubeConfig, kuberc: string | undefined): KubeC
   return config;
 }
 
-function serverOf(config: KubeConfig, description: string): URL {
+function parseServerUrl(config: KubeConfig, description: string): URL {
   const server = config.getCurrentCluster()?.server ?? '';
   const url = URL.parse(server);
   if (url === null || (url.protocol !== 'https:' && url.protocol !== 'http:')) {
@@ -275,7 +275,7 @@ function serverOf(config: KubeConfig, description: string): URL {
   return url;
 }
 
-async function credentialsOf(config: KubeConfig): Promise<Credentials> {
+async function readCredentials(config: KubeConfig): Promise<Credentials> {
   const options: RequestOptions = {};
   await config.applyToHTTPSOptions(options);
   const headers: Record<string, string> = {};
@@ -289,12 +289,12 @@ async function credentialsOf(config: KubeConfig): Promise<Credentials> {
   const usesProxy = Boolean(config.getCurrentCluster()?.proxyUrl);
   return {
     headers,
-    tls: tlsOf(options),
+    tls: toTlsSettings(options),
     proxyAgent: usesProxy && options.agent instanceof Agent ? options.agent : undefined,
   };
 }
 
-function tlsOf({ ca, cert, key, servername, rejectUnauthorized }: RequestOptions): TlsSettings {
+function toTlsSettings({ ca, cert, key, servername, rejectUnauthorized }: RequestOptions): TlsSettings {
   return {
     ...(isPem(ca) ? { ca } : {}),
     ...(isPem(cert) ? { cert } : {}),

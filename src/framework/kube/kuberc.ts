@@ -6,7 +6,7 @@ import { parseAllDocuments } from 'yaml';
 
 const API_GROUP = 'kubectl.config.k8s.io/';
 /** Its files have no rules for credential programs. */
-const FIRST_VERSION = `${API_GROUP}v1alpha1`;
+const ALPHA_VERSION = `${API_GROUP}v1alpha1`;
 
 /**
  * Finds the file with kubectl's preferences, as kubectl does: the given file, KUBERC, `~/.kube/kuberc`. Returns undefined if there is
@@ -19,8 +19,8 @@ export function findKuberc(
   if (path !== undefined) return path;
   if (env.KUBERC === 'off') return undefined;
   if (env.KUBERC) return env.KUBERC;
-  const usual = env.HOME === undefined ? undefined : join(env.HOME, '.kube', 'kuberc');
-  return usual !== undefined && existsSync(usual) ? usual : undefined;
+  const defaultPath = env.HOME === undefined ? undefined : join(env.HOME, '.kube', 'kuberc');
+  return defaultPath !== undefined && existsSync(defaultPath) ? defaultPath : undefined;
 }
 
 /**
@@ -38,5 +38,5 @@ export function readCredentialPolicy(file: string): ExecCredentialPluginPolicy {
   );
   if (documents.length > 0 && preferences.length === 0)
     throw new Error(`no document has apiVersion ${API_GROUP}v1beta1 and kind Preference`);
-  return preferences.find(({ apiVersion }) => apiVersion !== FIRST_VERSION) ?? {};
+  return preferences.find(({ apiVersion }) => apiVersion !== ALPHA_VERSION) ?? {};
 }

@@ -1,7 +1,7 @@
 import { at, numberAt, stringAt } from '../../api/json.ts';
 import { isKubeError } from './errors.ts';
 import { createListWatcher } from './list-watch.ts';
-import { apiVersionOf, collectionPath, objectPath } from './resources.ts';
+import { getApiVersion, collectionPath, objectPath } from './resources.ts';
 import { LEASES } from '../../api/kinds.ts';
 import type { Transport } from './transport.ts';
 import type { LeaseClient, LeaseRecord, StoredLease } from '../runtime/lease.ts';
@@ -33,10 +33,10 @@ export function createLeaseClient({
     signal: AbortSignal,
   ): Promise<StoredLease> => {
     const body = {
-      apiVersion: apiVersionOf(LEASES),
+      apiVersion: getApiVersion(LEASES),
       kind: LEASES.kind,
       metadata: { namespace, name, resourceVersion },
-      spec: specOf(record),
+      spec: toLeaseSpec(record),
     };
     const response = await transport.request({ ...call, ...request, query: { fieldManager }, body, signal });
     return readLease(response.body);
@@ -72,12 +72,12 @@ export function createLeaseClient({
   };
 }
 
-function specOf({ holder, durationMs, acquiredAt, renewedAt, transitions }: LeaseRecord): object {
+function toLeaseSpec({ holder, durationMs, acquiredAt, renewedAt, transitions }: LeaseRecord): object {
   return {
     holderIdentity: holder,
     leaseDurationSeconds: Math.ceil(durationMs / 1000),
-    acquireTime: microTime(acquiredAt),
-    renewTime: microTime(renewedAt),
+    acquireTime: toMicroTime(acquiredAt),
+    renewTime: toMicroTime(renewedAt),
     leaseTransitions: transitions,
   };
 }
@@ -87,23 +87,23 @@ function readLease(raw: unknown): StoredLease {
   const spec = at(raw, 'spec');
   return {
     holder: stringAt(spec, 'holderIdentity') ?? '',
-    durationMs: countAt(spec, 'leaseDurationSeconds') * 1000,
-    acquiredAt: epochAt(spec, 'acquireTime'),
-    renewedAt: epochAt(spec, 'renewTime'),
-    transitions: countAt(spec, 'leaseTransitions'),
+    durationMs: readCount(spec, 'leaseDurationSeconds') * 1000,
+    acquiredAt: readTime(spec, 'acquireTime'),
+    renewedAt: readTime(spec, 'renewTime'),
+    transitions: readCount(spec, 'leaseTransitions'),
     resourceVersion: stringAt(raw, 'metadata', 'resourceVersion') ?? '',
   };
 }
 
 /** MicroTime requires six digits. */
-function microTime(epochMs: number): string {
+function toMicroTime(epochMs: number): string {
   return new Date(epochMs).toISOString().replace('Z', '000Z');
 }
 
-function epochAt(spec: unknown, field: string): number {
+function readTime(spec: unknown, field: string): number {
   return Date.parse(stringAt(spec, field) ?? '') || 0;
 }
 
-function countAt(spec: unknown, field: string): number {
+function readCount(spec: unknown, field: string): number {
   return Math.max(0, numberAt(spec, field) ?? 0);
 }

@@ -7,7 +7,7 @@ import { abortReason } from '../runtime/clock.ts';
 export class Limiter {
   readonly #maxInFlight: number;
   /** The functions that let the waiting requests go on. */
-  readonly #ordinary = new Set<() => void>();
+  readonly #normal = new Set<() => void>();
   readonly #low = new Set<() => void>();
   #inFlight = 0;
 
@@ -21,7 +21,7 @@ export class Limiter {
 
   /** Counts the requests that wait. */
   get waiting(): number {
-    return this.#ordinary.size + this.#low.size;
+    return this.#normal.size + this.#low.size;
   }
 
   /**
@@ -32,7 +32,7 @@ export class Limiter {
   async acquire(isLowPriority: boolean, signal?: AbortSignal): Promise<() => void> {
     if (signal?.aborted === true) throw abortReason(signal);
     if (this.#inFlight >= this.#maxInFlight || this.waiting > 0) {
-      await this.#wait(isLowPriority ? this.#low : this.#ordinary, signal);
+      await this.#wait(isLowPriority ? this.#low : this.#normal, signal);
     } else this.#inFlight += 1;
     let isReleased = false;
     return () => {
@@ -61,7 +61,7 @@ export class Limiter {
   }
 
   #grantNext(): void {
-    const [next] = this.#ordinary.size > 0 ? this.#ordinary : this.#low;
+    const [next] = this.#normal.size > 0 ? this.#normal : this.#low;
     if (this.#inFlight < this.#maxInFlight) next?.();
   }
 }

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { KubeError, errorFromStatus } from './errors.ts';
-import type { AnswerReader } from './exchange.ts';
+import type { ResponseReader } from './exchange.ts';
 import type { KubeResponse } from './transport.ts';
 
 // Only the message of an error is used, and it needs no more than this.
@@ -10,11 +10,11 @@ const MAX_ERROR_BYTES = 2 ** 20;
  * Reads a whole answer and parses it if it is JSON.
  * @throws KubeError InvalidResponse for invalid JSON, TooLarge for more than `maxBytes`
  */
-export function jsonReader(
+export function createJsonReader(
   status: number,
   headers: IncomingHttpHeaders,
   maxBytes = Number.POSITIVE_INFINITY,
-): AnswerReader<KubeResponse> {
+): ResponseReader<KubeResponse> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   return {
@@ -29,11 +29,15 @@ export function jsonReader(
 }
 
 /** Reads the answer to a refused request, and throws it as an error. */
-export function errorReader(status: number, headers: IncomingHttpHeaders, now: number): AnswerReader<never> {
+export function createErrorReader(
+  status: number,
+  headers: IncomingHttpHeaders,
+  now: number,
+): ResponseReader<never> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   const fail = (): never => {
-    throw errorFromStatus(status, parseLeniently(chunks, headers), retryAfterOf(headers, now));
+    throw errorFromStatus(status, parseLeniently(chunks, headers), readRetryAfter(headers, now));
   };
   return {
     chunk: (chunk) => {
@@ -77,7 +81,7 @@ function isJson(headers: IncomingHttpHeaders): boolean {
  * @param now epoch milliseconds
  * @returns milliseconds
  */
-function retryAfterOf(headers: IncomingHttpHeaders, now: number): number | undefined {
+function readRetryAfter(headers: IncomingHttpHeaders, now: number): number | undefined {
   const value = headers['retry-after'];
   if (value === undefined) return undefined;
   const delayMs = /^\d+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - now;
@@ -108,11 +112,11 @@ export class LineSplitter {
     for (;;) {
       const end = chunk.indexOf(LINE_FEED, start);
       if (end < 0) break;
-      this.#keep(chunk.subarray(start, end));
+      this.#append(chunk.subarray(start, end));
       this.#emit();
       start = end + 1;
     }
-    this.#keep(chunk.subarray(start));
+    this.#append(chunk.subarray(start));
   }
 
   /** Emits the last line, which may lack a line feed. */
@@ -120,7 +124,7 @@ export class LineSplitter {
     this.#emit();
   }
 
-  #keep(part: Buffer): void {
+  #append(part: Buffer): void {
     if (part.length === 0) return;
     this.#pendingBytes += part.length;
     if (this.#pendingBytes > MAX_LINE_BYTES)

@@ -7,7 +7,7 @@ export interface ObjectName {
 }
 
 /** Returns `v1`, or `group/version`. */
-export function apiVersionOf(resource: Pick<Resource, 'group' | 'version'>): string {
+export function getApiVersion(resource: Pick<Resource, 'group' | 'version'>): string {
   return resource.group === '' ? resource.version : `${resource.group}/${resource.version}`;
 }
 

@@ -4,7 +4,7 @@ import type { Connection, Credentials } from './connection.ts';
 import { KubeError } from './errors.ts';
 
 /** Fields with which the writer of a kubeconfig could reach into this machine, or hide who answers. */
-const REFUSED: Readonly<Record<string, string>> = {
+const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
   exec: 'would run a program on this machine',
   'auth-provider': 'could run a program on this machine',
   tokenFile: 'would read a file of this machine',
@@ -20,31 +20,31 @@ const REFUSED: Readonly<Record<string, string>> = {
  * @param source names the text in messages, which never quote it: it holds a key
  * @throws KubeError InvalidResponse
  */
-export function secretConnection(text: string, source: string): Connection {
-  const refused = (why: string): KubeError =>
+export function loadSecretConnection(text: string, source: string): Connection {
+  const invalid = (why: string): KubeError =>
     new KubeError({ code: 'InvalidResponse', message: `${source}: ${why}. Use --child-kubeconfig` });
-  const config = parseText(text);
-  const entryOf = (kind: string, name: string | undefined): unknown => {
+  const config = parseYaml(text);
+  const findEntry = (kind: string, name: string | undefined): unknown => {
     const entry = listAt(config, `${kind}s`).find((each) => name && stringAt(each, 'name') === name);
-    if (entry === undefined) throw refused(`its current context has no ${kind}`);
+    if (entry === undefined) throw invalid(`its current context has no ${kind}`);
     return at(entry, kind);
   };
-  const context = entryOf('context', stringAt(config, 'current-context'));
-  const cluster = entryOf('cluster', stringAt(context, 'cluster'));
-  const user = entryOf('user', stringAt(context, 'user'));
-  for (const [field, effect] of Object.entries(REFUSED)) {
+  const context = findEntry('context', stringAt(config, 'current-context'));
+  const cluster = findEntry('cluster', stringAt(context, 'cluster'));
+  const user = findEntry('user', stringAt(context, 'user'));
+  for (const [field, effect] of Object.entries(FORBIDDEN_FIELDS)) {
     // client-go writes some empty fields.
-    if (at(cluster, field) || at(user, field)) throw refused(`"${field}" is not allowed, since it ${effect}`);
+    if (at(cluster, field) || at(user, field)) throw invalid(`"${field}" is not allowed, since it ${effect}`);
   }
   const server = URL.parse(stringAt(cluster, 'server') ?? '');
-  if (server?.protocol !== 'https:') throw refused('the server is not an https URL');
+  if (server?.protocol !== 'https:') throw invalid('the server is not an https URL');
   const servername = stringAt(cluster, 'tls-server-name');
   const credentials: Credentials = {
-    headers: headersOf(user),
+    headers: buildAuthHeaders(user),
     tls: {
-      ...pem('ca', cluster, 'certificate-authority-data'),
-      ...pem('cert', user, 'client-certificate-data'),
-      ...pem('key', user, 'client-key-data'),
+      ...readPem('ca', cluster, 'certificate-authority-data'),
+      ...readPem('cert', user, 'client-certificate-data'),
+      ...readPem('key', user, 'client-key-data'),
       ...(servername ? { servername } : {}),
       rejectUnauthorized: true,
     },
@@ -54,7 +54,7 @@ export function secretConnection(text: string, source: string): Connection {
 }
 
 /** Returns undefined for invalid YAML. */
-function parseText(text: string): unknown {
+function parseYaml(text: string): unknown {
   try {
     return parse(text, { logLevel: 'error' });
   } catch {
@@ -62,7 +62,7 @@ function parseText(text: string): unknown {
   }
 }
 
-function headersOf(user: unknown): Credentials['headers'] {
+function buildAuthHeaders(user: unknown): Credentials['headers'] {
   const token = stringAt(user, 'token');
   if (token) return { authorization: `Bearer ${token}` };
   const name = stringAt(user, 'username');
@@ -71,7 +71,11 @@ function headersOf(user: unknown): Credentials['headers'] {
   return { authorization: `Basic ${pair.toString('base64')}` };
 }
 
-function pem<Name extends string>(name: Name, entry: unknown, field: string): Partial<Record<Name, Buffer>> {
+function readPem<Name extends string>(
+  name: Name,
+  entry: unknown,
+  field: string,
+): Partial<Record<Name, Buffer>> {
   const data = stringAt(entry, field);
   return data ? ({ [name]: Buffer.from(data, 'base64') } as Record<Name, Buffer>) : {};
 }

@@ -80,7 +80,7 @@ export type KubeVerb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' 
 
 const APPLY_CONTENT_TYPE = 'application/apply-patch+yaml';
 
-export function verbOf({
+export function getVerb({
   contentType,
   method,
   path,

@@ -9,7 +9,7 @@ export interface BindAddress {
 }
 
 /** The default status is 200. */
-export interface Answer {
+export interface RouteResponse {
   readonly status?: number;
   /** Default: plain text. */
   readonly contentType?: string;
@@ -21,7 +21,7 @@ export interface HttpEndpointsOptions {
   readonly name: string;
   readonly address: BindAddress;
   /** Handlers by path, without the query. */
-  readonly routes: Readonly<Record<string, () => Answer | Promise<Answer>>>;
+  readonly routes: Readonly<Record<string, () => RouteResponse | Promise<RouteResponse>>>;
   /** Called when a handler throws. */
   readonly onError: (error: unknown) => void;
   /** Called with the actual address and port. */
@@ -51,7 +51,7 @@ export class HttpEndpoints {
         connectionsCheckingInterval: REQUEST_TIMEOUT_MS / 2,
         maxHeaderSize: MAX_HEADER_BYTES,
       },
-      (request, response) => void this.#answer(request, response),
+      (request, response) => void this.#respond(request, response),
     );
     this.#server.maxConnections = MAX_CONNECTIONS;
     this.#server.timeout = REQUEST_TIMEOUT_MS;
@@ -76,7 +76,7 @@ export class HttpEndpoints {
     await closed;
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     request.resume();
     const { onError, routes } = this.#options;
     const path = (request.url ?? '').split('?', 1)[0] ?? '';
@@ -95,7 +95,7 @@ export class HttpEndpoints {
 
 function send(
   response: ServerResponse,
-  { body, contentType = 'text/plain; charset=utf-8', status = 200 }: Answer,
+  { body, contentType = 'text/plain; charset=utf-8', status = 200 }: RouteResponse,
   headers: Readonly<Record<string, string>> = {},
 ): void {
   if (response.headersSent || response.destroyed) return;

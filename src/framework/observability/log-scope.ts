@@ -8,6 +8,6 @@ export function withLogFields<T>(fields: object, work: () => T): T {
 }
 
 /** Returns a new object each time, because pino adds fields to it. */
-export function logFields(): object {
+export function getLogFields(): object {
   return { ...scope.getStore() };
 }

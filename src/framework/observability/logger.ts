@@ -1,5 +1,5 @@
 import { pino, stdSerializers, type DestinationStream, type Logger, type LoggerOptions } from 'pino';
-import { logFields } from './log-scope.ts';
+import { getLogFields } from './log-scope.ts';
 
 export type { Logger };
 
@@ -20,14 +20,14 @@ export function createLogger(level: string, destination?: DestinationStream): Lo
     base: null,
     formatters: { level: (label) => ({ level: label }) },
     timestamp: pino.stdTimeFunctions.isoTime,
-    mixin: logFields,
+    mixin: getLogFields,
     serializers: { err: describeError, retryInMs: (ms: number) => Math.round(ms) },
-    hooks: { streamWrite: (line) => line.replace(UNSAFE, escapeUnits) },
+    hooks: { streamWrite: (line) => line.replace(UNSAFE, escapeCodeUnits) },
   };
   return destination === undefined ? pino(options) : pino(options, destination);
 }
 
-function escapeUnits(character: string): string {
+function escapeCodeUnits(character: string): string {
   return character
     .split('')
     .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)

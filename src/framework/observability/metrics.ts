@@ -17,7 +17,7 @@ export interface MetricSources {
 }
 
 const RESULTS = { done: 'success', requeued: 'requeued', failed: 'error', aborted: 'aborted' } as const;
-const SECONDS = [0.01, 0.1, 1, 10, 60];
+const DURATION_BUCKETS = [0.01, 0.1, 1, 10, 60];
 
 /**
  * Defines all metrics of the process.
@@ -50,14 +50,14 @@ export class Metrics {
       name: 'audit_policy_reconcile_duration_seconds',
       help: 'Duration of reconciles, by controller.',
       labelNames: ['controller'],
-      buckets: SECONDS,
+      buckets: DURATION_BUCKETS,
       registers,
     });
     this.#waits = new Histogram({
       name: 'audit_policy_workqueue_latency_seconds',
       help: 'Time that keys waited for a worker, by queue.',
       labelNames: ['queue'],
-      buckets: SECONDS,
+      buckets: DURATION_BUCKETS,
       registers,
     });
     this.#requests = new Counter({
@@ -212,7 +212,7 @@ export class Metrics {
     name: string,
     help: string,
     label: string,
-    look: (sources: MetricSources) => readonly (readonly [value: string, count: number])[],
+    collect: (sources: MetricSources) => readonly (readonly [value: string, count: number])[],
   ): void {
     const gauge = new Gauge<string>({
       name,
@@ -221,7 +221,7 @@ export class Metrics {
       registers: [this.#registry],
       collect: () => {
         gauge.reset();
-        const found = this.#sources === undefined ? [] : look(this.#sources);
+        const found = this.#sources === undefined ? [] : collect(this.#sources);
         for (const [value, count] of found) gauge.set({ [label]: value }, count);
       },
     });

@@ -108,35 +108,35 @@ export class ServerClock implements Clock {
 
   /**
    * Reads the server's time from the `Date` header of an answer that has just arrived.
-   * @param tookMs time since the request was sent. A process that was stopped meanwhile reads an old date, so
+   * @param elapsedMs time since the request was sent. A process that was stopped meanwhile reads an old date, so
    *   a late answer counts for nothing.
    */
-  synchronize(date: string, tookMs = 0): void {
-    if (date === this.#lastDate || tookMs > MAX_SKEW_MS) return;
+  synchronize(date: string, elapsedMs = 0): void {
+    if (date === this.#lastDate || elapsedMs > MAX_SKEW_MS) return;
     this.#lastDate = date;
     const serverMs = Date.parse(date);
     if (Number.isNaN(serverMs)) return;
     const skewMs = this.#base.now() - serverMs;
     this.#offsetMs = this.#base.now() - this.#base.monotonic();
-    const isOff = Math.abs(skewMs) > MAX_SKEW_MS;
+    const isSkewed = Math.abs(skewMs) > MAX_SKEW_MS;
     const before = this.#skewMs;
-    if (isOff && Math.abs(skewMs - before) <= MAX_SKEW_MS) return;
-    this.#skewMs = isOff ? skewMs : 0;
+    if (isSkewed && Math.abs(skewMs - before) <= MAX_SKEW_MS) return;
+    this.#skewMs = isSkewed ? skewMs : 0;
     if (this.#skewMs !== before) this.#onSkew?.(this.#skewMs);
   }
 
   now(): number {
-    return this.#base.now() - this.#skewMs - this.#setSinceMs();
+    return this.#base.now() - this.#skewMs - this.#measureJumpMs();
   }
 
   /**
    * Returns how far the machine's clock was set since the last synchronization. The next answer may be
    * minutes away.
    */
-  #setSinceMs(): number {
+  #measureJumpMs(): number {
     if (this.#offsetMs === undefined) return 0;
-    const setMs = this.#base.now() - this.#base.monotonic() - this.#offsetMs;
-    return Math.abs(setMs) > MAX_SKEW_MS ? setMs : 0;
+    const jumpMs = this.#base.now() - this.#base.monotonic() - this.#offsetMs;
+    return Math.abs(jumpMs) > MAX_SKEW_MS ? jumpMs : 0;
   }
 
   monotonic(): number {

@@ -1,4 +1,4 @@
-import { metaOf } from './object-identity.ts';
+import { readIdentity } from './object-identity.ts';
 import type { StoreItem } from './store.ts';
 
 /**
@@ -28,7 +28,7 @@ export class Collection<T extends StoreItem> {
   put(raw: unknown): void {
     let key = '';
     try {
-      key = metaOf(raw).key;
+      key = readIdentity(raw).key;
       const item = this.#project(raw);
       this.#items.set(key, item);
       this.#skipped.delete(key);
@@ -42,7 +42,7 @@ export class Collection<T extends StoreItem> {
   }
 
   remove(raw: unknown): void {
-    const { key } = metaOf(raw);
+    const { key } = readIdentity(raw);
     this.#items.delete(key);
     this.#skipped.delete(key);
   }

@@ -1,5 +1,5 @@
 import { abortReason, type Clock } from './clock.ts';
-import { type RetryClass, retryOf } from './retry.ts';
+import { type RetryClass, readRetryPolicy } from './retry.ts';
 import type { WorkQueue } from './workqueue.ts';
 
 /** Returned by a reconcile. Without a result, the key waits for the next change. */
@@ -149,7 +149,7 @@ export class Controller {
   }
 
   #handleFailure(key: string, error: unknown): void {
-    const { retry, retryAfterMs } = retryOf(error);
+    const { retry, retryAfterMs } = readRetryPolicy(error);
     let retryInMs: number | undefined;
     const failures = this.queue.failures(key) + 1;
     if (retry === 'terminal') this.queue.forget(key);

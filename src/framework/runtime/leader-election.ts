@@ -1,6 +1,6 @@
 import { type Clock, type Random, abortReason, isAborted } from './clock.ts';
 import type { LeaseClient, LeaseRecord, StoredLease } from './lease.ts';
-import { factsOf } from './list-watch-errors.ts';
+import { inspectError } from './list-watch-errors.ts';
 import { isOlder } from './resource-version.ts';
 
 /** Options of an elector. All durations are in milliseconds. */
@@ -314,6 +314,6 @@ export class LeaderElector {
 
 /** Reports whether a write was refused because the lease has changed. */
 function isConflict(error: unknown): boolean {
-  const { status } = factsOf(error);
+  const { status } = inspectError(error);
   return status === 409 || status === 404;
 }

@@ -22,7 +22,7 @@ export class StaleListError extends Error {
 }
 
 /** Holds the parts of an error that decide about retries. Each may be missing. */
-export interface FailureFacts {
+export interface ErrorDetails {
   readonly status: number | undefined;
   /** True if the server no longer knows the resource version to resume from. */
   readonly isExpired: boolean;
@@ -31,19 +31,19 @@ export interface FailureFacts {
 }
 
 /** Reads the facts from any thrown value. */
-export function factsOf(error: unknown): FailureFacts {
-  const status = numberOf(error, 'status');
+export function inspectError(error: unknown): ErrorDetails {
+  const status = readNumber(error, 'status');
   const reason: unknown =
     typeof error === 'object' && error !== null && 'reason' in error ? error.reason : undefined;
   return {
     status,
     isExpired: status === 410 || reason === 'Expired' || reason === 'Gone',
     // Other errors may carry a retry delay of their own. Only that of an overloaded server counts here.
-    retryAfterMs: status === 429 || status === 503 ? Math.max(0, numberOf(error, 'retryAfterMs') ?? 0) : 0,
+    retryAfterMs: status === 429 || status === 503 ? Math.max(0, readNumber(error, 'retryAfterMs') ?? 0) : 0,
   };
 }
 
-function numberOf(error: unknown, name: 'status' | 'retryAfterMs'): number | undefined {
+function readNumber(error: unknown, name: 'status' | 'retryAfterMs'): number | undefined {
   if (typeof error !== 'object' || error === null || !(name in error)) return undefined;
   const value: unknown = (error as Partial<Record<typeof name, unknown>>)[name];
   return typeof value === 'number' && Number.isFinite(value) ? value : undefined;

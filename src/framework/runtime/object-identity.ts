@@ -10,36 +10,36 @@ export interface ObjectIdentity {
  * Reads the metadata of a parsed object.
  * @throws TypeError if it has no name or no resourceVersion
  */
-export function metaOf(raw: unknown): ObjectIdentity {
-  const metadata = property(raw, 'metadata');
-  const name = property(metadata, 'name');
-  const namespace = property(metadata, 'namespace');
-  const resourceVersion = property(metadata, 'resourceVersion');
+export function readIdentity(raw: unknown): ObjectIdentity {
+  const metadata = getProperty(raw, 'metadata');
+  const name = getProperty(metadata, 'name');
+  const namespace = getProperty(metadata, 'namespace');
+  const resourceVersion = getProperty(metadata, 'resourceVersion');
   if (typeof name !== 'string' || name === '') throw new TypeError('object: metadata.name is missing');
   if (typeof resourceVersion !== 'string' || resourceVersion === '') {
     throw new TypeError(`object "${name}": metadata.resourceVersion is missing`);
   }
   const space = typeof namespace === 'string' && namespace !== '' ? namespace : undefined;
-  return { key: keyOf(space, name), namespace: space, name, resourceVersion };
+  return { key: toObjectKey(space, name), namespace: space, name, resourceVersion };
 }
 
 /** Returns the key of an object in stores and queues. */
-export function keyOf(namespace: string | undefined, name: string): string {
+export function toObjectKey(namespace: string | undefined, name: string): string {
   return namespace === undefined ? name : `${namespace}/${name}`;
 }
 
 /** Reads the resourceVersion of any object, including a bookmark's. */
-export function resourceVersionOf(raw: unknown): string | undefined {
-  const resourceVersion = property(property(raw, 'metadata'), 'resourceVersion');
+export function readResourceVersion(raw: unknown): string | undefined {
+  const resourceVersion = getProperty(getProperty(raw, 'metadata'), 'resourceVersion');
   return typeof resourceVersion === 'string' && resourceVersion !== '' ? resourceVersion : undefined;
 }
 
-export function annotationOf(raw: unknown, name: string): string | undefined {
-  const value = property(property(property(raw, 'metadata'), 'annotations'), name);
+export function readAnnotation(raw: unknown, name: string): string | undefined {
+  const value = getProperty(getProperty(getProperty(raw, 'metadata'), 'annotations'), name);
   return typeof value === 'string' ? value : undefined;
 }
 
-function property(value: unknown, name: string): unknown {
+function getProperty(value: unknown, name: string): unknown {
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return undefined;
   return (value as Readonly<Record<string, unknown>>)[name];
 }

@@ -8,7 +8,7 @@ import {
   type EventContent,
 } from './event-correlator.ts';
 import { LruMap } from './lru-map.ts';
-import { factsOf } from './list-watch-errors.ts';
+import { inspectError } from './list-watch-errors.ts';
 
 export type { EventRegarding, EventWriter, EventType } from './event-correlator.ts';
 
@@ -49,7 +49,7 @@ export interface DroppedEvent {
   readonly dropped: number;
 }
 
-interface Pending {
+interface PendingEvent {
   readonly event: EventContent;
   readonly firstAt: number;
   lastAt: number;
@@ -57,14 +57,14 @@ interface Pending {
 }
 
 /** An Event that exists in the API. */
-interface Sent {
+interface SentEvent {
   readonly namespace: string;
   readonly name: string;
   readonly count: number;
 }
 
-const HOLD_POLL_MS = 250;
-const MAX_HOLD_MS = 300_000;
+const DEFER_POLL_MS = 250;
+const MAX_DEFER_MS = 300_000;
 const MAX_TRACKED = 4096;
 const MAX_ATTEMPTS = 4;
 const MIN_RETRY_MS = 1000;
@@ -80,8 +80,8 @@ const MAX_NAME_LENGTH = 253;
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
   readonly #correlator: EventCorrelator;
-  readonly #pending = new Map<string, Pending>();
-  readonly #sent = new LruMap<string, Sent>(MAX_TRACKED);
+  readonly #pending = new Map<string, PendingEvent>();
+  readonly #sent = new LruMap<string, SentEvent>(MAX_TRACKED);
   #wake: (() => void) | undefined;
   #serial = 0;
   #dropped = 0;
@@ -138,7 +138,7 @@ export class EventRecorder {
     while (!flushEnd.signal.aborted && (this.#pending.size > 0 || !signal.aborted)) {
       if (this.#pending.size === 0) await this.#waitForEvent();
       else if (!signal.aborted && this.#isDeferred()) {
-        await clock.sleep(HOLD_POLL_MS, signal).catch(() => undefined);
+        await clock.sleep(DEFER_POLL_MS, signal).catch(() => undefined);
       } else await this.#sendFirst(flushEnd.signal);
     }
     deadline?.cancel();
@@ -150,7 +150,7 @@ export class EventRecorder {
   #isDeferred(): boolean {
     const { clock, isBusy } = this.#options;
     const [first] = this.#pending.values();
-    return isBusy?.() === true && first !== undefined && clock.now() - first.firstAt < MAX_HOLD_MS;
+    return isBusy?.() === true && first !== undefined && clock.now() - first.firstAt < MAX_DEFER_MS;
   }
 
   #waitForEvent(): Promise<void> {
@@ -184,14 +184,14 @@ export class EventRecorder {
     }
   }
 
-  async #send(identity: string, pending: Pending, signal: AbortSignal): Promise<void> {
+  async #send(identity: string, pending: PendingEvent, signal: AbortSignal): Promise<void> {
     const { writer } = this.#options;
     const sent = this.#sent.get(identity);
     if (sent !== undefined) {
       const count = sent.count + pending.count;
       const update = {
         count,
-        lastTimestamp: timestamp(pending.lastAt),
+        lastTimestamp: formatTimestamp(pending.lastAt),
         message: truncate(pending.event.message),
       };
       try {
@@ -200,18 +200,18 @@ export class EventRecorder {
         return;
       } catch (error) {
         // The API server deletes Events after an hour.
-        if (factsOf(error).status !== 404) throw error;
+        if (inspectError(error).status !== 404) throw error;
         this.#sent.delete(identity);
       }
     }
-    const event = this.#coreEvent(pending);
+    const event = this.#buildEvent(pending);
     await writer.create(event.metadata.namespace, event, signal);
     this.#sent.set(identity, { ...event.metadata, count: pending.count });
   }
 
   /** Returns undefined if a retry is pointless. */
   #retryDelay(error: unknown, tries: number): number | undefined {
-    const { status, retryAfterMs } = factsOf(error);
+    const { status, retryAfterMs } = inspectError(error);
     if (tries >= MAX_ATTEMPTS) return undefined;
     // The name exists already. The next attempt generates another.
     if (status === 409) return 0;
@@ -220,13 +220,13 @@ export class EventRecorder {
     return Math.min(MAX_RETRY_MS, Math.max(retryAfterMs, MIN_RETRY_MS * 2 ** (tries - 1)));
   }
 
-  #coreEvent({ event, firstAt, lastAt, count }: Pending): CoreEvent {
+  #buildEvent({ event, firstAt, lastAt, count }: PendingEvent): CoreEvent {
     const { component, instance } = this.#options;
     const { apiVersion, kind, name, namespace, resourceVersion, uid } = event.regarding;
     return {
       apiVersion: 'v1',
       kind: 'Event',
-      metadata: { name: this.#eventName(name, firstAt), namespace: namespace ?? 'default' },
+      metadata: { name: this.#generateName(name, firstAt), namespace: namespace ?? 'default' },
       involvedObject: {
         apiVersion,
         kind,
@@ -239,8 +239,8 @@ export class EventRecorder {
       reason: event.reason,
       message: truncate(event.message),
       count,
-      firstTimestamp: timestamp(firstAt),
-      lastTimestamp: timestamp(lastAt),
+      firstTimestamp: formatTimestamp(firstAt),
+      lastTimestamp: formatTimestamp(lastAt),
       source: { component },
       reportingComponent: component,
       reportingInstance: instance,
@@ -248,10 +248,10 @@ export class EventRecorder {
   }
 
   /** Generates a unique name: time, a serial number, and a random part against other processes. */
-  #eventName(object: string, at: number): string {
+  #generateName(object: string, at: number): string {
     this.#serial = (this.#serial + 1) % 0x1000;
-    const chance = Math.floor(this.#options.random() * 0x10000);
-    const suffix = at.toString(16) + hex(this.#serial, 3) + hex(chance, 4);
+    const random = Math.floor(this.#options.random() * 0x10000);
+    const suffix = at.toString(16) + toHex(this.#serial, 3) + toHex(random, 4);
     const prefix = object
       .slice(0, MAX_NAME_LENGTH - suffix.length - 1)
       .replace(/(?<![^a-z0-9])[^a-z0-9]+$/, '');
@@ -271,11 +271,11 @@ export class EventRecorder {
   }
 }
 
-function timestamp(epochMs: number): string {
+function formatTimestamp(epochMs: number): string {
   return new Date(epochMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-function hex(value: number, digits: number): string {
+function toHex(value: number, digits: number): string {
   return value.toString(16).padStart(digits, '0');
 }
 

@@ -2,9 +2,9 @@ import { Backoff } from './backoff.ts';
 import { type Clock, isAborted, type Random } from './clock.ts';
 import { Collection, type ReflectorFailure, type ReflectorHooks } from './collection.ts';
 import type { ListWatcher } from './list-watcher.ts';
-import { annotationOf, metaOf, resourceVersionOf } from './object-identity.ts';
-import { factsOf, StaleListError, WatchEndedEarlyError } from './list-watch-errors.ts';
-import { isOlder, newerOf } from './resource-version.ts';
+import { readAnnotation, readIdentity, readResourceVersion } from './object-identity.ts';
+import { inspectError, StaleListError, WatchEndedEarlyError } from './list-watch-errors.ts';
+import { isOlder, pickNewer } from './resource-version.ts';
 import type { Store, StoreItem } from './store.ts';
 import { runWatchStream } from './watch-stream.ts';
 
@@ -52,7 +52,7 @@ const MAX_FAILED_WATCH_LISTS = 2;
 // A server that fails this often on one resource version may not know it.
 const MAX_FAILED_RESUMES = 3;
 // A lagging replica catches up. This many stale answers over this time mean a restored backup.
-const MIN_STALE_ANSWERS = 3;
+const MIN_STALE_LISTS = 3;
 const MIN_STALE_MS = 30_000;
 
 /**
@@ -74,7 +74,7 @@ export class Reflector<T extends StoreItem> {
   #isWatchListServed = true;
   #failedWatchLists = 0;
   #failedResumes = 0;
-  #staleAnswers = 0;
+  #staleLists = 0;
   #staleSince = 0;
   /** The connection has failed: etcd may have been restored from a backup meanwhile. */
   #mustCompareVersions = false;
@@ -159,7 +159,7 @@ export class Reflector<T extends StoreItem> {
     const { clock, hooks, listWatcher, project } = this.#options;
     const startedAt = clock.monotonic();
     let collection = this.#phase === 'watchList' ? new Collection(project, hooks) : undefined;
-    const noteContact = (): void => {
+    const recordContact = (): void => {
       this.#lastContactAt = clock.monotonic();
     };
     await runWatchStream({
@@ -170,15 +170,15 @@ export class Reflector<T extends StoreItem> {
       timeoutSeconds: this.#watchTimeoutSeconds(),
       stallTimeoutMs: () => (collection === undefined ? STALL_TIMEOUT_MS : INITIAL_STALL_TIMEOUT_MS),
       onOpen: () => {
-        noteContact();
+        recordContact();
         hooks?.onWatchOpen?.();
       },
-      onBytes: noteContact,
+      onBytes: recordContact,
       onEvent: (type, object) => {
         if (collection === undefined) this.#apply(type, object);
         else if (type === 'BOOKMARK') {
-          if (annotationOf(object, INITIAL_EVENTS_END) !== 'true') return;
-          const resourceVersion = resourceVersionOf(object);
+          if (readAnnotation(object, INITIAL_EVENTS_END) !== 'true') return;
+          const resourceVersion = readResourceVersion(object);
           if (resourceVersion === undefined) {
             throw new WatchEndedEarlyError(
               'watch: the bookmark after the initial events has no resourceVersion',
@@ -208,7 +208,7 @@ export class Reflector<T extends StoreItem> {
     const isReset =
       this.#isRestored ||
       this.#checkForReset(resourceVersion) ||
-      sink.isRestoredIn(items.values(), resourceVersion);
+      sink.detectsRestore(items.values(), resourceVersion);
     this.#reportListenerErrors(() =>
       sink.replaceAll(items.values(), resourceVersion, { retain, reset: isReset }),
     );
@@ -234,16 +234,16 @@ export class Reflector<T extends StoreItem> {
   #checkForReset(resourceVersion: string): boolean {
     const seen = this.#options.sink.resourceVersion;
     if (seen === undefined || !isOlder(resourceVersion, seen)) {
-      this.#staleAnswers = 0;
+      this.#staleLists = 0;
       return false;
     }
     const now = this.#options.clock.monotonic();
-    if (this.#staleAnswers === 0) this.#staleSince = now;
-    this.#staleAnswers += 1;
-    if (this.#staleAnswers < MIN_STALE_ANSWERS || now - this.#staleSince < MIN_STALE_MS) {
+    if (this.#staleLists === 0) this.#staleSince = now;
+    this.#staleLists += 1;
+    if (this.#staleLists < MIN_STALE_LISTS || now - this.#staleSince < MIN_STALE_MS) {
       throw new StaleListError(resourceVersion, seen);
     }
-    this.#staleAnswers = 0;
+    this.#staleLists = 0;
     return true;
   }
 
@@ -253,23 +253,23 @@ export class Reflector<T extends StoreItem> {
     let key = '';
     try {
       if (type === 'DELETED') {
-        const meta = metaOf(object);
+        const meta = readIdentity(object);
         key = meta.key;
         this.#reportListenerErrors(() => sink.remove(key, meta.resourceVersion));
       } else if (type === 'ADDED' || type === 'MODIFIED') {
-        key = metaOf(object).key;
+        key = readIdentity(object).key;
         const item = project(object);
         this.#reportListenerErrors(() => sink.upsert(item));
       }
     } catch (error) {
       hooks?.onSkipped?.({ key, error });
     }
-    const resourceVersion = resourceVersionOf(object);
+    const resourceVersion = readResourceVersion(object);
     if (resourceVersion === undefined) return;
     // This must follow the upsert: the store rejects new objects that are not newer than the observed
     // version.
     sink.observe(resourceVersion);
-    this.#resumeFrom = newerOf(this.#resumeFrom, resourceVersion);
+    this.#resumeFrom = pickNewer(this.#resumeFrom, resourceVersion);
   }
 
   #reportListenerErrors(change: () => void): void {
@@ -282,7 +282,7 @@ export class Reflector<T extends StoreItem> {
 
   /** Decides how to continue, and returns the delay in milliseconds. */
   #handleFailure(error: unknown): number {
-    const { status, isExpired, retryAfterMs } = factsOf(error);
+    const { status, isExpired, retryAfterMs } = inspectError(error);
     if (this.#phase === 'watchList') {
       if (status === 400 || status === 422) {
         this.#isWatchListServed = false;

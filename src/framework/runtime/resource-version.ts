@@ -19,6 +19,6 @@ export function isOlder(a: string, b: string): boolean {
 }
 
 /** Returns the newer of two resource versions, or `b` if their order is unknown. */
-export function newerOf(a: string | undefined, b: string): string {
+export function pickNewer(a: string | undefined, b: string): string {
   return a !== undefined && isOlder(b, a) ? a : b;
 }

@@ -11,16 +11,19 @@ export type RetryClass = 'backoff' | 'after' | 'terminal';
  * `backoff`.
  * An error without them means `backoff`, since a bug may be temporary.
  */
-export function retryOf(error: unknown): { readonly retry: RetryClass; readonly retryAfterMs: number } {
+export function readRetryPolicy(error: unknown): {
+  readonly retry: RetryClass;
+  readonly retryAfterMs: number;
+} {
   if (typeof error !== 'object' || error === null) return { retry: 'backoff', retryAfterMs: 0 };
   const retry: unknown = 'retry' in error ? error.retry : undefined;
-  const retryAfterMs = delayOf(error);
+  const retryAfterMs = readRetryDelay(error);
   if (retry === 'terminal') return { retry, retryAfterMs: 0 };
   if (retry === 'after' && retryAfterMs > 0) return { retry, retryAfterMs };
   return { retry: 'backoff', retryAfterMs };
 }
 
-function delayOf(error: object): number {
+function readRetryDelay(error: object): number {
   const value: unknown = 'retryAfterMs' in error ? error.retryAfterMs : undefined;
   return typeof value === 'number' && Number.isFinite(value) && value > 0 ? value : 0;
 }

@@ -1,4 +1,4 @@
-import { newerOf } from './resource-version.ts';
+import { pickNewer } from './resource-version.ts';
 
 /** The fields that a store needs. The caller's projection adds the rest. Stored items are read-only. */
 export interface StoreItem {
@@ -16,20 +16,20 @@ export interface ReplaceOptions<T extends StoreItem = StoreItem> {
   readonly part?: StorePart<T>;
 }
 
-interface WholeStore<T extends StoreItem> {
+interface ParentStore<T extends StoreItem> {
   upsert(item: T): boolean;
   remove(key: string, resourceVersion?: string): boolean;
-  isRestoredIn(items: Iterable<T>, resourceVersion: string): boolean;
+  detectsRestore(items: Iterable<T>, resourceVersion: string): boolean;
   replaceAll(items: Iterable<T>, resourceVersion: string, options: ReplaceOptions<T>): void;
 }
 
 /** Holds the items of one namespace in a shared store, for the reflector of that namespace. */
 export class StorePart<T extends StoreItem> {
   readonly namespace: string;
-  readonly #store: WholeStore<T>;
+  readonly #store: ParentStore<T>;
   #resourceVersion: string | undefined;
 
-  constructor(store: WholeStore<T>, namespace: string) {
+  constructor(store: ParentStore<T>, namespace: string) {
     this.#store = store;
     this.namespace = namespace;
   }
@@ -50,8 +50,8 @@ export class StorePart<T extends StoreItem> {
   }
 
   /** See `Store.isRestoredIn`. */
-  isRestoredIn(items: Iterable<T>, resourceVersion: string): boolean {
-    return this.#store.isRestoredIn(items, resourceVersion);
+  detectsRestore(items: Iterable<T>, resourceVersion: string): boolean {
+    return this.#store.detectsRestore(items, resourceVersion);
   }
 
   /** See `Store.replaceAll`. Items of other namespaces are unaffected. */
@@ -64,12 +64,12 @@ export class StorePart<T extends StoreItem> {
     try {
       this.#store.replaceAll(items, resourceVersion, { ...options, part: this });
     } finally {
-      this.#resourceVersion = options.reset === true ? resourceVersion : newerOf(seen, resourceVersion);
+      this.#resourceVersion = options.reset === true ? resourceVersion : pickNewer(seen, resourceVersion);
     }
   }
 
   /** See `Store.observe`. */
   observe(resourceVersion: string): void {
-    this.#resourceVersion = newerOf(this.#resourceVersion, resourceVersion);
+    this.#resourceVersion = pickNewer(this.#resourceVersion, resourceVersion);
   }
 }

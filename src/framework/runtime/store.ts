@@ -1,4 +1,4 @@
-import { isOlder, newerOf } from './resource-version.ts';
+import { isOlder, pickNewer } from './resource-version.ts';
 import { StorePart, type ReplaceOptions, type StoreItem } from './store-part.ts';
 
 export type { ReplaceOptions, StoreItem } from './store-part.ts';
@@ -84,8 +84,8 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 
   /** Returns the part or store that receives the events for `key`. */
-  sinkOf(key: string): Store<T> | StorePart<T> {
-    return this.#parts.size === 0 ? this : this.part(namespaceOf(key));
+  getSink(key: string): Store<T> | StorePart<T> {
+    return this.#parts.size === 0 ? this : this.part(getNamespace(key));
   }
 
   get(key: string): T | undefined {
@@ -129,7 +129,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
    * @throws AggregateError if listeners threw; the item is stored, and all listeners were called
    */
   upsert(item: T): boolean {
-    if (!this.#isNewer(item, this.sinkOf(item.key).resourceVersion)) return false;
+    if (!this.#isNewer(item, this.getSink(item.key).resourceVersion)) return false;
     this.#notify([this.#put(item)]);
     return true;
   }
@@ -151,7 +151,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
       before !== undefined &&
       resourceVersion !== undefined &&
       isOlder(resourceVersion, before.resourceVersion);
-    if (resourceVersion !== undefined) this.sinkOf(key).observe(resourceVersion);
+    if (resourceVersion !== undefined) this.getSink(key).observe(resourceVersion);
     if (before === undefined || isStale) return false;
     this.#notify([this.#delete(before)]);
     return true;
@@ -161,7 +161,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
    * Reports whether a list made at `resourceVersion` proves that etcd was restored from a backup: it holds an object older than the known
    * one, although it should contain that one.
    */
-  isRestoredIn(items: Iterable<T>, resourceVersion: string): boolean {
+  detectsRestore(items: Iterable<T>, resourceVersion: string): boolean {
     for (const { key, resourceVersion: listed } of items) {
       const known = this.#items.get(key)?.resourceVersion;
       if (known !== undefined && isOlder(listed, known) && !isOlder(resourceVersion, known)) return true;
@@ -189,18 +189,18 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
     }
     for (const [key, item] of this.#items) {
       if (listed.has(key)) continue;
-      if (part !== undefined && namespaceOf(key) !== part.namespace) continue;
+      if (part !== undefined && getNamespace(key) !== part.namespace) continue;
       if (!isReset && isOlder(resourceVersion, item.resourceVersion)) continue;
       changes.push(this.#delete(item));
     }
     if (part === undefined)
-      this.#resourceVersion = isReset ? resourceVersion : newerOf(seen, resourceVersion);
+      this.#resourceVersion = isReset ? resourceVersion : pickNewer(seen, resourceVersion);
     this.#notify(changes);
   }
 
   /** Marks everything up to `resourceVersion` as observed. Called for each watch event and bookmark. */
   observe(resourceVersion: string): void {
-    this.#resourceVersion = newerOf(this.#resourceVersion, resourceVersion);
+    this.#resourceVersion = pickNewer(this.#resourceVersion, resourceVersion);
   }
 
   /** @param seen observed version: an unknown item that is not newer was deleted since */
@@ -243,7 +243,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
   }
 }
 
-function namespaceOf(key: string): string {
+function getNamespace(key: string): string {
   return key.slice(0, Math.max(0, key.indexOf('/')));
 }
 

@@ -41,13 +41,13 @@ export async function runWatchStream(options: WatchStreamOptions): Promise<void>
     abort.abort(error);
   };
   const onAbort = (): void => end(abortReason(signal));
-  const checkSilence = (): void => {
+  const checkStall = (): void => {
     const idleMs = clock.monotonic() - lastContactAt;
     const remainingMs = options.stallTimeoutMs() - idleMs;
     if (remainingMs <= 0) end(new WatchStalledError(idleMs));
-    else timer = clock.setTimeout(checkSilence, remainingMs);
+    else timer = clock.setTimeout(checkStall, remainingMs);
   };
-  let timer = clock.setTimeout(checkSilence, options.stallTimeoutMs());
+  let timer = clock.setTimeout(checkStall, options.stallTimeoutMs());
   if (signal.aborted) onAbort();
   else signal.addEventListener('abort', onAbort, { once: true });
 
@@ -57,7 +57,7 @@ export async function runWatchStream(options: WatchStreamOptions): Promise<void>
     (...args: A): void => {
       if (isLive && !abort.signal.aborted) callback(...args);
     };
-  const noteContact = (): void => {
+  const recordContact = (): void => {
     lastContactAt = clock.monotonic();
   };
   try {
@@ -67,11 +67,11 @@ export async function runWatchStream(options: WatchStreamOptions): Promise<void>
       timeoutSeconds: options.timeoutSeconds,
       signal: abort.signal,
       onOpen: whenLive(() => {
-        noteContact();
+        recordContact();
         options.onOpen();
       }),
       onBytes: whenLive(() => {
-        noteContact();
+        recordContact();
         options.onBytes();
       }),
       onEvent: whenLive((type, object) => {

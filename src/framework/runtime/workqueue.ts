@@ -33,7 +33,7 @@ export class WorkQueue {
   readonly #processing = new Set<string>();
   // Keys added during their processing.
   readonly #dirty = new Set<string>();
-  readonly #delayed = new Map<string, Delayed>();
+  readonly #delayed = new Map<string, DelayedKey>();
   readonly #getters: ((key: string | undefined) => void)[] = [];
   #isShutDown = false;
 
@@ -159,7 +159,7 @@ export class WorkQueue {
   }
 }
 
-interface Delayed {
+interface DelayedKey {
   readonly dueAt: number;
   readonly timer: Timer;
   /** True for a retry after a failure, false for a requested requeue. */

@@ -13,8 +13,8 @@ import { isAnnotated, type StoredRevision } from '../plan/objects/revision.ts';
 import type { AcceptedPolicy } from '../../policy/content.ts';
 import { summarizeProblems } from '../../policy/problem.ts';
 import { LruMap } from '../../framework/runtime/lru-map.ts';
-import { metaOf } from '../../framework/runtime/object-identity.ts';
-import { isOlder, newerOf } from '../../framework/runtime/resource-version.ts';
+import { readIdentity } from '../../framework/runtime/object-identity.ts';
+import { isOlder, pickNewer } from '../../framework/runtime/resource-version.ts';
 import { Store, type ReplaceOptions, type StoreItem } from '../../framework/runtime/store.ts';
 
 /** Ignores ConfigMaps with other names. The watch shows them if another writer has set our label. */
@@ -118,7 +118,7 @@ export class ClusterStore {
 
   /** Reads a policy as it arrives. Its content is decoded again only when the spec has changed. */
   readPolicy(raw: unknown): ClusterAuditPolicy {
-    const before = this.policies.get(metaOf(raw).key);
+    const before = this.policies.get(readIdentity(raw).key);
     const policy = readClusterAuditPolicy(raw, before);
     if (policy.content === before?.content) return policy;
     const { accepted, problems } = policy.content;
@@ -163,15 +163,15 @@ export class ClusterStore {
   /** Reports whether an item is known only from the first list of its kind, or from before this process took over. */
   isFromInitialList<T extends StoreItem>(store: Store<T>, item: T | undefined): boolean {
     if (item === undefined) return false;
-    const first = this.#initialLists.get(store.sinkOf(item.key));
+    const first = this.#initialLists.get(store.getSink(item.key));
     return first !== undefined && !isOlder(first, item.resourceVersion);
   }
 
   /** Counts the present items of a collection as its initial list, and all others up to this resource version. */
   markInitialList(collection: Pick<Store<never>, 'resourceVersion'>, resourceVersion: string): void {
     this.confirmed.clear();
-    const seen = newerOf(collection.resourceVersion, resourceVersion);
-    this.#initialLists.set(collection, newerOf(this.#initialLists.get(collection), seen));
+    const seen = pickNewer(collection.resourceVersion, resourceVersion);
+    this.#initialLists.set(collection, pickNewer(this.#initialLists.get(collection), seen));
   }
 
   /**
@@ -207,7 +207,7 @@ export interface Crd {
 
 /** Reads a CRD as far as it concerns one version of one kind. */
 export function readCrd(raw: unknown, { version }: Resource): Crd {
-  const { key, resourceVersion } = metaOf(raw);
+  const { key, resourceVersion } = readIdentity(raw);
   const found = listAt(raw, 'spec', 'versions').find((entry) => stringAt(entry, 'name') === version);
   const schema = at(found, 'schema', 'openAPIV3Schema');
   const spec = at(schema, 'properties', 'spec');

@@ -4,7 +4,7 @@ import { configMapName, FIELD_MANAGER, POLICY_KEY } from '../../../api/names.ts'
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import type { Connection } from '../../../framework/kube/connection.ts';
 import { isKubeError, KubeError } from '../../../framework/kube/errors.ts';
-import { secretConnection } from '../../../framework/kube/secret-kubeconfig.ts';
+import { loadSecretConnection } from '../../../framework/kube/secret-kubeconfig.ts';
 import { getAcceptedPolicy, findRemoteTarget } from '../../../operator/plan/state/deployed-state.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
@@ -122,7 +122,10 @@ async function accessBySecret(client: KubeClient, observed: Observed): Promise<A
     const problem = elsewhere === undefined ? 'not found, or without key "value"' : `it is in ${elsewhere}`;
     throw new KubeError({ code: 'NotFound', message: `${kubeconfig}: ${problem}. Use --child-kubeconfig` });
   }
-  return { connection: secretConnection(Buffer.from(value, 'base64').toString(), kubeconfig), kubeconfig };
+  return {
+    connection: loadSecretConnection(Buffer.from(value, 'base64').toString(), kubeconfig),
+    kubeconfig,
+  };
 }
 
 function reasonOf(error: unknown): string {

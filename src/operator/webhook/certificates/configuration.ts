@@ -1,5 +1,5 @@
 import { listAt, stringAt } from '../../../api/json.ts';
-import { metaOf } from '../../../framework/runtime/object-identity.ts';
+import { readIdentity } from '../../../framework/runtime/object-identity.ts';
 import type { StoreItem } from '../../../framework/runtime/store.ts';
 
 /** The fields of a ValidatingWebhookConfiguration that concern certificates. */
@@ -14,7 +14,7 @@ export interface ServiceName {
 }
 
 export function readConfiguration(raw: unknown, service: ServiceName): WebhookConfiguration {
-  const { key, resourceVersion } = metaOf(raw);
+  const { key, resourceVersion } = readIdentity(raw);
   const ownWebhooks = listAt(raw, 'webhooks').flatMap((webhook, index) => {
     const isOurs =
       stringAt(webhook, 'clientConfig', 'service', 'name') === service.name &&

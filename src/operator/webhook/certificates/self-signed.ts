@@ -4,7 +4,7 @@ import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import { Backoff } from '../../../framework/runtime/backoff.ts';
 import type { Clock, Random } from '../../../framework/runtime/clock.ts';
-import { metaOf } from '../../../framework/runtime/object-identity.ts';
+import { readIdentity } from '../../../framework/runtime/object-identity.ts';
 import { Reflector } from '../../../framework/runtime/reflector.ts';
 import { Store } from '../../../framework/runtime/store.ts';
 import { SECRETS, VALIDATING_WEBHOOK_CONFIGURATIONS } from '../../../api/kinds.ts';
@@ -141,7 +141,7 @@ export class SelfSignedCertificates implements CertificateSource {
           : await client.mergePatch(
               SECRETS,
               name,
-              { metadata: { resourceVersion: metaOf(before).resourceVersion }, data },
+              { metadata: { resourceVersion: readIdentity(before).resourceVersion }, data },
               { signal },
             );
       this.#dryRunMaterial = sent ? undefined : material;

@@ -11,7 +11,7 @@ import { createAuthority } from '../../../support/certificates.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { sendJson, startServer, type TestServer } from '../../../support/http-server.ts';
 
-const A_SLOW_START = { timeoutMs: 100_000 };
+const SLOW_START = { timeoutMs: 100_000 };
 
 /** The bundle leaves out undici, with which client-node sends its own requests. Every login must work without it. */
 describe('the bundled program', () => {
@@ -44,7 +44,7 @@ describe('the bundled program', () => {
   });
 
   /** Starts the operator with this user in the kubeconfig, and returns the `authorization` header that the API server receives. */
-  async function loginOf(user: object, cluster: object = {}): Promise<string> {
+  async function logIn(user: object, cluster: object = {}): Promise<string> {
     const config = join(home, 'config');
     const ca = { 'certificate-authority': caFile };
     writeFileSync(
@@ -68,7 +68,7 @@ describe('the bundled program', () => {
       const request = server.received.find(({ url }) => url.includes('/clusterdeployments'));
       if (request === undefined) throw new Error(`no request yet; the operator said:\n${output}`);
       return request.headers.authorization ?? '';
-    }, A_SLOW_START);
+    }, SLOW_START);
   }
 
   test('loads only the HTTP client of Node.js, not undici', () => {
@@ -90,7 +90,7 @@ describe('the bundled program', () => {
       command: process.execPath,
       args: ['-e', script],
     };
-    expect(await loginOf({ exec })).toBe('Bearer of-the-plugin');
+    expect(await logIn({ exec })).toBe('Bearer of-the-plugin');
   });
 
   test('logs in with an OIDC token that is still valid', async () => {
@@ -99,7 +99,7 @@ describe('the bundled program', () => {
       'id-token': idToken(600),
       'idp-issuer-url': 'https://issuer.example',
     };
-    const login = await loginOf({ 'auth-provider': { name: 'oidc', config } });
+    const login = await logIn({ 'auth-provider': { name: 'oidc', config } });
     expect(login).toBe(`Bearer ${config['id-token']}`);
   });
 
@@ -108,7 +108,7 @@ describe('the bundled program', () => {
     const proxy = await startProxy(tunnels);
     try {
       const { port } = proxy.address() as AddressInfo;
-      const login = await loginOf({ token: 'plain' }, { 'proxy-url': `http://127.0.0.1:${String(port)}` });
+      const login = await logIn({ token: 'plain' }, { 'proxy-url': `http://127.0.0.1:${String(port)}` });
       expect(login).toBe('Bearer plain');
       expect(tunnels).toContain(server.url.host);
     } finally {

@@ -41,7 +41,7 @@ class RecordingTransport implements Transport {
   }
 }
 
-function make(dryRun?: 'client') {
+function setup(dryRun?: 'client') {
   const transport = new RecordingTransport();
   const writes: WriteRequest[] = [];
   const client = new KubeClient({
@@ -55,7 +55,7 @@ function make(dryRun?: 'client') {
 
 describe('KubeClient', () => {
   test('each verb sends its method, path, query, content type and body', async () => {
-    const { client, transport } = make();
+    const { client, transport } = setup();
     await client.get(widgets, name);
     await client.create(widgets, name, { spec: 1 });
     await client.mergePatch(widgets, name, { spec: 2 });
@@ -87,12 +87,12 @@ describe('KubeClient', () => {
   });
 
   test('a write returns the object', async () => {
-    const { client } = make();
+    const { client } = setup();
     expect(await client.apply(widgets, name, {})).toEqual({ sent: true, object: { answered: true } });
   });
 
   test('in a dry run reads are sent, and writes are only reported', async () => {
-    const { client, transport, writes } = make('client');
+    const { client, transport, writes } = setup('client');
     await client.get(widgets, name);
     expect(await client.apply(widgets, name, { spec: 1 }, { subresource: 'status' })).toEqual({
       sent: false,
@@ -107,18 +107,18 @@ describe('KubeClient', () => {
   });
 
   test('find returns undefined for a missing object, and throws other errors', async () => {
-    const { client, transport } = make();
-    const refuse = (status: number) => () => {
+    const { client, transport } = setup();
+    const rejectWith = (status: number) => () => {
       throw errorFromStatus(status, undefined);
     };
-    transport.answer = refuse(404);
+    transport.answer = rejectWith(404);
     expect(await client.find(widgets, name)).toBeUndefined();
-    transport.answer = refuse(403);
+    transport.answer = rejectWith(403);
     await expect(client.find(widgets, name)).rejects.toMatchObject({ code: 'Forbidden' });
   });
 
   test('a signal, a time-out and a low priority are passed on', async () => {
-    const { client, transport } = make();
+    const { client, transport } = setup();
     const { signal } = new AbortController();
     await client.create(widgets, name, {}, { signal, timeoutMs: 5, lowPriority: true });
     expect(transport.requests[0]).toMatchObject({ signal, timeoutMs: 5, lowPriority: true });
@@ -129,7 +129,7 @@ describe('listWatcher', () => {
   const scope = { namespace: 'n', labelSelector: 'a=b' };
 
   test('asks for pages, without retries by the transport', async () => {
-    const { client, transport } = make();
+    const { client, transport } = setup();
     transport.answer = () => ({ metadata: { resourceVersion: '7', continue: 'next' }, items: [1] });
     const { signal } = new AbortController();
     const page = await client.listWatcher(widgets, scope).list({ limit: 5, continueToken: 'c', signal });
@@ -148,7 +148,7 @@ describe('listWatcher', () => {
   });
 
   test('refuses an answer that is no list', async () => {
-    const { client, transport } = make();
+    const { client, transport } = setup();
     for (const body of [
       undefined,
       [],
@@ -167,7 +167,7 @@ describe('listWatcher', () => {
   });
 
   function watch(lines: string[], sendInitialEvents: boolean) {
-    const { client, transport } = make();
+    const { client, transport } = setup();
     transport.lines = lines;
     const events: unknown[] = [];
     const done = client.listWatcher(widgets, scope).watch({

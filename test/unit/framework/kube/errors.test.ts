@@ -1,5 +1,5 @@
 import { errorFromStatus, isKubeError, KubeError } from '../../../../src/framework/kube/errors.ts';
-import { retryOf } from '../../../../src/framework/runtime/retry.ts';
+import { readRetryPolicy } from '../../../../src/framework/runtime/retry.ts';
 
 function status(code: number, reason: string, details: unknown = {}): unknown {
   return {
@@ -40,7 +40,7 @@ describe('KubeError', () => {
       errorClass,
       message: `message of ${reason}`,
     });
-    expect(retryOf(error).retry).toBe(retry);
+    expect(readRetryPolicy(error).retry).toBe(retry);
     expect(isKubeError(error)).toBe(true);
     expect(isKubeError(error, error.code)).toBe(true);
     expect(isKubeError(error, 'Aborted')).toBe(false);
@@ -90,7 +90,7 @@ describe('KubeError', () => {
       { field: '', manager: 'odd \\" name' },
       { field: '', manager: '' },
     ]);
-    expect(retryOf(error)).toEqual({ retry: 'after', retryAfterMs: 300_000 });
+    expect(readRetryPolicy(error)).toEqual({ retry: 'after', retryAfterMs: 300_000 });
   });
 
   test("takes the server's retry delay from the header, else from the body", () => {

@@ -95,13 +95,13 @@ describe('exchange', () => {
       clock: new FakeClock(),
     } as const;
     const rest = { connectTimeoutMs: 1000, timeoutMs: 1000, timeoutCovers: 'all' } as const;
-    const refuse = (): never => {
+    const throwError = (): never => {
       throw new RangeError('too much');
     };
     const readers = [
-      () => ({ chunk: refuse, end: () => undefined }),
-      () => ({ chunk: () => undefined, end: refuse }),
-      refuse,
+      () => ({ chunk: throwError, end: () => undefined }),
+      () => ({ chunk: () => undefined, end: throwError }),
+      throwError,
     ];
     for (const readerFor of readers) {
       await expect(exchange({ ...request, ...rest }, readerFor)).rejects.toThrow('too much');

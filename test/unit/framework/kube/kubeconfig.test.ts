@@ -10,7 +10,7 @@ import {
   type Overrides,
 } from '../../../../src/framework/kube/kubeconfig.ts';
 
-interface Parts {
+interface KubeconfigParts {
   readonly server?: string;
   readonly cluster?: object;
   readonly user?: object;
@@ -24,7 +24,7 @@ function kubeconfig({
   name = 'one',
   server = 'https://one.example:6443',
   user = {},
-}: Parts): string {
+}: KubeconfigParts): string {
   return stringify({
     apiVersion: 'v1',
     kind: 'Config',
@@ -75,18 +75,18 @@ describe('loadConnection', () => {
   });
 
   test('logs in by password, by token with impersonation, or without credentials', async () => {
-    const headersFor = async (user: object): Promise<unknown> => {
+    const loadHeaders = async (user: object): Promise<unknown> => {
       const path = await file('config', kubeconfig({ user }));
       return (await loadConnection({ path, env: {} }).credentials(false)).headers;
     };
-    expect(await headersFor({ username: 'a', password: 'b' })).toEqual({
+    expect(await loadHeaders({ username: 'a', password: 'b' })).toEqual({
       authorization: `Basic ${base64('a:b')}`,
     });
-    expect(await headersFor({ token: 't', as: 'admin' })).toEqual({
+    expect(await loadHeaders({ token: 't', as: 'admin' })).toEqual({
       authorization: 'Bearer t',
       'impersonate-user': 'admin',
     });
-    expect(await headersFor({})).toEqual({});
+    expect(await loadHeaders({})).toEqual({});
   });
 
   test('runs an exec plugin, and runs the plugin again when the server refuses its credentials', async () => {
@@ -162,29 +162,32 @@ describe('loadConnection', () => {
     });
     const KUBECONFIG = [await file('one', one), await file('two', two)].join(delimiter);
     const ca = await file('ca', 'OTHER');
-    const partsOf = async (overrides: Overrides, env: Record<string, string> = { KUBECONFIG }) => {
+    const loadWithOverrides = async (overrides: Overrides, env: Record<string, string> = { KUBECONFIG }) => {
       const connection = loadConnection({ env, overrides });
       const { headers, tls } = await connection.credentials(false);
       const texts = Object.entries(tls).map(([name, value]) => [name, String(value)] as const);
       return Object.fromEntries([['href', connection.server.href], ...Object.entries(headers), ...texts]);
     };
     const href = 'https://one.example:6443/';
-    expect(await partsOf({ cluster: 'c-two', user: 'u-two' })).toEqual({
+    expect(await loadWithOverrides({ cluster: 'c-two', user: 'u-two' })).toEqual({
       href,
       authorization: 'Bearer two',
       ca: 'CA',
       servername: 'two',
     });
     // The certificate of the user is left out, because it would win over the token.
-    expect(await partsOf({ token: 'mine' })).toEqual({ href, authorization: 'Bearer mine' });
+    expect(await loadWithOverrides({ token: 'mine' })).toEqual({ href, authorization: 'Bearer mine' });
     const server = 'https://other.example/';
-    expect(await partsOf({ cluster: 'c-two', server, certificateAuthority: ca })).toEqual({
+    expect(await loadWithOverrides({ cluster: 'c-two', server, certificateAuthority: ca })).toEqual({
       href: server,
       cert: 'CERT',
       ca: 'OTHER',
     });
     expect(
-      await partsOf({ server, token: 't', tlsServerName: 'x', insecureSkipTlsVerify: true }, { HOME: dir }),
+      await loadWithOverrides(
+        { server, token: 't', tlsServerName: 'x', insecureSkipTlsVerify: true },
+        { HOME: dir },
+      ),
     ).toEqual({ href: server, authorization: 'Bearer t', servername: 'x', rejectUnauthorized: 'false' });
   });
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { apiVersionOf, collectionPath, objectPath } from '../../../../src/framework/kube/resources.ts';
+import { getApiVersion, collectionPath, objectPath } from '../../../../src/framework/kube/resources.ts';
 import { CONFIG_MAPS, type Resource } from '../../../../src/api/kinds.ts';
 
 const widgets: Resource = {
@@ -21,7 +21,7 @@ test('builds the API paths of collections, objects and subresources', () => {
   expect(objectPath(gadgets, { namespace: 'ignored', name: 'g' })).toBe(
     '/apis/example.com/v1beta1/gadgets/g',
   );
-  expect([apiVersionOf(CONFIG_MAPS), apiVersionOf(widgets)]).toEqual(['v1', 'example.com/v1beta1']);
+  expect([getApiVersion(CONFIG_MAPS), getApiVersion(widgets)]).toEqual(['v1', 'example.com/v1beta1']);
 });
 
 test('a name or namespace cannot change the structure of the path', () => {

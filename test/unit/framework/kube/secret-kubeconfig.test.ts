@@ -1,4 +1,4 @@
-import { secretConnection } from '../../../../src/framework/kube/secret-kubeconfig.ts';
+import { loadSecretConnection } from '../../../../src/framework/kube/secret-kubeconfig.ts';
 
 const SOURCE = 'Secret "fleet/edge-1-kubeconfig"';
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -27,7 +27,7 @@ function kubeconfig(cluster: object = {}, user: object = {}): string {
 
 test('logs in with client certificates, and requires a valid server certificate', async () => {
   const user = { 'client-certificate-data': base64('cert'), 'client-key-data': base64('key') };
-  const connection = secretConnection(kubeconfig({}, user), SOURCE);
+  const connection = loadSecretConnection(kubeconfig({}, user), SOURCE);
   expect(connection.server.href).toBe('https://edge-1:6443/');
   expect(await connection.credentials(false)).toEqual({
     headers: {},
@@ -45,7 +45,7 @@ test.each([
   [{ token: 'secret' }, 'Bearer secret'],
   [{ username: 'ann', password: 'secret' }, `Basic ${base64('ann:secret')}`],
 ])('%j logs in with %s', async (user, authorization) => {
-  const { headers } = await secretConnection(kubeconfig({}, user), SOURCE).credentials(false);
+  const { headers } = await loadSecretConnection(kubeconfig({}, user), SOURCE).credentials(false);
   expect(headers).toEqual({ authorization });
 });
 
@@ -61,7 +61,7 @@ test.each<[string, object, object]>([
   ['the server is not an https URL', { server: 'http://edge-1' }, {}],
   ['the server is not an https URL', { server: ['https://edge-1'] }, {}],
 ])('refused: %s', (message, cluster, user) =>
-  expect(() => secretConnection(kubeconfig(cluster, user), SOURCE)).toThrow(`${SOURCE}: ${message}`),
+  expect(() => loadSecretConnection(kubeconfig(cluster, user), SOURCE)).toThrow(`${SOURCE}: ${message}`),
 );
 
 test.each([
@@ -72,7 +72,7 @@ test.each([
   [kubeconfig().replace('"name":"edge-1"', '"name":"edge-2"'), 'cluster'],
   [kubeconfig().replace('"name":"admin"', '"name":"eve"'), 'user'],
 ])('refused: the kubeconfig "%s" has no %s', (text, kind) =>
-  expect(() => secretConnection(text, SOURCE)).toThrow(
+  expect(() => loadSecretConnection(text, SOURCE)).toThrow(
     new Error(`${SOURCE}: its current context has no ${kind}. Use --child-kubeconfig`),
   ),
 );

@@ -56,7 +56,7 @@ async function start(handler: Handler, options: Partial<HttpTransportOptions> = 
 const ok: Handler = (_, response) => sendJson(response, 200, { ok: true });
 
 /** Returns a handler that gives these answers in turn, and then repeats the last one. */
-function inTurn(...answers: readonly Handler[]): Handler {
+function inSequence(...answers: readonly Handler[]): Handler {
   let turn = 0;
   return (request, response) => {
     const answer = answers[Math.min(turn, answers.length - 1)]!;
@@ -96,7 +96,7 @@ describe('a request', () => {
 
   test('reads answers that come in pieces, are empty, or are no JSON', async () => {
     const { transport } = await start(
-      inTurn(
+      inSequence(
         (_, response) => {
           const bytes = Buffer.from(JSON.stringify({ text: 'é🛡' }));
           response.writeHead(200, { 'content-type': 'application/json' });
@@ -166,10 +166,10 @@ describe('a failed request', () => {
 
   test('no answer, or only half an answer, within the time-out is an error', async () => {
     const clock = new FakeClock();
-    const passTime = () => void clock.advance(60);
+    const advanceClock = () => void clock.advance(60);
     const { server, transport } = await start(
-      inTurn(passTime, (_, response) =>
-        response.writeHead(200, { 'content-type': 'application/json' }).write('{', passTime),
+      inSequence(advanceClock, (_, response) =>
+        response.writeHead(200, { 'content-type': 'application/json' }).write('{', advanceClock),
       ),
       { clock },
     );
@@ -223,7 +223,7 @@ describe('a failed request', () => {
 });
 
 describe('retries', () => {
-  const refuse =
+  const rejectWith =
     (code: number, headers: Record<string, string> = {}): Handler =>
     (_, response) =>
       sendStatus(response, code, code === 429 ? 'TooManyRequests' : 'ServiceUnavailable', headers);
@@ -234,7 +234,7 @@ describe('retries', () => {
     ['JSON patch', jsonPatch],
   ])('a 429 to a %s is retried after a wait', async (_, request) => {
     const { clock, server, transport } = await start(
-      inTurn(refuse(429, { 'retry-after': '3' }), refuse(429), ok),
+      inSequence(rejectWith(429, { 'retry-after': '3' }), rejectWith(429), ok),
     );
     await transport.request(request);
     expect([server.received.length, clock.slept]).toEqual([3, [3000, 2000]]);
@@ -242,19 +242,19 @@ describe('retries', () => {
 
   test('Retry-After can be a date', async () => {
     const date = new Date(sleeplessClock().now() + 5000).toUTCString();
-    const { clock, transport } = await start(inTurn(refuse(429, { 'retry-after': date }), ok));
+    const { clock, transport } = await start(inSequence(rejectWith(429, { 'retry-after': date }), ok));
     await transport.request(get);
     expect(clock.slept).toEqual([5000]);
   });
 
   test('the fourth 429 and a long Retry-After are errors for the caller', async () => {
-    const { server, transport } = await start(refuse(429, { 'retry-after': '2' }));
+    const { server, transport } = await start(rejectWith(429, { 'retry-after': '2' }));
     await expect(transport.request(get)).rejects.toMatchObject({
       code: 'TooManyRequests',
       retryAfterMs: 2000,
     });
     expect(server.received.length).toBe(4);
-    const long = await start(refuse(429, { 'retry-after': '60' }));
+    const long = await start(rejectWith(429, { 'retry-after': '60' }));
     await expect(long.transport.request(get)).rejects.toMatchObject({
       retryAfterMs: 60_000,
       retry: 'backoff',
@@ -266,7 +266,7 @@ describe('retries', () => {
     let refused = 0;
     const { transport } = await start(
       ({ url }, response) => {
-        if (url === '/busy' && (refused += 1) === 1) refuse(429)({} as Received, response);
+        if (url === '/busy' && (refused += 1) === 1) rejectWith(429)({} as Received, response);
         else sendJson(response, 200, url);
       },
       { maxInFlight: 1 },
@@ -288,7 +288,7 @@ describe('retries', () => {
   ])(
     'a 503 with Retry-After is retried for a GET or apply, not for a POST or JSON patch: %s',
     async (_, request, times) => {
-      const { server, transport } = await start(inTurn(refuse(503, { 'retry-after': '1' }), ok));
+      const { server, transport } = await start(inSequence(rejectWith(503, { 'retry-after': '1' }), ok));
       const answer = await transport.request(request).catch((error: unknown) => error);
       expect(answer).toMatchObject(times === 2 ? { status: 200 } : { status: 503, retryAfterMs: 1000 });
       expect(server.received.length).toBe(times);
@@ -297,7 +297,7 @@ describe('retries', () => {
 
   test('a 500 or a 503 without Retry-After is not retried here', async () => {
     for (const code of [500, 503]) {
-      const { server, transport } = await start(refuse(code));
+      const { server, transport } = await start(rejectWith(code));
       await expect(transport.request(get)).rejects.toMatchObject({ status: code });
       expect(server.received.length).toBe(1);
     }
@@ -323,7 +323,7 @@ describe('retries', () => {
   ])(
     'a kept connection that is already closed: only a GET or apply is sent again: %s',
     async (_, request, times) => {
-      const { server, transport } = await start(inTurn(ok, hangUp, ok));
+      const { server, transport } = await start(inSequence(ok, hangUp, ok));
       await transport.request(get);
       const second = await transport.request(request).catch((error: unknown) => error);
       expect(second).toMatchObject(times === 3 ? { status: 200 } : { code: 'Network' });
@@ -332,12 +332,12 @@ describe('retries', () => {
   );
 
   test('a new connection that breaks within the answer: the request is not sent again', async () => {
-    const half = (_: Received, response: ServerResponse): void => {
+    const sendPartialBody = (_: Received, response: ServerResponse): void => {
       response.writeHead(200, { 'content-type': 'application/json', 'content-length': '100' });
       response.write('{');
       setTimeout(() => response.destroy(), 10);
     };
-    const { server, transport } = await start(half);
+    const { server, transport } = await start(sendPartialBody);
     await expect(transport.request(apply)).rejects.toMatchObject({
       code: 'Network',
       message: expect.stringContaining('connection lost') as string,
@@ -346,19 +346,19 @@ describe('retries', () => {
   });
 
   test('a kept connection that breaks within the answer: the request is not sent again', async () => {
-    const half: Handler = (_, response) => {
+    const sendPartialBody: Handler = (_, response) => {
       response.writeHead(200, { 'content-type': 'application/json', 'content-length': '100' });
       response.write('{');
       setTimeout(() => response.destroy(), 10);
     };
-    const { server, transport } = await start(inTurn(ok, half, ok));
+    const { server, transport } = await start(inSequence(ok, sendPartialBody, ok));
     await transport.request(get);
     await expect(transport.request(apply)).rejects.toMatchObject({ code: 'Network' });
     expect(server.received.length).toBe(2);
   });
 
   test('no retry for a caller with its own back-off', async () => {
-    const { server, transport } = await start(refuse(429));
+    const { server, transport } = await start(rejectWith(429));
     await expect(transport.request({ ...get, isRetried: false })).rejects.toMatchObject({ status: 429 });
     expect(server.received.length).toBe(1);
   });
@@ -496,9 +496,9 @@ describe('a stream', () => {
       expect(lines).not.toContain('{"half');
     }
 
-    const endless: Handler = (_, response) => response.writeHead(200).write('{"n":1}\n');
+    const streamForever: Handler = (_, response) => response.writeHead(200).write('{"n":1}\n');
     const abort = new AbortController();
-    const { transport } = await start(endless);
+    const { transport } = await start(streamForever);
     const aborted = transport.stream({
       path: '/w',
       signal: abort.signal,
@@ -517,25 +517,25 @@ describe('a stream', () => {
 });
 
 describe('a guard', () => {
-  const refuse = (): void => {
+  const rejectWith = (): void => {
     throw new Error('not now');
   };
 
   test('is asked before each sending; what it throws ends the request, and nothing goes out', async () => {
     const { server, transport } = await start(ok);
-    await expect(transport.request({ ...post, guard: refuse })).rejects.toThrow('not now');
+    await expect(transport.request({ ...post, guard: rejectWith })).rejects.toThrow('not now');
     // The guard also works on a kept-alive connection.
     await transport.request({ ...post, guard: () => undefined });
-    await expect(transport.request({ ...post, guard: refuse })).rejects.toThrow('not now');
+    await expect(transport.request({ ...post, guard: rejectWith })).rejects.toThrow('not now');
     expect(server.received).toHaveLength(1);
   });
 
   test('is asked again for a retry', async () => {
     const { server, transport } = await start((_, response) => sendStatus(response, 429, 'TooManyRequests'));
-    let asked = 0;
+    let calls = 0;
     const once = (): void => {
-      asked += 1;
-      if (asked > 1) refuse();
+      calls += 1;
+      if (calls > 1) rejectWith();
     };
     await expect(transport.request({ ...post, guard: once })).rejects.toThrow('not now');
     expect(server.received).toHaveLength(1);
@@ -544,7 +544,7 @@ describe('a guard', () => {
   test('is asked after the wait for a turn, not before', async () => {
     const held = Promise.withResolvers<undefined>();
     const { server, transport } = await start(
-      inTurn((_, response) => void held.promise.then(() => sendJson(response, 200, {})), ok),
+      inSequence((_, response) => void held.promise.then(() => sendJson(response, 200, {})), ok),
       { maxInFlight: 1 },
     );
     let isAllowed = true;
@@ -552,7 +552,7 @@ describe('a guard', () => {
     const second = transport.request({
       ...post,
       guard: () => {
-        if (!isAllowed) refuse();
+        if (!isAllowed) rejectWith();
       },
     });
     isAllowed = false;
@@ -566,7 +566,7 @@ describe('a guard', () => {
     const { server, transport } = await start(ok);
     const things = { group: '', version: 'v1', plural: 'things', kind: 'Thing', namespaced: true };
     const name = { namespace: 'a', name: 'b' };
-    const client = new KubeClient({ transport, fieldManager: 'me' }).guarded(refuse);
+    const client = new KubeClient({ transport, fieldManager: 'me' }).guarded(rejectWith);
     await client.get(things, name);
     const writes = [
       client.create(things, name, {}),

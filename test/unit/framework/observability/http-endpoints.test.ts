@@ -46,7 +46,7 @@ test('the server is ready only when it listens', async () => {
   await eventually(() => expect(endpoints.isReady()).toBe(true));
 });
 
-async function ask(path: string, init: RequestInit = {}) {
+async function request(path: string, init: RequestInit = {}) {
   const response = await fetch(base + path, init);
   return { status: response.status, body: await response.text(), allow: response.headers.get('allow') };
 }
@@ -61,11 +61,11 @@ test.each([
   ['/fine', { method: 'POST', body: 'x'.repeat(100_000) }, { status: 405, allow: 'GET' }],
   ['/fine', { method: 'DELETE' }, { status: 405, body: 'method not allowed\n' }],
 ] as const)('%s %j', async (path, init, answer) => {
-  expect(await ask(path, init)).toMatchObject(answer);
+  expect(await request(path, init)).toMatchObject(answer);
 });
 
 test('the error of a broken route is logged, and not shown to the client', async () => {
-  expect(await ask('/broken')).toMatchObject({ status: 500, body: 'internal error\n' });
+  expect(await request('/broken')).toMatchObject({ status: 500, body: 'internal error\n' });
   expect(errors).toEqual([new Error('secret words')]);
 });
 
@@ -80,14 +80,14 @@ test('invalid HTTP or too long a header is refused, and the server continues', a
     });
     expect(answer).toMatch(/^HTTP\/1\.1 4(00|31) /);
   }
-  expect(await ask('/fine')).toMatchObject({ status: 200 });
+  expect(await request('/fine')).toMatchObject({ status: 200 });
 });
 
 test('the server ends although a client keeps its connection', async () => {
-  await ask('/fine');
+  await request('/fine');
   stop.abort(new Error('over'));
   await running;
-  await expect(ask('/fine')).rejects.toThrow('fetch failed');
+  await expect(request('/fine')).rejects.toThrow('fetch failed');
 });
 
 test('a port in use ends the server with an error', async () => {

@@ -5,7 +5,7 @@ const LOGGER = join(import.meta.dirname, '../../../../src/framework/observabilit
 const ERRORS = join(import.meta.dirname, '../../../../src/framework/kube/errors.ts');
 
 /** Runs statements in a new process and returns its log, because pino writes directly to the standard output of its process. */
-function logOf(statements: string, level = 'info'): string[] {
+function captureLog(statements: string, level = 'info'): string[] {
   const script = `import { createLogger } from ${JSON.stringify(LOGGER)}; import { KubeError } from ${JSON.stringify(ERRORS)};
     const logger = createLogger(${JSON.stringify(level)}); ${statements}`;
   return execFileSync(process.execPath, ['--input-type=module-typescript', '-e', script], {
@@ -17,7 +17,7 @@ function logOf(statements: string, level = 'info'): string[] {
 
 describe('the log', () => {
   test('is one JSON object a line, with level in words, time, and whole milliseconds', () => {
-    const [line = ''] = logOf(`logger.info({ cluster: 'ns/c', retryInMs: 4828.67 }, 'reconciled');`);
+    const [line = ''] = captureLog(`logger.info({ cluster: 'ns/c', retryInMs: 4828.67 }, 'reconciled');`);
     expect(JSON.parse(line)).toEqual({
       level: 'info',
       time: expect.stringMatching(/^\d{4}-\d\d-\d\dT/) as string,
@@ -29,7 +29,7 @@ describe('the log', () => {
 
   test('has the fields of a reconcile in all lines of that reconcile, and in no other line', () => {
     const scope = join(import.meta.dirname, '../../../../src/framework/observability/log-scope.ts');
-    const lines = logOf(`const { withLogFields } = await import(${JSON.stringify(scope)});
+    const lines = captureLog(`const { withLogFields } = await import(${JSON.stringify(scope)});
       const later = () => new Promise((resolve) => setTimeout(resolve, 1));
       const work = async (name) => { await later(); logger.child({ own: 1 }).info(name); await later(); logger.info(name); };
       await Promise.all(['a', 'b'].map((id) => withLogFields({ reconcile: id }, () => work(id))));
@@ -45,14 +45,14 @@ describe('the log', () => {
 
   test('escapes control characters, and loses none', () => {
     const nasty = 'a\u001b[2J\u009b31m\u202eb\u2028c\u{e0001}d\nforged';
-    const [line = '', ...more] = logOf(`logger.info({ name: ${JSON.stringify(nasty)} }, 'x');`);
+    const [line = '', ...more] = captureLog(`logger.info({ name: ${JSON.stringify(nasty)} }, 'x');`);
     expect(more).toEqual([]);
     expect(line).toMatch(/^[\x20-\x7e]*$/);
     expect(JSON.parse(line)).toMatchObject({ name: nasty });
   });
 
   test("shows an API server's answer without a stack, and a bug with its stack", () => {
-    const [answer = '', bug = ''] = logOf(
+    const [answer = '', bug = ''] = captureLog(
       `logger.warn({ err: new KubeError({ code: 'Forbidden', status: 403, message: 'no' }) }); logger.error({ err: new TypeError('oops') });`,
     );
     expect(JSON.parse(answer)).toMatchObject({

@@ -1,7 +1,7 @@
 import { countByState, CLUSTER_STATES } from '../../../../src/operator/controllers/cluster-states.ts';
 import { errorFromStatus } from '../../../../src/framework/kube/errors.ts';
 import type { ExchangeInfo } from '../../../../src/framework/kube/http-transport.ts';
-import { verbOf } from '../../../../src/framework/kube/transport.ts';
+import { getVerb } from '../../../../src/framework/kube/transport.ts';
 import { Metrics } from '../../../../src/framework/observability/metrics.ts';
 import { readClusterAuditReport } from '../../../../src/operator/plan/objects/audit-report.ts';
 import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
@@ -20,7 +20,7 @@ function cluster(name: string, spec: object, reason?: string) {
 
 function exchange(name: string, status: number | undefined, error?: unknown): ExchangeInfo {
   const path = `/api/v1/namespaces/tenant-${name}/configmaps/${name}`;
-  const verb = verbOf({ method: 'PATCH', path });
+  const verb = getVerb({ method: 'PATCH', path });
   return { method: 'PATCH', verb, path, isStream: false, status, error, durationMs: 1 };
 }
 
@@ -56,13 +56,13 @@ async function scrape(clusters: number): Promise<string[]> {
   return (await metrics.render()).split('\n').filter((line) => line !== '' && !line.startsWith('#'));
 }
 
-const seriesOf = (lines: readonly string[]) =>
+const listSeries = (lines: readonly string[]) =>
   lines.map((line) => line.slice(0, line.lastIndexOf(' '))).sort();
 
 test('five thousand clusters make no more series than three clusters, and no name is shown', async () => {
   const few = await scrape(3);
   const many = await scrape(5_000);
-  expect(seriesOf(many)).toEqual(seriesOf(few));
+  expect(listSeries(many)).toEqual(listSeries(few));
   expect(many.length).toBeLessThan(80);
   expect(many.join('\n')).not.toMatch(/secret|tenant|policy-of|Made-up/);
   expect(many).toContain('audit_policy_reconcile_total{controller="clusters",result="success"} 5000');
@@ -182,5 +182,5 @@ test.each([
   ['PATCH', '/api/v1/namespaces/a/configmaps/b', 'application/apply-patch+yaml', 'apply'],
   ['DELETE', '/api/v1/namespaces/a/configmaps/b', undefined, 'delete'],
 ] as const)('%s %s as %s is the verb %s', (method, path, contentType, verb) => {
-  expect(verbOf({ method, path, contentType })).toBe(verb);
+  expect(getVerb({ method, path, contentType })).toBe(verb);
 });

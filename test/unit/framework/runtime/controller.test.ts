@@ -35,7 +35,7 @@ async function end({ running, stop }: { stop: AbortController; running: Promise<
   await running;
 }
 
-class Asked extends Error {
+class RetryError extends Error {
   readonly retry: string;
   readonly retryAfterMs: number | undefined;
 
@@ -132,10 +132,10 @@ describe('Controller', () => {
   test('an error can set how and when its reconcile is retried', async () => {
     const at: number[] = [];
     const errors = [
-      new Asked('after', 60_000),
-      new Asked('backoff', 2000),
-      new Asked('after'),
-      new Asked('terminal'),
+      new RetryError('after', 60_000),
+      new RetryError('backoff', 2000),
+      new RetryError('after'),
+      new RetryError('terminal'),
     ];
     const run = start((): Promise<undefined> => {
       at.push(run.clock.monotonic());

@@ -8,9 +8,9 @@ import { readDockerfile, wordsOf } from '../../../support/dockerfile.ts';
 const MODULE = pathToFileURL('src/framework/runtime/heap-limits.ts').href;
 
 /** Returns a program that allocates in many small steps, like requests, and never idles. It prints the size of its young generation. */
-const program = (isLean: boolean): string => `
+const program = (isLimited: boolean): string => `
   import { limitHeap, youngGenerationBytes } from ${JSON.stringify(MODULE)};
-  if (${String(isLean)}) limitHeap();
+  if (${String(isLimited)}) limitHeap();
   let kept = [];
   for (let step = 0; step < 1500; step += 1) {
     kept.push(Array.from({ length: 2000 }, (_, index) => ({ index, text: 'text ' + index })));
@@ -19,8 +19,8 @@ const program = (isLean: boolean): string => `
   }
   console.log(youngGenerationBytes());`;
 
-async function youngGenerationOf(isLean: boolean): Promise<number> {
-  const args = ['--input-type=module', '-e', program(isLean)];
+async function measureYoungGeneration(isLimited: boolean): Promise<number> {
+  const args = ['--input-type=module', '-e', program(isLimited)];
   // The flag sets the limit of a machine with much memory, whatever memory this machine has.
   const { stdout } = await promisify(execFile)(process.execPath, ['--max-semi-space-size=64', ...args]);
   return Number(stdout);
@@ -28,7 +28,7 @@ async function youngGenerationOf(isLean: boolean): Promise<number> {
 
 describe('limitHeap', () => {
   test('stops the growth of the young generation, which would otherwise go on', async () => {
-    const [lean, free] = await Promise.all([youngGenerationOf(true), youngGenerationOf(false)]);
+    const [lean, free] = await Promise.all([measureYoungGeneration(true), measureYoungGeneration(false)]);
     // The young generation may grow once more before `limitHeap` sees its size.
     expect(lean).toBeLessThanOrEqual(2 * YOUNG_GENERATION_BYTES);
     expect(lean).toBeGreaterThanOrEqual(YOUNG_GENERATION_BYTES / 2);

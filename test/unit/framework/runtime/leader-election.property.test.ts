@@ -3,14 +3,14 @@ import { LEASE_MS, LeaseWorld, RETRY_MS } from '../../../support/lease-world.ts'
 import { randomFrom } from '../../../support/random.ts';
 
 /** Something that happens to one of the replicas. */
-interface Mishap {
+interface Disruption {
   readonly afterMs: number;
   readonly replica: number;
   readonly what: 'freeze' | 'stop' | 'edit';
   readonly forMs: number;
 }
 
-const mishap: fc.Arbitrary<Mishap> = fc.record({
+const disruption: fc.Arbitrary<Disruption> = fc.record({
   afterMs: fc.integer({ min: 1, max: 8_000 }),
   replica: fc.nat(2),
   what: fc.oneof(
@@ -26,7 +26,7 @@ const scenario = fc.record({
   rates: fc.tuple(...([0, 1, 2] as const).map(() => fc.double({ min: 0.9, max: 1.1, noNaN: true }))),
   lossPercent: fc.constantFrom(0, 2, 20),
   longestDelayMs: fc.constantFrom(10, 1_000, 12_000),
-  mishaps: fc.array(mishap, { maxLength: 12 }),
+  mishaps: fc.array(disruption, { maxLength: 12 }),
 });
 
 const RUNS = 80;

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 
 /** Starts both replicas, so that `a` leads and `b` has seen the lease of `a`. */
-async function bothRun(): Promise<void> {
+async function startBoth(): Promise<void> {
   a.start();
   await world.pass(0);
   b.start();
@@ -21,7 +21,7 @@ async function bothRun(): Promise<void> {
 
 describe('the lease', () => {
   test('the first replica creates the lease, leads, and renews the lease', async () => {
-    await bothRun();
+    await startBoth();
     const first = world.lease!;
     expect(first).toMatchObject({ holder: 'a', durationMs: LEASE_MS, transitions: 0 });
     await world.pass(60_000);
@@ -31,7 +31,7 @@ describe('the lease', () => {
   });
 
   test('is taken over when its holder has been silent for its duration, and the change is counted', async () => {
-    await bothRun();
+    await startBoth();
     const silentSince = world.now;
     a.frozenUntil = Number.POSITIVE_INFINITY;
     await world.pass(LEASE_MS - RETRY_MS);
@@ -43,7 +43,7 @@ describe('the lease', () => {
   });
 
   test('is released when the leader stops, and the other replica leads at once', async () => {
-    await bothRun();
+    await startBoth();
     a.stop();
     await world.pass(0);
     await a.done;
@@ -58,7 +58,7 @@ describe('the lease', () => {
     a.onLead = async () => {
       await work.promise;
     };
-    await bothRun();
+    await startBoth();
     a.stop();
     await world.pass(2 * LEASE_MS);
     expect(world.leaders()).toEqual(['a']);
@@ -76,7 +76,7 @@ describe('the lease', () => {
   });
 
   test('is not changed when a standby stops', async () => {
-    await bothRun();
+    await startBoth();
     const before = world.lease;
     b.stop();
     await world.pass(0);
@@ -85,7 +85,7 @@ describe('the lease', () => {
 });
 
 describe('clocks', () => {
-  async function bothRunOf(first: Replica, second: Replica): Promise<void> {
+  async function startInOrder(first: Replica, second: Replica): Promise<void> {
     first.start();
     await world.pass(0);
     second.start();
@@ -99,7 +99,7 @@ describe('clocks', () => {
     "the holder's wall clock is %s: the lease is taken over only when the holder is silent",
     async (_, wallClockOffMs) => {
       a = world.replica('c', { wallClockOffMs });
-      await bothRunOf(a, b);
+      await startInOrder(a, b);
       await world.pass(10 * LEASE_MS);
       expect(b.history).toEqual([]);
       a.frozenUntil = Number.POSITIVE_INFINITY;
@@ -109,7 +109,7 @@ describe('clocks', () => {
   );
 
   test('a leader that was frozen past its lease does not hold the lease when it wakes up', async () => {
-    await bothRun();
+    await startBoth();
     a.frozenUntil = world.now + 2 * LEASE_MS;
     await world.pass(LEASE_MS + RETRY_MS);
     expect(world.leaders()).toEqual(['b']);
@@ -124,7 +124,7 @@ describe('clocks', () => {
   });
 
   test('a leader that was frozen too shortly to be replaced stops, and wins the lease again', async () => {
-    await bothRun();
+    await startBoth();
     a.frozenUntil = world.now + RENEW_MS + 1000;
     await world.pass(RENEW_MS + 1000);
     await world.pass(RETRY_MS);
@@ -136,7 +136,7 @@ describe('clocks', () => {
 
 describe('faults', () => {
   test('a leader without answers of the API server stops at the deadline, before another can lead', async () => {
-    await bothRun();
+    await startBoth();
     world.network = { delayMs: () => undefined };
     await world.pass(RENEW_MS - RETRY_MS - 1);
     expect(world.leaders()).toEqual(['a']);
@@ -146,7 +146,7 @@ describe('faults', () => {
   });
 
   test('when the API server is back, exactly one replica leads', async () => {
-    await bothRun();
+    await startBoth();
     world.network = { delayMs: () => undefined };
     await world.pass(10 * LEASE_MS);
     world.network = { delayMs: () => 5 };
@@ -155,7 +155,7 @@ describe('faults', () => {
   });
 
   test('a user annotates the lease: the leader continues', async () => {
-    await bothRun();
+    await startBoth();
     world.edit({});
     await world.pass(LEASE_MS);
     expect(a.history).toEqual(['won']);
@@ -163,7 +163,7 @@ describe('faults', () => {
   });
 
   test('a user deletes the lease: exactly one replica leads', async () => {
-    await bothRun();
+    await startBoth();
     world.edit(undefined);
     await world.pass(2 * LEASE_MS, () => expect(world.leaders().length).toBeLessThan(2));
     expect(world.leaders()).toHaveLength(1);

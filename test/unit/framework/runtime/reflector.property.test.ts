@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { metaOf } from '../../../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../../../src/framework/runtime/object-identity.ts';
 import { Reflector } from '../../../../src/framework/runtime/reflector.ts';
 import { Store } from '../../../../src/framework/runtime/store.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
@@ -55,11 +55,11 @@ async function run(
   const server = new FakeCollection(() => clock.monotonic());
   server.servesWatchList = servesWatchList;
   const store = new Store<Item>();
-  const told = new Map<string, string>();
+  const reported = new Map<string, string>();
   store.subscribe(({ key, before, after }) => {
-    expect(before?.resourceVersion).toBe(told.get(key));
-    if (after === undefined) told.delete(key);
-    else told.set(key, after.resourceVersion);
+    expect(before?.resourceVersion).toBe(reported.get(key));
+    if (after === undefined) reported.delete(key);
+    else reported.set(key, after.resourceVersion);
   });
   let state = seed;
   const random = (): number => {
@@ -70,7 +70,7 @@ async function run(
     name: 'things',
     listWatcher: server,
     sink: store,
-    project: metaOf,
+    project: readIdentity,
     clock,
     random,
   });
@@ -112,7 +112,7 @@ async function run(
         server.replay(3);
         break;
       case 'ownWrite':
-        store.upsert(metaOf(server.write('a', 2)));
+        store.upsert(readIdentity(server.write('a', 2)));
         break;
       case 'swallow':
         server.swallow(() => {
@@ -140,7 +140,7 @@ async function run(
     [...server.objects.values()].map(({ metadata }) => [`ns/${metadata.name}`, metadata.resourceVersion]),
   );
   expect(new Map(store.list().map(({ key, resourceVersion }) => [key, resourceVersion]))).toEqual(truth);
-  expect(told).toEqual(truth);
+  expect(reported).toEqual(truth);
   expect(reflector.state).toBe('synced');
   expectNoHotLoop(server.requests.map(({ at }) => at));
   abort.abort();

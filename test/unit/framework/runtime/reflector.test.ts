@@ -1,4 +1,4 @@
-import { metaOf } from '../../../../src/framework/runtime/object-identity.ts';
+import { readIdentity } from '../../../../src/framework/runtime/object-identity.ts';
 import { Reflector, type ReflectorOptions } from '../../../../src/framework/runtime/reflector.ts';
 import type {
   ReflectorFailure,
@@ -16,7 +16,7 @@ interface Item {
 }
 
 function project(raw: unknown): Item {
-  const { key, resourceVersion } = metaOf(raw);
+  const { key, resourceVersion } = readIdentity(raw);
   const { value } = raw as { value: unknown };
   if (value === 'unreadable') throw new Error('cannot read this');
   return { key, resourceVersion, value };
@@ -59,32 +59,32 @@ function show(item: Item | undefined): string {
   return item === undefined ? '-' : String(item.value);
 }
 
-function valuesOf(store: Store<Item>): Record<string, unknown> {
+function listValues(store: Store<Item>): Record<string, unknown> {
   return Object.fromEntries(store.list().map(({ key, value }) => [key, value]));
 }
 
-function verbsOf(server: FakeCollection): string[] {
+function listVerbs(server: FakeCollection): string[] {
   return server.requests.map(({ verb, resourceVersion }) => `${verb}@${resourceVersion ?? ''}`);
 }
 
-const twoThings = (server: FakeCollection): void => {
+const writeTwoObjects = (server: FakeCollection): void => {
   server.write('a', 1);
   server.write('b', 2);
 };
 
 describe('the first read', () => {
   test('by WatchList: one stream gives all objects and then the changes', async () => {
-    const { clock, server, store, synced, reflector, stop } = start({}, twoThings);
+    const { clock, server, store, synced, reflector, stop } = start({}, writeTwoObjects);
     expect(reflector.state).toBe('starting');
     await reflector.ready;
     expect(reflector.state).toBe('synced');
-    expect(valuesOf(store)).toEqual({ 'ns/a': 1, 'ns/b': 2 });
+    expect(listValues(store)).toEqual({ 'ns/a': 1, 'ns/b': 2 });
     expect(synced).toEqual([{ items: 2, durationMs: 0, by: 'watchList', isReset: false }]);
     server.write('a', 3);
     server.delete('b');
     await clock.advance(1);
-    expect(valuesOf(store)).toEqual({ 'ns/a': 3 });
-    expect(verbsOf(server)).toEqual(['watchList@']);
+    expect(listValues(store)).toEqual({ 'ns/a': 3 });
+    expect(listVerbs(server)).toEqual(['watchList@']);
     await stop();
   });
 
@@ -96,7 +96,7 @@ describe('the first read', () => {
     await reflector.ready;
     await settle();
     expect(store.size).toBe(5);
-    expect(verbsOf(server)).toEqual(['watchList@', 'list@', 'list@', 'list@', 'watch@105']);
+    expect(listVerbs(server)).toEqual(['watchList@', 'list@', 'list@', 'list@', 'watch@105']);
     expect(synced).toEqual([{ items: 5, durationMs: 0, by: 'list', isReset: false }]);
     expect(failures.map(({ phase, retryInMs }) => [phase, retryInMs])).toEqual([['watchList', 0]]);
     await stop();
@@ -104,11 +104,11 @@ describe('the first read', () => {
 
   test('by list after two WatchList requests without an answer', async () => {
     const { clock, server, store, reflector, stop } = start({}, (fake) => {
-      twoThings(fake);
+      writeTwoObjects(fake);
       fake.faults.push('silent', 'silent');
     });
     await clock.advance(65_000);
-    expect(verbsOf(server).slice(0, 3)).toEqual(['watchList@', 'watchList@', 'list@']);
+    expect(listVerbs(server).slice(0, 3)).toEqual(['watchList@', 'watchList@', 'list@']);
     expect([reflector.state, store.size]).toEqual(['synced', 2]);
     await stop();
   });
@@ -117,7 +117,7 @@ describe('the first read', () => {
     const { clock, store, failures, stop } = start({}, (server) => {
       server.servesWatchList = false;
       server.maxPage = 1;
-      twoThings(server);
+      writeTwoObjects(server);
       const list = server.list.bind(server);
       let pages = 0;
       server.list = async (request) => {
@@ -131,7 +131,7 @@ describe('the first read', () => {
     });
     await clock.advance(2000);
     expect(failures.map(({ error }) => (error as { status?: number }).status)).toEqual([422, 410]);
-    expect(valuesOf(store)).toEqual({ 'ns/a': 1, 'ns/b': 2, 'ns/c': 3 });
+    expect(listValues(store)).toEqual({ 'ns/a': 1, 'ns/b': 2, 'ns/c': 3 });
     await stop();
   });
 
@@ -147,14 +147,14 @@ describe('the first read', () => {
     server.isServed = true;
     server.write('a', 1);
     await clock.advance(31_000);
-    expect([reflector.state, valuesOf(store)]).toEqual(['synced', { 'ns/a': 1 }]);
+    expect([reflector.state, listValues(store)]).toEqual(['synced', { 'ns/a': 1 }]);
     await stop();
   });
 });
 
 describe('the watch', () => {
   test('resumes from the last event or bookmark, without a list', async () => {
-    const { clock, server, store, failures, reflector, stop } = start({}, twoThings);
+    const { clock, server, store, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
     await clock.advance(2000);
@@ -166,15 +166,15 @@ describe('the watch', () => {
     await clock.advance(2000);
     server.breakStreams();
     await settle();
-    expect(verbsOf(server)).toEqual(['watchList@', 'watch@103', 'watch@108']);
+    expect(listVerbs(server)).toEqual(['watchList@', 'watch@103', 'watch@108']);
     server.write('b', 4);
     await settle();
-    expect([valuesOf(store), failures]).toEqual([{ 'ns/a': 3, 'ns/b': 4 }, []]);
+    expect([listValues(store), failures]).toEqual([{ 'ns/a': 3, 'ns/b': 4 }, []]);
     await stop();
   });
 
   test('that expired leads to a full read, which finds missed deletions', async () => {
-    const { clock, server, store, changes, reflector, stop } = start({}, twoThings);
+    const { clock, server, store, changes, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.swallow(() => {
       server.delete('a');
@@ -183,13 +183,13 @@ describe('the watch', () => {
     server.compact();
     server.breakStreams(statusError({ status: 410, reason: 'Expired' }));
     await clock.advance(1700);
-    expect(valuesOf(store)).toEqual({ 'ns/b': 2, 'ns/c': 3 });
+    expect(listValues(store)).toEqual({ 'ns/b': 2, 'ns/c': 3 });
     expect(changes).toEqual(['ns/a:->1', 'ns/b:->2', 'ns/c:->3', 'ns/a:1>-']);
     await stop();
   });
 
   test('that is silent for 150 s is replaced; a bookmark gives the watch another 150 s', async () => {
-    const { clock, server, failures, reflector, stop } = start({}, twoThings);
+    const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(140_000);
     server.bookmark();
@@ -205,7 +205,7 @@ describe('the watch', () => {
   });
 
   test('a stream that closes at once without an event is not opened again in a hot loop', async () => {
-    const { clock, server, failures, reflector, stop } = start({}, twoThings);
+    const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(2000);
     server.faults.push(...Array.from({ length: 50 }, () => 'closeAtOnce' as const));
@@ -235,7 +235,7 @@ describe('the watch', () => {
   });
 
   test('honours Retry-After of a 429', async () => {
-    const { clock, server, failures, reflector, stop } = start({}, twoThings);
+    const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.faults.push({ status: 429, retryAfterMs: 7000 });
     await clock.advance(2000);
@@ -250,7 +250,7 @@ describe('the watch', () => {
   });
 
   test('backs off from 0.8 to 15 s, and starts again at 0.8 s after two quiet minutes', async () => {
-    const { clock, server, failures, reflector, stop } = start({}, twoThings);
+    const { clock, server, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     await clock.advance(2000);
     server.faults.push(...Array.from({ length: 8 }, () => 'network' as const));
@@ -293,17 +293,17 @@ describe('the watch', () => {
 describe('faults that do not harm the store', () => {
   test('an object that cannot be projected is skipped, and its last known state stays', async () => {
     const { clock, server, store, skipped, reflector, stop } = start({}, (fake) => {
-      twoThings(fake);
+      writeTwoObjects(fake);
       fake.write('c', 'unreadable');
     });
     await reflector.ready;
-    expect(valuesOf(store)).toEqual({ 'ns/a': 1, 'ns/b': 2 });
+    expect(listValues(store)).toEqual({ 'ns/a': 1, 'ns/b': 2 });
     server.write('a', 'unreadable');
     await settle();
     server.compact();
     server.breakStreams(statusError({ status: 410 }));
     await clock.advance(2000);
-    expect(valuesOf(store)).toEqual({ 'ns/a': 1, 'ns/b': 2 });
+    expect(listValues(store)).toEqual({ 'ns/a': 1, 'ns/b': 2 });
     expect(skipped.map(({ key }) => key)).toEqual(['ns/c', 'ns/a', 'ns/a', 'ns/c']);
     server.write('a', 9);
     await settle();
@@ -328,7 +328,7 @@ describe('faults that do not harm the store', () => {
   });
 
   test('a missed event is corrected by the next list', async () => {
-    const { clock, server, store, reflector, stop } = start({}, twoThings);
+    const { clock, server, store, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.swallow(() => {
       server.delete('a');
@@ -336,21 +336,21 @@ describe('faults that do not harm the store', () => {
     });
     server.write('c', 3);
     await settle();
-    expect(valuesOf(store)).toEqual({ 'ns/a': 1, 'ns/b': 2, 'ns/c': 3 });
+    expect(listValues(store)).toEqual({ 'ns/a': 1, 'ns/b': 2, 'ns/c': 3 });
     for (let minute = 0; minute < 60; minute += 1) {
       await clock.advance(60_000);
       server.bookmark();
     }
-    expect(valuesOf(store)).toEqual({ 'ns/a': 1, 'ns/b': 2, 'ns/c': 3 });
+    expect(listValues(store)).toEqual({ 'ns/a': 1, 'ns/b': 2, 'ns/c': 3 });
     // The server ends each watch after the duration that the request asked for.
     server.breakStreams();
     await clock.advance(2000);
-    expect(valuesOf(store)).toEqual({ 'ns/b': 7, 'ns/c': 3 });
+    expect(listValues(store)).toEqual({ 'ns/b': 7, 'ns/c': 3 });
     await stop();
   });
 
   test('replayed events and an outdated list restore no old state', async () => {
-    const { clock, server, store, changes, failures, reflector, stop } = start({}, twoThings);
+    const { clock, server, store, changes, failures, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
     server.delete('b');
@@ -361,24 +361,24 @@ describe('faults that do not harm the store', () => {
     server.breakStreams();
     await clock.advance(5000);
     expect(failures.map(({ error }) => (error as Error).name)).toContain('StaleListError');
-    expect([changes, valuesOf(store), reflector.state]).toEqual([[], { 'ns/a': 3 }, 'synced']);
+    expect([changes, listValues(store), reflector.state]).toEqual([[], { 'ns/a': 3 }, 'synced']);
     await stop();
   });
 
   test('after replayed events the watch still resumes from the newest version', async () => {
-    const { clock, server, reflector, stop } = start({}, twoThings);
+    const { clock, server, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     server.write('a', 3);
     server.replay(3, 1);
     await clock.advance(2000);
     server.breakStreams();
     await settle();
-    expect(verbsOf(server).at(-1)).toBe('watch@103');
+    expect(listVerbs(server).at(-1)).toBe('watch@103');
     await stop();
   });
 
   test('a write response that arrives after the deletion does not restore the object', async () => {
-    const { server, store, reflector, stop } = start({}, twoThings);
+    const { server, store, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     const response = project(server.write('mine', 1));
     server.delete('mine');
@@ -389,7 +389,7 @@ describe('faults that do not harm the store', () => {
   });
 
   test('a restored backup with bumped revisions is accepted, although its objects are older', async () => {
-    const { clock, server, store, synced, reflector, stop } = start({}, twoThings);
+    const { clock, server, store, synced, reflector, stop } = start({}, writeTwoObjects);
     await reflector.ready;
     const backup = new Map(server.objects);
     server.write('a', 3);
@@ -400,7 +400,7 @@ describe('faults that do not harm the store', () => {
     server.compact();
     server.breakStreams(new Error('connection lost'));
     await clock.advance(5000);
-    expect(valuesOf(store)).toEqual({ 'ns/a': 1, 'ns/b': 2 });
+    expect(listValues(store)).toEqual({ 'ns/a': 1, 'ns/b': 2 });
     expect(synced.at(-1)).toMatchObject({ isReset: true });
     await stop();
   });
@@ -408,7 +408,7 @@ describe('faults that do not harm the store', () => {
   test('a restored backup without bumped revisions is accepted within a minute', async () => {
     const { clock, server, store, synced, stop } = start({}, (fake) => {
       for (let count = 0; count < 900; count += 1) fake.tick();
-      twoThings(fake);
+      writeTwoObjects(fake);
     });
     await settle();
     server.objects.delete('b');
@@ -416,11 +416,11 @@ describe('faults that do not harm the store', () => {
     await clock.advance(20_000);
     expect(store.size).toBe(2);
     await clock.advance(40_000);
-    expect([valuesOf(store), store.resourceVersion]).toEqual([{ 'ns/a': 1 }, '60']);
+    expect([listValues(store), store.resourceVersion]).toEqual([{ 'ns/a': 1 }, '60']);
     expect(synced.at(-1)).toMatchObject({ isReset: true, items: 1 });
     server.write('a', 2);
     await settle();
-    expect(valuesOf(store)).toEqual({ 'ns/a': 2 });
+    expect(listValues(store)).toEqual({ 'ns/a': 2 });
     await stop();
   });
 });

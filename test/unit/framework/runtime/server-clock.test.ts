@@ -4,57 +4,57 @@ import { FakeClock } from '../../../support/fake-clock.ts';
 const MINUTE = 60_000;
 const START = Date.UTC(2026, 10, 1);
 
-function make() {
+function setup() {
   const base = new FakeClock(START);
-  const told: number[] = [];
-  return { base, told, clock: new ServerClock(base, (skewMs) => told.push(skewMs)) };
+  const reported: number[] = [];
+  return { base, told: reported, clock: new ServerClock(base, (skewMs) => reported.push(skewMs)) };
 }
 
 const header = (ms: number): string => new Date(ms).toUTCString();
 
 test('the clock has the time of the machine until the first answer of the server', () =>
-  expect(make().clock.now()).toBe(START));
+  expect(setup().clock.now()).toBe(START));
 
 test.each([10 * MINUTE, -10 * MINUTE, 10_000])(
   'a machine that is %d ms ahead: the clock follows the server, and the skew is reported',
   (skew) => {
-    const { clock, told } = make();
+    const { clock, told: reported } = setup();
     clock.synchronize(header(START - skew));
     expect(clock.now()).toBe(START - skew);
-    expect(told).toEqual([skew]);
+    expect(reported).toEqual([skew]);
   },
 );
 
 test.each([0, 900, -2_900])(
   '%d ms are no skew: the header has whole seconds, and an answer takes a while',
   (skew) => {
-    const { clock, told } = make();
+    const { clock, told: reported } = setup();
     clock.synchronize(header(START - skew));
     expect(clock.now()).toBe(START);
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
   },
 );
 
 test('a lasting skew is reported once, and so is its end', async () => {
-  const { base, clock, told } = make();
+  const { base, clock, told: reported } = setup();
   for (let second = 0; second < 5; second += 1) {
     clock.synchronize(header(base.now() - 10 * MINUTE));
     await base.advance(1_000);
   }
   clock.synchronize(header(base.now()));
-  expect(told).toEqual([10 * MINUTE, 0]);
+  expect(reported).toEqual([10 * MINUTE, 0]);
   expect(clock.now()).toBe(base.now());
 });
 
 test.each(['', 'yesterday', '2026-13-45'])('a header that is no date is ignored: %j', (date) => {
-  const { clock, told } = make();
+  const { clock, told: reported } = setup();
   clock.synchronize(date);
   expect(clock.now()).toBe(START);
-  expect(told).toEqual([]);
+  expect(reported).toEqual([]);
 });
 
 test('durations follow the clock of the machine', async () => {
-  const { base, clock } = make();
+  const { base, clock } = setup();
   clock.synchronize(header(START + 10 * MINUTE));
   let isDone = false;
   clock.setTimeout(() => (isDone = true), 1_000);
@@ -70,14 +70,14 @@ test.each([20 * MINUTE, -20 * MINUTE])(
   async (jumpMs) => {
     let jumped = 0;
     const base = new FakeClock(START);
-    const told: number[] = [];
+    const reported: number[] = [];
     const machine: Clock = {
       now: () => base.now() + jumped,
       monotonic: () => base.monotonic(),
       setTimeout: (callback, delayMs) => base.setTimeout(callback, delayMs),
       sleep: (delayMs, signal) => base.sleep(delayMs, signal),
     };
-    const clock = new ServerClock(machine, (skewMs) => told.push(skewMs));
+    const clock = new ServerClock(machine, (skewMs) => reported.push(skewMs));
     clock.synchronize(header(base.now()));
     await base.advance(MINUTE);
     jumped = jumpMs;
@@ -85,15 +85,15 @@ test.each([20 * MINUTE, -20 * MINUTE])(
     await base.advance(MINUTE);
     clock.synchronize(header(base.now()));
     expect(clock.now()).toBe(base.now());
-    expect(told).toEqual([jumpMs]);
+    expect(reported).toEqual([jumpMs]);
   },
 );
 
 test('an answer that comes ten minutes late, because the process was frozen, is no skew', async () => {
-  const { base, clock, told } = make();
+  const { base, clock, told: reported } = setup();
   clock.synchronize(header(START), 5);
   await base.advance(10 * MINUTE);
   clock.synchronize(header(START + 1_000), 10 * MINUTE);
   expect(clock.now()).toBe(base.now());
-  expect(told).toEqual([]);
+  expect(reported).toEqual([]);
 });

@@ -1,15 +1,15 @@
 import { LruMap } from '../../../../src/framework/runtime/lru-map.ts';
 import {
-  annotationOf,
-  metaOf,
-  resourceVersionOf,
+  readAnnotation,
+  readIdentity,
+  readResourceVersion,
 } from '../../../../src/framework/runtime/object-identity.ts';
 import {
   compareResourceVersions,
   isOlder,
-  newerOf,
+  pickNewer,
 } from '../../../../src/framework/runtime/resource-version.ts';
-import { retryOf } from '../../../../src/framework/runtime/retry.ts';
+import { readRetryPolicy } from '../../../../src/framework/runtime/retry.ts';
 import { TokenBucket } from '../../../../src/framework/runtime/token-bucket.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 
@@ -29,20 +29,20 @@ describe('resource versions', () => {
       expect([isOlder(odd, '5'), isOlder('5', odd)]).toEqual([false, false]);
     }
     expect(compareResourceVersions('abc', 'abc')).toBe(0);
-    expect([newerOf(undefined, '5'), newerOf('7', '5'), newerOf('7', '8'), newerOf('7', 'x')]).toEqual([
-      '5',
-      '7',
-      '8',
-      'x',
-    ]);
+    expect([
+      pickNewer(undefined, '5'),
+      pickNewer('7', '5'),
+      pickNewer('7', '8'),
+      pickNewer('7', 'x'),
+    ]).toEqual(['5', '7', '8', 'x']);
   });
 });
 
 describe('metadata', () => {
   test('gives the key of namespaced and cluster-scoped objects', () => {
-    const meta = metaOf({ metadata: { name: 'n', namespace: 's', resourceVersion: '1' } });
+    const meta = readIdentity({ metadata: { name: 'n', namespace: 's', resourceVersion: '1' } });
     expect(meta).toEqual({ key: 's/n', namespace: 's', name: 'n', resourceVersion: '1' });
-    expect(metaOf({ metadata: { name: 'n', resourceVersion: '1' } }).key).toBe('n');
+    expect(readIdentity({ metadata: { name: 'n', resourceVersion: '1' } }).key).toBe('n');
   });
 
   test('that is missing is refused, and nothing is inherited from a prototype', () => {
@@ -56,25 +56,28 @@ describe('metadata', () => {
       { metadata: { name: 'n' } },
       { metadata: { name: 1 } },
     ]) {
-      expect(() => metaOf(raw)).toThrow(TypeError);
+      expect(() => readIdentity(raw)).toThrow(TypeError);
     }
     const inherited: unknown = Object.create({ metadata: { name: 'n', resourceVersion: '1' } });
-    expect(() => metaOf(inherited)).toThrow(TypeError);
-    expect(resourceVersionOf(inherited)).toBeUndefined();
-    expect(annotationOf({ metadata: { annotations: { a: 'b' } } }, 'a')).toBe('b');
-    expect(annotationOf({ metadata: { annotations: { a: 1 } } }, 'a')).toBeUndefined();
+    expect(() => readIdentity(inherited)).toThrow(TypeError);
+    expect(readResourceVersion(inherited)).toBeUndefined();
+    expect(readAnnotation({ metadata: { annotations: { a: 'b' } } }, 'a')).toBe('b');
+    expect(readAnnotation({ metadata: { annotations: { a: 1 } } }, 'a')).toBeUndefined();
   });
 });
 
 test('retryOf ignores invalid retry settings', () => {
-  expect(retryOf(undefined)).toEqual({ retry: 'backoff', retryAfterMs: 0 });
-  expect(retryOf(new Error('x'))).toEqual({ retry: 'backoff', retryAfterMs: 0 });
-  expect(retryOf({ retry: 'after', retryAfterMs: 50 })).toEqual({ retry: 'after', retryAfterMs: 50 });
-  expect(retryOf({ retry: 'after', retryAfterMs: Number.NaN })).toEqual({
+  expect(readRetryPolicy(undefined)).toEqual({ retry: 'backoff', retryAfterMs: 0 });
+  expect(readRetryPolicy(new Error('x'))).toEqual({ retry: 'backoff', retryAfterMs: 0 });
+  expect(readRetryPolicy({ retry: 'after', retryAfterMs: 50 })).toEqual({ retry: 'after', retryAfterMs: 50 });
+  expect(readRetryPolicy({ retry: 'after', retryAfterMs: Number.NaN })).toEqual({
     retry: 'backoff',
     retryAfterMs: 0,
   });
-  expect(retryOf({ retry: 'terminal', retryAfterMs: 50 })).toEqual({ retry: 'terminal', retryAfterMs: 0 });
+  expect(readRetryPolicy({ retry: 'terminal', retryAfterMs: 50 })).toEqual({
+    retry: 'terminal',
+    retryAfterMs: 0,
+  });
 });
 
 test('LruMap forgets the least recently used entry', () => {

@@ -12,7 +12,7 @@ function item(key: string, version: number, ...tags: string[]): Item {
   return { key, resourceVersion: String(version), tags };
 }
 
-function make(): { store: Store<Item>; changes: string[] } {
+function setup(): { store: Store<Item>; changes: string[] } {
   const store = new Store<Item>({ tag: ({ tags }) => tags });
   const changes: string[] = [];
   store.subscribe(({ key, before, after }) => {
@@ -23,7 +23,7 @@ function make(): { store: Store<Item>; changes: string[] } {
 
 describe('Store', () => {
   test('the first list fills the store, and the next list reports only the differences', () => {
-    const { store, changes } = make();
+    const { store, changes } = setup();
     store.replaceAll([item('a', 1), item('b', 2)], '10');
     store.replaceAll([item('b', 11), item('c', 12)], '20');
     expect(changes).toEqual(['a:->1', 'b:->2', 'b:2>11', 'c:->12', 'a:1>-']);
@@ -32,7 +32,7 @@ describe('Store', () => {
   });
 
   test('a write of the operator is visible at once, and its watch event changes nothing', () => {
-    const { store, changes } = make();
+    const { store, changes } = setup();
     store.replaceAll([item('a', 1)], '10');
     expect(store.upsert(item('a', 11))).toBe(true);
     expect(store.upsert(item('a', 11))).toBe(false);
@@ -40,7 +40,7 @@ describe('Store', () => {
   });
 
   test('an older version never replaces a newer one, by event or by list', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([item('a', 1)], '10');
     store.upsert(item('a', 15));
     expect(store.upsert(item('a', 12))).toBe(false);
@@ -49,14 +49,14 @@ describe('Store', () => {
   });
 
   test('versions are compared as numbers beyond 2^53', () => {
-    const { store } = make();
+    const { store } = setup();
     store.upsert({ key: 'a', resourceVersion: '9007199254740993', tags: [] });
     expect(store.upsert({ key: 'a', resourceVersion: '9007199254740992', tags: [] })).toBe(false);
     expect(store.upsert({ key: 'a', resourceVersion: '10000000000000000', tags: [] })).toBe(true);
   });
 
   test('an object that was created after the list stays, although the list does not have it', () => {
-    const { store, changes } = make();
+    const { store, changes } = setup();
     store.replaceAll([], '10');
     store.upsert(item('mine', 12));
     store.replaceAll([], '11');
@@ -67,7 +67,7 @@ describe('Store', () => {
   });
 
   test('a write response that arrives after the deletion does not restore the object', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([], '10');
     store.upsert(item('a', 11));
     store.remove('a', '12');
@@ -76,7 +76,7 @@ describe('Store', () => {
   });
 
   test('the deletion of an older object does not remove a newer object of the same name', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([item('a', 1)], '10');
     store.upsert(item('a', 13));
     expect(store.remove('a', '12')).toBe(false);
@@ -84,7 +84,7 @@ describe('Store', () => {
   });
 
   test('a list that is newer than a missed event adds the object, however old the object is', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([], '10');
     store.observe('20');
     store.replaceAll([item('missed', 15)], '20');
@@ -92,7 +92,7 @@ describe('Store', () => {
   });
 
   test('an outdated list does not restore a deleted object', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([item('a', 1), item('b', 2)], '10');
     store.remove('a', '11');
     store.replaceAll([item('a', 1), item('b', 2)], '10');
@@ -101,7 +101,7 @@ describe('Store', () => {
   });
 
   test('after a reset the list replaces the store, whatever the versions', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([item('a', 50), item('b', 51)], '60');
     store.replaceAll([item('a', 5)], '6', { reset: true });
     expect([store.keys(), store.get('a')?.resourceVersion, store.resourceVersion]).toEqual([['a'], '5', '6']);
@@ -109,40 +109,45 @@ describe('Store', () => {
   });
 
   test('an older object proves a restored backup only if the list should have the newer object', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([item('a', 50)], '60');
-    expect(store.isRestoredIn([item('a', 40)], '60')).toBe(true);
-    expect(store.isRestoredIn([item('a', 50), item('b', 1)], '70')).toBe(false);
+    expect(store.detectsRestore([item('a', 40)], '60')).toBe(true);
+    expect(store.detectsRestore([item('a', 50), item('b', 1)], '70')).toBe(false);
     // The store has a write of the operator that is newer than the list.
-    expect(store.isRestoredIn([item('a', 40)], '49')).toBe(false);
+    expect(store.detectsRestore([item('a', 40)], '49')).toBe(false);
   });
 
   test('after a reset, an equal version may have another content', () => {
-    const { store, changes } = make();
+    const { store, changes } = setup();
     store.replaceAll([item('a', 50)], '60');
     store.replaceAll([item('a', 50, 'new')], '55', { reset: true });
     expect([store.get('a')?.tags, changes.length]).toEqual([['new'], 2]);
   });
 
   test('a listed object that cannot be projected keeps its last known state', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([item('a', 1), item('b', 1)], '10');
     store.replaceAll([], '20', { retain: new Set(['a']) });
     expect(store.keys()).toEqual(['a']);
   });
 
   test('versions that are no numbers have no order: the latest write counts', () => {
-    const { store } = make();
+    const { store } = setup();
     store.upsert({ key: 'a', resourceVersion: 'x9', tags: [] });
     expect(store.upsert({ key: 'a', resourceVersion: 'x1', tags: [] })).toBe(true);
   });
 
   test('an index follows its items', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([item('a', 1, 'red', 'big'), item('b', 1, 'red')], '10');
     store.upsert(item('a', 11, 'blue'));
-    const found = (tag: string): string[] => store.byIndex('tag', tag).map(({ key }) => key);
-    expect([found('red'), found('blue'), found('big'), found('none')]).toEqual([['b'], ['a'], [], []]);
+    const findByTag = (tag: string): string[] => store.byIndex('tag', tag).map(({ key }) => key);
+    expect([findByTag('red'), findByTag('blue'), findByTag('big'), findByTag('none')]).toEqual([
+      ['b'],
+      ['a'],
+      [],
+      [],
+    ]);
     expect(() => store.byIndex('size', 'big')).toThrow(RangeError);
   });
 
@@ -275,13 +280,13 @@ function follow(seen: Map<string, Item>, newest: Map<string, number>, change: St
 }
 
 describe('a store in parts', () => {
-  const two = () => {
-    const { store, changes } = make();
+  const setupParts = () => {
+    const { store, changes } = setup();
     return { store, changes, a: store.part('a'), b: store.part('b') };
   };
 
   test('a list of one namespace removes no object of another namespace', () => {
-    const { store, changes, a, b } = two();
+    const { store, changes, a, b } = setupParts();
     a.replaceAll([item('a/x', 1), item('a/y', 2)], '10');
     b.replaceAll([item('b/x', 3)], '20');
     a.replaceAll([item('a/y', 2)], '30');
@@ -290,7 +295,7 @@ describe('a store in parts', () => {
   });
 
   test('a newer version in one namespace does not make objects of another namespace outdated', () => {
-    const { store, a, b } = two();
+    const { store, a, b } = setupParts();
     b.replaceAll([], '90');
     b.observe('95');
     a.replaceAll([item('a/x', 1)], '10');
@@ -303,7 +308,7 @@ describe('a store in parts', () => {
   });
 
   test('a deletion raises the version of its own namespace only', () => {
-    const { store, a, b } = two();
+    const { store, a, b } = setupParts();
     a.replaceAll([item('a/x', 1)], '10');
     b.replaceAll([], '10');
     expect(store.remove('a/x', '60')).toBe(true);
@@ -313,7 +318,7 @@ describe('a store in parts', () => {
   });
 
   test('an object that was written after the list stays', () => {
-    const { store, a } = two();
+    const { store, a } = setupParts();
     a.replaceAll([], '10');
     store.upsert(item('a/x', 15));
     a.replaceAll([], '12');
@@ -323,7 +328,7 @@ describe('a store in parts', () => {
   });
 
   test('namespaces whose names begin with the same letters stay separate', () => {
-    const { store } = two();
+    const { store } = setupParts();
     store.part('a').replaceAll([item('a/x', 1)], '10');
     store.part('ab').replaceAll([item('ab/x', 1)], '10');
     store.part('a').replaceAll([], '20');
@@ -333,7 +338,7 @@ describe('a store in parts', () => {
 
 describe('a listener that comes later', () => {
   test('gets all existing objects as new, then changes, until its signal is aborted', () => {
-    const { store } = make();
+    const { store } = setup();
     store.replaceAll([item('a', 1), item('b', 2)], '10');
     const until = new AbortController();
     const heard: string[] = [];

@@ -3,14 +3,14 @@ import fc from 'fast-check';
 import { WorkQueue, type WorkQueueOptions } from '../../../../src/framework/runtime/workqueue.ts';
 import { FakeClock, settle } from '../../../support/fake-clock.ts';
 
-function make(options: Partial<WorkQueueOptions> = {}): { clock: FakeClock; queue: WorkQueue } {
+function setup(options: Partial<WorkQueueOptions> = {}): { clock: FakeClock; queue: WorkQueue } {
   const clock = new FakeClock();
   return { clock, queue: new WorkQueue({ clock, random: () => 0, ...options }) };
 }
 
 describe('WorkQueue', () => {
   test('hands out keys in the order they came, each once', async () => {
-    const { queue } = make();
+    const { queue } = setup();
     for (const key of ['a', 'b', 'a', 'c']) queue.add(key);
     expect(queue.length).toBe(3);
     expect([await queue.get(), await queue.get(), await queue.get()]).toEqual(['a', 'b', 'c']);
@@ -19,7 +19,7 @@ describe('WorkQueue', () => {
 
   test('reports how long each key has waited since it was due', async () => {
     const waited: number[] = [];
-    const { clock, queue } = make({ onWaited: (ms) => waited.push(ms) });
+    const { clock, queue } = setup({ onWaited: (ms) => waited.push(ms) });
     queue.add('a');
     queue.addAfter('b', 50);
     await clock.advance(20);
@@ -31,7 +31,7 @@ describe('WorkQueue', () => {
   });
 
   test('a key that is added during its own work is handed out again after done, not before', async () => {
-    const { queue } = make();
+    const { queue } = setup();
     queue.add('a');
     expect(await queue.get()).toBe('a');
     queue.add('a');
@@ -46,7 +46,7 @@ describe('WorkQueue', () => {
   });
 
   test('the earliest of several delays of a key counts', async () => {
-    const { clock, queue } = make();
+    const { clock, queue } = setup();
     queue.addAfter('a', 1000);
     queue.addAfter('a', 200);
     queue.addAfter('a', 5000);
@@ -61,7 +61,7 @@ describe('WorkQueue', () => {
   });
 
   test('the back-off of a key doubles up to the longest, and is reset once forgotten', () => {
-    const { queue } = make();
+    const { queue } = setup();
     const delays = Array.from({ length: 18 }, () => queue.addRateLimited('a'));
     expect(delays.slice(0, 3)).toEqual([5, 10, 20]);
     expect(delays.slice(-3)).toEqual([163_840, 300_000, 300_000]);
@@ -72,17 +72,17 @@ describe('WorkQueue', () => {
   });
 
   test('jitter adds up to a tenth', () => {
-    const { queue } = make({ random: () => 0.999 });
+    const { queue } = setup({ random: () => 0.999 });
     expect(queue.addRateLimited('a')).toBeCloseTo(5.4995);
   });
 
   test("a server's retry delay is the minimum of the back-off", () => {
-    const { queue } = make();
+    const { queue } = setup();
     expect(queue.addRateLimited('a', 3000)).toBe(3000);
   });
 
   test('work that begins before its retry replaces the retry, and a new back-off is kept', async () => {
-    const { clock, queue } = make();
+    const { clock, queue } = setup();
     queue.addRateLimited('a', 3000);
     queue.add('a');
     expect(await queue.get()).toBe('a');
@@ -95,7 +95,7 @@ describe('WorkQueue', () => {
   });
 
   test('a delayed key is handed out on time, even if the key was handled in the meantime', async () => {
-    const { clock, queue } = make();
+    const { clock, queue } = setup();
     queue.addAfter('a', 4000);
     queue.addRateLimited('a', 3000);
     queue.add('a');
@@ -106,13 +106,13 @@ describe('WorkQueue', () => {
   });
 
   test('all keys together are retried at a bounded rate', () => {
-    const { queue } = make();
+    const { queue } = setup();
     const delays = Array.from({ length: 502 }, (_, key) => queue.addRateLimited(String(key)));
     expect(delays.slice(498)).toEqual([5, 5, 20, 40]);
   });
 
   test('shutDown ends waiting and future gets, and accepts no more keys', async () => {
-    const { clock, queue } = make();
+    const { clock, queue } = setup();
     queue.add('worked-on');
     expect(await queue.get()).toBe('worked-on');
     const waiting = queue.get();
@@ -193,7 +193,7 @@ class Model {
 test('behaves like a simple model for any sequence of calls', async () => {
   await fc.assert(
     fc.asyncProperty(commands, async (steps) => {
-      const { clock, queue } = make();
+      const { clock, queue } = setup();
       const model = new Model();
       const out: (string | undefined)[] = [];
       for (const step of steps) {
