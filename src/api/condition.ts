@@ -1,5 +1,5 @@
 import { cutText, MAX_MESSAGE_LENGTH } from '../text/escape.ts';
-import { isObject, keptTextAt, listAt, numberAt, stringAt } from './json.ts';
+import { isObject, getShortString, getList, getNumber, getString } from './json.ts';
 
 /** A condition of metav1. */
 export interface Condition {
@@ -16,7 +16,7 @@ export interface Condition {
 export type ConditionContent = Omit<Condition, 'lastTransitionTime'>;
 
 /** Reports whether two conditions are the same, apart from their transition times. */
-export function saysTheSame(a: ConditionContent, b: ConditionContent): boolean {
+export function isSameCondition(a: ConditionContent, b: ConditionContent): boolean {
   return (
     a.type === b.type &&
     a.status === b.status &&
@@ -38,20 +38,20 @@ export function transition(before: Condition | undefined, next: ConditionContent
 /** Reads one entry of a `conditions` list; undefined when it is not an object. */
 export function readCondition(raw: unknown): Condition | undefined {
   if (!isObject(raw)) return undefined;
-  const status = stringAt(raw, 'status');
-  const observedGeneration = numberAt(raw, 'observedGeneration');
+  const status = getString(raw, 'status');
+  const observedGeneration = getNumber(raw, 'observedGeneration');
   return {
-    type: keptTextAt(raw, 'type') ?? '',
+    type: getShortString(raw, 'type') ?? '',
     status: status === 'True' || status === 'False' ? status : 'Unknown',
-    reason: keptTextAt(raw, 'reason') ?? '',
+    reason: getShortString(raw, 'reason') ?? '',
     // One character more than our own messages have, so that a cut message differs from them.
-    message: cutText(stringAt(raw, 'message') ?? '', MAX_MESSAGE_LENGTH + 1),
-    lastTransitionTime: keptTextAt(raw, 'lastTransitionTime') ?? '',
+    message: cutText(getString(raw, 'message') ?? '', MAX_MESSAGE_LENGTH + 1),
+    lastTransitionTime: getShortString(raw, 'lastTransitionTime') ?? '',
     ...(observedGeneration !== undefined ? { observedGeneration } : {}),
   };
 }
 
 /** Reads the `status.conditions` of an object. */
 export function readConditions(object: unknown): Condition[] {
-  return listAt(object, 'status', 'conditions').flatMap((raw) => readCondition(raw) ?? []);
+  return getList(object, 'status', 'conditions').flatMap((raw) => readCondition(raw) ?? []);
 }

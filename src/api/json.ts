@@ -18,31 +18,31 @@ export function at(value: unknown, ...path: string[]): unknown {
   return current;
 }
 
-export function stringAt(value: unknown, ...path: string[]): string | undefined {
+export function getString(value: unknown, ...path: string[]): string | undefined {
   const found = at(value, ...path);
   return typeof found === 'string' ? found : undefined;
 }
 
 /** Names, uids, digests and times are shorter. */
-const MAX_KEPT_LENGTH = 256;
+const MAX_SHORT_STRING = 256;
 
 /** Reads a text that stays in memory. Other writers can fill any field of an object, so a longer text is cut. */
-export function keptTextAt(value: unknown, ...path: string[]): string | undefined {
-  const text = stringAt(value, ...path);
-  return text && cutText(text, MAX_KEPT_LENGTH);
+export function getShortString(value: unknown, ...path: string[]): string | undefined {
+  const text = getString(value, ...path);
+  return text && cutText(text, MAX_SHORT_STRING);
 }
 
 /** Returns a list or map that stays in memory, if it is small. A large one counts as absent, so the next write replaces it. */
-export function ifSmall<T>(value: T, maxLength = 2048): T | undefined {
+export function dropIfLarge<T>(value: T, maxLength = 2048): T | undefined {
   return JSON.stringify(value).length <= maxLength ? value : undefined;
 }
 
-export function numberAt(value: unknown, ...path: string[]): number | undefined {
+export function getNumber(value: unknown, ...path: string[]): number | undefined {
   const found = at(value, ...path);
   return typeof found === 'number' ? found : undefined;
 }
 
-export function listAt(value: unknown, ...path: string[]): readonly unknown[] {
+export function getList(value: unknown, ...path: string[]): readonly unknown[] {
   const found = at(value, ...path);
   return Array.isArray(found) ? found : [];
 }

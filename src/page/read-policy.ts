@@ -1,7 +1,7 @@
 import { type Edit, editBetween, editText } from '../analysis/edit/edit-text.ts';
 import { readObjects } from '../analysis/embedded/objects.ts';
 import { embeddedPolicies, isAuditPolicy } from '../analysis/embedded/policies.ts';
-import { at, stringAt } from '../api/json.ts';
+import { at, getString } from '../api/json.ts';
 import type { Change } from '../policy/change.ts';
 import { readPolicyFile, readPolicySpec, ruleLinesOf, type PolicyContent } from '../policy/content.ts';
 import { documentProblem, type Problem } from '../policy/problem.ts';
@@ -13,7 +13,7 @@ export function readPolicy(text: string): PolicyContent {
     return { problems: [isNoPolicy('there is no policy yet', 'paste one, or choose an example')] };
   const objects = readObjects(text);
   const [manifest, nextManifest] = objects.filter(
-    ({ value }) => stringAt(value, 'kind') === 'ClusterAuditPolicy',
+    ({ value }) => getString(value, 'kind') === 'ClusterAuditPolicy',
   );
   if (manifest !== undefined) {
     const content = readPolicySpec(at(manifest.value, 'spec'), (path, part) =>
@@ -50,8 +50,8 @@ function firstOf(content: PolicyContent, nextLine: number | undefined): PolicyCo
 /** Returns the kind of an object that is no policy. */
 function otherKind(value: unknown): string | undefined {
   const isPolicy =
-    (stringAt(value, 'apiVersion') ?? '').startsWith('audit.k8s.io') || at(value, 'rules') !== undefined;
-  const kind = stringAt(value, 'kind');
+    (getString(value, 'apiVersion') ?? '').startsWith('audit.k8s.io') || at(value, 'rules') !== undefined;
+  const kind = getString(value, 'kind');
   return isPolicy || kind === 'Policy' ? undefined : kind;
 }
 

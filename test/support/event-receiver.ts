@@ -1,4 +1,4 @@
-import { listAt } from '../../src/api/json.ts';
+import { getList } from '../../src/api/json.ts';
 import { type Received, sendJson, startServer } from './http-server.ts';
 import type { ServerOptions } from 'node:https';
 
@@ -20,7 +20,7 @@ export async function startEventReceiver(tls?: ServerOptions): Promise<EventRece
   return {
     url: server.url,
     received: server.received,
-    events: () => server.received.flatMap(({ body }) => listAt(JSON.parse(body), 'items')),
+    events: () => server.received.flatMap(({ body }) => getList(JSON.parse(body), 'items')),
     close: () => server.close(),
   };
 }

@@ -1,4 +1,4 @@
-import { at, isObject, stringAt } from '../../api/json.ts';
+import { at, isObject, getString } from '../../api/json.ts';
 import type { Position } from '../../policy/problem.ts';
 import type { Path } from '../../policy/yaml/tree.ts';
 import type { TextObject } from './objects.ts';
@@ -64,7 +64,7 @@ export function mergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>): Tr
 export function jsonPatch<S>(base: Traced<S>, { items = [] }: Traced<S>): Traced<S> {
   return items.reduce((result, operation) => {
     const written = valueOf(operation);
-    const [op = '', pointer = ''] = [stringAt(written, 'op'), stringAt(written, 'path')];
+    const [op = '', pointer = ''] = [getString(written, 'op'), getString(written, 'path')];
     if (op !== 'remove' && !(['add', 'replace'].includes(op) && at(written, 'value') !== undefined))
       throw new UnsupportedPatchError('only add, replace and remove are evaluated');
     const value = op === 'remove' ? undefined : operation.fields?.get('value');

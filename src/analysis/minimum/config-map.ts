@@ -1,4 +1,4 @@
-import { at, isObject, stringAt } from '../../api/json.ts';
+import { at, isObject, getString } from '../../api/json.ts';
 import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
 import { type PolicyContent, readPolicyFile, refusedFor } from '../../policy/content.ts';
 import { formatPath } from '../../policy/decode/path.ts';
@@ -9,7 +9,7 @@ import { type Minimum, MINIMUM_KEYS, readMinimum, readMinimumKey } from './minim
 
 export function isMinimumObject(value: unknown): boolean {
   return (
-    stringAt(value, 'kind') === 'ConfigMap' && stringAt(value, 'metadata', 'name') === MINIMUM_CONFIG_MAP
+    getString(value, 'kind') === 'ConfigMap' && getString(value, 'metadata', 'name') === MINIMUM_CONFIG_MAP
   );
 }
 
@@ -24,7 +24,7 @@ export function minimumKeys(object: TextObject, lines: readonly string[]): Minim
   return ['data', 'binaryData'].flatMap((field) => {
     const data = at(object.value, field);
     return Object.keys(isObject(data) ? data : {}).map((key) => {
-      const written = stringAt(data, key) ?? '';
+      const written = getString(data, key) ?? '';
       const isDerived = field === 'binaryData';
       const text = isDerived ? Buffer.from(written, 'base64').toString() : written;
       const start = object.positionOf([field, key], 'value');

@@ -1,4 +1,4 @@
-import { isObject, listAt, stringAt, type JsonObject } from '../../api/json.ts';
+import { isObject, getList, getString, type JsonObject } from '../../api/json.ts';
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { targetOfVerb, type RequestTarget } from '../../policy/request-path.ts';
 import { NO_USER, type RequestUser } from '../request-space/accounts.ts';
@@ -37,12 +37,12 @@ export function requestOfEvent(event: JsonObject): EventRequest {
 }
 
 function userOf(user: unknown): RequestUser {
-  const username = stringAt(user, 'username') ?? '';
+  const username = getString(user, 'username') ?? '';
   return username === '' ? NO_USER : { user: username, groups: textsAt(user, 'groups') };
 }
 
 function textsAt(value: unknown, ...path: string[]): string[] {
-  return listAt(value, ...path).filter((item) => typeof item === 'string');
+  return getList(value, ...path).filter((item) => typeof item === 'string');
 }
 
 /** Avoids generic helpers: this runs for every line of a log. */

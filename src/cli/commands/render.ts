@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { configMapName, FIELD_MANAGER } from '../../api/names.ts';
-import { endsAlone } from '../../api/reasons.ts';
+import { isTransient } from '../../api/reasons.ts';
 import { planCluster } from '../../operator/plan/cluster.ts';
 import { getAcceptedPolicy, chooseOwner } from '../../operator/plan/state/deployed-state.ts';
 import { buildConfigMap, buildPolicyRefApply } from '../../operator/plan/manifests.ts';
@@ -186,7 +186,7 @@ function renderCluster(
   const { condition } = plan;
   const reason = typeof condition === 'string' ? undefined : condition.reason;
   const isRefused =
-    typeof condition !== 'string' && condition.status === 'False' && !endsAlone(condition.reason);
+    typeof condition !== 'string' && condition.status === 'False' && !isTransient(condition.reason);
   const problems =
     policy &&
     blame(policy, reason, determineTargetVersion({ deployment, helmRelease }, assumedVersion).version);

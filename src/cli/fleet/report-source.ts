@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readConditions } from '../../api/condition.ts';
-import { stringAt } from '../../api/json.ts';
+import { getString } from '../../api/json.ts';
 import { CLUSTER_AUDIT_REPORTS, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { REPORT_CONDITION } from '../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../api/rolled-out.ts';
@@ -75,7 +75,7 @@ export function deriveReportedState(
 ): ClusterState {
   const { auditPolicy, name, namespace, wave } = deployment;
   const isCurrent = report !== undefined && isReportCurrent({ deployment, report });
-  const readField = (...path: string[]) => stringAt(report, 'status', ...path) ?? null;
+  const readField = (...path: string[]) => getString(report, 'status', ...path) ?? null;
   const verdict =
     report === undefined && auditPolicy === undefined
       ? NO_POLICY

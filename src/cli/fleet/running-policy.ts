@@ -1,4 +1,4 @@
-import { stringAt } from '../../api/json.ts';
+import { getString } from '../../api/json.ts';
 import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../api/kinds.ts';
 import { POLICY_KEY } from '../../api/names.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
@@ -152,7 +152,7 @@ export async function readRunningPolicies(
     const raw = await session.client.find(kind, source).catch((error: unknown) => {
       if (!isKubeError(error, 'Forbidden')) throw error;
     });
-    const text = stringAt(raw, 'data', POLICY_KEY) ?? '';
+    const text = getString(raw, 'data', POLICY_KEY) ?? '';
     if (sha256Hex(text) !== source.sha256) return undefined;
     const { accepted, running } = readPolicyFile(text);
     const policy = accepted?.policy ?? running;

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { stringAt } from '../../api/json.ts';
+import { getString } from '../../api/json.ts';
 import { FIELD_MANAGER } from '../../api/names.ts';
 import { KubeClient } from '../../framework/kube/client.ts';
 import { type Connection, withImpersonation } from '../../framework/kube/connection.ts';
@@ -177,12 +177,14 @@ async function requireCredentials(connection: Connection): Promise<void> {
   try {
     await connection.credentials(false);
   } catch (error) {
-    if (stringAt(error, 'name') === 'ExecCredentialPluginDeniedError')
+    if (getString(error, 'name') === 'ExecCredentialPluginDeniedError')
       throw new UsageError(
-        `kuberc: ${stringAt(error, 'message') ?? ''}. Allow the program there, or use another context.`,
+        `kuberc: ${getString(error, 'message') ?? ''}. Allow the program there, or use another context.`,
       );
-    if (!['ENOENT', 'EACCES', 'EISDIR'].includes(stringAt(error, 'code') ?? '')) return;
-    throw new UsageError(`the kubeconfig's credentials cannot be read: ${stringAt(error, 'message') ?? ''}.`);
+    if (!['ENOENT', 'EACCES', 'EISDIR'].includes(getString(error, 'code') ?? '')) return;
+    throw new UsageError(
+      `the kubeconfig's credentials cannot be read: ${getString(error, 'message') ?? ''}.`,
+    );
   }
 }
 

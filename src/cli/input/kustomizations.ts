@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { readObjects, type TextObject } from '../../analysis/embedded/objects.ts';
 import { placeOfText } from '../../analysis/embedded/policies.ts';
-import { at, listAt, stringAt } from '../../api/json.ts';
+import { at, getList, getString } from '../../api/json.ts';
 import { UsageError } from '../io.ts';
 import { linesOf } from '../output/problems.ts';
 import { identifyFile, readInput, type Input } from './files.ts';
@@ -72,12 +72,12 @@ export class Kustomizations {
     if (source === undefined || object === undefined) return undefined;
     const patches: Patch[] = [];
     for (const field of PATCH_FIELDS) {
-      for (const [index, entry] of listAt(object.value, field).entries()) {
+      for (const [index, entry] of getList(object.value, field).entries()) {
         const target = at(entry, 'target') ?? undefined;
         const isText = typeof entry === 'string';
-        const inline = isText && /\n|^\{/.test(entry) ? entry : stringAt(entry, 'patch');
+        const inline = isText && /\n|^\{/.test(entry) ? entry : getString(entry, 'patch');
         if (inline === undefined) {
-          const file = await this.file(pathIn(folder, isText ? entry : (stringAt(entry, 'path') ?? '')));
+          const file = await this.file(pathIn(folder, isText ? entry : (getString(entry, 'path') ?? '')));
           if (file === undefined) continue;
           for (const one of readObjects(file.text))
             patches.push({ source: file, path: '', field, object: one, target });

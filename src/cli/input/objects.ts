@@ -1,5 +1,5 @@
 import { textErrors, type TextObject } from '../../analysis/embedded/objects.ts';
-import { at, isObject, stringAt } from '../../api/json.ts';
+import { at, isObject, getString } from '../../api/json.ts';
 import { HELM_RELEASE_API_VERSION, isObjectName, K0RDENT_GROUP } from '../../api/names.ts';
 import { UsageError } from '../io.ts';
 import { formatUsageProblem } from '../output/problems.ts';
@@ -13,9 +13,9 @@ export type KnownKind = 'ClusterAuditPolicy' | 'ClusterDeployment' | 'HelmReleas
  * group is accepted here and refused by `identify`.
  */
 export function knownKind({ value }: TextObject): KnownKind | undefined {
-  const apiVersion = stringAt(value, 'apiVersion') ?? '';
+  const apiVersion = getString(value, 'apiVersion') ?? '';
   const isOf = (group: string) => apiVersion === '' || groupOf(apiVersion) === group;
-  switch (stringAt(value, 'kind')) {
+  switch (getString(value, 'kind')) {
     case 'ClusterAuditPolicy':
       return 'ClusterAuditPolicy';
     case 'ClusterDeployment':
@@ -43,7 +43,7 @@ export function placeOf(source: Input, { startLine }: TextObject): string {
 export function identify(source: Input, object: TextObject, kind: KnownKind, namespace: string): unknown {
   const fail = (what: string) => new UsageError(`${placeOf(source, object)}: this ${kind} has ${what}.`);
   // A policy reports this among its other problems.
-  if (kind !== 'ClusterAuditPolicy' && !stringAt(object.value, 'apiVersion')) throw fail('no apiVersion');
+  if (kind !== 'ClusterAuditPolicy' && !getString(object.value, 'apiVersion')) throw fail('no apiVersion');
   const name = at(object.value, 'metadata', 'name');
   if (name === undefined || name === null || name === '') throw fail('no metadata.name');
   for (const field of ['name', 'namespace']) {
@@ -53,7 +53,7 @@ export function identify(source: Input, object: TextObject, kind: KnownKind, nam
     }
   }
   const metadata = at(object.value, 'metadata');
-  const own = stringAt(metadata, 'namespace') ?? '';
+  const own = getString(metadata, 'namespace') ?? '';
   return {
     ...(isObject(object.value) ? object.value : {}),
     metadata: { ...(isObject(metadata) ? metadata : {}), namespace: own === '' ? namespace : own },

@@ -9,7 +9,7 @@ import {
   type Traced,
 } from '../../analysis/embedded/patches.ts';
 import { isAuditPolicy } from '../../analysis/embedded/policies.ts';
-import { at, listAt, stringAt } from '../../api/json.ts';
+import { at, getList, getString } from '../../api/json.ts';
 import { K0RDENT_API_VERSION } from '../../api/names.ts';
 import { readPolicySpec, type PolicyContent } from '../../policy/content.ts';
 import type { Locate } from '../../policy/decode/value.ts';
@@ -72,7 +72,7 @@ export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> 
       policies.push({ ...id, kustomization: source, ...contentOf(object) });
   };
   for (const kustomization of patches.length === 0 ? [] : kustomizations) {
-    if (stringAt(kustomization.value, 'kind') === 'Component') continue;
+    if (getString(kustomization.value, 'kind') === 'Component') continue;
     const build = { reader, layersLeft: MAX_LAYERS };
     for (const base of await resourcesOf(kustomization, build)) {
       const [result = base] = await transform([base], kustomization, { reader, layersLeft: MAX_LAYERS });
@@ -96,13 +96,13 @@ function skipMessage({ source, path }: Patch, obstacle: string): string {
 }
 
 function isPolicyPatch({ object, target }: Patch): boolean {
-  if (stringAt(object.value, 'kind') === KIND || isAuditPolicy(object.value)) return true;
-  const kind = stringAt(target, 'kind');
+  if (getString(object.value, 'kind') === KIND || isAuditPolicy(object.value)) return true;
+  const kind = getString(target, 'kind');
   const isOfKind = kind === undefined ? undefined : matches(kind, KIND);
   if (isOfKind !== undefined) return isOfKind;
   return (
     Array.isArray(object.value) &&
-    object.value.some((one) => /^\/spec\/policy\b/.test(stringAt(one, 'path') ?? ''))
+    object.value.some((one) => /^\/spec\/policy\b/.test(getString(one, 'path') ?? ''))
   );
 }
 
@@ -110,7 +110,7 @@ function isPolicyPatch({ object, target }: Patch): boolean {
 function withoutBase(patch: Patch): Resource {
   const { value } = patch.object;
   const resource = { object: undefined, id: idOf(value), formerIds: [], patches: [] };
-  return listAt(value, 'spec', 'policy', 'rules').length > 0
+  return getList(value, 'spec', 'policy', 'rules').length > 0
     ? patched(resource, patch)
     : { ...resource, obstacle: `no local ${KIND} matches it` };
 }
@@ -121,7 +121,7 @@ interface Build {
 }
 
 function pathsAt({ value, folder }: Kustomization, ...fields: string[]): string[] {
-  const entries = fields.flatMap((field) => listAt(value, field));
+  const entries = fields.flatMap((field) => getList(value, field));
   return entries.filter((entry) => typeof entry === 'string').map((entry) => pathIn(folder, entry));
 }
 
@@ -152,7 +152,7 @@ function resourcesIn(source: Input): Resource[] {
 
 function idOf(object: unknown): Id {
   const [name = '', namespace = ''] = ['name', 'namespace'].map((field) =>
-    stringAt(object, 'metadata', field),
+    getString(object, 'metadata', field),
   );
   return { name, namespace };
 }
@@ -175,7 +175,7 @@ async function transform(bases: Resource[], kustomization: Kustomization, build:
 function renamed(resource: Resource, kustomization: unknown): Resource {
   const { id, formerIds } = resource;
   const [prefix = '', suffix = '', namespace = id.namespace] = ['namePrefix', 'nameSuffix', 'namespace'].map(
-    (field) => stringAt(kustomization, field),
+    (field) => getString(kustomization, field),
   );
   return { ...resource, id: { name: prefix + id.name + suffix, namespace }, formerIds: [...formerIds, id] };
 }
@@ -189,7 +189,7 @@ function selects({ object, target }: Patch, { id, formerIds }: Resource): boolea
     return knownKind(object) === KIND && ids.some(isSame);
   }
   const allows = (field: string, ...values: string[]) =>
-    values.some((one) => matches(stringAt(target, field) ?? '', one) !== false);
+    values.some((one) => matches(getString(target, field) ?? '', one) !== false);
   const [group = '', version = ''] = K0RDENT_API_VERSION.split('/');
   const [original = id] = formerIds;
   return (
@@ -219,9 +219,9 @@ function matches(pattern: string, text: string): boolean | undefined {
 
 /** Whether a target needs more than `matches` to decide. */
 function isComplex(target: unknown): boolean {
-  const hasSelector = ['labelSelector', 'annotationSelector'].some((field) => stringAt(target, field));
+  const hasSelector = ['labelSelector', 'annotationSelector'].some((field) => getString(target, field));
   const fields = ['group', 'version', 'kind', 'name', 'namespace'];
-  return hasSelector || fields.some((field) => matches(stringAt(target, field) ?? '', '') === undefined);
+  return hasSelector || fields.some((field) => matches(getString(target, field) ?? '', '') === undefined);
 }
 
 function patched(resource: Resource, patch: Patch): Resource {

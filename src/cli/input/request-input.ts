@@ -10,7 +10,7 @@ import {
   type RequestSpec,
 } from '../../analysis/request-parsing/request-spec.ts';
 import type { EventLine } from '../../logs/audit-log/event-line.ts';
-import { stringAt } from '../../api/json.ts';
+import { getString } from '../../api/json.ts';
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { LEVELS } from '../../policy/types.ts';
 import { UsageError, type Io } from '../io.ts';
@@ -73,7 +73,7 @@ function objectsOf(inputs: readonly Input[]): ManifestObject[] {
   return inputs.flatMap((source) =>
     readObjects(source.text).map((object) => {
       if (object.value === undefined) throw unreadable(source, object);
-      const text = (...path: string[]): string => stringAt(object.value, ...path) ?? '';
+      const text = (...path: string[]): string => getString(object.value, ...path) ?? '';
       const namespace = text('metadata', 'namespace');
       return {
         apiVersion: text('apiVersion'),
@@ -100,9 +100,9 @@ export async function requestsOfEvents(path: string, io: Io): Promise<RequestInp
     event: ({ event }: EventLine) => {
       if (events++ >= MAX_EVENTS) return;
       const { request, isAmbiguous } = requestOfEvent(event);
-      const recorded = { level: stringAt(event, 'level') ?? '', stage: stringAt(event, 'stage') ?? '' };
+      const recorded = { level: getString(event, 'level') ?? '', stage: getString(event, 'stage') ?? '' };
       const isKnown = !isAmbiguous && LEVELS.some((level) => level === recorded.level);
-      const auditID = stringAt(event, 'auditID');
+      const auditID = getString(event, 'auditID');
       requests.push({
         request,
         isMain: true,

@@ -1,4 +1,4 @@
-import { listAt, numberAt, stringAt } from '../../api/json.ts';
+import { getList, getNumber, getString } from '../../api/json.ts';
 import type { RetryClass } from '../runtime/retry.ts';
 
 /** Codes for callers to match. The last four mean that there was no usable answer. */
@@ -188,23 +188,23 @@ interface ParsedStatus {
 }
 
 function parseStatus(body: unknown): ParsedStatus {
-  if (stringAt(body, 'kind') !== 'Status')
+  if (getString(body, 'kind') !== 'Status')
     return { message: '', reason: undefined, causes: [], retryAfterMs: undefined };
-  const reason = stringAt(body, 'reason');
-  const seconds = numberAt(body, 'details', 'retryAfterSeconds') ?? 0;
+  const reason = getString(body, 'reason');
+  const seconds = getNumber(body, 'details', 'retryAfterSeconds') ?? 0;
   return {
-    message: stringAt(body, 'message') ?? '',
+    message: getString(body, 'message') ?? '',
     reason: reason === '' ? undefined : reason,
-    causes: listAt(body, 'details', 'causes').slice(0, 100).map(parseCause),
+    causes: getList(body, 'details', 'causes').slice(0, 100).map(parseCause),
     retryAfterMs: seconds > 0 ? seconds * 1000 : undefined,
   };
 }
 
 function parseCause(cause: unknown): StatusCause {
   return {
-    reason: stringAt(cause, 'reason') ?? '',
-    field: truncate(stringAt(cause, 'field') ?? ''),
-    message: truncate(stringAt(cause, 'message') ?? ''),
+    reason: getString(cause, 'reason') ?? '',
+    field: truncate(getString(cause, 'field') ?? ''),
+    message: truncate(getString(cause, 'message') ?? ''),
   };
 }
 

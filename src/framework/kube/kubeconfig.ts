@@ -8,7 +8,7 @@ import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { Cluster } from '@kubernetes/client-node/dist/config_types.js';
 import { parse } from 'yaml';
 
-import { at, listAt, stringAt } from '../../api/json.ts';
+import { at, getList, getString } from '../../api/json.ts';
 import type { Connection, Credentials, TlsSettings } from './connection.ts';
 import { findKuberc, readCredentialPolicy } from './kuberc.ts';
 
@@ -160,18 +160,18 @@ function readFile(file: string): KubeConfig {
 }
 
 function readErrorMessage(error: unknown): string {
-  const message = stringAt(error, 'message');
-  if (message !== undefined && stringAt(error, 'syscall') !== undefined) return message;
+  const message = getString(error, 'message');
+  if (message !== undefined && getString(error, 'syscall') !== undefined) return message;
   // Other parts of a YAML error quote the file, which may contain a key.
-  const reason = stringAt(error, 'reason');
+  const reason = getString(error, 'reason');
   return reason === undefined ? 'not a kubeconfig' : `invalid YAML: ${reason}`;
 }
 
 /** client-node supports `tokenFile` for Pods, but not for users. */
 function withTokenFiles(config: KubeConfig, text: string, dir: string): KubeConfig {
   const tokenFiles = new Map<unknown, string>();
-  for (const entry of listAt(parse(text), 'users')) {
-    const tokenFile = stringAt(entry, 'user', 'tokenFile');
+  for (const entry of getList(parse(text), 'users')) {
+    const tokenFile = getString(entry, 'user', 'tokenFile');
     if (tokenFile !== undefined) tokenFiles.set(at(entry, 'name'), resolve(dir, tokenFile));
   }
   if (tokenFiles.size === 0) return config;

@@ -1,4 +1,4 @@
-import { at, numberAt, stringAt } from '../../api/json.ts';
+import { at, getNumber, getString } from '../../api/json.ts';
 import { isKubeError } from './errors.ts';
 import { createListWatcher } from './list-watch.ts';
 import { getApiVersion, collectionPath, objectPath } from './resources.ts';
@@ -86,12 +86,12 @@ function toLeaseSpec({ holder, durationMs, acquiredAt, renewedAt, transitions }:
 function readLease(raw: unknown): StoredLease {
   const spec = at(raw, 'spec');
   return {
-    holder: stringAt(spec, 'holderIdentity') ?? '',
+    holder: getString(spec, 'holderIdentity') ?? '',
     durationMs: readCount(spec, 'leaseDurationSeconds') * 1000,
     acquiredAt: readTime(spec, 'acquireTime'),
     renewedAt: readTime(spec, 'renewTime'),
     transitions: readCount(spec, 'leaseTransitions'),
-    resourceVersion: stringAt(raw, 'metadata', 'resourceVersion') ?? '',
+    resourceVersion: getString(raw, 'metadata', 'resourceVersion') ?? '',
   };
 }
 
@@ -101,9 +101,9 @@ function toMicroTime(epochMs: number): string {
 }
 
 function readTime(spec: unknown, field: string): number {
-  return Date.parse(stringAt(spec, field) ?? '') || 0;
+  return Date.parse(getString(spec, field) ?? '') || 0;
 }
 
 function readCount(spec: unknown, field: string): number {
-  return Math.max(0, numberAt(spec, field) ?? 0);
+  return Math.max(0, getNumber(spec, field) ?? 0);
 }

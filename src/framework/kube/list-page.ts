@@ -1,4 +1,4 @@
-import { at, stringAt } from '../../api/json.ts';
+import { at, getString } from '../../api/json.ts';
 import { isKubeError, KubeError } from './errors.ts';
 import { collectionPath } from './resources.ts';
 import type { Resource } from '../../api/kinds.ts';
@@ -51,8 +51,8 @@ export function createPageReader(
 
 function parsePage(body: unknown): ListPage {
   const items = at(body, 'items') ?? [];
-  const resourceVersion = stringAt(body, 'metadata', 'resourceVersion');
-  const token = stringAt(body, 'metadata', 'continue');
+  const resourceVersion = getString(body, 'metadata', 'resourceVersion');
+  const token = getString(body, 'metadata', 'continue');
   if (resourceVersion === undefined || !Array.isArray(items))
     throw new KubeError({
       code: 'InvalidResponse',

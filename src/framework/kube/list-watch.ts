@@ -1,4 +1,4 @@
-import { isObject, numberAt, stringAt, type JsonObject } from '../../api/json.ts';
+import { isObject, getNumber, getString, type JsonObject } from '../../api/json.ts';
 import { errorFromStatus, KubeError } from './errors.ts';
 import { createPageReader, type ListScope } from './list-page.ts';
 import { collectionPath } from './resources.ts';
@@ -35,7 +35,7 @@ function handleLine(line: string, request: WatchRequest): void {
   const { type, object } = event;
   // A server that fails after a 200 may send a bare Status.
   const status = type === 'ERROR' ? object : event;
-  if (stringAt(status, 'kind') === 'Status') throw errorFromStatus(numberAt(status, 'code') ?? 500, status);
+  if (getString(status, 'kind') === 'Status') throw errorFromStatus(getNumber(status, 'code') ?? 500, status);
   if (typeof type === 'string') {
     request.onEvent(type, object);
     return;

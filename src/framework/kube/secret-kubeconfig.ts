@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import { at, listAt, stringAt } from '../../api/json.ts';
+import { at, getList, getString } from '../../api/json.ts';
 import type { Connection, Credentials } from './connection.ts';
 import { KubeError } from './errors.ts';
 
@@ -25,20 +25,20 @@ export function loadSecretConnection(text: string, source: string): Connection {
     new KubeError({ code: 'InvalidResponse', message: `${source}: ${why}. Use --child-kubeconfig` });
   const config = parseYaml(text);
   const findEntry = (kind: string, name: string | undefined): unknown => {
-    const entry = listAt(config, `${kind}s`).find((each) => name && stringAt(each, 'name') === name);
+    const entry = getList(config, `${kind}s`).find((each) => name && getString(each, 'name') === name);
     if (entry === undefined) throw invalid(`its current context has no ${kind}`);
     return at(entry, kind);
   };
-  const context = findEntry('context', stringAt(config, 'current-context'));
-  const cluster = findEntry('cluster', stringAt(context, 'cluster'));
-  const user = findEntry('user', stringAt(context, 'user'));
+  const context = findEntry('context', getString(config, 'current-context'));
+  const cluster = findEntry('cluster', getString(context, 'cluster'));
+  const user = findEntry('user', getString(context, 'user'));
   for (const [field, effect] of Object.entries(FORBIDDEN_FIELDS)) {
     // client-go writes some empty fields.
     if (at(cluster, field) || at(user, field)) throw invalid(`"${field}" is not allowed, since it ${effect}`);
   }
-  const server = URL.parse(stringAt(cluster, 'server') ?? '');
+  const server = URL.parse(getString(cluster, 'server') ?? '');
   if (server?.protocol !== 'https:') throw invalid('the server is not an https URL');
-  const servername = stringAt(cluster, 'tls-server-name');
+  const servername = getString(cluster, 'tls-server-name');
   const credentials: Credentials = {
     headers: buildAuthHeaders(user),
     tls: {
@@ -63,11 +63,11 @@ function parseYaml(text: string): unknown {
 }
 
 function buildAuthHeaders(user: unknown): Credentials['headers'] {
-  const token = stringAt(user, 'token');
+  const token = getString(user, 'token');
   if (token) return { authorization: `Bearer ${token}` };
-  const name = stringAt(user, 'username');
+  const name = getString(user, 'username');
   if (!name) return {};
-  const pair = Buffer.from(`${name}:${stringAt(user, 'password') ?? ''}`);
+  const pair = Buffer.from(`${name}:${getString(user, 'password') ?? ''}`);
   return { authorization: `Basic ${pair.toString('base64')}` };
 }
 
@@ -76,6 +76,6 @@ function readPem<Name extends string>(
   entry: unknown,
   field: string,
 ): Partial<Record<Name, Buffer>> {
-  const data = stringAt(entry, field);
+  const data = getString(entry, field);
   return data ? ({ [name]: Buffer.from(data, 'base64') } as Record<Name, Buffer>) : {};
 }

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, listAt } from '../../api/json.ts';
+import { isObject, type JsonObject, getList } from '../../api/json.ts';
 import { type EventLine, FIELDS, isOfKind, type Kind } from './event-line.ts';
 import { goJson, tryGoJson, tryParse } from './json-text.ts';
 import { exceedsDepth, MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from './nesting.ts';
@@ -161,7 +161,7 @@ export function fromKibana(record: JsonObject): JsonObject | undefined {
       // Elasticsearch indexes a text twice. Outside the prefix, `user.name` is a field of the collector.
       .filter((name) => !/\.(?:keyword|text)$/.test(name) && (name.startsWith(prefix) || name === 'message'))
       .map((name) => {
-        const values = listAt(record, name);
+        const values = getList(record, name);
         return [name.replace(prefix, ''), values.length === 1 ? values[0] : values];
       }),
   );
@@ -174,11 +174,11 @@ export function fromOpenTelemetry(value: unknown, depth = 0): unknown {
   const [type = '', ...others] = Object.keys(value);
   if (others.length > 0 || !/^(?:string|int|bool|double|array|kvlist)Value$/.test(type)) return value;
   const convert = (child: unknown): unknown => fromOpenTelemetry(child, depth + 1);
-  if (type === 'arrayValue') return listAt(value, type, 'values').map(convert);
+  if (type === 'arrayValue') return getList(value, type, 'values').map(convert);
   if (type === 'intValue' && typeof value[type] === 'string') return Number(value[type]);
   if (type !== 'kvlistValue') return value[type];
   return Object.fromEntries(
-    listAt(value, type, 'values').flatMap((pair) =>
+    getList(value, type, 'values').flatMap((pair) =>
       isObject(pair) && typeof pair.key === 'string' ? [[pair.key, convert(pair.value)]] : [],
     ),
   );

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, listAt, stringAt } from '../../api/json.ts';
+import { isObject, type JsonObject, getList, getString } from '../../api/json.ts';
 import { isWholeEvent, tryReadEventLine } from './event-line.ts';
 import {
   csvCells,
@@ -189,7 +189,7 @@ function lineField(record: JsonObject, source: Source): true | undefined {
     source.damaged(LEFT_OUT, ['', 'utf8']);
     return true;
   }
-  const stream = `${source.stream} ${stringAt(record, 'stream') ?? ''}`;
+  const stream = `${source.stream} ${getString(record, 'stream') ?? ''}`;
   for (const wrapper of LINE_FIELDS) {
     const [text, encoding] = textOf(record[wrapper]) ?? [];
     if (text === undefined || encoding === undefined) continue;
@@ -217,15 +217,15 @@ function hasDockerSize(text: string): boolean {
 /** Reads the lines of a stream in an answer of Loki. After `| json`, its labels are copies of their fields. */
 function lokiStream(record: JsonObject, source: Source): true | undefined {
   if (!isObject(record.stream)) return undefined;
-  const lines = listAt(record, 'values').map((entry): unknown => (Array.isArray(entry) ? entry[1] : entry));
+  const lines = getList(record, 'values').map((entry): unknown => (Array.isArray(entry) ? entry[1] : entry));
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
 }
 
 /** Reads the column of lines in a data frame of Grafana. The column of labels has copies of their fields. */
 function grafanaFrame(record: JsonObject, source: Source): true | undefined {
-  const fields = listAt(record.schema ?? record, 'fields');
-  const index = fields.findIndex((field) => isLineColumn(stringAt(field, 'name')));
-  const lines = listAt(record, 'data', 'values')[index] ?? listAt(fields[index], 'values');
+  const fields = getList(record.schema ?? record, 'fields');
+  const index = fields.findIndex((field) => isLineColumn(getString(field, 'name')));
+  const lines = getList(record, 'data', 'values')[index] ?? getList(fields[index], 'values');
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
 }
 
@@ -253,7 +253,7 @@ function anyField(record: JsonObject, source: Source): boolean {
   let found: ReturnType<typeof shapeOf> | undefined;
   for (const [field, value] of Object.entries(record)) {
     // OpenTelemetry keeps the name of a field in `key`.
-    if (FROM_CLIENT.test(field === 'value' ? (stringAt(record, 'key') ?? '') : field)) continue;
+    if (FROM_CLIENT.test(field === 'value' ? (getString(record, 'key') ?? '') : field)) continue;
     if (found === false || (found !== undefined && shapeOf(value) !== found)) continue;
     if (unwrapValue(fromOpenTelemetry(value), field === 'items' ? source : { ...source, wrapper: field }))
       found = shapeOf(value);

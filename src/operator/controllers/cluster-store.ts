@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Condition } from '../../api/condition.ts';
-import { at, isObject, listAt, stringAt } from '../../api/json.ts';
+import { at, isObject, getList, getString } from '../../api/json.ts';
 import { CLUSTER_DEPLOYMENTS, crdName, MANAGEMENTS, type Resource } from '../../api/kinds.ts';
-import { deploymentOf } from '../../api/names.ts';
+import { parseConfigMapName } from '../../api/names.ts';
 import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { ClusterAuditReport } from '../plan/objects/audit-report.ts';
 import type { CapiCluster } from '../plan/objects/capi-cluster.ts';
@@ -20,7 +20,7 @@ import { Store, type ReplaceOptions, type StoreItem } from '../../framework/runt
 /** Ignores ConfigMaps with other names. The watch shows them if another writer has set our label. */
 class ConfigMapStore extends Store<PolicyConfigMap> {
   override upsert(item: PolicyConfigMap): boolean {
-    return deploymentOf(item.name) !== undefined && super.upsert(item);
+    return parseConfigMapName(item.name) !== undefined && super.upsert(item);
   }
 
   override replaceAll(
@@ -28,7 +28,7 @@ class ConfigMapStore extends Store<PolicyConfigMap> {
     resourceVersion: string,
     options?: ReplaceOptions<PolicyConfigMap>,
   ): void {
-    const matching = [...items].filter(({ name }) => deploymentOf(name) !== undefined);
+    const matching = [...items].filter(({ name }) => parseConfigMapName(name) !== undefined);
     super.replaceAll(matching, resourceVersion, options);
   }
 }
@@ -208,7 +208,7 @@ export interface Crd {
 /** Reads a CRD as far as it concerns one version of one kind. */
 export function readCrd(raw: unknown, { version }: Resource): Crd {
   const { key, resourceVersion } = readIdentity(raw);
-  const found = listAt(raw, 'spec', 'versions').find((entry) => stringAt(entry, 'name') === version);
+  const found = getList(raw, 'spec', 'versions').find((entry) => getString(entry, 'name') === version);
   const schema = at(found, 'schema', 'openAPIV3Schema');
   const spec = at(schema, 'properties', 'spec');
   const conditions = at(schema, 'properties', 'status', 'properties', 'conditions');
@@ -217,12 +217,12 @@ export function readCrd(raw: unknown, { version }: Resource): Crd {
     resourceVersion,
     served: at(found, 'served') === true,
     hasStatus: isObject(at(found, 'subresources', 'status')),
-    conditionsAreMap: stringAt(conditions, 'x-kubernetes-list-type') === 'map',
+    conditionsAreMap: getString(conditions, 'x-kubernetes-list-type') === 'map',
     keepsAuditPolicy:
       isObject(at(spec, 'properties', 'auditPolicy')) ||
       at(spec, 'x-kubernetes-preserve-unknown-fields') === true,
-    isSpecImmutable: listAt(spec, 'x-kubernetes-validations').some(
-      (validation) => stringAt(validation, 'rule') === 'self == oldSelf',
+    isSpecImmutable: getList(spec, 'x-kubernetes-validations').some(
+      (validation) => getString(validation, 'rule') === 'self == oldSelf',
     ),
   };
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { deploymentOf } from '../../api/names.ts';
+import { parseConfigMapName } from '../../api/names.ts';
 import type { ClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { ClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import type { PolicyConfigMap } from '../plan/objects/config-map.ts';
@@ -32,7 +32,7 @@ export function enqueueOnChange(
     if (cache.deployments.get(key)) clusters.add(key);
   }, until);
   cache.configMaps.follow(({ key, after }) => {
-    const cluster = deploymentOf(key);
+    const cluster = parseConfigMapName(key);
     if (cluster !== undefined && !isOwnRetryWrite(cluster, after)) clusters.add(cluster);
   }, until);
   cache.clusters.follow(({ before, after }) => {
@@ -113,7 +113,7 @@ export function enqueueReports(cache: ClusterStore, reports: WorkQueue, until: A
     for (const item of [before, after]) if (item?.deploymentKey) add(item.deploymentKey);
   }, until);
   cache.configMaps.follow(({ key }) => {
-    const cluster = deploymentOf(key);
+    const cluster = parseConfigMapName(key);
     if (cluster !== undefined) add(cluster);
   }, until);
   cache.policies.follow(({ key }) => {

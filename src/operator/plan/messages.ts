@@ -1,4 +1,4 @@
-import { saysTheSame, type ConditionContent } from '../../api/condition.ts';
+import { isSameCondition, type ConditionContent } from '../../api/condition.ts';
 import type { EventReason } from '../../api/events.ts';
 import { ANNOTATION_WAVE } from '../../api/names.ts';
 import { CLUSTER_CONDITION, type Reason } from '../../api/reasons.ts';
@@ -33,7 +33,7 @@ export function planEventOnChange(
   const before = deployment.condition;
   const isNew =
     before === undefined ||
-    !saysTheSame({ ...before, observedGeneration: 0 }, { ...condition, observedGeneration: 0 });
+    !isSameCondition({ ...before, observedGeneration: 0 }, { ...condition, observedGeneration: 0 });
   return isNew ? [{ reason, message: condition.message }] : [];
 }
 

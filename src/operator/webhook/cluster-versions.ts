@@ -1,4 +1,4 @@
-import { at, stringAt } from '../../api/json.ts';
+import { at, getString } from '../../api/json.ts';
 import type { ClusterStore } from '../controllers/cluster-store.ts';
 import { readRunningVersion } from '../controllers/cluster/control-plane-reader.ts';
 import { findCapiCluster } from '../controllers/cluster/observe.ts';
@@ -80,5 +80,5 @@ function findReadableCluster(cache: ClusterStore, { key }: ClusterDeployment) {
 function readReportedVersion(cache: ClusterStore, { key }: ClusterDeployment): KubernetesVersion | undefined {
   const status = cache.reports.get(key)?.status;
   if (at(status, 'kubernetesVersionAssumed') !== false) return undefined;
-  return parseKubernetesVersion(stringAt(status, 'kubernetesVersion') ?? '');
+  return parseKubernetesVersion(getString(status, 'kubernetesVersion') ?? '');
 }

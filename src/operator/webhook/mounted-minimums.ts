@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { stringAt } from '../../api/json.ts';
+import { getString } from '../../api/json.ts';
 import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
 import { type Minimums, readMinimums } from './minimum.ts';
 
@@ -21,7 +21,7 @@ export function createMinimumsReader(dir: string): () => Minimums | undefined {
       return last.minimums;
     } catch (error) {
       return {
-        problems: [`ConfigMap ${MINIMUM_CONFIG_MAP} is ignored: ${stringAt(error, 'message') ?? ''}`],
+        problems: [`ConfigMap ${MINIMUM_CONFIG_MAP} is ignored: ${getString(error, 'message') ?? ''}`],
       };
     }
   };

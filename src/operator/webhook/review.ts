@@ -1,4 +1,4 @@
-import { type JsonObject, at, isObject, numberAt, stringAt } from '../../api/json.ts';
+import { type JsonObject, at, isObject, getNumber, getString } from '../../api/json.ts';
 import { type ClusterDeployment, readClusterDeployment } from '../plan/objects/cluster-deployment.ts';
 import { messageText } from '../../text/escape.ts';
 import { findNewDelays } from './rollout-annotations.ts';
@@ -43,9 +43,9 @@ const OPERATIONS = ['CREATE', 'UPDATE', 'DELETE'] as const;
 
 /** Reads the body of a webhook call; undefined if it is not an AdmissionReview of v1. */
 export function readReview(body: unknown): AdmissionRequest | undefined {
-  if (stringAt(body, 'apiVersion') !== API_VERSION || stringAt(body, 'kind') !== KIND) return undefined;
+  if (getString(body, 'apiVersion') !== API_VERSION || getString(body, 'kind') !== KIND) return undefined;
   const request = at(body, 'request');
-  const uid = stringAt(request, 'uid');
+  const uid = getString(request, 'uid');
   const operation = OPERATIONS.find((known) => known === at(request, 'operation'));
   if (!uid || operation === undefined) return undefined;
   const object = operation === 'DELETE' ? {} : at(request, 'object');
@@ -54,10 +54,10 @@ export function readReview(body: unknown): AdmissionRequest | undefined {
   return {
     uid,
     operation,
-    kind: `${stringAt(request, 'kind', 'group') ?? ''}/${stringAt(request, 'kind', 'kind') ?? ''}`,
-    namespace: stringAt(request, 'namespace') ?? '',
+    kind: `${getString(request, 'kind', 'group') ?? ''}/${getString(request, 'kind', 'kind') ?? ''}`,
+    namespace: getString(request, 'namespace') ?? '',
     // When a whole collection is deleted, only the object itself contains its name.
-    name: stringAt(operation === 'DELETE' ? oldObject : object, 'metadata', 'name') ?? '',
+    name: getString(operation === 'DELETE' ? oldObject : object, 'metadata', 'name') ?? '',
     object,
     oldObject,
   };
@@ -90,11 +90,11 @@ export function isBeingDeleted(object: unknown): boolean {
  * KCM's CRD has no status subresource, so its generation may rise without a new spec. That does no harm.
  */
 export function isSpecChange({ operation, object, oldObject }: AdmissionRequest): boolean {
-  const generation = numberAt(object, 'metadata', 'generation');
+  const generation = getNumber(object, 'metadata', 'generation');
   return (
     operation !== 'UPDATE' ||
     generation === undefined ||
-    generation !== numberAt(oldObject, 'metadata', 'generation')
+    generation !== getNumber(oldObject, 'metadata', 'generation')
   );
 }
 

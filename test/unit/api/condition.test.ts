@@ -1,7 +1,7 @@
 import {
   readCondition,
   readConditions,
-  saysTheSame,
+  isSameCondition,
   transition,
   type Condition,
 } from '../../../src/api/condition.ts';
@@ -19,7 +19,7 @@ const { lastTransitionTime: since, ...content } = READY;
 describe('saysTheSame', () => {
   test('ignores lastTransitionTime', () => {
     const later: Condition = { ...READY, lastTransitionTime: '2026-11-01T11:30:00Z' };
-    expect(saysTheSame(READY, later)).toBe(true);
+    expect(isSameCondition(READY, later)).toBe(true);
   });
 
   test.each([
@@ -29,7 +29,7 @@ describe('saysTheSame', () => {
     ['message', { message: 'all is bad' }],
     ['observedGeneration', { observedGeneration: 3 }],
   ])('returns false for another %s', (_field, change) =>
-    expect(saysTheSame(READY, { ...READY, ...change })).toBe(false),
+    expect(isSameCondition(READY, { ...READY, ...change })).toBe(false),
   );
 });
 

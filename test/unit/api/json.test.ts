@@ -1,4 +1,4 @@
-import { at, isObject, listAt, numberAt, stringAt } from '../../../src/api/json.ts';
+import { at, isObject, getList, getNumber, getString } from '../../../src/api/json.ts';
 
 const VALUE = { a: { text: 't', number: 1, list: [1], none: null }, list: [{ a: 1 }] };
 
@@ -25,7 +25,7 @@ describe('at', () => {
 });
 
 test('stringAt, numberAt and listAt answer only for their own type', () => {
-  expect([stringAt(VALUE, 'a', 'text'), stringAt(VALUE, 'a', 'number')]).toEqual(['t', undefined]);
-  expect([numberAt(VALUE, 'a', 'number'), numberAt(VALUE, 'a', 'text')]).toEqual([1, undefined]);
-  expect([listAt(VALUE, 'a', 'list'), listAt(VALUE, 'a'), listAt(VALUE, 'x')]).toEqual([[1], [], []]);
+  expect([getString(VALUE, 'a', 'text'), getString(VALUE, 'a', 'number')]).toEqual(['t', undefined]);
+  expect([getNumber(VALUE, 'a', 'number'), getNumber(VALUE, 'a', 'text')]).toEqual([1, undefined]);
+  expect([getList(VALUE, 'a', 'list'), getList(VALUE, 'a'), getList(VALUE, 'x')]).toEqual([[1], [], []]);
 });

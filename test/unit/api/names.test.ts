@@ -1,5 +1,5 @@
 import * as names from '../../../src/api/names.ts';
-import { configMapName, deploymentOf, isObjectName, revisionName } from '../../../src/api/names.ts';
+import { configMapName, parseConfigMapName, isObjectName, revisionName } from '../../../src/api/names.ts';
 
 test('names that other programs and later versions rely on stay the same', () => {
   expect(
@@ -53,8 +53,8 @@ test('names that other programs and later versions rely on stay the same', () =>
 
 test('generated names of ConfigMaps and ControllerRevisions', () => {
   expect(configMapName('edge-1')).toBe('edge-1-audit-policy');
-  expect(deploymentOf('ns/edge-1-audit-policy')).toBe('ns/edge-1');
-  expect(deploymentOf('ns/edge-1-audit-policy-2')).toBeUndefined();
+  expect(parseConfigMapName('ns/edge-1-audit-policy')).toBe('ns/edge-1');
+  expect(parseConfigMapName('ns/edge-1-audit-policy-2')).toBeUndefined();
   expect(revisionName('ab'.repeat(32))).toBe(`audit-policy-${'ab'.repeat(32)}`);
 });
 

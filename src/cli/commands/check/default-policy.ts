@@ -1,4 +1,4 @@
-import { stringAt } from '../../../api/json.ts';
+import { getString } from '../../../api/json.ts';
 import { CLUSTER_AUDIT_POLICIES, MUTATING_ADMISSION_POLICY_BINDINGS } from '../../../api/kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
@@ -25,7 +25,7 @@ export async function checkDefaultPolicy(
     const binding = await client.find(MUTATING_ADMISSION_POLICY_BINDINGS, {
       name: `${operatorName}-default`,
     });
-    const name = stringAt(binding, 'spec', 'paramRef', 'name');
+    const name = getString(binding, 'spec', 'paramRef', 'name');
     if (name === undefined) return [];
     const withClusters = Object.values(modes).flatMap((keys) => keys.map((key) => key.replace(/\/.*/, '')));
     const checked = [...new Set(namespaces.length > 0 ? namespaces : withClusters)];

@@ -1,4 +1,4 @@
-import { at, isObject, listAt, stringAt } from '../../../api/json.ts';
+import { at, isObject, getList, getString } from '../../../api/json.ts';
 import * as kinds from '../../../api/kinds.ts';
 import { readCrd } from '../../../operator/controllers/cluster-store.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
@@ -132,9 +132,9 @@ function evaluate(raw: unknown, kind: kinds.Resource, check: string): Definition
 
 function problemOf(raw: unknown, { version }: kinds.Resource, served: boolean): string | undefined {
   const condition = (type: string) =>
-    listAt(raw, 'status', 'conditions').find((entry) => stringAt(entry, 'type') === type);
-  const isTrue = (type: string) => stringAt(condition(type), 'status') === 'True';
-  const words = (type: string) => stringAt(condition(type), 'message') ?? 'no message from the API server';
+    getList(raw, 'status', 'conditions').find((entry) => getString(entry, 'type') === type);
+  const isTrue = (type: string) => getString(condition(type), 'status') === 'True';
+  const words = (type: string) => getString(condition(type), 'message') ?? 'no message from the API server';
   if (at(raw, 'metadata', 'deletionTimestamp') !== undefined) return 'is being deleted';
   if (!isTrue('NamesAccepted')) return `its names are not accepted: ${words('NamesAccepted')}`;
   if (!isTrue('Established')) return `is not established: ${words('Established')}`;
@@ -144,12 +144,12 @@ function problemOf(raw: unknown, { version }: kinds.Resource, served: boolean): 
 
 /** Names the project of a definition, which its schema shows. */
 function formOf(raw: unknown, kind: kinds.Resource): string | undefined {
-  const version = listAt(raw, 'spec', 'versions').find((entry) => stringAt(entry, 'name') === kind.version);
+  const version = getList(raw, 'spec', 'versions').find((entry) => getString(entry, 'name') === kind.version);
   const spec = at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec');
   const keepsAll = (schema: unknown) => at(schema, 'x-kubernetes-preserve-unknown-fields') === true;
   if (kind === kinds.CLUSTER_AUDIT_POLICIES) {
-    const isImmutable = listAt(spec, 'x-kubernetes-validations').some(
-      (entry) => stringAt(entry, 'rule') === 'self == oldSelf',
+    const isImmutable = getList(spec, 'x-kubernetes-validations').some(
+      (entry) => getString(entry, 'rule') === 'self == oldSelf',
     );
     if (isImmutable) return "KCM's schema, which drops misspelt fields";
     if (keepsAll(at(spec, 'properties', 'policy'))) return "this project's schema";
@@ -172,9 +172,9 @@ function ownerOf(raw: unknown): string {
   const argo =
     getLabel(raw, 'argocd.argoproj.io/instance') ?? getAnnotation(raw, 'argocd.argoproj.io/tracking-id');
   if (argo !== undefined) return `Argo CD application ${argo.split(':')[0] ?? ''}`;
-  const managers = listAt(raw, 'metadata', 'managedFields')
-    .filter((entry) => !stringAt(entry, 'subresource'))
-    .flatMap((entry) => stringAt(entry, 'manager') ?? []);
+  const managers = getList(raw, 'metadata', 'managedFields')
+    .filter((entry) => !getString(entry, 'subresource'))
+    .flatMap((entry) => getString(entry, 'manager') ?? []);
   const unique = [...new Set(managers)].map((manager) => `"${manager}"`);
   return unique.length === 0 ? 'owner unknown' : `written by ${unique.join(', ')}`;
 }
@@ -196,11 +196,11 @@ export async function checkKcm(client: KubeClient, { hasManagements }: Definitio
       client,
       kinds.MANAGEMENTS,
       {},
-      (raw) => stringAt(raw, 'status', 'release') ?? stringAt(raw, 'spec', 'release') ?? '',
+      (raw) => getString(raw, 'status', 'release') ?? getString(raw, 'spec', 'release') ?? '',
     );
     const name = names.find((one) => one !== '');
     if (name === undefined) return unknown('no Management references a Release');
-    const version = stringAt(await client.find(kinds.RELEASES, { name }), 'spec', 'version');
+    const version = getString(await client.find(kinds.RELEASES, { name }), 'spec', 'version');
     if (version === undefined) return unknown(`Release "${name}" has none`);
     const found = `KCM ${version} (Release "${name}")`;
     return CANNOT_CLEAR.test(version) ? await checkClearPermission(client, found) : info(CHECK, found);

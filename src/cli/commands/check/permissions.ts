@@ -1,5 +1,5 @@
 import { withImpliedGroups } from '../../../analysis/request-space/accounts.ts';
-import { at, stringAt } from '../../../api/json.ts';
+import { at, getString } from '../../../api/json.ts';
 import * as kinds from '../../../api/kinds.ts';
 import {
   getControlPlaneVersions,
@@ -110,7 +110,7 @@ export async function ownAccount(client: KubeClient): Promise<Account | undefine
   const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
   try {
     const { body } = await client.transport.request({ method: 'POST', path, body: review });
-    const username = stringAt(body, 'status', 'userInfo', 'username') ?? '';
+    const username = getString(body, 'status', 'userInfo', 'username') ?? '';
     const [, namespace, name] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(username) ?? [];
     return namespace === undefined || name === undefined ? undefined : { namespace, name };
   } catch (error) {

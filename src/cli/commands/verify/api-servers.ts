@@ -1,4 +1,4 @@
-import { listAt, numberAt, stringAt } from '../../../api/json.ts';
+import { getList, getNumber, getString } from '../../../api/json.ts';
 import { LEASES, PODS, type Resource } from '../../../api/kinds.ts';
 import type { Connection } from '../../../framework/kube/connection.ts';
 import { isKubeError, KubeError } from '../../../framework/kube/errors.ts';
@@ -104,21 +104,21 @@ function acceptOf(kind: string): string {
 
 function readAnswers(status: unknown, flagz: unknown, nowMs: number): ApiServer {
   const startMs = timeAt(status, 'startTime');
-  const uptimeSeconds = numberAt(status, 'uptimeSeconds');
-  const isRight = uptimeSeconds !== undefined && stringAt(flagz, 'flags', 'audit-policy-file') !== undefined;
+  const uptimeSeconds = getNumber(status, 'uptimeSeconds');
+  const isRight = uptimeSeconds !== undefined && getString(flagz, 'flags', 'audit-policy-file') !== undefined;
   if (Number.isNaN(startMs) || !isRight) throw invalid('cannot understand the answer to /statusz or /flagz');
   const startedMs = nowMs - uptimeSeconds * 1000;
-  return apiServer(startMs, startedMs, (name) => stringAt(flagz, 'flags', name));
+  return apiServer(startMs, startedMs, (name) => getString(flagz, 'flags', name));
 }
 
 /** Reads a static pod of kubeadm or RKE2. @returns nothing when it does not run */
 function readPod(pod: unknown, skewMs: number): ApiServer[] {
-  const isApiServer = (entry: unknown) => stringAt(entry, 'name') === 'kube-apiserver';
-  const container = listAt(pod, 'spec', 'containers').find(isApiServer);
-  const status = listAt(pod, 'status', 'containerStatuses').find(isApiServer);
+  const isApiServer = (entry: unknown) => getString(entry, 'name') === 'kube-apiserver';
+  const container = getList(pod, 'spec', 'containers').find(isApiServer);
+  const status = getList(pod, 'status', 'containerStatuses').find(isApiServer);
   const startMs = timeAt(status, 'state', 'running', 'startedAt');
   if (Number.isNaN(startMs)) return [];
-  const words = [...listAt(container, 'command'), ...listAt(container, 'args')].map(String);
+  const words = [...getList(container, 'command'), ...getList(container, 'args')].map(String);
   const flag = (name: string) =>
     words.findLast((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
   return [apiServer(startMs, startMs + skewMs, flag)];
@@ -140,12 +140,12 @@ function apiServer(
 
 async function list(get: Get, resource: Resource, labelSelector: string) {
   const { body, headers } = await get(collectionPath(resource, 'kube-system'), { query: { labelSelector } });
-  return { items: listAt(body, 'items'), dateMs: Date.parse(String(headers.date)) };
+  return { items: getList(body, 'items'), dateMs: Date.parse(String(headers.date)) };
 }
 
 /** Returns epoch milliseconds, or NaN. */
 function timeAt(value: unknown, ...path: string[]): number {
-  return Date.parse(stringAt(value, ...path) ?? '');
+  return Date.parse(getString(value, ...path) ?? '');
 }
 
 function invalid(message: string): KubeError {

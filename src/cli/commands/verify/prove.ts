@@ -1,4 +1,4 @@
-import { at, listAt, stringAt } from '../../../api/json.ts';
+import { at, getList, getString } from '../../../api/json.ts';
 import { CONFIG_MAPS, SECRETS } from '../../../api/kinds.ts';
 import { configMapName, FIELD_MANAGER, POLICY_KEY } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
@@ -99,13 +99,13 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
 async function writtenTime(client: KubeClient, cluster: ClusterState, hash: string): Promise<number> {
   const { namespace, name, helmRelease, since } = cluster;
   const configMap = await client.find(CONFIG_MAPS, { namespace, name: configMapName(name) });
-  const hasContent = sha256Hex(stringAt(configMap, 'data', POLICY_KEY) ?? '').startsWith(hash);
-  const writes = listAt(configMap, 'metadata', 'managedFields').filter(
+  const hasContent = sha256Hex(getString(configMap, 'data', POLICY_KEY) ?? '').startsWith(hash);
+  const writes = getList(configMap, 'metadata', 'managedFields').filter(
     (entry) => hasContent && at(entry, 'fieldsV1', 'f:data', `f:${POLICY_KEY}`) !== undefined,
   );
   const times = [
     helmRelease?.hash === hash ? since : null,
-    ...writes.map((entry) => stringAt(entry, 'time')),
+    ...writes.map((entry) => getString(entry, 'time')),
   ];
   return Math.min(...times.map((time) => Date.parse(time ?? '')).filter((ms) => !Number.isNaN(ms)));
 }
@@ -117,7 +117,7 @@ async function accessBySecret(client: KubeClient, observed: Observed): Promise<A
   const kubeconfig = `Secret "${namespace}/${secret.name}"`;
   const elsewhere = findRemoteTarget(observed);
   const value =
-    elsewhere === undefined ? stringAt(await client.find(SECRETS, secret), 'data', 'value') : undefined;
+    elsewhere === undefined ? getString(await client.find(SECRETS, secret), 'data', 'value') : undefined;
   if (value === undefined) {
     const problem = elsewhere === undefined ? 'not found, or without key "value"' : `it is in ${elsewhere}`;
     throw new KubeError({ code: 'NotFound', message: `${kubeconfig}: ${problem}. Use --child-kubeconfig` });

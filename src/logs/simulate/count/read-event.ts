@@ -1,4 +1,4 @@
-import { isObject, listAt, stringAt, type JsonObject } from '../../../api/json.ts';
+import { isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import { requestOfEvent } from '../../../analysis/request-parsing/audit-event.ts';
 import type { EventLine } from '../../audit-log/event-line.ts';
 import { goJson, tryParse } from '../../audit-log/json-text.ts';
@@ -59,7 +59,7 @@ const MAX_ADDRESSES = 4;
 
 /** Only the last address is the peer of the connection. The others come from headers, which a client can forge. */
 export function readAddresses(event: JsonObject): string[] {
-  return listAt(event, 'sourceIPs')
+  return getList(event, 'sourceIPs')
     .filter((address) => typeof address === 'string')
     .slice(-MAX_ADDRESSES);
 }
@@ -77,7 +77,7 @@ function personOf(user: unknown, account: string | null, annotations: JsonObject
   const login = textOf(annotations['authentication.openshift.io/username']);
   if (login !== '') return login === account ? undefined : login;
   if (account === null || whoIs(account).requester !== 'person') return undefined;
-  const extra = (name: string): string => textOf(listAt(user, 'extra', name)[0]);
+  const extra = (name: string): string => textOf(getList(user, 'extra', name)[0]);
   const name = extra('sessionName') || (/^arn:.*\/([^/]+)$/.exec(extra('arn'))?.[1] ?? '');
   // A mapping can put the session into the name of the user, with `-` for `@`.
   const isInAccount = [name, name.replaceAll('@', '-')].some((one) => account.split(/[:/]/).includes(one));
@@ -96,7 +96,7 @@ function isDryRun(uri: string, verb: string, body: string | undefined): boolean 
       !/^[^?]*\/(?:exec|attach|portforward|proxy)(?:[/?])/.test(uri)
     );
   if (!verb.startsWith('delete') || body?.includes('"dryRun"') !== true) return false;
-  return listAt(tryParse(body), 'dryRun').includes('All');
+  return getList(tryParse(body), 'dryRun').includes('All');
 }
 
 function statusOf(status: unknown): number {
@@ -119,7 +119,7 @@ function writtenOf(event: JsonObject): number {
     event.stageTimestamp ??
     event.requestReceivedTimestamp ??
     event.timestamp ??
-    stringAt(event, 'metadata', 'creationTimestamp');
+    getString(event, 'metadata', 'creationTimestamp');
   return typeof time === 'string' ? Date.parse(time) : NaN;
 }
 

@@ -1,4 +1,4 @@
-import { stringAt, type JsonObject } from '../../../api/json.ts';
+import { getString, type JsonObject } from '../../../api/json.ts';
 import { NO_USER } from '../../../analysis/request-space/describe.ts';
 import { wholeName } from '../../../policy/kubernetes-api.ts';
 import { copyString, cutText } from '../../../text/escape.ts';
@@ -60,10 +60,10 @@ export class RequestRows {
 
 /** Hashes the fields that all stages share. A client can send the same `Audit-ID` with many requests. */
 function identifyRequest(fields: JsonObject, { request }: LoggedRequest): Identity | undefined {
-  const auditID = stringAt(fields, 'auditID');
+  const auditID = getString(fields, 'auditID');
   if (auditID === undefined) return undefined;
   const text = JSON.stringify([auditID, request.user, request.verb, request.path]);
-  return identityOf({ high: 1, low: 1 }, text, stringAt(fields, 'requestReceivedTimestamp') ?? '');
+  return identityOf({ high: 1, low: 1 }, text, getString(fields, 'requestReceivedTimestamp') ?? '');
 }
 
 function formatRow(fields: JsonObject, event: LoggedRequest): string[] {

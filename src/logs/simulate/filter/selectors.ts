@@ -1,4 +1,4 @@
-import { stringAt, type JsonObject } from '../../../api/json.ts';
+import { getString, type JsonObject } from '../../../api/json.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
 import { findResource, resourceOfKind } from '../../../policy/resource-name.ts';
 import { subresourceMeant } from '../../../policy/suggest-verbs.ts';
@@ -32,12 +32,12 @@ export interface LoggedRequest extends RecordedEvent {
 
 export function readRequest(fields: JsonObject, event: RecordedEvent): LoggedRequest {
   const receivedMs = Date.parse(
-    stringAt(fields, 'requestReceivedTimestamp') ?? stringAt(fields, 'timestamp') ?? '',
+    getString(fields, 'requestReceivedTimestamp') ?? getString(fields, 'timestamp') ?? '',
   );
   return {
     ...event,
     receivedMs: Number.isNaN(receivedMs) ? event.writtenMs : receivedMs,
-    name: event.request.name || (stringAt(fields, 'objectRef', 'name') ?? ''),
+    name: event.request.name || (getString(fields, 'objectRef', 'name') ?? ''),
   };
 }
 

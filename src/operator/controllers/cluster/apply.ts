@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ANNOTATION_REFUSED_BY, configMapName, revisionName } from '../../../api/names.ts';
-import { stringAt } from '../../../api/json.ts';
+import { getString } from '../../../api/json.ts';
 import type { KubeClient, WriteResult } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { holdsExactly } from '../../plan/state/deployed-state.ts';
@@ -332,7 +332,7 @@ export class Applier {
   async #readRevision(namespace: string, sha256: string, signal?: AbortSignal): Promise<string> {
     const name = revisionName(sha256);
     const raw = await this.#client.find(CONTROLLER_REVISIONS, { namespace, name }, { signal });
-    const yaml = stringAt(raw, 'data', 'policy');
+    const yaml = getString(raw, 'data', 'policy');
     if (yaml === undefined || sha256Hex(yaml) !== sha256) {
       throw new CorruptRevisionError(`ControllerRevision "${name}" is deleted, or its content was changed.`);
     }

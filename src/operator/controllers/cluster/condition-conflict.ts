@@ -1,4 +1,4 @@
-import { saysTheSame, type Condition } from '../../../api/condition.ts';
+import { isSameCondition, type Condition } from '../../../api/condition.ts';
 import type { ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
 import { MAX_REWRITES } from '../../plan/defaults.ts';
 
@@ -74,5 +74,5 @@ export class ConditionConflict {
 }
 
 function isSame(a: Condition | undefined, b: Condition | undefined): boolean {
-  return a === undefined || b === undefined ? a === b : saysTheSame(a, b);
+  return a === undefined || b === undefined ? a === b : isSameCondition(a, b);
 }

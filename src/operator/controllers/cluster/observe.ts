@@ -1,4 +1,4 @@
-import { configMapName, deploymentOf, isObjectName } from '../../../api/names.ts';
+import { configMapName, parseConfigMapName, isObjectName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../plan/objects/audit-policy.ts';
@@ -86,7 +86,7 @@ export async function lookUpConfigMap(
 export function findPolicyClusters(cache: ClusterStore, policyKey: string): string[] {
   const cleared = cache.configMaps
     .byIndex('policy', policyKey)
-    .flatMap(({ key }) => cache.deployments.get(deploymentOf(key) ?? '') ?? [])
+    .flatMap(({ key }) => cache.deployments.get(parseConfigMapName(key) ?? '') ?? [])
     .filter(({ auditPolicy }) => auditPolicy === undefined);
   return [...cache.deployments.byIndex('policy', policyKey), ...cleared].map(({ key }) => key);
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { deploymentOf } from '../../../api/names.ts';
+import { parseConfigMapName } from '../../../api/names.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import { getConcurrencyLimit } from '../../plan/delivery/change-rules.ts';
 import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
@@ -64,7 +64,7 @@ export class RolloutLimiter {
     cache.deployments.follow(update, until);
     cache.helmReleases.follow(update, until);
     cache.configMaps.follow(({ key, after }) => {
-      const cluster = deploymentOf(key);
+      const cluster = parseConfigMapName(key);
       // The record on a deleted ConfigMap counts until the cluster is reconciled, which restores it.
       if (cluster !== undefined && after !== undefined) this.#update([cluster]);
     }, until);

@@ -1,4 +1,9 @@
-import { transition, type Condition, type ConditionContent, saysTheSame } from '../../../api/condition.ts';
+import {
+  transition,
+  type Condition,
+  type ConditionContent,
+  isSameCondition,
+} from '../../../api/condition.ts';
 import { K0RDENT_API_VERSION } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { readClusterDeployment, type ClusterDeployment } from '../../plan/objects/cluster-deployment.ts';
@@ -22,7 +27,7 @@ export async function writeCondition(
   if (desired === 'keep') return undefined;
   // During a back-off the plan sees our condition although the object has none.
   if (desired === 'remove' && (before === undefined || deployment.conditionIndex < 0)) return undefined;
-  if (desired !== 'remove' && before !== undefined && saysTheSame(before, desired)) return undefined;
+  if (desired !== 'remove' && before !== undefined && isSameCondition(before, desired)) return undefined;
   const crd = cache.crd(CLUSTER_DEPLOYMENTS);
   if (crd?.hasStatus !== true) return undefined;
 

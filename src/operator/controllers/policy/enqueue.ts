@@ -1,4 +1,4 @@
-import { configMapName, deploymentOf } from '../../../api/names.ts';
+import { configMapName, parseConfigMapName } from '../../../api/names.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import type { WorkQueue } from '../../../framework/runtime/workqueue.ts';
 import type { ClusterStore } from '../cluster-store.ts';
@@ -33,7 +33,7 @@ export function enqueuePolicies(
   }, until);
   cache.helmReleases.follow(({ key }) => addForCluster(key), until);
   cache.configMaps.follow(({ key, before }) => {
-    addForCluster(deploymentOf(key) ?? '');
+    addForCluster(parseConfigMapName(key) ?? '');
     if (before?.policy !== undefined) addLater(`${before.namespace}/${before.policy}`);
   }, until);
   cache.revisions.follow(({ before, after }) => {

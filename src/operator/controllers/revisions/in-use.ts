@@ -1,4 +1,4 @@
-import { deploymentOf } from '../../../api/names.ts';
+import { parseConfigMapName } from '../../../api/names.ts';
 import { VISIBILITY, determineVisibility } from '../../plan/state/control-plane.ts';
 import { isFinished } from '../../plan/objects/changes.ts';
 import type { StoredRevision } from '../../plan/objects/revision.ts';
@@ -23,7 +23,7 @@ export function listReferencedDigests(cache: ClusterStore, namespace: string): s
 export function listRevertTargets(cache: ClusterStore, namespace: string): string[] {
   const hashes = cache.configMaps.byIndex('namespace', namespace).flatMap(({ key }) => {
     // No phase of a record depends on the time.
-    const observed = observe(cache, deploymentOf(key) ?? '', Infinity);
+    const observed = observe(cache, parseConfigMapName(key) ?? '', Infinity);
     const record = observed && readRolloutRecord(observed);
     if (observed === undefined || record === undefined) return [];
     // A finished rollout is reopened if the provider contradicts it instead of confirming it.

@@ -1,6 +1,6 @@
 import {
   readConditions,
-  saysTheSame,
+  isSameCondition,
   transition,
   type Condition,
   type ConditionContent,
@@ -18,7 +18,7 @@ import {
   type ReportReason,
 } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
-import { isObject, listAt, stringAt, type JsonObject } from '../../../api/json.ts';
+import { isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import { formatVersion } from '../../../policy/kubernetes-version.ts';
 import { assessCluster, type Assessment } from '../state/assess.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
@@ -162,10 +162,10 @@ function isUpToDate(
   return (
     before.status.observedGeneration === before.generation &&
     before.owners.filter(isDeployment).length === 1 &&
-    before.owners.some((owner) => stringAt(owner, 'uid') === cluster.deployment.uid) &&
+    before.owners.some((owner) => getString(owner, 'uid') === cluster.deployment.uid) &&
     containsFields(before.status, facts) &&
     containsFields(formatRecord(before), formatRecord(findRecord(cluster))) &&
-    conditions.every((desired) => readConditions(before).some((found) => saysTheSame(found, desired)))
+    conditions.every((desired) => readConditions(before).some((found) => isSameCondition(found, desired)))
   );
 }
 
@@ -204,8 +204,8 @@ function buildReportPatch(
   annotations: JsonObject,
   status: JsonObject,
 ): object {
-  const others = listAt(before, 'status', 'conditions').filter(
-    (entry) => ![REPORT_CONDITION, ROLLED_OUT].includes(stringAt(entry, 'type') ?? ''),
+  const others = getList(before, 'status', 'conditions').filter(
+    (entry) => ![REPORT_CONDITION, ROLLED_OUT].includes(getString(entry, 'type') ?? ''),
   );
   const owners = before.owners.filter((owner) => !isDeployment(owner));
   return {
@@ -215,7 +215,7 @@ function buildReportPatch(
       annotations,
       ownerReferences: [...owners, buildOwnerReference(deployment)],
     },
-    status: { ...status, conditions: [...others, ...listAt(status, 'conditions')] },
+    status: { ...status, conditions: [...others, ...getList(status, 'conditions')] },
   };
 }
 
@@ -224,7 +224,7 @@ function buildOwnerReference({ name, uid }: ClusterDeployment): JsonObject {
 }
 
 function isDeployment(owner: JsonObject): boolean {
-  return stringAt(owner, 'kind') === DEPLOYMENT;
+  return getString(owner, 'kind') === DEPLOYMENT;
 }
 
 function withoutNulls(value: unknown): unknown {

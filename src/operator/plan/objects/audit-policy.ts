@@ -1,5 +1,5 @@
 import { readConditions, type Condition } from '../../../api/condition.ts';
-import { at, keptTextAt, numberAt } from '../../../api/json.ts';
+import { at, getShortString, getNumber } from '../../../api/json.ts';
 import {
   ANNOTATION_CHANGE_NOW,
   ANNOTATION_PAUSED,
@@ -58,13 +58,13 @@ export function readClusterAuditPolicy(raw: unknown, previous?: ClusterAuditPoli
   const meta = readObjectMeta(raw);
   const spec = at(raw, 'spec');
   const specSha256 = sha256Hex(JSON.stringify(spec ?? null));
-  const observedGeneration = numberAt(raw, 'status', 'observedGeneration');
-  const hash = keptTextAt(raw, 'status', 'hash');
-  const sha256 = keptTextAt(raw, 'status', 'sha256');
-  const rules = numberAt(raw, 'status', 'rules');
-  const clusters = numberAt(raw, 'status', 'clusters');
-  const clustersInPlace = numberAt(raw, 'status', 'clustersInPlace');
-  const lastHandledReconcileAt = keptTextAt(raw, 'status', 'lastHandledReconcileAt');
+  const observedGeneration = getNumber(raw, 'status', 'observedGeneration');
+  const hash = getShortString(raw, 'status', 'hash');
+  const sha256 = getShortString(raw, 'status', 'sha256');
+  const rules = getNumber(raw, 'status', 'rules');
+  const clusters = getNumber(raw, 'status', 'clusters');
+  const clustersInPlace = getNumber(raw, 'status', 'clustersInPlace');
+  const lastHandledReconcileAt = getShortString(raw, 'status', 'lastHandledReconcileAt');
   const propagation = getAnnotation(raw, ANNOTATION_PROPAGATION);
   const changeNow = getAnnotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
   const requestedAt = getAnnotation(raw, ANNOTATION_REQUESTED_AT);

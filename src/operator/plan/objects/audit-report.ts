@@ -1,4 +1,4 @@
-import { at, ifSmall, isObject, listAt, stringAt, type JsonObject } from '../../../api/json.ts';
+import { at, dropIfLarge, isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import { ANNOTATION_CHANGES, ANNOTATION_VERIFIED_HELM_RELEASE } from '../../../api/names.ts';
 import { parseRolloutEntries, type RolloutEntry } from './changes.ts';
 import { readHelmReleaseVersion, type HelmReleaseVersion } from './config-map.ts';
@@ -18,12 +18,12 @@ export interface ClusterAuditReport extends ObjectMeta {
 }
 
 export function readClusterAuditReport(raw: unknown): ClusterAuditReport {
-  const status = ifSmall(at(raw, 'status') ?? {}, MAX_STATUS_LENGTH);
+  const status = dropIfLarge(at(raw, 'status') ?? {}, MAX_STATUS_LENGTH);
   return {
     ...readObjectMeta(raw),
-    owners: (ifSmall(listAt(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject),
+    owners: (dropIfLarge(getList(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject),
     status: isObject(status) ? status : {},
-    changes: parseRolloutEntries(stringAt(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? ''),
+    changes: parseRolloutEntries(getString(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? ''),
     verified: readHelmReleaseVersion(getAnnotation(raw, ANNOTATION_VERIFIED_HELM_RELEASE)),
   };
 }

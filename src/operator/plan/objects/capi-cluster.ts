@@ -1,4 +1,4 @@
-import { at, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
+import { at, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import { ANNOTATION_CAPI_PAUSED, LABEL_FLUX_NAME, LABEL_FLUX_NAMESPACE } from '../../../api/names.ts';
 import { getLabel, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
@@ -50,19 +50,19 @@ export function readCapiCluster(raw: unknown): CapiCluster {
   const meta = readObjectMeta(raw);
   const release = getLabel(raw, LABEL_FLUX_NAME);
   const isSameNamespace = (getLabel(raw, LABEL_FLUX_NAMESPACE) ?? meta.namespace) === meta.namespace;
-  const kind = keptTextAt(raw, 'spec', 'controlPlaneRef', 'kind');
-  const name = keptTextAt(raw, 'spec', 'controlPlaneRef', 'name');
+  const kind = getShortString(raw, 'spec', 'controlPlaneRef', 'kind');
+  const name = getShortString(raw, 'spec', 'controlPlaneRef', 'name');
   const pausedBy = at(raw, 'spec', 'paused') === true ? 'spec' : hasPauseAnnotation(raw) && 'annotation';
-  const createdMs = Date.parse(stringAt(raw, 'metadata', 'creationTimestamp') ?? '');
+  const createdMs = Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? '');
   return {
     ...meta,
     ...(Number.isNaN(createdMs) ? {} : { createdMs }),
-    apiVersion: stringAt(raw, 'apiVersion') ?? '',
+    apiVersion: getString(raw, 'apiVersion') ?? '',
     deploymentKey: release && isSameNamespace ? `${meta.namespace}/${release}` : '',
     ...(kind && name ? { controlPlane: { kind, name } } : {}),
     nodes: readNodes(raw),
     ...readHealth(raw),
-    ...(stringAt(findCapiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False'
+    ...(getString(findCapiCondition(raw, 'ControlPlaneInitialized'), 'status') === 'False'
       ? { isInitializing: true }
       : {}),
     ...(pausedBy ? { pausedBy } : {}),
@@ -74,10 +74,10 @@ export function readCapiCluster(raw: unknown): CapiCluster {
 function readNodes(raw: unknown): NodeCounts {
   const found = at(raw, 'status', 'controlPlane') ?? at(raw, 'status', 'v1beta2', 'controlPlane');
   const counts = {
-    desired: numberAt(found, 'desiredReplicas'),
-    present: numberAt(found, 'replicas'),
-    ready: numberAt(found, 'readyReplicas'),
-    upToDate: numberAt(found, 'upToDateReplicas'),
+    desired: getNumber(found, 'desiredReplicas'),
+    present: getNumber(found, 'replicas'),
+    ready: getNumber(found, 'readyReplicas'),
+    upToDate: getNumber(found, 'upToDateReplicas'),
   };
   return Object.fromEntries(Object.entries(counts).filter(([, number]) => number !== undefined));
 }
@@ -85,7 +85,7 @@ function readNodes(raw: unknown): NodeCounts {
 function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNodes' | 'apiServerLost'> {
   const conditions: Partial<Record<ControlPlaneCondition, boolean>> = {};
   for (const type of [...NODE_CONDITIONS, REMOTE_PROBE] as const) {
-    const status = stringAt(findCapiCondition(raw, type), 'status');
+    const status = getString(findCapiCondition(raw, type), 'status');
     if (status === 'True' || status === 'False') conditions[type] = status === 'True';
   }
   const reportsNodes = NODE_CONDITIONS.every((type) => findCapiCondition(raw, type) !== undefined);
@@ -94,7 +94,7 @@ function readHealth(raw: unknown): Pick<CapiCluster, 'conditions' | 'reportsNode
     (conditions.ControlPlaneAvailable ? undefined : findCapiCondition(raw, 'ControlPlaneAvailable')) ??
     (conditions[REMOTE_PROBE] === false ? findCapiCondition(raw, REMOTE_PROBE) : undefined);
   if (lost === undefined) return { conditions, reportsNodes };
-  const sinceMs = Date.parse(stringAt(lost, 'lastTransitionTime') ?? '');
+  const sinceMs = Date.parse(getString(lost, 'lastTransitionTime') ?? '');
   return { conditions, reportsNodes, apiServerLost: Number.isNaN(sinceMs) ? {} : { sinceMs } };
 }
 
@@ -107,21 +107,21 @@ function isTopologyPending(raw: unknown): boolean {
 
 /** Finds a condition of an object of Cluster API. The API version v1beta1 keeps those of v1beta2 in a field of their own. */
 export function findCapiCondition(raw: unknown, type: string): unknown {
-  const hasType = (entry: unknown) => stringAt(entry, 'type') === type;
+  const hasType = (entry: unknown) => getString(entry, 'type') === type;
   return (
-    listAt(raw, 'status', 'v1beta2', 'conditions').find(hasType) ??
-    listAt(raw, 'status', 'conditions').find(hasType)
+    getList(raw, 'status', 'v1beta2', 'conditions').find(hasType) ??
+    getList(raw, 'status', 'conditions').find(hasType)
   );
 }
 
 /** Whether a status or a condition describes the present spec of its object. Without a generation of its own, it does. */
 export function isObserved(raw: unknown, report: unknown): boolean {
-  const generation = numberAt(raw, 'metadata', 'generation');
-  return (numberAt(report, 'observedGeneration') ?? generation) === generation;
+  const generation = getNumber(raw, 'metadata', 'generation');
+  return (getNumber(report, 'observedGeneration') ?? generation) === generation;
 }
 
 function isCurrentlyTrue(raw: unknown, condition: unknown): boolean {
-  return stringAt(condition, 'status') === 'True' && isObserved(raw, condition);
+  return getString(condition, 'status') === 'True' && isObserved(raw, condition);
 }
 
 export function hasPauseAnnotation(raw: unknown): boolean {

@@ -1,5 +1,5 @@
 import { readCondition, type Condition } from '../../../api/condition.ts';
-import { at, isObject, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
+import { at, isObject, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import {
   ANNOTATION_CHANGE_NOW,
   ANNOTATION_KUBERNETES_VERSION,
@@ -46,16 +46,16 @@ export interface ClusterDeployment extends ObjectMeta {
 const ADOPTED_TEMPLATE = /^adopted-cluster(-\d|$)/;
 
 export function readClusterDeployment(raw: unknown): ClusterDeployment {
-  const auditPolicy = keptTextAt(raw, 'spec', 'auditPolicy');
+  const auditPolicy = getShortString(raw, 'spec', 'auditPolicy');
   const misspelled = findMisspelledField(at(raw, 'spec'));
-  const region = keptTextAt(raw, 'status', 'region');
-  const statusVersion = keptTextAt(raw, 'status', 'k8sVersion');
+  const region = getShortString(raw, 'status', 'region');
+  const statusVersion = getShortString(raw, 'status', 'k8sVersion');
   const annotatedVersion = getAnnotation(raw, ANNOTATION_KUBERNETES_VERSION);
   const requestedAt = getAnnotation(raw, ANNOTATION_REQUESTED_AT);
-  const controlPlaneNumber = numberAt(raw, 'spec', 'config', 'controlPlaneNumber');
+  const controlPlaneNumber = getNumber(raw, 'spec', 'config', 'controlPlaneNumber');
   const changeNow = getAnnotation(raw, ANNOTATION_CHANGE_NOW)?.slice(0, 64);
-  const conditions = listAt(raw, 'status', 'conditions');
-  const conditionIndex = conditions.findIndex((entry) => stringAt(entry, 'type') === CLUSTER_CONDITION);
+  const conditions = getList(raw, 'status', 'conditions');
+  const conditionIndex = conditions.findIndex((entry) => getString(entry, 'type') === CLUSTER_CONDITION);
   const condition = readCondition(conditions[conditionIndex]);
   return {
     ...readObjectMeta(raw),
@@ -63,7 +63,7 @@ export function readClusterDeployment(raw: unknown): ClusterDeployment {
     ...(misspelled ? { misspelled } : {}),
     paused: getAnnotation(raw, ANNOTATION_PAUSED) === 'true',
     dryRun: at(raw, 'spec', 'dryRun') === true,
-    ...(ADOPTED_TEMPLATE.test(stringAt(raw, 'spec', 'template') ?? '') ? { isAdopted: true } : {}),
+    ...(ADOPTED_TEMPLATE.test(getString(raw, 'spec', 'template') ?? '') ? { isAdopted: true } : {}),
     ...(requestedAt ? { requestedAt } : {}),
     ...(region ? { region } : {}),
     ...(statusVersion ? { statusVersion } : {}),

@@ -1,4 +1,4 @@
-import { stringAt } from '../../../api/json.ts';
+import { getString } from '../../../api/json.ts';
 import { copyString } from '../../../text/escape.ts';
 
 const MAX_HEAD_LENGTH = 200;
@@ -9,7 +9,7 @@ const MAX_TAIL_LENGTH = 600;
  * error last, so a long message loses its middle.
  */
 export function quoteCondition(reason: string, condition: unknown): string {
-  const [paragraph = ''] = (stringAt(condition, 'message') ?? '').slice(0, 32_768).split('\n\n', 1);
+  const [paragraph = ''] = (getString(condition, 'message') ?? '').slice(0, 32_768).split('\n\n', 1);
   const message = paragraph.trim().replaceAll('\n', ' ').replace(/\.$/, '');
   if (message === '') return reason;
   const isLong = message.length > MAX_HEAD_LENGTH + MAX_TAIL_LENGTH;

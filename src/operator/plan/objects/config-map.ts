@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { at, ifSmall, isObject, listAt, stringAt, type JsonObject } from '../../../api/json.ts';
+import { at, dropIfLarge, isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import {
   ANNOTATION_BEFORE,
   ANNOTATION_CHANGES,
@@ -91,7 +91,7 @@ export interface PolicyConfigMap extends ObjectMeta {
 }
 
 export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
-  const content = stringAt(raw, 'data', POLICY_KEY);
+  const content = getString(raw, 'data', POLICY_KEY);
   const deploymentUid = getAnnotation(raw, ANNOTATION_DEPLOYMENT_UID);
   const annotatedSha256 = getAnnotation(raw, ANNOTATION_SHA256);
   const policy = getAnnotation(raw, ANNOTATION_POLICY);
@@ -102,7 +102,7 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
   const stateBefore = (['healthy', 'unhealthy', 'new'] as const).find(
     (state) => HEALTH_VALUES[state] === health,
   );
-  const changes = parseRolloutEntries(stringAt(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? '');
+  const changes = parseRolloutEntries(getString(raw, 'metadata', 'annotations', ANNOTATION_CHANGES) ?? '');
   const refusedBy = getAnnotation(raw, ANNOTATION_REFUSED_BY);
   return {
     ...readObjectMeta(raw),
@@ -118,23 +118,23 @@ export function readPolicyConfigMap(raw: unknown): PolicyConfigMap {
     changes: changes.length > 0 ? changes : readLegacyDone(getAnnotation(raw, ANNOTATION_DONE)),
     ...readVerification(raw, before),
     ...(refusedBy ? { refusedBy } : {}),
-    owners: (ifSmall(listAt(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject).map(readOwner),
+    owners: (dropIfLarge(getList(raw, 'metadata', 'ownerReferences')) ?? []).filter(isObject).map(readOwner),
     ...(content !== undefined ? { sha256: createHash('sha256').update(content).digest('hex') } : {}),
     extraKeys: listKeys(at(raw, 'data'))
       .filter((key) => key !== POLICY_KEY)
       .slice(0, MAX_EXTRA_KEYS),
     extraBinaryKeys: listKeys(at(raw, 'binaryData')).slice(0, MAX_EXTRA_KEYS),
     immutable: at(raw, 'immutable') === true,
-    hasFinalizers: listAt(raw, 'metadata', 'finalizers').length > 0,
+    hasFinalizers: getList(raw, 'metadata', 'finalizers').length > 0,
   };
 }
 
 function readOwner(raw: JsonObject): ObservedOwner {
   return {
-    apiVersion: stringAt(raw, 'apiVersion') ?? '',
-    kind: stringAt(raw, 'kind') ?? '',
-    name: stringAt(raw, 'name') ?? '',
-    uid: stringAt(raw, 'uid') ?? '',
+    apiVersion: getString(raw, 'apiVersion') ?? '',
+    kind: getString(raw, 'kind') ?? '',
+    name: getString(raw, 'name') ?? '',
+    uid: getString(raw, 'uid') ?? '',
     raw,
   };
 }

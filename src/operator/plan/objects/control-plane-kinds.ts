@@ -1,5 +1,5 @@
 import { namespaced, type Resource } from '../../../api/kinds.ts';
-import { listAt, stringAt } from '../../../api/json.ts';
+import { getList, getString } from '../../../api/json.ts';
 import { CONTROL_PLANE_GROUP } from '../../../api/names.ts';
 
 /** A kind of control plane, and all that distinguishes it from the others. */
@@ -49,7 +49,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
     audit: {
       versions: ['v1beta2', 'v1beta1'],
       flags: ['k0sConfigSpec', 'k0s', ...K0S_FLAGS],
-      files: (spec, path) => hasFile(listAt(spec, 'k0sConfigSpec', 'files'), path),
+      files: (spec, path) => hasFile(getList(spec, 'k0sConfigSpec', 'files'), path),
       nodes: 'machines',
     },
   },
@@ -60,7 +60,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1beta2', 'v1beta1'],
       flags: ['k0sConfig', ...K0S_FLAGS],
       files: (spec, path) =>
-        listAt(spec, 'mounts').some((mount) => mountsFile(stringAt(mount, 'path'), mount, path)),
+        getList(spec, 'mounts').some((mount) => mountsFile(getString(mount, 'path'), mount, path)),
       nodes: 'statefulSet',
     },
   },
@@ -71,7 +71,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1beta2', 'v1beta1'],
       flags: ['kubeadmConfigSpec', 'clusterConfiguration', 'apiServer', 'extraArgs'],
       files: (spec, path) => {
-        const volumes = listAt(
+        const volumes = getList(
           spec,
           'kubeadmConfigSpec',
           'clusterConfiguration',
@@ -79,13 +79,13 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
           'extraVolumes',
         );
         const onHost = volumes.flatMap((volume) => {
-          const mountPath = stringAt(volume, 'mountPath') ?? '';
-          const hostPath = stringAt(volume, 'hostPath') ?? '';
+          const mountPath = getString(volume, 'mountPath') ?? '';
+          const hostPath = getString(volume, 'hostPath') ?? '';
           if (path === mountPath) return [hostPath];
           if (!isInDirectory(path, mountPath)) return [];
           return [`${hostPath}/${path.slice(mountPath.length)}`.replace(/\/+/g, '/')];
         });
-        return onHost.some((each) => hasFile(listAt(spec, 'kubeadmConfigSpec', 'files'), each));
+        return onHost.some((each) => hasFile(getList(spec, 'kubeadmConfigSpec', 'files'), each));
       },
       nodes: 'conditions',
     },
@@ -99,7 +99,7 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1beta2', 'v1beta1', 'v1alpha1'],
       flags: ['serverConfig', 'kubeAPIServer', 'extraArgs'],
       // RKE2 itself mounts every file that a flag names.
-      files: (spec, path) => hasFile(listAt(spec, 'files'), path),
+      files: (spec, path) => hasFile(getList(spec, 'files'), path),
       nodes: 'conditionsAndMachines',
     },
   },
@@ -110,11 +110,11 @@ const KINDS: Readonly<Record<string, ControlPlaneKind>> = {
       versions: ['v1alpha2', 'v1alpha1'],
       flags: ['apiServer', 'extraArgs'],
       files: (spec, path) =>
-        listAt(spec, 'apiServer', 'extraVolumeMounts').some((mount) => {
-          const volume = listAt(spec, 'deployment', 'extraVolumes').find(
-            (each) => stringAt(each, 'name') === stringAt(mount, 'name'),
+        getList(spec, 'apiServer', 'extraVolumeMounts').some((mount) => {
+          const volume = getList(spec, 'deployment', 'extraVolumes').find(
+            (each) => getString(each, 'name') === getString(mount, 'name'),
           );
-          return mountsFile(stringAt(mount, 'mountPath'), volume, path);
+          return mountsFile(getString(mount, 'mountPath'), volume, path);
         }),
     },
   },
@@ -152,7 +152,7 @@ export function getControlPlaneVersions(kind: string): readonly [Resource, ...Re
 }
 
 function hasFile(files: readonly unknown[], path: string): boolean {
-  return files.some((file) => stringAt(file, 'path') === path);
+  return files.some((file) => getString(file, 'path') === path);
 }
 
 /** Reports whether a volume that is mounted at `directory` has the file: the keys of its items name the files. */
@@ -160,7 +160,7 @@ export function mountsFile(directory: string | undefined, volume: unknown, path:
   if (directory === undefined || !isInDirectory(path, directory)) return false;
   const file = path.slice(directory.length).replace(/^\/+/, '');
   return ['configMap', 'secret'].some((source) =>
-    listAt(volume, source, 'items').some((item) => stringAt(item, 'path') === file),
+    getList(volume, source, 'items').some((item) => getString(item, 'path') === file),
   );
 }
 

@@ -1,4 +1,4 @@
-import { at, isObject, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
+import { at, isObject, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
 import { cutText } from '../../../text/escape.ts';
 import { hasPauseAnnotation } from './capi-cluster.ts';
 import { findControlPlaneKind } from './control-plane-kinds.ts';
@@ -31,21 +31,22 @@ export interface ControlPlane {
 /** Reads a control-plane object; of an unknown kind, only the size and the version. */
 export function readControlPlane(raw: unknown): ControlPlane {
   const spec = at(raw, 'spec');
-  const layout = findControlPlaneKind(stringAt(raw, 'kind') ?? '')?.audit;
+  const layout = findControlPlaneKind(getString(raw, 'kind') ?? '')?.audit;
   const getFlag = (name: string) => layout && findFlag(at(spec, ...layout.flags), name);
   const flag = getFlag('audit-policy-file');
   // RKE2 writes the policy of this Secret to a file of its own, so the name of the Secret has to carry the hash. It then logs by default.
-  const secret = flag === undefined ? stringAt(spec, 'serverConfig', 'auditPolicySecret', 'name') : undefined;
+  const secret =
+    flag === undefined ? getString(spec, 'serverConfig', 'auditPolicySecret', 'name') : undefined;
   const policyFile = flag ?? secret;
-  const nodes = numberAt(spec, 'replicas');
-  const version = keptTextAt(raw, 'status', 'version');
+  const nodes = getNumber(spec, 'replicas');
+  const version = getShortString(raw, 'status', 'version');
   return {
     ...(policyFile === undefined ? {} : { policyFile: cutText(policyFile, 512) }),
     hasPolicyFile: secret !== undefined || (flag !== undefined && layout?.files(spec, flag) === true),
     hasBackend: secret !== undefined || BACKEND_FLAGS.some((name) => Boolean(getFlag(name))),
     ...(nodes === undefined ? {} : { nodes }),
     ...(version === undefined ? {} : { version }),
-    ...(isUpgrading(stringAt(spec, 'version'), version) ? { isUpgrading: true } : {}),
+    ...(isUpgrading(getString(spec, 'version'), version) ? { isUpgrading: true } : {}),
     ...(hasPauseAnnotation(raw) ? { isPaused: true } : {}),
     ...(isWithoutKubelet(spec) ? { isWithoutKubelet: true } : {}),
     ...((at(spec, 'remoteHostCluster') ?? at(spec, 'kubeconfigRef')) ? { isRemote: true } : {}),
@@ -59,7 +60,7 @@ function isUpgrading(...versions: (string | undefined)[]): boolean {
 }
 
 function isWithoutKubelet(spec: unknown): boolean {
-  const args = listAt(spec, 'k0sConfigSpec', 'args');
+  const args = getList(spec, 'k0sConfigSpec', 'args');
   const hasKubelet = ['--enable-worker', '--enable-worker=true'].some((flag) => args.includes(flag));
   return at(spec, 'k0sConfigSpec') !== undefined && !hasKubelet;
 }
@@ -68,10 +69,10 @@ const BACKEND_FLAGS = ['audit-log-path', 'audit-webhook-config-file'];
 
 /** Finds a flag in the forms of all providers: a map, a list of `{name, value}`, a list of `--flag=value`. The last one counts. */
 function findFlag(flags: unknown, name: string): string | undefined {
-  if (isObject(flags)) return stringAt(flags, name);
+  if (isObject(flags)) return getString(flags, name);
   const values = (Array.isArray(flags) ? flags : []).flatMap((entry: unknown) => {
     if (typeof entry !== 'string')
-      return stringAt(entry, 'name') === name ? (stringAt(entry, 'value') ?? []) : [];
+      return getString(entry, 'name') === name ? (getString(entry, 'value') ?? []) : [];
     const [found, ...value] = entry.replace(/^--/, '').split('=');
     return found === name ? value.join('=') : [];
   });

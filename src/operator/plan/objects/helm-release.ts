@@ -1,4 +1,12 @@
-import { at, isObject, keptTextAt, listAt, numberAt, stringAt, type JsonObject } from '../../../api/json.ts';
+import {
+  at,
+  isObject,
+  getShortString,
+  getList,
+  getNumber,
+  getString,
+  type JsonObject,
+} from '../../../api/json.ts';
 import { K0RDENT_GROUP, LABEL_KCM_MANAGED } from '../../../api/names.ts';
 import { copyString } from '../../../text/escape.ts';
 import { quoteCondition } from './condition-text.ts';
@@ -71,14 +79,14 @@ export interface HelmRelease extends ObjectMeta {
 export function readHelmRelease(raw: unknown): HelmRelease {
   const meta = readObjectMeta(raw);
   const policyRef = at(raw, 'spec', 'values', 'audit', 'policyRef');
-  const controlPlaneNumber = numberAt(raw, 'spec', 'values', 'controlPlaneNumber');
+  const controlPlaneNumber = getNumber(raw, 'spec', 'values', 'controlPlaneNumber');
   const remoteTarget = readRemoteTarget(raw, meta.namespace);
   const failure = readFailure(raw, meta.generation);
   const valuesWriter = readValuesWriter(raw);
   const policyRefOwners = readPolicyRefOwners(raw);
   const waitsFor = readPendingReason(raw, meta.generation);
   const refusal = failure === undefined ? undefined : readSchemaError(raw);
-  const chartVersion = keptTextAt(raw, 'status', 'lastAttemptedRevision');
+  const chartVersion = getShortString(raw, 'status', 'lastAttemptedRevision');
   return {
     ...meta,
     managedByKcm: getLabel(raw, LABEL_KCM_MANAGED) === 'true' || isOwnedByDeployment(raw),
@@ -95,8 +103,8 @@ export function readHelmRelease(raw: unknown): HelmRelease {
     settled: isSettled(raw, meta.generation),
     ...(failure ? describeFailure(raw, failure) : {}),
     ...(hasFailedBefore(raw) ? { hasFailedBefore: true } : {}),
-    attemptedGeneration: numberAt(raw, 'status', 'lastAttemptedGeneration') ?? 0,
-    installed: listAt(raw, 'status', 'history').length > 0,
+    attemptedGeneration: getNumber(raw, 'status', 'lastAttemptedGeneration') ?? 0,
+    installed: getList(raw, 'status', 'history').length > 0,
     ...(waitsFor ? { waitsFor } : {}),
     ...readHistory(raw),
     ...(refusal ? { refusal } : {}),
@@ -105,26 +113,26 @@ export function readHelmRelease(raw: unknown): HelmRelease {
 }
 
 function isOwnedByDeployment(raw: unknown): boolean {
-  return listAt(raw, 'metadata', 'ownerReferences').some(
+  return getList(raw, 'metadata', 'ownerReferences').some(
     (owner) =>
-      stringAt(owner, 'kind') === 'ClusterDeployment' &&
-      stringAt(owner, 'apiVersion')?.startsWith(`${K0RDENT_GROUP}/`),
+      getString(owner, 'kind') === 'ClusterDeployment' &&
+      getString(owner, 'apiVersion')?.startsWith(`${K0RDENT_GROUP}/`),
   );
 }
 
 function readHistory(raw: unknown): Pick<HelmRelease, 'newest' | 'deployed'> {
-  const history = listAt(raw, 'status', 'history');
+  const history = getList(raw, 'status', 'history');
   if (history.length === 0) return {};
   const readRelease = (entry: unknown): Release => ({
-    version: numberAt(entry, 'version') ?? 0,
-    digest: keptTextAt(entry, 'configDigest') ?? '',
+    version: getNumber(entry, 'version') ?? 0,
+    digest: getShortString(entry, 'configDigest') ?? '',
   });
   const newest = readRelease(history[0]);
-  const isAttempt = newest.digest === stringAt(raw, 'status', 'lastAttemptedConfigDigest');
+  const isAttempt = newest.digest === getString(raw, 'status', 'lastAttemptedConfigDigest');
   const deployed = history.find((entry) =>
-    ['deployed', 'superseded'].includes(stringAt(entry, 'status') ?? ''),
+    ['deployed', 'superseded'].includes(getString(entry, 'status') ?? ''),
   );
-  const timeMs = Date.parse(stringAt(deployed, 'lastDeployed') ?? '');
+  const timeMs = Date.parse(getString(deployed, 'lastDeployed') ?? '');
   return {
     newest: { ...newest, isAttempt },
     ...(deployed
@@ -139,7 +147,7 @@ const SCHEMA_ERROR = /with chart (\S{1,253}): values don't meet the specificatio
 /** Finds the message of a schema that refuses the operator's own part of the values. */
 function readSchemaError(raw: unknown): HelmRelease['refusal'] {
   const message =
-    stringAt(findCondition(raw, 'Released'), 'message') ?? stringAt(findCondition(raw, 'Ready'), 'message');
+    getString(findCondition(raw, 'Released'), 'message') ?? getString(findCondition(raw, 'Ready'), 'message');
   const chart = SCHEMA_ERROR.exec(message?.slice(0, 4096) ?? '')?.[1];
   const words = message
     ?.slice(0, 4096)
@@ -156,9 +164,9 @@ function isEmpty(value: unknown): boolean {
 }
 
 function readPolicyRef(raw: JsonObject): PolicyRef {
-  const name = keptTextAt(raw, 'name');
-  const key = keptTextAt(raw, 'key');
-  const hash = keptTextAt(raw, 'hash');
+  const name = getShortString(raw, 'name');
+  const key = getShortString(raw, 'key');
+  const hash = getShortString(raw, 'hash');
   return {
     ...(name !== undefined ? { name } : {}),
     ...(key !== undefined ? { key } : {}),
@@ -169,12 +177,12 @@ function readPolicyRef(raw: JsonObject): PolicyRef {
 
 function readRemoteTarget(raw: unknown, namespace: string): string | undefined {
   if (at(raw, 'spec', 'kubeConfig') !== undefined) return 'another cluster (spec.kubeConfig)';
-  const target = keptTextAt(raw, 'spec', 'targetNamespace');
+  const target = getShortString(raw, 'spec', 'targetNamespace');
   return target && target !== namespace ? `namespace "${target}" (spec.targetNamespace)` : undefined;
 }
 
 function findCondition(raw: unknown, type: string): unknown {
-  return listAt(raw, 'status', 'conditions').find((entry) => stringAt(entry, 'type') === type);
+  return getList(raw, 'status', 'conditions').find((entry) => getString(entry, 'type') === type);
 }
 
 /**
@@ -182,14 +190,14 @@ function findCondition(raw: unknown, type: string): unknown {
  * be too early. So the top-level fields and the digest of the newest deployed release count as well.
  */
 function isSettled(raw: unknown, generation: number): boolean {
-  const newest = listAt(raw, 'status', 'history')[0];
+  const newest = getList(raw, 'status', 'history')[0];
   return (
     at(raw, 'spec', 'suspend') !== true &&
-    numberAt(raw, 'status', 'lastAttemptedGeneration') === generation &&
-    numberAt(raw, 'status', 'observedGeneration') === generation &&
-    stringAt(findCondition(raw, 'Ready'), 'status') === 'True' &&
-    stringAt(newest, 'status') === 'deployed' &&
-    stringAt(newest, 'configDigest') === stringAt(raw, 'status', 'lastAttemptedConfigDigest')
+    getNumber(raw, 'status', 'lastAttemptedGeneration') === generation &&
+    getNumber(raw, 'status', 'observedGeneration') === generation &&
+    getString(findCondition(raw, 'Ready'), 'status') === 'True' &&
+    getString(newest, 'status') === 'deployed' &&
+    getString(newest, 'configDigest') === getString(raw, 'status', 'lastAttemptedConfigDigest')
   );
 }
 
@@ -203,7 +211,7 @@ const FAILED_REASONS = new Set([
 
 /** Flux resets these counts when the values, the chart or the generation change. */
 function hasFailedBefore(raw: unknown): boolean {
-  return ['failures', 'installFailures', 'upgradeFailures'].some((count) => numberAt(raw, 'status', count));
+  return ['failures', 'installFailures', 'upgradeFailures'].some((count) => getNumber(raw, 'status', count));
 }
 
 /**
@@ -214,10 +222,10 @@ const TIMEOUT_ERROR =
   /context deadline exceeded|would exceed context deadline|timed out waiting|timeout waiting/;
 
 function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
-  const isRetried = stringAt(findCondition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
+  const isRetried = getString(findCondition(raw, 'Reconciling'), 'reason') === 'ProgressingWithRetry';
   const isTimeout = TIMEOUT_ERROR.test(failure) && !failure.includes('calling webhook');
-  const isRemediated = stringAt(findCondition(raw, 'Remediated'), 'reason') === 'RollbackSucceeded';
-  const lastReset = keptTextAt(raw, 'status', 'lastHandledResetAt');
+  const isRemediated = getString(findCondition(raw, 'Remediated'), 'reason') === 'RollbackSucceeded';
+  const lastReset = getShortString(raw, 'status', 'lastHandledResetAt');
   return {
     failure,
     ...(isRetried ? { isRetried } : {}),
@@ -232,29 +240,29 @@ function describeFailure(raw: unknown, failure: string): Partial<HelmRelease> {
  * generation: `Released` stays false from the last attempt while the next one runs.
  */
 function readFailure(raw: unknown, generation: number): string | undefined {
-  if (numberAt(raw, 'status', 'lastAttemptedGeneration') !== generation) return undefined;
+  if (getNumber(raw, 'status', 'lastAttemptedGeneration') !== generation) return undefined;
   const failed = ['Released', 'Ready']
     .map((type) => findCondition(raw, type))
     .find(
       (found) =>
-        (numberAt(found, 'observedGeneration') ?? generation) === generation &&
-        stringAt(found, 'status') === 'False' &&
-        FAILED_REASONS.has(stringAt(found, 'reason') ?? ''),
+        (getNumber(found, 'observedGeneration') ?? generation) === generation &&
+        getString(found, 'status') === 'False' &&
+        FAILED_REASONS.has(getString(found, 'reason') ?? ''),
     );
   const stalled = findCondition(raw, 'Stalled');
-  if (stringAt(stalled, 'status') === 'True')
+  if (getString(stalled, 'status') === 'True')
     return quoteCondition(
-      `Stalled (${keptTextAt(stalled, 'reason') ?? 'no reason given'})`,
+      `Stalled (${getShortString(stalled, 'reason') ?? 'no reason given'})`,
       failed ?? stalled,
     );
-  return failed === undefined ? undefined : quoteCondition(stringAt(failed, 'reason') ?? '', failed);
+  return failed === undefined ? undefined : quoteCondition(getString(failed, 'reason') ?? '', failed);
 }
 
 /** Returns why Flux holds a generation back before its first attempt. */
 function readPendingReason(raw: unknown, generation: number): string | undefined {
   const ready = findCondition(raw, 'Ready');
-  const isTried = numberAt(raw, 'status', 'lastAttemptedGeneration') === generation;
-  const isOlder = numberAt(ready, 'observedGeneration') !== generation;
-  if (isTried || isOlder || stringAt(ready, 'status') !== 'False') return undefined;
-  return quoteCondition(keptTextAt(ready, 'reason') ?? '', ready);
+  const isTried = getNumber(raw, 'status', 'lastAttemptedGeneration') === generation;
+  const isOlder = getNumber(ready, 'observedGeneration') !== generation;
+  if (isTried || isOlder || getString(ready, 'status') !== 'False') return undefined;
+  return quoteCondition(getShortString(ready, 'reason') ?? '', ready);
 }

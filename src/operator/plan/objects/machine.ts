@@ -1,4 +1,4 @@
-import { at, keptTextAt, stringAt } from '../../../api/json.ts';
+import { at, getShortString, getString } from '../../../api/json.ts';
 import { findCapiCondition } from './capi-cluster.ts';
 import { quoteCondition } from './condition-text.ts';
 import { readControlPlane, type ControlPlane } from './control-plane.ts';
@@ -37,24 +37,24 @@ export function readMachine(raw: unknown): Machine {
   const [ready, infrastructure, deleting] = ['Ready', 'InfrastructureReady', 'Deleting'].map((type) =>
     findCapiCondition(raw, type),
   );
-  const readiness = stringAt(ready, 'status');
+  const readiness = getString(ready, 'status');
   const isDeleting = at(raw, 'metadata', 'deletionTimestamp') !== undefined;
   const hasNode = at(raw, 'status', 'nodeRef') !== undefined;
   const isProvisioned =
     at(raw, 'status', 'initialization', 'infrastructureProvisioned') ??
     at(raw, 'status', 'infrastructureReady');
-  const hasNoHost = !hasNode && isProvisioned !== true && stringAt(infrastructure, 'status') === 'False';
+  const hasNoHost = !hasNode && isProvisioned !== true && getString(infrastructure, 'status') === 'False';
   const error = quoteError(isDeleting ? deleting : hasNoHost ? infrastructure : ready);
   const k0s = readAnnotatedPolicy(raw, K0S_CONFIG, 'K0sControlPlane', 'k0sConfigSpec');
   const rke2 = readAnnotatedPolicy(raw, RKE2_CONFIG, 'RKE2ControlPlane', 'serverConfig');
   return {
-    name: keptTextAt(raw, 'metadata', 'name') ?? '',
-    createdMs: Date.parse(stringAt(raw, 'metadata', 'creationTimestamp') ?? ''),
+    name: getShortString(raw, 'metadata', 'name') ?? '',
+    createdMs: Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? ''),
     isDeleting,
     hasNode,
-    isProvisioning: hasNoHost && !BOOTSTRAP_ERROR.test(error ?? stringAt(infrastructure, 'reason') ?? ''),
+    isProvisioning: hasNoHost && !BOOTSTRAP_ERROR.test(error ?? getString(infrastructure, 'reason') ?? ''),
     isReady: readiness === undefined ? undefined : readiness === 'True',
-    isUpToDate: stringAt(findCapiCondition(raw, 'UpToDate'), 'status') !== 'False',
+    isUpToDate: getString(findCapiCondition(raw, 'UpToDate'), 'status') !== 'False',
     ...(error === undefined ? {} : { error }),
     ...(k0s ? { k0s } : {}),
     ...(rke2 ? { rke2 } : {}),
@@ -63,8 +63,8 @@ export function readMachine(raw: unknown): Machine {
 
 /** In our messages, double quotes enclose names and commands, so the provider's text must not contain any. */
 function quoteError(condition: unknown): string | undefined {
-  if (!stringAt(condition, 'message')) return undefined;
-  return quoteCondition(keptTextAt(condition, 'reason') ?? '', condition).replaceAll('"', "'");
+  if (!getString(condition, 'message')) return undefined;
+  return quoteCondition(getShortString(condition, 'reason') ?? '', condition).replaceAll('"', "'");
 }
 
 /** The annotation is a copy of one field of the control plane's spec, which can hold passwords. Only the path of the policy is kept. */
@@ -74,7 +74,7 @@ function readAnnotatedPolicy(
   kind: string,
   field: string,
 ): AnnotatedPolicy | undefined {
-  const text = stringAt(raw, 'metadata', 'annotations', annotation);
+  const text = getString(raw, 'metadata', 'annotations', annotation);
   if (text === undefined) return undefined;
   try {
     const spec = { [field]: JSON.parse(text) as unknown };

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { at, keptTextAt, listAt, numberAt, stringAt } from '../../../api/json.ts';
-import { deploymentOf } from '../../../api/names.ts';
+import { at, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
+import { parseConfigMapName } from '../../../api/names.ts';
 import { findCapiCondition, isObserved, type NodeCounts } from './capi-cluster.ts';
 import { mountsFile } from './control-plane-kinds.ts';
 import { readControlPlane, type ControlPlane } from './control-plane.ts';
@@ -57,19 +57,19 @@ export function readNodeConditions(raw: unknown, machines: readonly Machine[] = 
   if (available === undefined) return 'silent';
   // Providers from before Cluster API 1.9 have no such condition.
   if (upToDate === undefined) return 'unknown';
-  const isTrue = (condition: unknown) => stringAt(condition, 'status') === 'True';
+  const isTrue = (condition: unknown) => getString(condition, 'status') === 'True';
   const isCurrent = isStatusCurrent(raw);
   const status = at(raw, 'status', 'v1beta2') ?? at(raw, 'status');
   const counts = {
-    desired: numberAt(raw, 'spec', 'replicas') ?? 1,
-    present: numberAt(raw, 'status', 'replicas'),
-    ready: numberAt(status, 'readyReplicas'),
-    upToDate: numberAt(status, 'upToDateReplicas'),
+    desired: getNumber(raw, 'spec', 'replicas') ?? 1,
+    present: getNumber(raw, 'status', 'replicas'),
+    ready: getNumber(status, 'readyReplicas'),
+    upToDate: getNumber(status, 'upToDateReplicas'),
   };
   return {
     // RKE2's provider sets RollingOut from fresher data than MachinesUpToDate.
     isSteady: [available, ready, upToDate].every(isTrue) && !isTrue(rollingOut),
-    hasOutdated: !isCurrent || stringAt(upToDate, 'status') === 'False',
+    hasOutdated: !isCurrent || getString(upToDate, 'status') === 'False',
     updated: isCurrent ? countUpdated(counts) : 0,
     // Without the Machines, any node that is not ready may be a new one.
     ...(machines.length === 0
@@ -82,7 +82,7 @@ export function readNodeConditions(raw: unknown, machines: readonly Machine[] = 
 
 function isStatusCurrent(raw: unknown): boolean {
   return (
-    numberAt(raw, 'status', 'observedGeneration') === numberAt(raw, 'metadata', 'generation') &&
+    getNumber(raw, 'status', 'observedGeneration') === getNumber(raw, 'metadata', 'generation') &&
     CONDITIONS.every((type) => isObserved(raw, findCapiCondition(raw, type)))
   );
 }
@@ -187,13 +187,13 @@ export function statefulSetName(cluster: string): string {
 
 /** Reads the StatefulSet of a K0smotronControlPlane. k0smotron's own conditions turn True before the last pod has started. */
 export function readStatefulSetNodes({ policyFile }: ControlPlane, raw: unknown): NodeReport {
-  const observedGeneration = numberAt(raw, 'status', 'observedGeneration');
+  const observedGeneration = getNumber(raw, 'status', 'observedGeneration');
   if (observedGeneration === undefined) return 'silent';
-  const desired = numberAt(raw, 'spec', 'replicas') ?? 1;
-  const ready = numberAt(raw, 'status', 'readyReplicas') ?? 0;
-  const updated = numberAt(raw, 'status', 'updatedReplicas') ?? 0;
+  const desired = getNumber(raw, 'spec', 'replicas') ?? 1;
+  const ready = getNumber(raw, 'status', 'readyReplicas') ?? 0;
+  const updated = getNumber(raw, 'status', 'updatedReplicas') ?? 0;
   const isCurrent =
-    observedGeneration === numberAt(raw, 'metadata', 'generation') &&
+    observedGeneration === getNumber(raw, 'metadata', 'generation') &&
     mountsPolicy(at(raw, 'spec', 'template', 'spec'), policyFile);
   if (desired === 0) return 'silent';
   return {
@@ -208,14 +208,16 @@ export function readStatefulSetNodes({ policyFile }: ControlPlane, raw: unknown)
 
 /** Whether a pod mounts this policy file or, without one, no ConfigMap of the operator. */
 function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
-  const volumes = listAt(pod, 'volumes');
+  const volumes = getList(pod, 'volumes');
   if (policyFile === undefined)
-    return volumes.every((volume) => deploymentOf(stringAt(volume, 'configMap', 'name') ?? '') === undefined);
-  return listAt(pod, 'containers')
-    .flatMap((container) => listAt(container, 'volumeMounts'))
+    return volumes.every(
+      (volume) => parseConfigMapName(getString(volume, 'configMap', 'name') ?? '') === undefined,
+    );
+  return getList(pod, 'containers')
+    .flatMap((container) => getList(container, 'volumeMounts'))
     .some((mount) => {
-      const volume = volumes.find((each) => stringAt(each, 'name') === stringAt(mount, 'name'));
-      return mountsFile(stringAt(mount, 'mountPath'), volume, policyFile);
+      const volume = volumes.find((each) => getString(each, 'name') === getString(mount, 'name'));
+      return mountsFile(getString(mount, 'mountPath'), volume, policyFile);
     });
 }
 
@@ -224,11 +226,11 @@ function mountsPolicy(pod: unknown, policyFile: string | undefined): boolean {
  * creates pods from the lowest ordinal, replaces them from the highest, and stops at one that is not ready.
  */
 function findPendingPod(raw: unknown, desired: number, isCurrent: boolean): PendingNode | undefined {
-  const count = (name: string) => numberAt(raw, 'status', name) ?? 0;
+  const count = (name: string) => getNumber(raw, 'status', name) ?? 0;
   const [present, updated] = [count('replicas'), count('updatedReplicas')];
   const pod = (ordinal: number, state: PendingNode['state']): PendingNode => ({
     kind: 'Pod',
-    name: `${keptTextAt(raw, 'metadata', 'name') ?? ''}-${Math.max(0, ordinal)}`,
+    name: `${getShortString(raw, 'metadata', 'name') ?? ''}-${Math.max(0, ordinal)}`,
     state: isCurrent ? state : 'old',
   });
   const isUpdating = at(raw, 'status', 'currentRevision') !== at(raw, 'status', 'updateRevision');

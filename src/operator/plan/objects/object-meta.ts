@@ -1,4 +1,4 @@
-import { at, keptTextAt, numberAt, stringAt } from '../../../api/json.ts';
+import { at, getShortString, getNumber, getString } from '../../../api/json.ts';
 
 /** The metadata of every watched object. `key` is `namespace/name`. */
 export interface ObjectMeta {
@@ -13,23 +13,23 @@ export interface ObjectMeta {
 
 /** Reads the metadata of an object from the API server or a file (where uid and resourceVersion are ""). */
 export function readObjectMeta(raw: unknown): ObjectMeta {
-  const name = stringAt(raw, 'metadata', 'name') ?? '';
-  const namespace = stringAt(raw, 'metadata', 'namespace') ?? '';
+  const name = getString(raw, 'metadata', 'name') ?? '';
+  const namespace = getString(raw, 'metadata', 'namespace') ?? '';
   return {
     key: `${namespace}/${name}`,
     namespace,
     name,
-    uid: stringAt(raw, 'metadata', 'uid') ?? '',
-    resourceVersion: stringAt(raw, 'metadata', 'resourceVersion') ?? '',
-    generation: numberAt(raw, 'metadata', 'generation') ?? 0,
+    uid: getString(raw, 'metadata', 'uid') ?? '',
+    resourceVersion: getString(raw, 'metadata', 'resourceVersion') ?? '',
+    generation: getNumber(raw, 'metadata', 'generation') ?? 0,
     deleting: at(raw, 'metadata', 'deletionTimestamp') !== undefined,
   };
 }
 
 export function getAnnotation(raw: unknown, name: string): string | undefined {
-  return keptTextAt(raw, 'metadata', 'annotations', name);
+  return getShortString(raw, 'metadata', 'annotations', name);
 }
 
 export function getLabel(raw: unknown, name: string): string | undefined {
-  return keptTextAt(raw, 'metadata', 'labels', name);
+  return getShortString(raw, 'metadata', 'labels', name);
 }

@@ -1,4 +1,4 @@
-import { isObject, stringAt } from '../../../api/json.ts';
+import { isObject, getString } from '../../../api/json.ts';
 import { ANNOTATION_BROKE, ANNOTATION_BROKE_AT, ANNOTATION_CANARY } from '../../../api/names.ts';
 import { cutText } from '../../../text/escape.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
@@ -46,7 +46,7 @@ const MAX_END_MS = Date.UTC(9000, 0);
 
 export function readStoredRevision(raw: unknown): StoredRevision {
   const meta = readObjectMeta(raw);
-  const created = Date.parse(stringAt(raw, 'metadata', 'creationTimestamp') ?? '');
+  const created = Date.parse(getString(raw, 'metadata', 'creationTimestamp') ?? '');
   const atMs = Date.parse(getAnnotation(raw, ANNOTATION_BROKE_AT) ?? '');
   const halt = readHalt(raw, meta.namespace, atMs);
   const canary = readCanary(raw, meta.namespace);
@@ -66,7 +66,7 @@ export function isAnnotated({ canary, halt, haltEndedMs }: StoredRevision): bool
 
 /** A revision can name only a cluster of its own namespace. */
 function readCanary(raw: unknown, namespace: string): Canary | undefined {
-  const text = cutText(stringAt(raw, 'metadata', 'annotations', ANNOTATION_CANARY) ?? '', 512);
+  const text = cutText(getString(raw, 'metadata', 'annotations', ANNOTATION_CANARY) ?? '', 512);
   const [found, name, uid, kind] = text.split('/');
   return found === namespace && name && uid
     ? { key: `${namespace}/${name}`, uid, ...(kind && { kind }) }
@@ -78,7 +78,7 @@ function readCanary(raw: unknown, namespace: string): Canary | undefined {
  * annotation: text that is no such object counts as none.
  */
 function readHalt(raw: unknown, namespace: string, atMs: number): Halt | undefined {
-  const text = stringAt(raw, 'metadata', 'annotations', ANNOTATION_BROKE);
+  const text = getString(raw, 'metadata', 'annotations', ANNOTATION_BROKE);
   if (text === undefined || text.length > 16_384) return undefined;
   try {
     const found: unknown = JSON.parse(text);

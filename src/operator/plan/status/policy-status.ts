@@ -1,4 +1,9 @@
-import { saysTheSame, transition, type Condition, type ConditionContent } from '../../../api/condition.ts';
+import {
+  isSameCondition,
+  transition,
+  type Condition,
+  type ConditionContent,
+} from '../../../api/condition.ts';
 import { ANNOTATION_PROPAGATION, ANNOTATION_SOAK } from '../../../api/names.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { problemText, refusalText } from '../../../policy/problem.ts';
@@ -60,7 +65,8 @@ export function planPolicyStatus(
     ...(accepted ? { hash: accepted.hash, sha256: accepted.sha256, rules: accepted.rules } : {}),
     ...(policy.requestedAt === undefined ? {} : { lastHandledReconcileAt: policy.requestedAt }),
   };
-  const isWritten = (next: ConditionContent) => before.conditions.some((found) => saysTheSame(found, next));
+  const isWritten = (next: ConditionContent) =>
+    before.conditions.some((found) => isSameCondition(found, next));
   const wasRolledOut = findCondition(before.conditions, ROLLED_OUT);
   const isReported =
     FACTS.every((name) => before[name] === facts[name]) &&

@@ -1,5 +1,5 @@
 import { readConditions, type Condition } from '../../../api/condition.ts';
-import { stringAt } from '../../../api/json.ts';
+import { getString } from '../../../api/json.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import type { Assessment } from '../state/assess.ts';
@@ -37,15 +37,15 @@ export function findCurrentRolledOut(observed: Observed): Condition | undefined 
   const { helmRelease, report } = observed;
   const isCurrent =
     isReportCurrent(observed) &&
-    stringAt(report, 'status', 'policy', 'hash') === getAcceptedPolicy(observed)?.hash &&
-    stringAt(report, 'status', 'written', 'hash') === helmRelease?.policyRef?.hash;
+    getString(report, 'status', 'policy', 'hash') === getAcceptedPolicy(observed)?.hash &&
+    getString(report, 'status', 'written', 'hash') === helmRelease?.policyRef?.hash;
   return isCurrent ? readConditions(report).find(({ type }) => type === ROLLED_OUT) : undefined;
 }
 
 /** Whether the report belongs to this ClusterDeployment, not to a deleted one of its name, and to the policy that it references now. */
 export function isReportCurrent({ deployment, report }: Pick<Observed, 'deployment' | 'report'>): boolean {
   return (
-    report?.owners.some((owner) => stringAt(owner, 'uid') === deployment.uid) === true &&
-    stringAt(report, 'status', 'policy', 'name') === deployment.auditPolicy
+    report?.owners.some((owner) => getString(owner, 'uid') === deployment.uid) === true &&
+    getString(report, 'status', 'policy', 'name') === deployment.auditPolicy
   );
 }

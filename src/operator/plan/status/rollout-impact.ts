@@ -1,5 +1,5 @@
-import { saysTheSame } from '../../../api/condition.ts';
-import { endsAlone, REASONS, type Reason } from '../../../api/reasons.ts';
+import { isSameCondition } from '../../../api/condition.ts';
+import { isTransient, REASONS, type Reason } from '../../../api/reasons.ts';
 import { isObserver } from '../state/deployed-state.ts';
 import { describeQuorumRisk } from '../messages.ts';
 import { changesValues, type Observed, type Plan } from '../types.ts';
@@ -34,7 +34,7 @@ export function classifyPlan(observed: Observed, plan: Plan): RolloutImpact {
   if (actions.some(changesValues)) return withRollout(observed, { outlook: 'rolls' });
   if (typeof condition !== 'string' && condition.status === 'False') {
     const { message, reason } = condition;
-    if (!endsAlone(reason)) return { outlook: 'refused', willRoll: false, reason, message };
+    if (!isTransient(reason)) return { outlook: 'refused', willRoll: false, reason, message };
     const waiting = { outlook: 'waits', reason, message } as const;
     return REASONS[reason].stage === 'delayed'
       ? withRollout(observed, waiting)
@@ -53,5 +53,5 @@ function isReported({ deployment }: Observed, { condition }: Plan): boolean {
   const before = deployment.condition;
   if (condition === 'keep') return true;
   if (condition === 'remove') return before === undefined;
-  return before !== undefined && saysTheSame(before, condition);
+  return before !== undefined && isSameCondition(before, condition);
 }

@@ -1,4 +1,4 @@
-import { listAt, stringAt } from '../../../api/json.ts';
+import { getList, getString } from '../../../api/json.ts';
 import { readIdentity } from '../../../framework/runtime/object-identity.ts';
 import type { StoreItem } from '../../../framework/runtime/store.ts';
 
@@ -15,11 +15,11 @@ export interface ServiceName {
 
 export function readConfiguration(raw: unknown, service: ServiceName): WebhookConfiguration {
   const { key, resourceVersion } = readIdentity(raw);
-  const ownWebhooks = listAt(raw, 'webhooks').flatMap((webhook, index) => {
+  const ownWebhooks = getList(raw, 'webhooks').flatMap((webhook, index) => {
     const isOurs =
-      stringAt(webhook, 'clientConfig', 'service', 'name') === service.name &&
-      stringAt(webhook, 'clientConfig', 'service', 'namespace') === service.namespace;
-    const encoded = stringAt(webhook, 'clientConfig', 'caBundle') ?? '';
+      getString(webhook, 'clientConfig', 'service', 'name') === service.name &&
+      getString(webhook, 'clientConfig', 'service', 'namespace') === service.namespace;
+    const encoded = getString(webhook, 'clientConfig', 'caBundle') ?? '';
     return isOurs ? [{ index, caBundle: Buffer.from(encoded, 'base64').toString('utf8') }] : [];
   });
   return { key, resourceVersion, ownWebhooks };

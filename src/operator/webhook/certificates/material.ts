@@ -1,5 +1,5 @@
 import { X509Certificate, createPrivateKey } from 'node:crypto';
-import { stringAt } from '../../../api/json.ts';
+import { getString } from '../../../api/json.ts';
 import type { IssuedCertificate } from './issue.ts';
 
 /** Holds the certificates and keys that all replicas share. */
@@ -27,7 +27,7 @@ export interface MaterialFacts {
 /** Reads the Secret; undefined if it is incomplete. */
 export function readMaterial(secret: unknown): Material | undefined {
   const [bundle, authorityKey, cert, key] = ['ca.crt', 'ca.key', 'tls.crt', 'tls.key'].map((name) =>
-    Buffer.from(stringAt(secret, 'data', name) ?? '', 'base64').toString('utf8'),
+    Buffer.from(getString(secret, 'data', name) ?? '', 'base64').toString('utf8'),
   );
   const [newest, ...older] =
     bundle?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)?.map((pem) => `${pem}\n`) ??

@@ -1,4 +1,4 @@
-import { stringAt } from '../../../../src/api/json.ts';
+import { getString } from '../../../../src/api/json.ts';
 import { gzipSync } from 'node:zlib';
 import type { Lines, Shape } from '../shape.ts';
 import {
@@ -185,7 +185,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => {
       const labels = ['auditID', 'userAgent', 'user_username', 'verb'];
-      const cellsOf = (line: string) => labels.map((name) => stringAt(labelsOf(line), name) ?? '');
+      const cellsOf = (line: string) => labels.map((name) => getString(labelsOf(line), name) ?? '');
       const rows = lines.map((line) => [timeOf(line), line, ...cellsOf(line)]);
       return { 'Explore-logs.csv': `\ufeff${csv(['Time', 'Line', ...labels], rows)}` };
     },

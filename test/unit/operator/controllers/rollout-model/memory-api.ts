@@ -1,4 +1,4 @@
-import { at, isObject, stringAt, type JsonObject } from '../../../../../src/api/json.ts';
+import { at, isObject, getString, type JsonObject } from '../../../../../src/api/json.ts';
 import { KubeError } from '../../../../../src/framework/kube/errors.ts';
 import type { KubeRequest, KubeResponse, Transport } from '../../../../../src/framework/kube/transport.ts';
 
@@ -50,13 +50,14 @@ export class MemoryApi implements Transport {
     this.writesLeft -= 1;
     this.writes.push({ path: full, body });
     if (method === 'POST') {
-      const name = `${path}/${stringAt(body, 'metadata', 'name') ?? ''}`;
+      const name = `${path}/${getString(body, 'metadata', 'name') ?? ''}`;
       if (this.objects.has(name)) throw new KubeError({ code: 'AlreadyExists', message: name });
       const created = body as JsonObject;
       return respond(this.put(name, mergePatch(created, { metadata: { uid: name } })));
     }
     if (found === undefined) throw new KubeError({ code: 'NotFound', message: path });
-    const version = stringAt(body, 'metadata', 'resourceVersion') ?? at(found, 'metadata', 'resourceVersion');
+    const version =
+      getString(body, 'metadata', 'resourceVersion') ?? at(found, 'metadata', 'resourceVersion');
     if (version !== at(found, 'metadata', 'resourceVersion'))
       throw new KubeError({ code: 'Conflict', message: path });
     if (method === 'DELETE') {

@@ -1,4 +1,4 @@
-import { at, listAt, stringAt, type JsonObject } from '../../../../../src/api/json.ts';
+import { at, getList, getString, type JsonObject } from '../../../../../src/api/json.ts';
 import * as kinds from '../../../../../src/api/kinds.ts';
 import { ClusterStore } from '../../../../../src/operator/controllers/cluster-store.ts';
 import { ControllerSet } from '../../../../../src/operator/controllers/controller-set.ts';
@@ -274,18 +274,18 @@ export class RolloutModel {
   }
 
   condition(cluster: SimulatedCluster): { reason: string; message: string } {
-    const [found] = listAt(
+    const [found] = getList(
       this.api.objects.get(toPath(kinds.CLUSTER_DEPLOYMENTS, cluster)),
       'status',
       'conditions',
     );
-    return { reason: stringAt(found, 'reason') ?? '', message: stringAt(found, 'message') ?? '' };
+    return { reason: getString(found, 'reason') ?? '', message: getString(found, 'message') ?? '' };
   }
 
   /** Returns the newest entry of a cluster's rollout record. */
   record(cluster: SimulatedCluster): { hash: string; state: string } {
     const annotations = at(this.api.objects.get(toConfigMapPath(cluster)), 'metadata', 'annotations');
-    const [hash = NONE, state = ''] = stringAt(annotations, 'auditpolicy.dev/changes')?.split('/', 2) ?? [];
+    const [hash = NONE, state = ''] = getString(annotations, 'auditpolicy.dev/changes')?.split('/', 2) ?? [];
     return { hash, state };
   }
 
@@ -302,7 +302,7 @@ export class RolloutModel {
   halts(): { hash: string; name: string; since: string }[] {
     return [...this.#revisions].flatMap(([path, object]) => {
       const annotation = (name: string) =>
-        stringAt(object, 'metadata', 'annotations', `auditpolicy.dev/${name}`);
+        getString(object, 'metadata', 'annotations', `auditpolicy.dev/${name}`);
       const [name] = Object.keys(JSON.parse(annotation('broke') ?? '{}') as object);
       const hash = path.slice(-64, -56);
       return name === undefined || name.includes(' ')
@@ -330,7 +330,7 @@ export class RolloutModel {
   }
 
   #annotation(cluster: SimulatedCluster, name: string): string | undefined {
-    return stringAt(
+    return getString(
       this.api.objects.get(toConfigMapPath(cluster)),
       'metadata',
       'annotations',
@@ -385,10 +385,10 @@ export class RolloutModel {
   }
 
   #readValues(release: JsonObject): void {
-    const cluster = this.clusters.get(stringAt(release, 'metadata', 'name') ?? '');
+    const cluster = this.clusters.get(getString(release, 'metadata', 'name') ?? '');
     if (cluster === undefined) return;
     const before = cluster.values;
-    cluster.values = stringAt(release, 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE;
+    cluster.values = getString(release, 'spec', 'values', 'audit', 'policyRef', 'hash') ?? NONE;
     cluster.generation = Number(at(release, 'metadata', 'generation'));
     if (cluster.values !== before) this.onValues(cluster, before);
   }

@@ -1,4 +1,4 @@
-import { at, listAt, stringAt } from '../../../../../src/api/json.ts';
+import { at, getList, getString } from '../../../../../src/api/json.ts';
 import { REPORT_REASONS } from '../../../../../src/api/report-reasons.ts';
 import {
   needsConfigMapRead,
@@ -46,12 +46,12 @@ function applied(of: ReportPlan): unknown {
 }
 
 function verdict(of: ReportPlan): { status?: string; reason?: string; message?: string } {
-  const [condition] = listAt(applied(of), 'status', 'conditions');
-  expect(stringAt(condition, 'type')).toBe('Agrees');
+  const [condition] = getList(applied(of), 'status', 'conditions');
+  expect(getString(condition, 'type')).toBe('Agrees');
   return {
-    status: stringAt(condition, 'status') ?? '',
-    reason: stringAt(condition, 'reason') ?? '',
-    message: stringAt(condition, 'message') ?? '',
+    status: getString(condition, 'status') ?? '',
+    reason: getString(condition, 'reason') ?? '',
+    message: getString(condition, 'message') ?? '',
   };
 }
 
@@ -66,7 +66,7 @@ function stored(of: ReportPlan, generation = 1) {
       resourceVersion: '50',
       generation,
       annotations: at(body, 'metadata', 'annotations'),
-      ownerReferences: listAt(body, 'metadata', 'ownerReferences'),
+      ownerReferences: getList(body, 'metadata', 'ownerReferences'),
     },
     status: at(body, 'status'),
   });
@@ -358,7 +358,7 @@ describe('one write per change', () => {
   const written = at(before, 'status', 'written') as object;
   const withStatus = (parts: object) => ({ ...before, status: { ...before.status, ...parts } });
   const conditions = (message: string) =>
-    listAt(before, 'status', 'conditions').map((one) => ({ ...(one as object), message }));
+    getList(before, 'status', 'conditions').map((one) => ({ ...(one as object), message }));
 
   test('no write when nothing changed, however much time has passed', () => {
     expect(plan(kcmCluster({ now: f.NOW + 86_400_000 }), { before })).toEqual({ type: 'keep' });
@@ -375,12 +375,12 @@ describe('one write per change', () => {
     const body = applied(plan(next, { before }));
     expect(at(body, 'metadata')).toMatchObject({ uid: 'report-uid', resourceVersion: '50' });
     expect(at(body, 'status', 'observedGeneration')).toBe(2);
-    const [condition] = listAt(body, 'status', 'conditions');
-    expect(stringAt(condition, 'lastTransitionTime')).toBe('2026-11-01T12:00:00Z');
+    const [condition] = getList(body, 'status', 'conditions');
+    expect(getString(condition, 'lastTransitionTime')).toBe('2026-11-01T12:00:00Z');
     const worse = applied(
       plan({ ...next, now: f.NOW + 60_000, configMap: f.configMap(content) }, { before }),
     );
-    expect(stringAt(listAt(worse, 'status', 'conditions')[0], 'lastTransitionTime')).toBe(
+    expect(getString(getList(worse, 'status', 'conditions')[0], 'lastTransitionTime')).toBe(
       '2026-11-01T12:01:00Z',
     );
   });
@@ -397,24 +397,26 @@ describe('one write per change', () => {
   ])('%s is corrected', (_title, found) => {
     const body = applied(plan(kcmCluster(), { before: found }));
     expect(at(body, 'status', 'observedGeneration')).toBe(found.generation + 1);
-    expect(listAt(body, 'metadata', 'ownerReferences')).toEqual([expect.objectContaining({ uid: 'cd-uid' })]);
-    expect(listAt(body, 'status', 'conditions')).toMatchObject([{ type: 'Agrees' }, { type: 'RolledOut' }]);
+    expect(getList(body, 'metadata', 'ownerReferences')).toEqual([
+      expect.objectContaining({ uid: 'cd-uid' }),
+    ]);
+    expect(getList(body, 'status', 'conditions')).toMatchObject([{ type: 'Agrees' }, { type: 'RolledOut' }]);
   });
 
   test('fields of other writers or later versions stay, and cause no write', () => {
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 'x', uid: 'y' };
     const Enforced = { type: 'Enforced', status: 'True' };
     const found = {
-      ...withStatus({ enforced: {}, conditions: [Enforced, ...listAt(before, 'status', 'conditions')] }),
+      ...withStatus({ enforced: {}, conditions: [Enforced, ...getList(before, 'status', 'conditions')] }),
       owners: [theirs, ...before.owners],
     };
     expect(plan(kcmCluster(), { before: found })).toEqual({ type: 'keep' });
     const body = applied(plan(f.without(kcmCluster(), 'configMap'), { before: found }));
-    expect(listAt(body, 'metadata', 'ownerReferences')).toEqual([
+    expect(getList(body, 'metadata', 'ownerReferences')).toEqual([
       theirs,
       expect.objectContaining({ uid: 'cd-uid' }),
     ]);
-    expect(listAt(body, 'status', 'conditions')).toEqual([
+    expect(getList(body, 'status', 'conditions')).toEqual([
       Enforced,
       expect.objectContaining({ type: 'Agrees', reason: 'ConfigMapNotFound' }),
       expect.objectContaining({ type: 'RolledOut', reason: 'ConfigMapNotFound' }),
