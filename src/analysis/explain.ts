@@ -1,7 +1,7 @@
 import { quote } from '../policy/decode/describe.ts';
 import { type Decision, type RequestAttributes, compileRule, evaluate } from '../policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../policy/types.ts';
-import { listText } from '../text/format.ts';
+import { formatList } from '../text/format.ts';
 import { wholeName } from '../policy/kubernetes-api.ts';
 import { MAX_LISTED } from './diff/fields.ts';
 import { sendsObject, whyNoBody } from './recorded-bodies.ts';
@@ -113,7 +113,7 @@ function resourcesReason(entries: readonly GroupResources[], request: RequestAtt
   const ofGroup = entries.filter(({ group = '' }) => group === '*' || group === apiGroup);
   if (ofGroup.length === 0) {
     const groups = [...new Set(entries.map(({ group = '' }) => groupText(group)))];
-    return `the rule is for ${listText(groups)}, not for ${groupText(apiGroup)}`;
+    return `the rule is for ${formatList(groups)}, not for ${groupText(apiGroup)}`;
   }
   const named = ofGroup.find(({ resources = [] }) =>
     compileRule({ level: 'None', resources: [{ group: apiGroup, resources }] })(request),

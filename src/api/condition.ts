@@ -1,4 +1,4 @@
-import { cutText, MAX_MESSAGE_LENGTH } from '../text/escape.ts';
+import { cutString, MAX_MESSAGE_LENGTH } from '../text/escape.ts';
 import { isObject, getShortString, getList, getNumber, getString } from './json.ts';
 
 /** A condition of metav1. */
@@ -45,7 +45,7 @@ export function readCondition(raw: unknown): Condition | undefined {
     status: status === 'True' || status === 'False' ? status : 'Unknown',
     reason: getShortString(raw, 'reason') ?? '',
     // One character more than our own messages have, so that a cut message differs from them.
-    message: cutText(getString(raw, 'message') ?? '', MAX_MESSAGE_LENGTH + 1),
+    message: cutString(getString(raw, 'message') ?? '', MAX_MESSAGE_LENGTH + 1),
     lastTransitionTime: getShortString(raw, 'lastTransitionTime') ?? '',
     ...(observedGeneration !== undefined ? { observedGeneration } : {}),
   };

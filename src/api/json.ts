@@ -1,4 +1,4 @@
-import { cutText } from '../text/escape.ts';
+import { cutString } from '../text/escape.ts';
 
 /** Reads JSON of unknown shape. Every function returns `undefined` for a value of another type. */
 
@@ -29,7 +29,7 @@ const MAX_SHORT_STRING = 256;
 /** Reads a text that stays in memory. Other writers can fill any field of an object, so a longer text is cut. */
 export function getShortString(value: unknown, ...path: string[]): string | undefined {
   const text = getString(value, ...path);
-  return text && cutText(text, MAX_SHORT_STRING);
+  return text && cutString(text, MAX_SHORT_STRING);
 }
 
 /** Returns a list or map that stays in memory, if it is small. A large one counts as absent, so the next write replaces it. */

@@ -9,7 +9,7 @@ import { describeWitness } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import { pathBeforeMessage, refusalText } from '../policy/problem.ts';
 import { html, type Html } from '../logs/report/html.ts';
-import { count, listText } from '../text/format.ts';
+import { count, formatList } from '../text/format.ts';
 import { editOf, readPolicy } from './read-policy.ts';
 
 /** The advice of a finding, for the end of its line. */
@@ -70,12 +70,12 @@ export function findingsOf(
     return length === 0 ? [] : [count(length, SEVERITY_WORDS[severity])];
   });
   return {
-    findings: html`<h2>What is wrong? ${found.length === 0 ? 'Nothing' : listText(found)}</h2>
+    findings: html`<h2>What is wrong? ${found.length === 0 ? 'Nothing' : formatList(found)}</h2>
       ${left.length === 0 && html`<p>kube-apiserver accepts this policy, and lint has nothing to add.</p>`}
       <ul class="findings">
         ${left.map((finding, index) => findingItem(finding, notes[index]))}
       </ul>`.toString(),
-    count: found.length === 0 ? 'No findings' : listText(found),
+    count: found.length === 0 ? 'No findings' : formatList(found),
     notes,
     minimum: html`${hasMinimum && 'The findings include it.'}${
       minimumText !== undefined && !hasMinimum && `That file is not a valid minimum: ${refusalText(problems)}`

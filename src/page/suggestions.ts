@@ -16,7 +16,7 @@ import { describeAccountTotal } from '../logs/simulate/evaluate/spread.ts';
 import { LOSS, refusedText, savedAgainst, savedText } from '../logs/simulate/suggest/suggestion-text.ts';
 import type { TriedSuggestion } from '../logs/simulate/suggest/suggestions.ts';
 import { printableLine } from '../text/escape.ts';
-import { bytesText, count, listText, ruleText, shareText } from '../text/format.ts';
+import { formatBytes, count, formatList, formatRule, formatShare } from '../text/format.ts';
 import { editButton } from './findings.ts';
 import { editOf, readPolicy } from './read-policy.ts';
 
@@ -30,8 +30,8 @@ interface Row {
 /** `Your log: 1.36 GB per day. 71 % of it is noise`. */
 export function noiseHeadline({ left: { atFirst, withRules }, rules }: NoisePolicy): Html {
   const whole = totalBytes(atFirst);
-  const size = atFirst.perDay ? `${bytesText(atFirst.perDay.bytes)} per day` : bytesText(whole);
-  const share = shareText(whole - totalBytes(withRules), whole);
+  const size = atFirst.perDay ? `${formatBytes(atFirst.perDay.bytes)} per day` : formatBytes(whole);
+  const share = formatShare(whole - totalBytes(withRules), whole);
   const noise =
     rules.length > 0 ? html`<strong>${share}</strong> of it is noise` : 'No noise was found in it';
   const [cost, costLeft = 0] = [atFirst.costPerDay, withRules.costPerDay];
@@ -90,7 +90,7 @@ export function onceRow(content: PolicyContent, text: string, saves: string, rul
     rules?.flatMap((i) =>
       addTo(['rules', i, 'omitStages'], policy?.rules?.[i]?.omitStages, ['RequestReceived']),
     ) ?? addTo(['omitStages'], policy?.omitStages, ['RequestReceived']);
-  const place = rules ? ` in ${listText(rules.map((rule) => ruleText(rule)))}` : '';
+  const place = rules ? ` in ${formatList(rules.map((rule) => formatRule(rule)))}` : '';
   return {
     drops: `the second event of each request, by omitStages: [RequestReceived]${place}`,
     saves,

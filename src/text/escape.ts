@@ -27,7 +27,7 @@ export function copyString(text: string): string {
 }
 
 /** Cuts a string that will be kept. */
-export function cutText(text: string, maxLength: number): string {
+export function cutString(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : copyString(text.slice(0, maxLength));
 }
 
@@ -35,7 +35,7 @@ export function cutText(text: string, maxLength: number): string {
 export const MAX_MESSAGE_LENGTH = 4096;
 
 /** Formats the message of a condition or an Event: one safe line of at most 4,096 characters. */
-export function messageText(text: string): string {
+export function formatMessage(text: string): string {
   const line = printableLine(text.slice(0, MAX_MESSAGE_LENGTH + 1));
   return line.length <= MAX_MESSAGE_LENGTH ? line : `${line.slice(0, MAX_MESSAGE_LENGTH - 1)}…`;
 }

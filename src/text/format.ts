@@ -3,12 +3,12 @@
 const UNKNOWN = 'unknown';
 
 /** Returns `4.21 MB`, for example. 1 MB is 1,000,000 bytes. */
-export function bytesText(bytes: number): string {
-  return scaled(bytes, 'B') ?? UNKNOWN;
+export function formatBytes(bytes: number): string {
+  return formatScaled(bytes, 'B') ?? UNKNOWN;
 }
 
 /** Returns `1,203`, for example. */
-export function numberText(number: number): string {
+export function formatNumber(number: number): string {
   if (!Number.isFinite(number)) return UNKNOWN;
   const rounded = Math.round(number);
   // The first call of toLocaleString takes 10 ms, which slows down short commands.
@@ -16,17 +16,17 @@ export function numberText(number: number): string {
 }
 
 /** Returns `1,203 clusters`, `1 cluster` or `0 clusters`. */
-export function count(number: number, one: string, many = `${one}s`): string {
-  return `${numberText(number)} ${Math.round(number) === 1 ? one : many}`;
+export function count(number: number, singular: string, plural = `${singular}s`): string {
+  return `${formatNumber(number)} ${Math.round(number) === 1 ? singular : plural}`;
 }
 
 /** Returns `1,203 events`, `1 event` or `no events`. */
-export function countText(number: number, one: string, many = `${one}s`): string {
-  return Math.round(number) === 0 ? `no ${many}` : count(number, one, many);
+export function formatCount(number: number, singular: string, plural = `${singular}s`): string {
+  return Math.round(number) === 0 ? `no ${plural}` : count(number, singular, plural);
 }
 
 /** Returns `38 %`, for example; `–` if the whole is 0. */
-export function shareText(part: number, whole: number): string {
+export function formatShare(part: number, whole: number): string {
   if (!(whole > 0) || !Number.isFinite(part / whole)) return '–';
   const percent = (part / whole) * 100;
   if (percent === 0) return '0 %';
@@ -36,22 +36,22 @@ export function shareText(part: number, whole: number): string {
 }
 
 /** Returns `0.12 events/s`, for example. Rates below 0.01 per second are given per day. */
-export function rateText(perSecond: number): string {
+export function formatRate(perSecond: number): string {
   if (!Number.isFinite(perSecond)) return UNKNOWN;
   if (perSecond === 0) return 'none';
-  if (perSecond < 0.01) return `${threeDigits(perSecond * 86_400)} events/day`;
-  return `${threeDigits(perSecond)} events/s`;
+  if (perSecond < 0.01) return `${toThreeDigits(perSecond * 86_400)} events/day`;
+  return `${toThreeDigits(perSecond)} events/s`;
 }
 
 /** Returns `12 days`, `5.2 days` or `7 hours`. */
-export function daysText(days: number): string {
+export function formatDays(days: number): string {
   if (!Number.isFinite(days)) return UNKNOWN;
-  if (days >= 1) return `${threeDigits(days >= 10 ? Math.round(days) : Number(days.toFixed(1)))} days`;
-  return `${threeDigits(Number((days * 24).toFixed(1)))} hours`;
+  if (days >= 1) return `${toThreeDigits(days >= 10 ? Math.round(days) : Number(days.toFixed(1)))} days`;
+  return `${toThreeDigits(Number((days * 24).toFixed(1)))} hours`;
 }
 
 /** Returns `2 days 4 h`, `3 h 20 min`, `4 min` or `12 s`. */
-export function durationText(ms: number): string {
+export function formatDuration(ms: number): string {
   if (!Number.isFinite(ms) || ms < 0) return UNKNOWN;
   const seconds = Math.round(ms / 1000);
   const parts: [number, string][] = [
@@ -65,23 +65,23 @@ export function durationText(ms: number): string {
   return parts
     .slice(first, first + 2)
     .filter(([number]) => number > 0)
-    .map(([number, unit]) => (unit === 'day' ? countText(number, unit) : `${numberText(number)} ${unit}`))
+    .map(([number, unit]) => (unit === 'day' ? formatCount(number, unit) : `${formatNumber(number)} ${unit}`))
     .join(' ');
 }
 
 /** Returns `2026-11-24 08:05 UTC`, or with seconds `2026-11-24 08:05:30 UTC`. */
-export function timeText(ms: number, to: 'minutes' | 'seconds' = 'minutes'): string {
-  const text = instantText(ms, to);
+export function formatTime(ms: number, to: 'minutes' | 'seconds' = 'minutes'): string {
+  const text = formatInstant(ms, to);
   return text === undefined ? UNKNOWN : `${text} UTC`;
 }
 
 /** Returns `11-24 08:05`, for an axis that is labelled UTC. */
-export function shortTimeText(ms: number, to: 'minutes' | 'seconds' = 'minutes'): string {
-  return instantText(ms, to)?.slice(5) ?? UNKNOWN;
+export function formatShortTime(ms: number, to: 'minutes' | 'seconds' = 'minutes'): string {
+  return formatInstant(ms, to)?.slice(5) ?? UNKNOWN;
 }
 
 /** Returns undefined for years without four digits: they come from a wrong clock. */
-function instantText(ms: number, to: 'minutes' | 'seconds'): string | undefined {
+function formatInstant(ms: number, to: 'minutes' | 'seconds'): string | undefined {
   if (!Number.isFinite(ms) || Math.abs(ms) > 8.64e15) return undefined;
   const text = new Date(ms).toISOString();
   return /^\d{4}-/.test(text) ? text.slice(0, to === 'seconds' ? 19 : 16).replace('T', ' ') : undefined;
@@ -89,7 +89,7 @@ function instantText(ms: number, to: 'minutes' | 'seconds'): string | undefined 
 
 const PREFIXES = ['', 'k', 'M', 'G', 'T', 'P', 'E'] as const;
 
-function scaled(number: number, unit: string): string | undefined {
+function formatScaled(number: number, unit: string): string | undefined {
   if (!Number.isFinite(number)) return undefined;
   let value = Math.max(0, number);
   let prefix = 0;
@@ -98,10 +98,10 @@ function scaled(number: number, unit: string): string | undefined {
     value /= 1000;
     prefix += 1;
   }
-  return `${prefix === 0 ? Math.round(value) : threeDigits(value)} ${PREFIXES[prefix] ?? ''}${unit}`;
+  return `${prefix === 0 ? Math.round(value) : toThreeDigits(value)} ${PREFIXES[prefix] ?? ''}${unit}`;
 }
 
-function threeDigits(number: number): string {
+function toThreeDigits(number: number): string {
   return Number(number.toPrecision(3)).toLocaleString('en-US', { maximumSignificantDigits: 3 });
 }
 
@@ -112,14 +112,14 @@ const LISTS = {
 };
 
 /** `a, b and c`. Counts the rest of a long list. */
-export function listText(items: readonly string[], last: keyof typeof LISTS = 'and'): string {
+export function formatList(items: readonly string[], last: keyof typeof LISTS = 'and'): string {
   const shown = items.slice(0, MAX_LISTED);
   const more = items.length - shown.length;
   return LISTS[last].format(more > 0 ? [...shown, `${more} more`] : shown);
 }
 
 /** `rule 2 (line 14)`. Programs count rules from 0, people from 1. */
-export function ruleText(index: number, line?: number): string {
+export function formatRule(index: number, line?: number): string {
   return `rule ${index + 1}${line === undefined ? '' : ` (line ${line})`}`;
 }
 
@@ -127,19 +127,19 @@ const MAX_SHOWN = 3;
 
 /**
  * Joins the first findings of a list into one sentence, and counts the rest: a condition is read on a terminal.
- * @param isCut the list itself is not complete, so that the rest cannot be counted
+ * @param isTruncated the list itself is not complete, so that the rest cannot be counted
  */
-export function summarize(findings: readonly string[], isCut = false): string {
+export function summarize(findings: readonly string[], isTruncated = false): string {
   const shown = findings.slice(0, MAX_SHOWN).join('; ');
-  const more = isCut ? 'more' : `${findings.length - MAX_SHOWN} more`;
-  const whole = isCut || findings.length > MAX_SHOWN ? `${shown}; and ${more}` : shown;
+  const more = isTruncated ? 'more' : `${findings.length - MAX_SHOWN} more`;
+  const whole = isTruncated || findings.length > MAX_SHOWN ? `${shown}; and ${more}` : shown;
   return /[.?!]$/.test(whole) ? whole : `${whole}.`;
 }
 
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 /** Parses Go's duration strings, as Flux writes them: `90s`, `1h30m`. @returns milliseconds; undefined when it is none */
-export function durationMs(text: string): number | undefined {
+export function parseGoDuration(text: string): number | undefined {
   if (text === '0') return 0;
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gy)];
   if (parts.length === 0 || parts.map(([part]) => part).join('') !== text) return undefined;

@@ -7,7 +7,7 @@ import type { Page } from 'playwright-core';
 import { auditLog } from '../../bench/simulate/cluster/audit-log.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
 import type { Simulation } from '../../src/logs/simulate/model/result.ts';
-import { bytesText } from '../../src/text/format.ts';
+import { formatBytes } from '../../src/text/format.ts';
 import { answered, folder, open, TYPO, write } from './built-page.ts';
 import { lowContrasts, structuralFaults } from './probes.ts';
 
@@ -147,7 +147,7 @@ test('a log of several gzip members: figures match "simulate", and "Add all" app
     });
   const { logComparison } = JSON.parse(simulate('-o', 'json')) as Simulation;
   expect(await page.innerText('#headline')).toContain(
-    `saves ${bytesText(logComparison?.saving.perDayBytes ?? 0)} per day`,
+    `saves ${formatBytes(logComparison?.saving.perDayBytes ?? 0)} per day`,
   );
   const rows = await page.locator('#suggestions tbody tr').allInnerTexts();
   const printed = simulate('--suggest').matchAll(/# (.*): saves (.*)\.$/gm);

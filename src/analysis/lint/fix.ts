@@ -1,7 +1,7 @@
 import { type Change, insertAt, replaceAt } from '../../policy/change.ts';
 import type { PolicyRule } from '../../policy/types.ts';
 import type { Path } from '../../policy/yaml/tree.ts';
-import { listText } from '../../text/format.ts';
+import { formatList } from '../../text/format.ts';
 import { narrowed } from '../request-space/narrow.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import { matchable } from './matchable.ts';
@@ -44,7 +44,7 @@ export function correctWords(
     return { index, missing };
   });
   const added = replacements.flatMap(({ missing }) => missing);
-  const repeated = listText([...new Set([...meant.values()].flat())]);
+  const repeated = formatList([...new Set([...meant.values()].flat())]);
   return {
     hint:
       added.length > 0

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { replaceAt, withChanges } from '../../policy/change.ts';
 import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import { listText } from '../../text/format.ts';
+import { formatList } from '../../text/format.ts';
 import { isReached, policyFacts, reachOf } from './decisions.ts';
 import { lostEvidence } from './lost-evidence.ts';
 import { LINT_RULES } from './registry.ts';
@@ -67,7 +67,7 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
   if (hasStrangers && findSideEffect(after.policy, withChanges(context.policy, changes)))
     // Only the fix would hand the example of another rule to this rule.
     return witness && witness.rule === finding.at[1] ? { ...unfixed, witness } : unfixed;
-  const replaced = listText(dead.flatMap(({ old }) => (old < 0 ? [] : context.nameOf(old))));
+  const replaced = formatList(dead.flatMap(({ old }) => (old < 0 ? [] : context.nameOf(old))));
   const removal = replaced && `. Then remove ${replaced}, which no request reaches any more`;
   return { ...finding, hint: finding.hint + removal, fix: { ...fix, changes } };
 }

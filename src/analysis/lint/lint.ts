@@ -1,6 +1,6 @@
 import { withChanges } from '../../policy/change.ts';
 import type { PolicyContent } from '../../policy/content.ts';
-import { ruleText } from '../../text/format.ts';
+import { formatRule } from '../../text/format.ts';
 import { formatPath } from '../../policy/decode/path.ts';
 import { OLDEST_TESTED, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { Position } from '../../policy/problem.ts';
@@ -160,7 +160,7 @@ function contextOf(
     credentials,
     minimums,
     renderedBytes: Buffer.byteLength(content.accepted?.yaml ?? ''),
-    nameOf: (rule) => ruleText(rule, lineOf(content, rule)),
+    nameOf: (rule) => formatRule(rule, lineOf(content, rule)),
     undecided,
   };
 }

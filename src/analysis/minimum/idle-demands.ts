@@ -1,5 +1,5 @@
 import { levelRank } from '../../policy/types.ts';
-import { ruleText } from '../../text/format.ts';
+import { formatRule } from '../../text/format.ts';
 import { matchable } from '../lint/matchable.ts';
 import { RequestSpace } from '../request-space/space.ts';
 import type { Minimum } from './minimum.ts';
@@ -11,10 +11,10 @@ export function idleDemands({ policy, reasons }: Minimum): string[] {
   return rules.flatMap(({ level }, index) => {
     if (level === 'None') return [];
     const reach = space.reach(index);
-    const subject = `${ruleText(index)} ("${reasons[index] ?? ''}") requires nothing`;
+    const subject = `${formatRule(index)} ("${reasons[index] ?? ''}") requires nothing`;
     if (reach.state === 'empty') return `${subject}, because it matches no request. Fix its names`;
     if (reach.state !== 'unreachable') return [];
     const lower = reach.coveredBy.find((by) => levelRank(rules[by]?.level ?? 'None') < levelRank(level));
-    return lower === undefined ? [] : `${subject}, because ${ruleText(lower)} comes first. Move it up`;
+    return lower === undefined ? [] : `${subject}, because ${formatRule(lower)} comes first. Move it up`;
   });
 }

@@ -1,7 +1,7 @@
 import { type PolicyContent, readPolicyFile, ruleLinesOf } from '../../policy/content.ts';
 import { type Problem, problemText } from '../../policy/problem.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import { cutText, printableLine } from '../../text/escape.ts';
+import { cutString, printableLine } from '../../text/escape.ts';
 
 /**
  * The least that every policy must record. It is a policy itself: the first rule that matches a request says how much. A rule at
@@ -34,7 +34,7 @@ export function minimumOf(content: PolicyContent, text: string): Minimum | undef
     const reason = comment.join(' ').trim().replace(/\.$/, '');
     return reason === ''
       ? `rule ${index + 1} of the minimum`
-      : printableLine(cutText(reason, MAX_REASON_LENGTH));
+      : printableLine(cutString(reason, MAX_REASON_LENGTH));
   });
   return { policy: content.accepted.policy, reasons };
 }

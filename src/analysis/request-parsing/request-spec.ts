@@ -11,7 +11,7 @@ import { NO_USER, UNNAMED_USER, withImpliedGroups, type RequestUser } from '../r
 import { RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
 import { findResource } from '../../policy/resource-name.ts';
 import { subresourceMeant, verbsMeant } from '../../policy/suggest-verbs.ts';
-import { listText } from '../../text/format.ts';
+import { formatList } from '../../text/format.ts';
 
 /** A request in the user's terms: from flags or a test file. */
 export interface RequestSpec {
@@ -136,7 +136,7 @@ function verbNote(verb: string, resource: string): string[] {
   if (RESOURCE_VERBS.includes(verb)) return [];
   const subresource = subresourceMeant(verb);
   const meant = verbsMeant(verb, { level: 'None', resources: [{ resources: [subresource ?? resource] }] });
-  const verbs = listText(meant.length > 0 ? meant : RESOURCE_VERBS, 'or');
+  const verbs = formatList(meant.length > 0 ? meant : RESOURCE_VERBS, 'or');
   return [
     `no request for a resource has the verb "${verb}". Write ${verbs}${subresource === undefined ? '' : `, and the resource ${subresource}`}`,
   ];

@@ -2,7 +2,7 @@ import { wholeName } from '../../policy/kubernetes-api.ts';
 import { quote } from '../../policy/decode/describe.ts';
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { AUTHENTICATED, UNAUTHENTICATED } from './accounts.ts';
-import { ruleText } from '../../text/format.ts';
+import { formatRule } from '../../text/format.ts';
 import type { Witness } from './space.ts';
 
 /** Printed instead of a user name. */
@@ -31,7 +31,7 @@ export function describeRequest(
 
 /** Formats a request with its decision: `… → None by rule 4 (line 12)`. */
 export function describeWitness({ request, rule, level, line }: Witness): string {
-  return `${describeRequest(request)} → ${level} ${rule < 0 ? 'as no rule matches' : `by ${ruleText(rule, line)}`}`;
+  return `${describeRequest(request)} → ${level} ${rule < 0 ? 'as no rule matches' : `by ${formatRule(rule, line)}`}`;
 }
 
 /** Formats a resource: `pods/exec`, `deployments.apps/scale`. */

@@ -12,7 +12,7 @@ import { recordedEventOf } from '../../logs/simulate/count/read-event.ts';
 import { COLUMNS, RequestRows } from '../../logs/simulate/filter/request-rows.ts';
 import { compileSelectors, readRequest, type Selectors } from '../../logs/simulate/filter/selectors.ts';
 import { textOf, writtenLine } from '../../logs/simulate/filter/written-event.ts';
-import { count, ruleText } from '../../text/format.ts';
+import { count, formatRule } from '../../text/format.ts';
 import { readEvents } from '../input/log-events.ts';
 import { findLogs } from '../input/log-files.ts';
 import { collect } from '../input/options.ts';
@@ -172,7 +172,7 @@ async function filterLogs(
       const { lacksRequestBody = false, lacksResponseBody = false } = outcomeOf(event, decision) ?? {};
       const { verb, resource } = event.request;
       if (lacksRequestBody || lacksResponseBody)
-        lacking = `The recording policy omits bodies that ${ruleText(decision.rule)} of ${title} wants, such as those of ${verb} ${resource}.`;
+        lacking = `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} wants, such as those of ${verb} ${resource}.`;
     },
     damaged: (problem: string, [text, encoding]: Decoded = ['', 'utf8']): void => {
       if (damaged++ === 0) first = problem;

@@ -1,5 +1,5 @@
 import type { MinimumTable } from '../../logs/report/minimum.ts';
-import { count, timeText } from '../../text/format.ts';
+import { count, formatTime } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
 import { printableLine } from '../output/terminal.ts';
 import {
@@ -92,7 +92,7 @@ function formatRevision({ hash, name }: Omit<Revision, 'policy'>): string {
 }
 
 function formatSince(since: string | null): string {
-  return since === null ? 'unknown' : timeText(Date.parse(since));
+  return since === null ? 'unknown' : formatTime(Date.parse(since));
 }
 
 export function formatMinimumTable({ headline, demands: requirements, notes }: MinimumTable): string {

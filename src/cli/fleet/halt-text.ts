@@ -1,6 +1,6 @@
 import { isObjectName } from '../../api/names.ts';
 import { HIDDEN_CLUSTER } from '../../operator/plan/objects/revision.ts';
-import { timeText } from '../../text/format.ts';
+import { formatTime } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
 import type { NamespacedName } from './follow.ts';
 import type { HaltState } from './halt-state.ts';
@@ -58,7 +58,7 @@ function describeRemedy(halt: HaltState, isAcrossNamespaces: boolean, hasMessage
 }
 
 function formatSince({ since }: HaltState): string {
-  return since === null ? '' : ` since ${timeText(Date.parse(since))}`;
+  return since === null ? '' : ` since ${formatTime(Date.parse(since))}`;
 }
 
 /** A tenant may have written the text of a halt, which must not look like a command of ours. */

@@ -1,6 +1,6 @@
 import type { Reason } from '../../api/reasons.ts';
 import type { ReportReason } from '../../api/report-reasons.ts';
-import { count, listText } from '../../text/format.ts';
+import { count, formatList } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import { FAILED_STATE, formatState } from '../../operator/plan/status/state-names.ts';
@@ -46,7 +46,7 @@ export function formatNotes(
     const shown = groups.slice(0, MAX_NOTES_PER_STATE).map((group) => {
       const names = group.map((cluster) => qualifyName(cluster, isAcrossNamespaces));
       const message = group[0]?.message ?? '';
-      const label = hasStates && groups.length === 1 ? state : `${state} (${listText(names)})`;
+      const label = hasStates && groups.length === 1 ? state : `${state} (${formatList(names)})`;
       const isExample = group.some((cluster) => cluster.message !== message);
       return `${label}${isExample ? `, for example ${names[0] ?? ''}` : ''}: ${message}`;
     });

@@ -1,4 +1,4 @@
-import { count, listText } from '../../text/format.ts';
+import { count, formatList } from '../../text/format.ts';
 import { Table } from '../output/table.ts';
 import { displayWidth } from '../output/terminal.ts';
 import { MAX_COLUMNS, wrap } from '../output/wrap.ts';
@@ -28,7 +28,7 @@ export function formatFailures(
   const failed = clusters.filter(({ state }) => state === FAILED_STATE);
   const failures =
     hasMessages && failed.length > 0
-      ? [`Failed: the rollout on ${listText(failed.map(formatName))}.`]
+      ? [`Failed: the rollout on ${formatList(failed.map(formatName))}.`]
       : failed.map((cluster) => `Failed: ${formatName(cluster)}. ${cluster.message}`);
   const halted = clusters.filter(
     ({ policy, state }) => state === 'ChangeHalted' && halts.every(({ hash }) => hash !== policy?.hash),

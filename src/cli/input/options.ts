@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { PROFILES, type Profile } from '../../analysis/lint/rule.ts';
 import { isObjectName } from '../../api/names.ts';
-import { durationMs } from '../../text/format.ts';
+import { parseGoDuration } from '../../text/format.ts';
 import {
   formatVersion,
   NEWEST_TESTED,
@@ -77,7 +77,7 @@ function parseVersion(text: string): KubernetesVersion {
 
 /** Parses Go's duration strings, as Flux writes them: `90s`, `1h30m`. @returns milliseconds */
 export function parseDuration(text: string): number {
-  const ms = durationMs(text);
+  const ms = parseGoDuration(text);
   if (ms === undefined) throw new InvalidArgumentError('Write it like 30s, 10m or 1h30m.');
   return ms;
 }

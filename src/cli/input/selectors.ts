@@ -3,7 +3,7 @@ import { isRfc3339 } from '../../policy/go-time.ts';
 import { ALL_VERBS, RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
 import { subresourceMeant, verbsMeant } from '../../policy/suggest-verbs.ts';
 import type { Selectors } from '../../logs/simulate/filter/selectors.ts';
-import { durationMs } from '../../text/format.ts';
+import { parseGoDuration } from '../../text/format.ts';
 import { UsageError } from '../io.ts';
 import { collect, parseNamespaces } from './options.ts';
 
@@ -68,7 +68,7 @@ const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?(\.\d+)?)?(?:Z| U
 
 /** Returns the first and the last millisecond of a day, a minute or a second. A duration counts back from now. */
 function parseTime(text: string): { firstMs: number; lastMs: number } {
-  const agoMs = durationMs(text.replace(/^(\d+)d/, (_, days: string) => `${Number(days) * 24}h`));
+  const agoMs = parseGoDuration(text.replace(/^(\d+)d/, (_, days: string) => `${Number(days) * 24}h`));
   if (agoMs !== undefined) return { firstMs: Date.now() - agoMs, lastMs: Date.now() - agoMs };
   const [, date = '', minute, second, fraction, zone = 'Z'] = TIMESTAMP.exec(text) ?? [];
   const timestamp = `${date}T${minute ?? '00:00'}${second ?? ':00'}${fraction ?? ''}${zone}`;

@@ -1,6 +1,6 @@
 import { sumOf } from '../simulate/model/outcome.ts';
 import type { Cell, Volume } from '../simulate/model/result.ts';
-import { bytesText, countText } from '../../text/format.ts';
+import { formatBytes, formatCount } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
 import { clip, MAX_POLICIES, moreText, nameText, type Writer } from './parts.ts';
 
@@ -45,16 +45,16 @@ function grid(name: string, all: readonly Cell[], max: number): Html {
         </tbody>
       </table>
     </div>
-    ${left.events > 0 && html`<p class="note">Not in this table: ${countText(left.events, 'event')} with ${bytesText(left.bytes)}.</p>`}`;
+    ${left.events > 0 && html`<p class="note">Not in this table: ${formatCount(left.events, 'event')} with ${formatBytes(left.bytes)}.</p>`}`;
 }
 
 function heatCell({ seen, written }: HeatCell, max: number): Html {
   if (seen === 0) return html`<td></td>`;
   return html`<td
     class="heat-${heatLevel(written.bytes, max)}"
-    title="${countText(seen, 'event')} in the log, ${countText(written.events, 'event')} written"
+    title="${formatCount(seen, 'event')} in the log, ${formatCount(written.events, 'event')} written"
   >
-    ${written.bytes > 0 ? bytesText(written.bytes) : '–'}
+    ${written.bytes > 0 ? formatBytes(written.bytes) : '–'}
   </td>`;
 }
 

@@ -1,6 +1,6 @@
 import { logNotes, recorderNote } from '../simulate/evaluate/log-notes.ts';
 import type { LogSummary, Simulation } from '../simulate/model/result.ts';
-import { bytesText, countText, durationText, timeText } from '../../text/format.ts';
+import { formatBytes, formatCount, formatDuration, formatTime } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
 import { clip, moreText } from './parts.ts';
 
@@ -8,9 +8,9 @@ const MAX_FILES = 20;
 
 /** Returns the size and the time of the log in one line. */
 export function logText({ recorded, fromMs, toMs }: LogSummary): string {
-  const size = `${countText(recorded.events, 'event')}, ${bytesText(recorded.bytes)}`;
+  const size = `${formatCount(recorded.events, 'event')}, ${formatBytes(recorded.bytes)}`;
   if (fromMs === undefined || toMs === undefined) return `${size}, without timestamps`;
-  return `${size} in ${durationText(toMs - fromMs)}, from ${timeText(fromMs)} to ${timeText(toMs)}`;
+  return `${size} in ${formatDuration(toMs - fromMs)}, from ${formatTime(fromMs)} to ${formatTime(toMs)}`;
 }
 
 /** Describes the files, and what could not be read. */
@@ -24,7 +24,7 @@ export function logDetails({ log, policies }: Simulation, hasOptions: boolean): 
       ${notes.map((text) => html`<li>${clip(text, 600)}</li>`)}
     </ul>
     <details>
-      <summary>${countText(files.length, 'file')}, ${bytesText(log.bytes)}</summary>
+      <summary>${formatCount(files.length, 'file')}, ${formatBytes(log.bytes)}</summary>
       <ul>
         ${files.slice(0, MAX_FILES).map((file) => html`<li>${clip(file)}</li>`)}
       </ul>
@@ -33,7 +33,7 @@ export function logDetails({ log, policies }: Simulation, hasOptions: boolean): 
     ${
       problems.count > 0 &&
       html`<details>
-        <summary>${countText(problems.count, 'part')} could not be read</summary>
+        <summary>${formatCount(problems.count, 'part')} could not be read</summary>
         <ul>
           ${problems.first.map(({ file, line, message }) => html`<li>${clip(file)}:${line}: ${clip(message, 600)}</li>`)}
         </ul>

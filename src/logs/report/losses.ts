@@ -8,7 +8,7 @@ import {
 } from '../simulate/evaluate/reliability.ts';
 import type { Change, Comparison, DetectionChange } from '../simulate/model/result.ts';
 import { formatChangeMarks } from '../simulate/evaluate/saving-text.ts';
-import { countText, listText, numberText } from '../../text/format.ts';
+import { formatCount, formatList, formatNumber } from '../../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
 import { clip, MAX_POLICIES, moreText, nameText, sum, table, type Writer } from './parts.ts';
 
@@ -35,7 +35,7 @@ function comparisonDetails(writers: readonly Writer[], comparison: Comparison): 
   return html`<p>${lossText(writers, comparison)}</p>
     ${blinder.length > 0 && lossTable('Detection of Falco', blinder.map(detectionRow))}
     ${lost.length > 0 && lossTable('Request', lost.map(changeRow))}
-    ${others.length > 0 && html`<p class="note">Falco's rules that lose none of this log, but could on another day: ${listText(others)}.</p>`}
+    ${others.length > 0 && html`<p class="note">Falco's rules that lose none of this log, but could on another day: ${formatList(others)}.</p>`}
     ${folded('Routine that is recorded less', routine)} ${folded('Recorded in more detail', gained)}`;
 }
 
@@ -55,12 +55,12 @@ export function lossText(writers: readonly Writer[], comparison: Comparison): st
   const precision = precisionOf(before !== undefined && writesMissingRequests(before), false);
   const missed = lost.length === 0 ? 'nothing that is in this log' : `${precision}${requestsOf(lost)}`;
   const blinder = detections.filter(seesLess);
-  const falco = countText(blinder.length, "of Falco's rules sees", "of Falco's rules see");
+  const falco = formatCount(blinder.length, "of Falco's rules sees", "of Falco's rules see");
   return `An investigation would miss ${missed}${blinder.length > 0 ? `, and ${falco} less` : ''}.`;
 }
 
 function requestsOf(changes: readonly Change[]): string {
-  return countText(sum(changes.map(({ requests }) => requests)), 'request');
+  return formatCount(sum(changes.map(({ requests }) => requests)), 'request');
 }
 
 function folded(title: string, changes: readonly Change[]): Html | false {
@@ -91,7 +91,7 @@ function changeRow(change: Change): Row {
     example: describeRequest(example),
     before: side(before),
     after: side(after),
-    requests: numberText(requests),
+    requests: formatNumber(requests),
   };
 }
 
@@ -99,7 +99,7 @@ function detectionRow(change: DetectionChange): Row {
   const { name, before, after, witness, requestsBefore, requestsAfter } = change;
   return {
     ...{ name: clip(name), example: witness ?? 'no example', before, after },
-    requests: `${numberText(requestsBefore)} → ${numberText(requestsAfter)}`,
+    requests: `${formatNumber(requestsBefore)} → ${formatNumber(requestsAfter)}`,
   };
 }
 

@@ -1,4 +1,4 @@
-import { timeText } from '../../text/format.ts';
+import { formatTime } from '../../text/format.ts';
 import { html } from './html.ts';
 import { table } from './parts.ts';
 import { type About, page } from './report.ts';
@@ -50,7 +50,7 @@ export function renderMinimum(content: MinimumTable, subject: string, about: Abo
       ${clusters}
     </main>
     <footer class="note">
-      Made ${timeText(about.atMs)} by ${about.program}, from the objects of the management cluster. It shows
+      Made ${formatTime(about.atMs)} by ${about.program}, from the objects of the management cluster. It shows
       what the policies record, not that the logs are stored.
     </footer>`;
   return page(content.headline, body);

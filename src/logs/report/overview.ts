@@ -7,7 +7,7 @@ import {
   logSavingText,
   savingText,
 } from '../simulate/evaluate/saving-text.ts';
-import { bytesText, daysText } from '../../text/format.ts';
+import { formatBytes, formatDays } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
 import { lossText } from './losses.ts';
 import { moreText, table, type Writer } from './parts.ts';
@@ -73,14 +73,14 @@ export function bars(writers: readonly Writer[]): Html {
         isNumber: true,
         cell: ({ result }) =>
           result.retentionDays !== undefined &&
-          `${isPolicyLowerBound(result) ? '≤ ' : policyPrecision(result)}${daysText(result.retentionDays)}`,
+          `${isPolicyLowerBound(result) ? '≤ ' : policyPrecision(result)}${formatDays(result.retentionDays)}`,
       },
       results.some(({ keep }) => keep !== undefined) && {
         title: 'Disk to keep it',
         isNumber: true,
         cell: ({ result }) =>
           result.keep &&
-          `${policyPrecision(result)}${bytesText(result.keep.diskBytes)} for ${daysText(result.keep.days)}`,
+          `${policyPrecision(result)}${formatBytes(result.keep.diskBytes)} for ${formatDays(result.keep.days)}`,
       },
     ])}
     ${moreText(writers.length - shown.length, 'policy', 'policies')}
@@ -100,7 +100,7 @@ export function key(kind: string, text: string): Html {
 
 /** By the day if the log has timestamps, otherwise for the whole log. */
 function amountText(result: PolicyResult): string {
-  const amount = `${policyPrecision(result)}${bytesText(result.perDay?.bytes ?? totalBytes(result))}`;
+  const amount = `${policyPrecision(result)}${formatBytes(result.perDay?.bytes ?? totalBytes(result))}`;
   return result.perDay === undefined ? amount : `${amount} per day`;
 }
 

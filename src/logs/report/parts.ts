@@ -1,7 +1,7 @@
 import { shortNames } from '../simulate/model/strings.ts';
 import type { LogSummary, PolicyResult, Simulation } from '../simulate/model/result.ts';
 import { printableLine } from '../../text/escape.ts';
-import { countText } from '../../text/format.ts';
+import { formatCount } from '../../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
 
 /** Policies with a chart and details. The others have a bar. */
@@ -62,7 +62,7 @@ export function nameText(text: string, max?: number): Value {
 
 /** Returns `and 12 more rules`, so that a cut list is not taken for the whole. */
 export function moreText(left: number, one: string, many?: string): Html | false {
-  return left > 0 && html`<p class="note">and ${countText(left, one, many).replace(' ', ' more ')}</p>`;
+  return left > 0 && html`<p class="note">and ${formatCount(left, one, many).replace(' ', ' more ')}</p>`;
 }
 
 export interface Column<T> {

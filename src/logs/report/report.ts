@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { namesIn } from '../simulate/evaluate/groups.ts';
 import { dayNotes } from '../simulate/evaluate/log-notes.ts';
 import type { Simulation } from '../simulate/model/result.ts';
-import { ruleText, timeText } from '../../text/format.ts';
+import { formatRule, formatTime } from '../../text/format.ts';
 import { heatMaps } from './heat-map.ts';
 import { html, Html } from './html.ts';
 import { logDetails, logText } from './log.ts';
@@ -37,11 +37,11 @@ export function renderReport(simulation: Simulation, texts: readonly PolicyText[
   const { answers, ruleLines = [] } = texts.at(-1) ?? {};
   const questions =
     answers &&
-    questionsPart(answers, (rule) => ruleText(rule, ruleLines[rule]), namesOf(simulation.policies).at(-1));
+    questionsPart(answers, (rule) => formatRule(rule, ruleLines[rule]), namesOf(simulation.policies).at(-1));
   const body = html`<header>${questions}${header}</header>
     <main>${sections}</main>
     <footer class="note">
-      Made ${timeText(about.atMs)} by ${about.program}. It has names from the log: treat it like the log.
+      Made ${formatTime(about.atMs)} by ${about.program}. It has names from the log: treat it like the log.
     </footer>`;
   return page('Audit policy simulation', body);
 }

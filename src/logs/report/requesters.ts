@@ -4,7 +4,7 @@ import { sumOf } from '../simulate/model/outcome.ts';
 import { type Group, groupOf } from '../simulate/evaluate/groups.ts';
 import { limitActivities } from '../simulate/evaluate/limits.ts';
 import type { Activity, PolicyResult, Requester, Simulation, Volume } from '../simulate/model/result.ts';
-import { bytesText, countText, numberText, shareText } from '../../text/format.ts';
+import { formatBytes, formatCount, formatNumber, formatShare } from '../../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
 import { clip, MAX_POLICIES, moreText, namesOf, nameText, table } from './parts.ts';
 
@@ -44,8 +44,8 @@ export function requesterList({ log, policies }: Simulation): Html {
         ${accounts.map((one) => details(one, log.recorded, isOpen, omits))}`
     );
   })}
-  ${rest && html`<p class="note">and ${countText(rest.rows, 'more row')}, ${countText(rest.seen.events, 'event')}</p>`}
-  ${missing > 0 && html`<p><b>The list is not complete:</b> it has no names for ${countText(missing, 'event')}. A name that is missing here proves nothing.</p>`}`;
+  ${rest && html`<p class="note">and ${formatCount(rest.rows, 'more row')}, ${formatCount(rest.seen.events, 'event')}</p>`}
+  ${missing > 0 && html`<p><b>The list is not complete:</b> it has no names for ${formatCount(missing, 'event')}. A name that is missing here proves nothing.</p>`}`;
 }
 
 function details(
@@ -60,9 +60,9 @@ function details(
       <span
         ><b>${nameText(who)}</b> ${!isOpen && html`<span class="note">${previewOf(activities)}</span>`}</span
       >
-      <span class="num">${shareText(bytes, whole.bytes)}</span>
-      <span class="num">${countText(events, 'event')}</span>
-      <span class="num">${bytesText(bytes)}</span>
+      <span class="num">${formatShare(bytes, whole.bytes)}</span>
+      <span class="num">${formatCount(events, 'event')}</span>
+      <span class="num">${formatBytes(bytes)}</span>
     </summary>
     ${table(`Requests of ${clip(who)}`, rows, [
       { title: 'Request', cell: requestText },
@@ -70,8 +70,8 @@ function details(
         title: 'Not recorded by',
         cell: (activity) => html`<span class="${isOpen ? 'warning' : 'note'}">${omits(activity)}</span>`,
       },
-      { title: 'Events', isNumber: true, cell: ({ seen }) => numberText(seen.events) },
-      { title: 'Size', isNumber: true, cell: ({ seen }) => bytesText(seen.bytes) },
+      { title: 'Events', isNumber: true, cell: ({ seen }) => formatNumber(seen.events) },
+      { title: 'Size', isNumber: true, cell: ({ seen }) => formatBytes(seen.bytes) },
     ])}
     ${moreText(activities.length - rows.length, 'row')}
   </details>`;

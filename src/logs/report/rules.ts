@@ -6,7 +6,7 @@ import type { Names } from '../simulate/evaluate/groups.ts';
 import { isLowerBound, rulePrecision, totalBytes } from '../simulate/evaluate/reliability.ts';
 import type { PolicyResult, RuleResult } from '../simulate/model/result.ts';
 import { describeRules } from '../simulate/evaluate/spread.ts';
-import { bytesText, countText, numberText, ruleText } from '../../text/format.ts';
+import { formatBytes, formatCount, formatNumber, formatRule } from '../../text/format.ts';
 import { html, lines, type Html } from './html.ts';
 import { bar } from './overview.ts';
 import { clip, MAX_POLICIES, moreText, namesOf, nameText } from './parts.ts';
@@ -64,7 +64,7 @@ function ruleList(policy: PolicyResult | undefined, about: PolicyText, names: Na
   ${moreText(all.length - largest.size, 'rule')}
   ${moreText(about.findings.length - findings.length, 'finding of lint', 'findings of lint')}
   ${undecided.length > 0 && html`<p class="note">The policy is too large for lint to check ${undecided.join(', ')}.</p>`}
-  ${ignored > 0 && html`<p class="note">Comments in the file suppress ${countText(ignored, 'finding')}.</p>`}`;
+  ${ignored > 0 && html`<p class="note">Comments in the file suppress ${formatCount(ignored, 'finding')}.</p>`}`;
 }
 
 function ruleDetails(
@@ -78,11 +78,11 @@ function ruleDetails(
   const worst = findings.find(({ severity }) => severity !== 'info');
   const amount =
     level === 'None'
-      ? `drops ${bytesText(seen.bytes)}`
-      : `${rulePrecision(rule)}${bytesText(totalBytes(rule))}`;
+      ? `drops ${formatBytes(seen.bytes)}`
+      : `${rulePrecision(rule)}${formatBytes(totalBytes(rule))}`;
   return html`<details>
     <summary>
-      <b>${rule.rule < 0 ? 'no rule' : ruleText(rule.rule, rule.line)}</b>
+      <b>${rule.rule < 0 ? 'no rule' : formatRule(rule.rule, rule.line)}</b>
       <span>${level} ${worst && html`<b class="${worst.severity}">${worst.severity}</b>`}</span>
       <span>
         ${level !== 'None' && bar(rule, max, isLowerBound(rule))}
@@ -101,7 +101,7 @@ function describeEvents(rule: RuleResult): string {
   const { isAlreadyApplied, isDead, whyDead, seen, written } = rule;
   if (isAlreadyApplied) return `This rule is ${describeApplied(rule)}`;
   if (!isDead)
-    return `It decides ${countText(seen.events, 'event')} of the log and writes ${numberText(written.events)}.`;
+    return `It decides ${formatCount(seen.events, 'event')} of the log and writes ${formatNumber(written.events)}.`;
   const why = whyDead === undefined ? '.' : ` (${clip(whyDead, 600)}).${describeDoubt(rule)}`;
   return `No event of the log reaches this rule${why}`;
 }

@@ -1,7 +1,7 @@
 import { groupOf, mostlyText, type Names } from '../simulate/evaluate/groups.ts';
 import type { Requester, Timeline } from '../simulate/model/result.ts';
 import { describeRow, describeTotal, selectTopActivities } from '../simulate/evaluate/spread.ts';
-import { bytesText, durationText, shareText, shortTimeText } from '../../text/format.ts';
+import { formatBytes, formatDuration, formatShare, formatShortTime } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
 import { key } from './overview.ts';
 import { MAX_POLICIES, moreText, nameText, sum, type Writer } from './parts.ts';
@@ -34,7 +34,7 @@ function largest({ result }: Writer, names: Names): Html {
     ${shown.map((row) => {
       const group = groupOf(row.items);
       return html`<li>
-        <span class="num">${shareText(group.written.bytes, result.written.bytes)}</span>
+        <span class="num">${formatShare(group.written.bytes, result.written.bytes)}</span>
         <span
           >${nameText(describeRow(names, row) + mostlyText(group) + describeTotal(row, result.written))}</span
         >
@@ -49,18 +49,18 @@ function diagram({ name, result }: Writer, max: number): Html {
   const precision = endMs - startMs < 600_000 ? 'seconds' : 'minutes';
   return html`<figcaption>
       <b>${name}</b>
-      <span class="note">up to ${bytesText(Math.max(...bytes))} in ${durationText(bucketMs)}</span>
+      <span class="note">up to ${formatBytes(Math.max(...bytes))} in ${formatDuration(bucketMs)}</span>
     </figcaption>
     <svg class="day" viewBox="0 0 ${bytes.length} 100" preserveAspectRatio="none" aria-hidden="true">
       ${layers(result.timeline, max)}
     </svg>
     <p class="axis">
-      ${[startMs, (startMs + endMs) / 2, endMs].map((ms) => html`<span>${shortTimeText(ms, precision)}</span>`)}
+      ${[startMs, (startMs + endMs) / 2, endMs].map((ms) => html`<span>${formatShortTime(ms, precision)}</span>`)}
     </p>
     <ul class="legend">
       ${ORDER.map((requester) => {
         const own = sum(byRequester[requester]);
-        return own > 0 && key(requester, `${REQUESTER_TITLES[requester]} ${shareText(own, sum(bytes))}`);
+        return own > 0 && key(requester, `${REQUESTER_TITLES[requester]} ${formatShare(own, sum(bytes))}`);
       })}
     </ul>`;
 }

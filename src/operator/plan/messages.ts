@@ -2,7 +2,7 @@ import { isSameCondition, type ConditionContent } from '../../api/condition.ts';
 import type { EventReason } from '../../api/events.ts';
 import { ANNOTATION_WAVE } from '../../api/names.ts';
 import { CLUSTER_CONDITION, type Reason } from '../../api/reasons.ts';
-import { messageText, quoted } from '../../text/escape.ts';
+import { formatMessage, quoted } from '../../text/escape.ts';
 import { isHosted, isManaged } from './state/control-plane.ts';
 import { LAST_WAVE } from './objects/cluster-deployment.ts';
 import type { PolicyRefOwner } from './objects/managed-fields.ts';
@@ -19,7 +19,7 @@ export function buildClusterCondition(
     type: CLUSTER_CONDITION,
     status,
     reason,
-    message: messageText(message),
+    message: formatMessage(message),
     observedGeneration: deployment.generation,
   };
 }

@@ -1,6 +1,6 @@
 import { type JsonObject, at, isObject, getNumber, getString } from '../../api/json.ts';
 import { type ClusterDeployment, readClusterDeployment } from '../plan/objects/cluster-deployment.ts';
-import { messageText } from '../../text/escape.ts';
+import { formatMessage } from '../../text/escape.ts';
 import { findNewDelays } from './rollout-annotations.ts';
 
 /** Contains the fields of an AdmissionReview that this program reads. */
@@ -128,17 +128,17 @@ export interface AdmissionResponse {
 
 /** @param warnings may contain text of users: unsafe characters are escaped here */
 export function allow(warnings: readonly string[] = []): AdmissionResponse {
-  return { allowed: true, warnings: warnings.map(messageText) };
+  return { allowed: true, warnings: warnings.map(formatMessage) };
 }
 
 /** Refuses an invalid object (422). */
 export function denyAsInvalid(message: string): AdmissionResponse {
-  return { ...allow(), allowed: false, message: messageText(message), code: 422, reason: 'Invalid' };
+  return { ...allow(), allowed: false, message: formatMessage(message), code: 422, reason: 'Invalid' };
 }
 
 /** Refuses an operation that is not allowed now, although the object may be valid (403). */
 export function denyAsForbidden(message: string): AdmissionResponse {
-  return { ...allow(), allowed: false, message: messageText(message), code: 403, reason: 'Forbidden' };
+  return { ...allow(), allowed: false, message: formatMessage(message), code: 403, reason: 'Forbidden' };
 }
 
 const MAX_NAMES = 10;

@@ -1,5 +1,5 @@
 import { isObjectName } from '../../../src/api/names.ts';
-import { messageText, quoted } from '../../../src/text/escape.ts';
+import { formatMessage, quoted } from '../../../src/text/escape.ts';
 import { printableJson, printableYaml } from '../../../src/cli/output/terminal.ts';
 import { readPolicyConfigMap } from '../../../src/operator/plan/objects/config-map.ts';
 import { placeholderIn } from '../../../src/policy/decode/describe.ts';
@@ -81,7 +81,7 @@ test('100 KB as a user name in a policy file are read in under 1.5 seconds', () 
 
 test.each<[string, (text: string) => unknown]>([
   ['names', isObjectName],
-  ['messages', messageText],
+  ['messages', formatMessage],
   ['quotations', quoted],
   ['terminal JSON', (text) => printableJson(JSON.stringify(text))],
   ['terminal YAML', printableYaml],

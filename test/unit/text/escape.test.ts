@@ -1,4 +1,4 @@
-import { messageText, quoted } from '../../../src/text/escape.ts';
+import { formatMessage, quoted } from '../../../src/text/escape.ts';
 
 describe('user input in the message of a condition or an Event', () => {
   test.each([
@@ -12,14 +12,14 @@ describe('user input in the message of a condition or an Event', () => {
     ['half a pair', 'x\ud83d', 'x\\u{d83d}'],
     ['a line separator', 'a\u2028b', 'a\\u{2028}b'],
     ['letters of any script', 'é Ж 東 😀', 'é Ж 東 😀'],
-  ])('%s', (_, text, shown) => expect(messageText(text)).toBe(shown));
+  ])('%s', (_, text, shown) => expect(formatMessage(text)).toBe(shown));
 
   test('the message has at most 4096 characters, even if escaping makes the text longer', () => {
     for (const text of ['x'.repeat(100_000), '\u202e'.repeat(100_000), `${'x'.repeat(4095)}😀😀`]) {
-      expect(messageText(text).length).toBeLessThanOrEqual(4096);
-      expect(messageText(text)).toMatch(/…$/);
+      expect(formatMessage(text).length).toBeLessThanOrEqual(4096);
+      expect(formatMessage(text)).toMatch(/…$/);
     }
-    expect(messageText('x'.repeat(4096))).toBe('x'.repeat(4096));
+    expect(formatMessage('x'.repeat(4096))).toBe('x'.repeat(4096));
   });
 
   test('a letter that only looks like a Latin letter is escaped', () => {

@@ -1,13 +1,13 @@
 import {
-  bytesText,
-  countText,
-  daysText,
-  durationText,
-  numberText,
-  rateText,
-  shareText,
+  formatBytes,
+  formatCount,
+  formatDays,
+  formatDuration,
+  formatNumber,
+  formatRate,
+  formatShare,
   summarize,
-  timeText,
+  formatTime,
 } from '../../../src/text/format.ts';
 
 test.each([
@@ -20,7 +20,7 @@ test.each([
   [NaN, 'unknown'],
   [Infinity, 'unknown'],
 ])('%d bytes are %s', (bytes, text) => {
-  expect(bytesText(bytes)).toBe(text);
+  expect(formatBytes(bytes)).toBe(text);
 });
 
 test.each([
@@ -28,7 +28,7 @@ test.each([
   [1, '1 event'],
   [1203, '1,203 events'],
 ])('%d events: %s', (number, text) => {
-  expect(countText(number, 'event')).toBe(text);
+  expect(formatCount(number, 'event')).toBe(text);
 });
 
 test.each([
@@ -40,20 +40,20 @@ test.each([
   [10, 10, '100 %'],
   [0, 0, '–'],
 ])('%d of %d is %s', (part, whole, text) => {
-  expect(shareText(part, whole)).toBe(text);
+  expect(formatShare(part, whole)).toBe(text);
 });
 
 test('rates, durations and times have units, and invalid numbers are unknown', () => {
-  expect(rateText(2.461)).toBe('2.46 events/s');
-  expect(rateText(0.0001)).toBe('8.64 events/day');
-  expect(rateText(0)).toBe('none');
-  expect(daysText(31.2)).toBe('31 days');
-  expect(daysText(0.5)).toBe('12 hours');
-  expect(durationText(86_400_000 * 2 + 4 * 3_600_000)).toBe('2 days 4 h');
-  expect(durationText(900_000)).toBe('15 min');
-  expect(durationText(-1)).toBe('unknown');
-  expect(timeText(Date.UTC(2026, 10, 23, 6))).toBe('2026-11-23 06:00 UTC');
-  expect([timeText(9e15), timeText(8e15), numberText(NaN), rateText(Infinity)]).toEqual(
+  expect(formatRate(2.461)).toBe('2.46 events/s');
+  expect(formatRate(0.0001)).toBe('8.64 events/day');
+  expect(formatRate(0)).toBe('none');
+  expect(formatDays(31.2)).toBe('31 days');
+  expect(formatDays(0.5)).toBe('12 hours');
+  expect(formatDuration(86_400_000 * 2 + 4 * 3_600_000)).toBe('2 days 4 h');
+  expect(formatDuration(900_000)).toBe('15 min');
+  expect(formatDuration(-1)).toBe('unknown');
+  expect(formatTime(Date.UTC(2026, 10, 23, 6))).toBe('2026-11-23 06:00 UTC');
+  expect([formatTime(9e15), formatTime(8e15), formatNumber(NaN), formatRate(Infinity)]).toEqual(
     Array(4).fill('unknown'),
   );
 });

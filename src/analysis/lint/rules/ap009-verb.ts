@@ -1,6 +1,6 @@
 import { replaceAt } from '../../../policy/change.ts';
 import { quote } from '../../../policy/decode/describe.ts';
-import { listText } from '../../../text/format.ts';
+import { formatList } from '../../../text/format.ts';
 import { isEveryVerb, verbAdvice, verbsMeant, verbsOf } from '../../../policy/suggest-verbs.ts';
 import { RESOURCE_VERBS } from '../../../policy/kubernetes-api.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
@@ -36,7 +36,7 @@ export const rule: LintRule = {
       return [...byEdit].map(([edit, some]) => ({
         at: ['rules', index, 'verbs', verbs.indexOf(some[0] ?? '')],
         alsoAt: some.map((verb) => ['rules', index, 'verbs', verbs.indexOf(verb)]),
-        message: `no request that this rule could match has the verb ${listText(some.map(quote), 'or')}`,
+        message: `no request that this rule could match has the verb ${formatList(some.map(quote), 'or')}`,
         ...(edit === undefined || some.some(isEveryVerb) ? correction(one, index, some) : { hint: edit }),
       }));
     }),

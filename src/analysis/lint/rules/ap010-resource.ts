@@ -1,7 +1,7 @@
 import { type Change, insertAt, replaceAt } from '../../../policy/change.ts';
 import { isSwapped } from '../../../policy/corrections.ts';
 import { quote } from '../../../policy/decode/describe.ts';
-import { listText } from '../../../text/format.ts';
+import { formatList } from '../../../text/format.ts';
 import {
   compareVersions,
   formatVersion,
@@ -70,7 +70,7 @@ function wrongNames({ version }: LintContext, rule: PolicyRule, index: number, e
   );
   return [...byEdit.values()].map((some) => {
     const [{ i, mistake }] = some as [(typeof some)[0], ...typeof some];
-    const names = listText(
+    const names = formatList(
       some.map(({ written }) => quote(written)),
       'or',
     );

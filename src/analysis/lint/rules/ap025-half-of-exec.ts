@@ -1,5 +1,5 @@
 import { insertAt } from '../../../policy/change.ts';
-import { listText } from '../../../text/format.ts';
+import { formatList } from '../../../text/format.ts';
 import { narrowed } from '../../request-space/narrow.ts';
 import type { Witness } from '../../request-space/space.ts';
 import { witnessOf } from '../decisions.ts';
@@ -88,7 +88,7 @@ function adviceFor(
   const place = isDroppedEarlier ? nameOf(witness.rule) : 'this one';
   const streams = (pattern.resources ?? []).flatMap((entry) => entry.resources ?? []);
   return {
-    hint: `record ${listText(streams)} in a separate rule ${isOnlyStreams ? `for ${lost}` : 'without verbs'}, before ${place}`,
+    hint: `record ${formatList(streams)} in a separate rule ${isOnlyStreams ? `for ${lost}` : 'without verbs'}, before ${place}`,
     fix: { changes: [insertAt(['rules', isDroppedEarlier ? witness.rule : rule], separate, WHY)] },
   };
 }

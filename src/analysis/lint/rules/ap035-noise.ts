@@ -1,6 +1,6 @@
 import { insertAt } from '../../../policy/change.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
-import { listText } from '../../../text/format.ts';
+import { formatList } from '../../../text/format.ts';
 import { health, internalTraffic } from '../../presets/parts.ts';
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
 import type { Witness } from '../../request-space/space.ts';
@@ -79,7 +79,7 @@ function findingOf({ nameOf }: LintContext, recorded: readonly [Noise, ...Noise[
 }
 
 function namesOf(kinds: readonly { name: string }[]): string {
-  return listText(kinds.map(({ name }) => name));
+  return formatList(kinds.map(({ name }) => name));
 }
 
 const NODE = { user: 'system:node:node-1', groups: ['system:nodes', AUTHENTICATED] };

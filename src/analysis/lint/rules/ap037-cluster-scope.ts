@@ -1,6 +1,6 @@
 import { insertAt, replaceAt } from '../../../policy/change.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
-import { listText } from '../../../text/format.ts';
+import { formatList } from '../../../text/format.ts';
 import { removeFrom } from '../fix.ts';
 import { isOutsideNamespaces } from '../matchable.ts';
 import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
@@ -56,7 +56,7 @@ function check(rule: PolicyRule, index: number): RawFinding[] {
     {
       at: first,
       alsoAt: places,
-      message: `${listText(names)} ${names.length > 1 ? 'belong' : 'belongs'} to no namespace, so this rule never matches ${them}`,
+      message: `${formatList(names)} ${names.length > 1 ? 'belong' : 'belongs'} to no namespace, so this rule never matches ${them}`,
       hint: isAll ? 'remove namespaces' : `move ${them} into a separate rule without namespaces`,
       fix: {
         changes: isAll

@@ -1,6 +1,6 @@
 import { KNOWN_RESOURCES, type KnownResource, wholeName } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
-import { listText } from '../../../text/format.ts';
+import { formatList } from '../../../text/format.ts';
 import { addTo } from '../fix.ts';
 import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
@@ -49,7 +49,7 @@ export const rule: LintRule = {
       if (forgotten === undefined || witness === undefined) return [];
       // The rule would take the reads of these subresources, too.
       const { examples = [] } = forgottenBy(context, index, { resources: missing }) ?? {};
-      const name = listText([...new Set(missing.flatMap((entry) => entry.resources))]);
+      const name = formatList([...new Set(missing.flatMap((entry) => entry.resources))]);
       const changes = added.flatMap((entry, i) =>
         entry.resources.length === 0
           ? []

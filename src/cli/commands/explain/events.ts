@@ -1,6 +1,6 @@
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { STAGES } from '../../../policy/types.ts';
-import { listText } from '../../../text/format.ts';
+import { formatList } from '../../../text/format.ts';
 import { signOfOtherPolicy, type Explained } from './text.ts';
 
 /** The answer for one request, and notes about its events if it has several. */
@@ -21,7 +21,7 @@ export function byRequest(explained: readonly Explained[]): RequestAnswer[] {
       const stages = STAGES.filter((stage) => events.some(({ asked }) => asked.recorded?.stage === stage));
       const shown = events.find((one) => signOfOtherPolicy(one) !== undefined) ?? events[0];
       if (stages.length < 2 || shown === undefined) return events.map((one) => ({ shown: one, notes: [] }));
-      const note = `${events.length} events of one request, with the same auditID: it was recorded at ${listText(stages)}`;
+      const note = `${events.length} events of one request, with the same auditID: it was recorded at ${formatList(stages)}`;
       return [{ shown, notes: [note, ...(stages.includes('RequestReceived') ? howToOmit(shown) : [])] }];
     });
 }

@@ -1,7 +1,7 @@
 import type { Explanation } from '../../../analysis/explain.ts';
 import { wholeName } from '../../../policy/kubernetes-api.ts';
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
-import { ruleText } from '../../../text/format.ts';
+import { formatRule } from '../../../text/format.ts';
 import { type CheckedPolicy, originOf, ruleLine } from '../../input/policies.ts';
 import type { RequestInput } from '../../input/request-input.ts';
 import { Table } from '../../output/table.ts';
@@ -68,7 +68,7 @@ export function verdictText(policy: CheckedPolicy, explanation: Explanation): st
   const { decision, stages } = explanation;
   const { level, rule } = decision;
   if (rule < 0) return `None: no rule of ${policy.source.name} matches, so nothing is recorded`;
-  const by = `${level} by ${ruleText(rule, ruleLine(policy, rule))}`;
+  const by = `${level} by ${formatRule(rule, ruleLine(policy, rule))}`;
   if (level === 'None') return `${by}: nothing is recorded`;
   if (stages.length === 0) return `${by}, but nothing is recorded, because every stage is omitted`;
   return `${by}, recorded at ${stagesText(stages)}${level === 'Metadata' ? '' : bodiesText(explanation)}`;

@@ -13,7 +13,7 @@ import {
   savingText,
 } from '../../../logs/simulate/evaluate/saving-text.ts';
 import { shortNames } from '../../../logs/simulate/model/strings.ts';
-import { count, listText, numberText } from '../../../text/format.ts';
+import { count, formatList, formatNumber } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
@@ -59,7 +59,7 @@ function missedTable(missed: readonly Change[], mostRows: number): string {
   const rows = missed
     .slice(0, mostRows)
     .map((change) => [
-      numberText(change.requests),
+      formatNumber(change.requests),
       changeText(change),
       `${sideText(change.before)} → ${sideText(change.kind === 'lost' ? { ...change.after, level: 'None' } : change.after)}`,
       describeRequest({ ...change.example, groups: [] }),
@@ -70,7 +70,7 @@ function missedTable(missed: readonly Change[], mostRows: number): string {
 
 /** Says how to see the rest of a table. */
 function moreText(rows: number, shown: number): string {
-  return rows > shown ? `\n  and ${numberText(rows - shown)} more (--top ${rows} shows them)` : '';
+  return rows > shown ? `\n  and ${formatNumber(rows - shown)} more (--top ${rows} shows them)` : '';
 }
 
 function sideText({ rule, level }: Change['before']): string {
@@ -102,9 +102,9 @@ function detectionLines(losing: readonly DetectionChange[]): string[] {
     .filter((one) => !others.includes(one))
     .map(
       ({ name, requestsBefore, requestsAfter }) =>
-        `  Falco's rule "${name}" loses ${numberText(requestsBefore - requestsAfter)} of ${count(requestsBefore, 'request')}`,
+        `  Falco's rule "${name}" loses ${formatNumber(requestsBefore - requestsAfter)} of ${count(requestsBefore, 'request')}`,
     );
-  const names = listText(others.map(({ name }) => name));
+  const names = formatList(others.map(({ name }) => name));
   return others.length === 0
     ? told
     : [...told, `  Falco's rules that lose none of this log, but could on another day: ${names}`];

@@ -8,7 +8,7 @@ import {
 } from '../../../logs/simulate/evaluate/growth.ts';
 import { dayNotes } from '../../../logs/simulate/evaluate/log-notes.ts';
 import { selectTopRows, type TopRow } from '../../../logs/simulate/evaluate/spread.ts';
-import { bytesText, count, listText, numberText, shareText } from '../../../text/format.ts';
+import { formatBytes, count, formatList, formatNumber, formatShare } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
@@ -22,7 +22,7 @@ export function growthText(growth: Growth, changes: readonly GrowthRow[][], most
   const cells = (rates: Rates, name: string): string[] => [
     formatChange(rates),
     factorText(rates),
-    `${numberText(rates.before.events)} → ${numberText(rates.after.events)}`,
+    `${formatNumber(rates.before.events)} → ${formatNumber(rates.after.events)}`,
     name,
   ];
   const describe = ({ items, account }: TopRow<GrowthRow>): string => {
@@ -35,16 +35,16 @@ export function growthText(growth: Growth, changes: readonly GrowthRow[][], most
     ...shown.map((row) => cells(sumOfRates(row.items), describe(row))),
     ...(hidden.length > 0 ? [cells(sumOfRates(hidden.flat()), count(hidden.length, 'more row'))] : []),
   ]);
-  const files = listText(since.files);
+  const files = formatList(since.files);
   const lines = [
-    `Compared with ${files}: ${bytesText(before.bytes)} → ${bytesText(after.bytes)} per day, ${factorText(growth)}`,
+    `Compared with ${files}: ${formatBytes(before.bytes)} → ${formatBytes(after.bytes)} per day, ${factorText(growth)}`,
     ...dayNotes(since).map((note) => `${files}: ${note}`),
   ];
   return `${lines.map(printableLine).join('\n  ')}\n${table}\n`;
 }
 
 function formatChange(rates: Rates): string {
-  return `${changeOf(rates) < 0 ? '-' : '+'}${bytesText(Math.abs(changeOf(rates)))}`;
+  return `${changeOf(rates) < 0 ? '-' : '+'}${formatBytes(Math.abs(changeOf(rates)))}`;
 }
 
 /** Returns `× 3.2` from twice as much on, otherwise `+12 %`. */
@@ -53,7 +53,7 @@ function factorText(rates: Rates): string {
   if (before === 0) return 'new';
   if (after === 0) return 'gone';
   const factor = after / before;
-  if (factor >= 2) return `× ${factor < 10 ? factor.toFixed(1) : numberText(factor)}`;
+  if (factor >= 2) return `× ${factor < 10 ? factor.toFixed(1) : formatNumber(factor)}`;
   if (Math.abs(factor - 1) < 0.001) return 'same';
-  return `${after < before ? '-' : '+'}${shareText(Math.abs(after - before), before)}`;
+  return `${after < before ? '-' : '+'}${formatShare(Math.abs(after - before), before)}`;
 }

@@ -32,13 +32,13 @@ import {
   type TopRow,
 } from '../../../logs/simulate/evaluate/spread.ts';
 import {
-  bytesText,
-  countText,
-  listText,
-  numberText,
-  rateText,
-  ruleText,
-  shareText,
+  formatBytes,
+  formatCount,
+  formatList,
+  formatNumber,
+  formatRate,
+  formatRule,
+  formatShare,
 } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
@@ -75,10 +75,10 @@ function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: N
     const perDay = activities.reduce((sum, one) => sum + (one.perDay?.events ?? 0), 0);
     const rules = hasRule ? rulesOf(activities).map((rule) => (rule < 0 ? '-' : rule + 1)) : [];
     return [
-      numberText(written.events),
-      bytesText(written.bytes),
-      shareText(written.bytes, whole.bytes),
-      perDay > 0 ? rateText(perDay / 86_400).replace(' events', '') : '',
+      formatNumber(written.events),
+      formatBytes(written.bytes),
+      formatShare(written.bytes, whole.bytes),
+      perDay > 0 ? formatRate(perDay / 86_400).replace(' events', '') : '',
       ...(hasRules ? [rules.join(', ')] : []),
       name,
     ];
@@ -123,7 +123,7 @@ function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: N
   if (rest.length === 0) return table;
   const events = rest.reduce((sum, group) => sum + group.written.events, 0);
   const rows = groupsOf(all).filter(({ written }) => written.events > 0).length;
-  return `${table}\n  and ${countText(rest.length, 'more row')}, ${countText(events, 'event')} (--top ${rows} shows them)`;
+  return `${table}\n  and ${formatCount(rest.length, 'more row')}, ${formatCount(events, 'event')} (--top ${rows} shows them)`;
 }
 
 /** Begins with what a person did most seldom: a secret that was read once, before pods that were listed all day. */
@@ -145,15 +145,15 @@ function rulesTable(policy: PolicyResult, names: Names): string {
       const { level, seen, perDay } = rule;
       const mark = rulePrecision(rule);
       return [
-        rule.rule < 0 ? 'no rule' : ruleText(rule.rule, rule.line).replace('rule ', ''),
+        rule.rule < 0 ? 'no rule' : formatRule(rule.rule, rule.line).replace('rule ', ''),
         level,
         ...(level === 'None'
-          ? [numberText(seen.events), bytesText(seen.bytes), 'dropped', '']
+          ? [formatNumber(seen.events), formatBytes(seen.bytes), 'dropped', '']
           : [
-              eventsPrecision(rule) + numberText(totalEvents(rule)),
-              mark + bytesText(totalBytes(rule)),
-              shareText(totalBytes(rule), whole),
-              perDay === undefined ? '' : mark + bytesText(perDay.bytes),
+              eventsPrecision(rule) + formatNumber(totalEvents(rule)),
+              mark + formatBytes(totalBytes(rule)),
+              formatShare(totalBytes(rule), whole),
+              perDay === undefined ? '' : mark + formatBytes(perDay.bytes),
             ]),
         describeRule(rule.rule),
       ];
@@ -166,8 +166,8 @@ function describeAppliedRules(rules: readonly RuleResult[]): string[] {
   const applied = rules.filter(({ isAlreadyApplied }) => isAlreadyApplied);
   const [first] = applied;
   if (first === undefined) return [];
-  const numbers = listText(applied.map(({ rule }) => String(rule + 1)));
-  const name = applied.length > 1 ? `rules ${numbers}` : ruleText(first.rule, first.line);
+  const numbers = formatList(applied.map(({ rule }) => String(rule + 1)));
+  const name = applied.length > 1 ? `rules ${numbers}` : formatRule(first.rule, first.line);
   return [`  ${name}: ${describeApplied(first)}`];
 }
 
@@ -182,7 +182,7 @@ function notes(rules: readonly RuleResult[]): string[] {
         .map(({ message }) => message);
       const why = `${whyDead}.${describeDoubt({ level, unknown })}`;
       return [...(isDead && !isUnreachable ? [why] : []), ...messages].map(
-        (message) => `  ${rule < 0 ? 'no rule' : ruleText(rule, line)}: ${printableLine(message)}`,
+        (message) => `  ${rule < 0 ? 'no rule' : formatRule(rule, line)}: ${printableLine(message)}`,
       );
     });
 }

@@ -10,7 +10,7 @@ import {
   type PolicyResult,
   type Simulation,
 } from '../../../logs/simulate/model/result.ts';
-import { bytesText } from '../../../text/format.ts';
+import { formatBytes } from '../../../text/format.ts';
 import { lintInput } from '../../input/linted-policy.ts';
 import type { CheckedPolicy } from '../../input/policies.ts';
 import { type Io, VERSION } from '../../io.ts';
@@ -50,11 +50,11 @@ export class Progress {
 }
 
 function bar(bytes: number, total: number): string {
-  if (total === 0) return `read ${bytesText(bytes)}`;
+  if (total === 0) return `read ${formatBytes(bytes)}`;
   const share = Math.min(1, bytes / total);
   const full = Math.floor(share * WIDTH);
   const rest = WIDTH - full;
-  return `[${'#'.repeat(full)}${'.'.repeat(rest)}] ${Math.floor(share * 100)} % of ${bytesText(total)}`;
+  return `[${'#'.repeat(full)}${'.'.repeat(rest)}] ${Math.floor(share * 100)} % of ${formatBytes(total)}`;
 }
 
 /** Rules count from 1; `rule` is null when none matches. */

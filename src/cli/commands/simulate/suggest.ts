@@ -24,7 +24,7 @@ import {
   type LeanPolicy,
   type TriedSuggestion,
 } from '../../../logs/simulate/suggest/suggestions.ts';
-import { listText, ruleText, shareText } from '../../../text/format.ts';
+import { formatList, formatRule, formatShare } from '../../../text/format.ts';
 import { commentedYaml, writtenOut } from '../../output/policy-yaml.ts';
 import { printableLine } from '../../output/terminal.ts';
 import type { Simulated } from './output.ts';
@@ -111,10 +111,10 @@ function togetherText(tried: readonly TriedSuggestion[], whole: PolicyResult): s
 function onceText({ title, locate }: Simulated, { policy, rules }: LeanPolicy, saved: string): string {
   const line = locate?.([policy.omitStages?.length === 1 ? 'rules' : 'omitStages'], 'key')?.line;
   const place = line === undefined ? '' : `, at line ${line}`;
-  const ruleNames = rules?.map((rule) => ruleText(rule, locate?.(['rules', rule], 'value')?.line));
+  const ruleNames = rules?.map((rule) => formatRule(rule, locate?.(['rules', rule], 'value')?.line));
   const advice = [
     ruleNames
-      ? `First, add RequestReceived to omitStages in ${listText(ruleNames)} of ${printableLine(title)}.`
+      ? `First, add RequestReceived to omitStages in ${formatList(ruleNames)} of ${printableLine(title)}.`
       : `First, set omitStages: [${policy.omitStages?.join(', ') ?? ''}] in ${printableLine(title)}${place}.`,
     `It saves ${saved}: each request is recorded when it arrives, and again when it is answered.`,
     ...(rules
@@ -141,7 +141,7 @@ function keptText(
 ): string {
   const dropped = tried.map(({ suggestion }) => suggestion);
   const lines = keptActivities(result, dropped).map((row) => {
-    const share = shareText(groupOf(row.items).written.bytes, totalBytes(whole));
+    const share = formatShare(groupOf(row.items).written.bytes, totalBytes(whole));
     const name = `${describeRow(names, row)}, ${share}${describeAccountTotal(row.items, whole)}`;
     return `#   ${printableLine(`${name}: ${row.reason}.`)}\n`;
   });
@@ -163,7 +163,7 @@ function rulesToPaste(
   const position = locate?.(['rules', place], 'value');
   const { rules } = writtenOut({ rules: comments.map(({ rule }) => rule) });
   return commentedYaml(rules ?? [], [], {
-    heading: `Put these rules before ${ruleText(place, position?.line)} of ${printableLine(title)}.${heading}`,
+    heading: `Put these rules before ${formatRule(place, position?.line)} of ${printableLine(title)}.${heading}`,
     comments,
   });
 }

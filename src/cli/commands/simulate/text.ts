@@ -6,14 +6,14 @@ import {
   type Volume,
 } from '../../../logs/simulate/model/result.ts';
 import {
-  bytesText,
+  formatBytes,
   count,
-  countText,
-  daysText,
-  durationText,
-  listText,
-  numberText,
-  timeText,
+  formatCount,
+  formatDays,
+  formatDuration,
+  formatList,
+  formatNumber,
+  formatTime,
 } from '../../../text/format.ts';
 import { dayNotes, logNotes, problemText, recorderNote } from '../../../logs/simulate/evaluate/log-notes.ts';
 import {
@@ -55,10 +55,10 @@ const BODIES_ADVICE = `To know how large bodies are in this cluster, record some
 function logText(log: LogSummary, hasPolicy: boolean): string {
   const { recorded, files, fromMs, toMs } = log;
   const lines = [
-    `Log: ${countText(recorded.events, 'event')}, ${bytesText(recorded.bytes)}, from ${listText(files)}`,
+    `Log: ${formatCount(recorded.events, 'event')}, ${formatBytes(recorded.bytes)}, from ${formatList(files)}`,
     fromMs === undefined || toMs === undefined
       ? 'The events have no timestamps, so there are no daily figures.'
-      : `${timeText(fromMs)} to ${timeText(toMs)}: ${durationText(toMs - fromMs)}`,
+      : `${formatTime(fromMs)} to ${formatTime(toMs)}: ${formatDuration(toMs - fromMs)}`,
     ...(hasPolicy ? [] : dayLines(log, EXACT)),
     ...dayNotes(log),
     ...logNotes(log),
@@ -77,7 +77,7 @@ function headLines(policy: PolicyResult): string[] {
   };
   const whole = volumeOf({ events: totalEvents(policy), bytes: totalBytes(policy) }, marks);
   const [low, high] = [estimated.lowBytes, estimated.highBytes].map((part) =>
-    bytesText(written.bytes + part),
+    formatBytes(written.bytes + part),
   );
   const between = low === high ? '' : ` (${low} to ${high})`;
   return [
@@ -96,7 +96,7 @@ interface Marks {
 const EXACT: Marks = { events: '', bytes: '', bodies: '' };
 
 function volumeOf({ events, bytes }: Volume, marks: Marks): string {
-  return `${Math.round(events) === 0 ? '' : marks.events}${countText(events, 'event')}, ${marks.bytes}${bytesText(bytes)}`;
+  return `${Math.round(events) === 0 ? '' : marks.events}${formatCount(events, 'event')}, ${marks.bytes}${formatBytes(bytes)}`;
 }
 
 function dayLines({ perDay, costPerDay, ...kept }: DailyOutput, marks: Marks): string[] {
@@ -107,11 +107,11 @@ function dayLines({ perDay, costPerDay, ...kept }: DailyOutput, marks: Marks): s
   const [most, least] = { '≥ ': ['at most ', 'at least '], '≈ ': ['≈ ', '≈ '], '': ['', ''] }[marks.bytes];
   if (retentionDays !== undefined)
     lines.push(
-      `the log is kept for ${most}${daysText(retentionDays)}, limited by ${retentionLimit === 'age' ? '--max-age' : '--max-size and --max-backup'}`,
+      `the log is kept for ${most}${formatDays(retentionDays)}, limited by ${retentionLimit === 'age' ? '--max-age' : '--max-size and --max-backup'}`,
     );
   if (keep !== undefined)
     lines.push(
-      `to keep ${count(keep.days, 'day')}, set --audit-log-maxsize=${keep.maxSize} --audit-log-maxbackup=${keep.maxBackup} --audit-log-maxage=${keep.maxAge}; each API server needs ${least}${bytesText(keep.diskBytes)} of disk`,
+      `to keep ${count(keep.days, 'day')}, set --audit-log-maxsize=${keep.maxSize} --audit-log-maxbackup=${keep.maxBackup} --audit-log-maxage=${keep.maxAge}; each API server needs ${least}${formatBytes(keep.diskBytes)} of disk`,
     );
   return lines;
 }
@@ -121,5 +121,5 @@ export function problemsText({ problems }: LogSummary): string {
   if (problems.count === 0) return '';
   const first = problems.first.map((one) => `  ${problemText(one)}\n`).join('');
   const rest = problems.count - problems.first.length;
-  return `${countText(problems.count, 'line')} could not be read as audit events and ${problems.count === 1 ? 'was' : 'were'} left out:\n${first}${rest > 0 ? `  and ${numberText(rest)} more\n` : ''}`;
+  return `${formatCount(problems.count, 'line')} could not be read as audit events and ${problems.count === 1 ? 'was' : 'were'} left out:\n${first}${rest > 0 ? `  and ${formatNumber(rest)} more\n` : ''}`;
 }

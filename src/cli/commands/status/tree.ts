@@ -2,7 +2,7 @@ import { configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import type { ReportReason } from '../../../api/report-reasons.ts';
 import type { Phase } from '../../../operator/plan/objects/changes.ts';
-import { timeText } from '../../../text/format.ts';
+import { formatTime } from '../../../text/format.ts';
 import type { ClusterState, Mode, FluxProgress } from '../../../operator/plan/status/cluster-state.ts';
 import type { TriState } from '../../../operator/plan/status/control-plane-facts.ts';
 import { COLUMN_GAP } from '../../fleet/overview.ts';
@@ -85,7 +85,7 @@ function formatHistory({ changes }: ClusterState): string {
   if (changes.length === 0) return '';
   const rows = changes.map(({ hash, since, state }, index) => {
     const isReplaced = index > 0 && state === 'rolling';
-    return [timeText(Date.parse(since)), hash, isReplaced ? 'superseded' : CHANGES[state]];
+    return [formatTime(Date.parse(since)), hash, isReplaced ? 'superseded' : CHANGES[state]];
   });
   return `\n${new Table(['SINCE', 'HASH', 'POLICY'], COLUMN_GAP).withHeader(rows)}`;
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
-import { count, timeText } from '../../../text/format.ts';
+import { count, formatTime } from '../../../text/format.ts';
 import { COLUMN_GAP } from '../../fleet/overview.ts';
 import { wrap } from '../../output/wrap.ts';
 import { CLUSTERS_HINT, forEachLimit, readFleet, requireKind } from '../../fleet/read-fleet.ts';
@@ -156,7 +156,7 @@ function noteOf({ namespace, name, result, reason, apiServers }: Proof, isAcross
   const others = apiServers.length === 1 ? [] : apiServers.filter((each) => each.result !== 'enforced');
   const lines = others.map(
     ({ startTime, auditPolicyFile }) =>
-      `  started ${timeText(Date.parse(startTime), 'seconds')}: ${orDash(auditPolicyFile)}`,
+      `  started ${formatTime(Date.parse(startTime), 'seconds')}: ${orDash(auditPolicyFile)}`,
   );
   return wrap(`${cluster}: ${reason}`, '  ') + lines.map((line) => `${printableLine(line)}\n`).join('');
 }

@@ -2,7 +2,7 @@ import { canMeet } from '../../../analysis/request-space/accounts.ts';
 import { resourceText } from '../../../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
 import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
-import { listText, ruleText } from '../../../text/format.ts';
+import { formatList, formatRule } from '../../../text/format.ts';
 import { ANY_NODE, nameOf, requestOf } from './activities.ts';
 import { OTHER } from '../model/actors.ts';
 import type { Activity, RuleResult } from '../model/result.ts';
@@ -98,7 +98,7 @@ function whyDead(rule: PolicyRule, index: number, sent: readonly Sent[]): string
   ];
   const taken = left.find(({ taker }) => taker < index);
   if (taken !== undefined)
-    return `${ruleText(taken.taker)} takes ${taken.what} first${places.length > 0 ? ', or it happens elsewhere' : ''}`;
+    return `${formatRule(taken.taker)} takes ${taken.what} first${places.length > 0 ? ', or it happens elsewhere' : ''}`;
   if (places.length > 0) text += ` in ${shortList(places)}`;
   return nearest();
 }
@@ -136,7 +136,7 @@ function conditionsOf({ users = [], userGroups = [], verbs = [], ...rule }: Poli
 
 function shortList(names: readonly string[]): string {
   const more = names.length - MAX_NAMES;
-  return listText(more > 1 ? [...names.slice(0, MAX_NAMES), `${more} more`] : names, 'or');
+  return formatList(more > 1 ? [...names.slice(0, MAX_NAMES), `${more} more`] : names, 'or');
 }
 
 function kindNames({ group, resources }: { group: string; resources: readonly string[] }): string[] {

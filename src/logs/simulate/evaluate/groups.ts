@@ -1,4 +1,4 @@
-import { listText, numberText } from '../../../text/format.ts';
+import { formatList, formatNumber } from '../../../text/format.ts';
 import { majorityOf } from './activities.ts';
 import { actorOf, OTHER } from '../model/actors.ts';
 import { formatFailures, listFailureCodes, type Responses } from '../model/failures.ts';
@@ -90,10 +90,10 @@ export function namesIn({ activities }: { activities: readonly Named[] }): Names
   const describe = (some: readonly Named[], maxListed: number): string => {
     const verbs = [...new Set(some.map(({ verb }) => verb))];
     const kinds = [...new Set(some.map(({ resource }) => kind(resource)))];
-    if (kinds.length <= maxListed) return `${listText(verbs)} ${listText(kinds)}`;
+    if (kinds.length <= maxListed) return `${formatList(verbs)} ${formatList(kinds)}`;
     const atLeast = kinds.some((name) => name.includes(OTHER)) ? 'at least ' : '';
-    const actions = verbs.length > MAX_LISTED_VERBS ? `${verbs.length} verbs on` : listText(verbs.sort());
-    return `${actions} ${atLeast}${numberText(kinds.length)} kinds`;
+    const actions = verbs.length > MAX_LISTED_VERBS ? `${verbs.length} verbs on` : formatList(verbs.sort());
+    return `${actions} ${atLeast}${formatNumber(kinds.length)} kinds`;
   };
   return {
     who: (some) => {
@@ -102,7 +102,7 @@ export function namesIn({ activities }: { activities: readonly Named[] }): Names
       const atLeast = actors.size > 1 && actors.delete(OTHER) ? 'at least ' : '';
       const [first = ''] = actors;
       const others = actors.size - (atLeast ? 0 : 1);
-      return others <= 0 ? first : `${first} and ${atLeast}${numberText(others)} more`;
+      return others <= 0 ? first : `${first} and ${atLeast}${formatNumber(others)} more`;
     },
     what: (some) => describe(some, MAX_LISTED_KINDS) + formatFailures(some),
     kinds: (some) => describe(some, 1) + formatFailures(some),

@@ -1,5 +1,12 @@
 import type { Hint } from '../../audit-log/other-files.ts';
-import { countText, durationText, listText, numberText, shareText, summarize } from '../../../text/format.ts';
+import {
+  formatCount,
+  formatDuration,
+  formatList,
+  formatNumber,
+  formatShare,
+  summarize,
+} from '../../../text/format.ts';
 import type { Gap } from '../model/gaps.ts';
 import { MIN_COVERED_SHARE, type LogProblem, type LogSummary } from '../model/result.ts';
 import { overlap } from '../count/servers.ts';
@@ -26,24 +33,24 @@ export function dayNotes(
     spanMs === 0 && 'All events have the same time, so there are no daily figures.',
     spanMs > 0 &&
       spanMs < DAY_MS * MIN_COVERED_SHARE &&
-      `Daily figures are extrapolated from ${durationText(spanMs)}.`,
+      `Daily figures are extrapolated from ${formatDuration(spanMs)}.`,
     spanMs >= 0 &&
       covered < MIN_COVERED_SHARE &&
-      `The log has gaps: no event in ${shareText(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, daily figures are too low.`,
+      `The log has gaps: no event in ${formatShare(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, daily figures are too low.`,
     gaps.length > 0 &&
       `${summarize(gaps.map(gapText))} These are separate times: simulate each alone${hasOptions ? ', or compare them (--compare-with)' : ''}.`,
     joinedFiles.length > 0 &&
-      `Time jumps back at ${listText(joinedFiles.map(({ file, line }) => `${file}:${line}`))}, so one file seems to join the logs of several API servers. If these logs differ in length, daily figures are too low. Save one file for each API server.`,
+      `Time jumps back at ${formatList(joinedFiles.map(({ file, line }) => `${file}:${line}`))}, so one file seems to join the logs of several API servers. If these logs differ in length, daily figures are too low. Save one file for each API server.`,
     log.isMeasuredApart === true &&
       longestMs > 2 * shortestMs &&
-      `The files of the API servers reach back unequally, from ${durationText(shortestMs)} to ${durationText(longestMs)}. Each server is measured over its own time.`,
+      `The files of the API servers reach back unequally, from ${formatDuration(shortestMs)} to ${formatDuration(longestMs)}. Each server is measured over its own time.`,
     isStaggered &&
       'The files of the API servers cover different times. If one server replaced another, daily figures are too high.',
   ].filter((text) => text !== false);
 }
 
 function gapText({ after, before, fromMs, toMs }: Gap): string {
-  return `${after} ends ${durationText(toMs - fromMs)} before ${before} begins`;
+  return `${after} ends ${formatDuration(toMs - fromMs)} before ${before} begins`;
 }
 
 /** Returns what was left out of a log, converted or assumed. */
@@ -57,13 +64,15 @@ export function logNotes(log: LogSummary, hasOptions = true): string[] {
     [truncated, 'had no bodies because the bodies were too large for the API server or a collector'],
   ];
   return [
-    fields.length > 0 && `Events were taken out of ${listText(fields)}.`,
-    ...otherFiles.map((one) => `${listText(one.files)}: no audit event found. ${hintText(one, hasOptions)}`),
-    skipped > 0 && `${countText(skipped, 'line')} of other programs skipped.`,
-    ...counts.map(([events, text]) => events > 0 && `${countText(events, 'event')} ${text}.`),
+    fields.length > 0 && `Events were taken out of ${formatList(fields)}.`,
+    ...otherFiles.map(
+      (one) => `${formatList(one.files)}: no audit event found. ${hintText(one, hasOptions)}`,
+    ),
+    skipped > 0 && `${formatCount(skipped, 'line')} of other programs skipped.`,
+    ...counts.map(([events, text]) => events > 0 && `${formatCount(events, 'event')} ${text}.`),
     apiServers > 1 &&
       `Counted as the log of ${apiServers} API servers${hasOptions ? ' (--api-servers)' : ''}.`,
-    bodiesFrom.length > 0 && `Sizes of missing bodies are estimated by those in ${listText(bodiesFrom)}.`,
+    bodiesFrom.length > 0 && `Sizes of missing bodies are estimated by those in ${formatList(bodiesFrom)}.`,
   ].filter((text) => text !== false);
 }
 
@@ -73,7 +82,7 @@ export function recorderNote({ recordedWith, recorded }: LogSummary, hasOptions 
   const { title, disagreeing, example } = recordedWith;
   if (disagreeing === 0) return `Recorded with ${title}.`;
   const where = example === undefined ? '' : `, the first at ${example.file}:${example.line}`;
-  return `Not recorded with ${title}, which would write ${countText(disagreeing, 'event')} of ${numberText(recorded.events)} otherwise${where}. All figures are lower bounds.`;
+  return `Not recorded with ${title}, which would write ${formatCount(disagreeing, 'event')} of ${formatNumber(recorded.events)} otherwise${where}. All figures are lower bounds.`;
 }
 
 /** Returns an unreadable part of a log with its place. */
@@ -91,7 +100,7 @@ export interface OtherLines {
 
 /** Says why a log has no audit event, and what to do. The text continues another sentence, and can be empty. */
 export function whyNoEvent({ damaged, others, hint }: OtherLines, hasOptions = true): string {
-  const found = others > 0 ? `It has ${countText(others, 'line')} of other programs.` : undefined;
+  const found = others > 0 ? `It has ${formatCount(others, 'line')} of other programs.` : undefined;
   return [damaged && `${damaged}.`, hint ? hintText(hint, hasOptions) : found]
     .map((text) => (text ? ` ${text}` : ''))
     .join('');

@@ -3,7 +3,7 @@ import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { PolicyPair } from '../../../analysis/request-space/pair.ts';
 import { RequestSpace } from '../../../analysis/request-space/space.ts';
 import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
-import { listText, ruleText } from '../../../text/format.ts';
+import { formatList, formatRule } from '../../../text/format.ts';
 import type { Unknown } from '../model/result.ts';
 
 /**
@@ -47,7 +47,7 @@ export class RecordingPolicy {
     if (reach.state === 'empty')
       return { reason: 'unreachable', message: 'No request matches this rule, whatever stands before it.' };
     if (reach.state !== 'unreachable') return undefined;
-    const earlier = listText(reach.coveredBy.map((one) => ruleText(one)));
+    const earlier = formatList(reach.coveredBy.map((one) => formatRule(one)));
     return { reason: 'unreachable', message: `No request reaches this rule, because of ${earlier}.` };
   }
 
@@ -59,7 +59,7 @@ export class RecordingPolicy {
     for (const { a, b, request } of found) {
       for (const [reason, what] of unrecordedParts(ofRule(a), ofRecorder(b))) {
         const message = `The recording policy does not write ${what}, such as ${describeRequest(request)}${
-          b < 0 ? '' : ` (its ${ruleText(b)})`
+          b < 0 ? '' : ` (its ${formatRule(b)})`
         }.`;
         this.#add(a, { reason, message });
       }

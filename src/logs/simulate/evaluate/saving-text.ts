@@ -1,4 +1,4 @@
-import { bytesText, count, listText, shareText } from '../../../text/format.ts';
+import { formatBytes, count, formatList, formatShare } from '../../../text/format.ts';
 import { formatCodes } from '../model/failures.ts';
 import { isPolicyLowerBound, precisionOf, totalBytes } from './reliability.ts';
 import type { Change, Comparison, PolicyResult, Saving } from '../model/result.ts';
@@ -38,7 +38,7 @@ export function savingText(
   const mark = precisionOf(false, isEstimated);
   const size = (part: number): string =>
     mark +
-    (perDayBytes === undefined ? bytesText(part) : `${bytesText((part * perDayBytes) / bytes)} per day`);
+    (perDayBytes === undefined ? formatBytes(part) : `${formatBytes((part * perDayBytes) / bytes)} per day`);
   if (isOpen(saving))
     return {
       before: `${name} writes between `,
@@ -47,7 +47,7 @@ export function savingText(
     };
   const before = policies[from];
   const isAtMost = before !== undefined && isPolicyLowerBound(before) && isComplete;
-  const part = `${share === 0 ? '' : `, ${isAtMost ? 'up to ' : ''}${shareText(Math.abs(share), 1)}`}${end}`;
+  const part = `${share === 0 ? '' : `, ${isAtMost ? 'up to ' : ''}${formatShare(Math.abs(share), 1)}`}${end}`;
   if (bytes > 0 && usualBodies.to + unknownBodies.to === 0 && !addsRequests)
     return { before: `${name} saves `, amount: size(bytes), after: ` against ${other}${part}` };
   return {
@@ -109,8 +109,8 @@ export function logSavingText({ saving }: Comparison, policy: PolicyResult, name
   if (bytes <= 0) return { before: `${name} saves `, amount: 'nothing', after: ` of this log${limit}` };
   return {
     before: `${name} saves `,
-    amount: perDayBytes === undefined ? bytesText(bytes) : `${bytesText(perDayBytes)} per day`,
-    after: ` of this log, ${shareText(share, 1)}${added === undefined ? '' : ','}${limit}`,
+    amount: perDayBytes === undefined ? formatBytes(bytes) : `${formatBytes(perDayBytes)} per day`,
+    after: ` of this log, ${formatShare(share, 1)}${added === undefined ? '' : ','}${limit}`,
   };
 }
 
@@ -118,13 +118,13 @@ export function logSavingText({ saving }: Comparison, policy: PolicyResult, name
 function addedText(policy: PolicyResult): string | undefined {
   const { estimated, perDay, unknownBodies } = policy;
   const share = estimated.bytes / totalBytes(policy);
-  const size = perDay ? `${bytesText(perDay.bytes * share)} per day` : bytesText(estimated.bytes);
+  const size = perDay ? `${formatBytes(perDay.bytes * share)} per day` : formatBytes(estimated.bytes);
   const parts = [
     estimated.bytes > 0 && `≈ ${size} of bodies or stages`,
     unknownBodies > 0 && count(unknownBodies, 'large body', 'large bodies'),
     isKnownToAddRequests(policy) && 'requests',
   ].filter((part) => part !== false);
-  return parts.length === 0 ? undefined : `${listText(parts)} missing from the log`;
+  return parts.length === 0 ? undefined : `${formatList(parts)} missing from the log`;
 }
 
 /** Returns `patch deployments.apps`, or `patch deployments.apps (dry run)`. */

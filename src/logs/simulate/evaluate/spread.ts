@@ -1,4 +1,4 @@
-import { shareText } from '../../../text/format.ts';
+import { formatShare } from '../../../text/format.ts';
 import { actorOf, OTHER } from '../model/actors.ts';
 import { activityText, groupOf, groupsOf, type Names, sessionsOfPrograms } from './groups.ts';
 import type { Activity, Volume } from '../model/result.ts';
@@ -84,7 +84,7 @@ export function describeRow(names: Names, { items, account }: TopRow<Activity>):
 /** Returns ` (75 % in total)` if a row has only a part of its account; otherwise an empty text. */
 export function describeTotal({ items, account = items }: TopRow<Activity>, whole: Volume): string {
   if (account.length === items.length) return '';
-  return ` (${shareText(groupOf(account).written.bytes, whole.bytes)} in total)`;
+  return ` (${formatShare(groupOf(account).written.bytes, whole.bytes)} in total)`;
 }
 
 /**

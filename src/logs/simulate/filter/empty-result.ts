@@ -1,4 +1,4 @@
-import { count, listText, timeText } from '../../../text/format.ts';
+import { count, formatList, formatTime } from '../../../text/format.ts';
 import { compileSelectors, type LoggedRequest, type Selectors } from './selectors.ts';
 
 const HINTS: Readonly<Record<string, string>> = {
@@ -30,11 +30,11 @@ export class EmptyResult {
 
   describe(): string {
     const range = Number.isFinite(this.#firstMs)
-      ? `from ${timeText(this.#firstMs, 'seconds')} to ${timeText(this.#lastMs, 'seconds')}`
+      ? `from ${formatTime(this.#firstMs, 'seconds')} to ${formatTime(this.#lastMs, 'seconds')}`
       : 'without timestamps';
     const flags = this.#unmatched.map(({ flag }) => `--${flag}`);
     const hints = this.#unmatched.map(({ flag }) => HINTS[flag] ?? '').join('');
-    const cause = flags.length === 0 ? '' : `None of them matches ${listText(flags, 'or')}.${hints}\n`;
+    const cause = flags.length === 0 ? '' : `None of them matches ${formatList(flags, 'or')}.${hints}\n`;
     return `No matching events. Read ${count(this.#events, 'event')} ${range}.\n${cause}`;
   }
 }

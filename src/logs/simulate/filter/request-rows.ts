@@ -1,8 +1,8 @@
 import { getString, type JsonObject } from '../../../api/json.ts';
 import { NO_USER } from '../../../analysis/request-space/describe.ts';
 import { wholeName } from '../../../policy/kubernetes-api.ts';
-import { copyString, cutText } from '../../../text/escape.ts';
-import { timeText } from '../../../text/format.ts';
+import { copyString, cutString } from '../../../text/escape.ts';
+import { formatTime } from '../../../text/format.ts';
 import { actorOf } from '../model/actors.ts';
 import { SeenEvents } from '../count/duplicates.ts';
 import { isEviction } from '../model/security-relevant.ts';
@@ -69,7 +69,7 @@ function identifyRequest(fields: JsonObject, { request }: LoggedRequest): Identi
 function formatRow(fields: JsonObject, event: LoggedRequest): string[] {
   const { request, receivedMs, status, impersonatedUser, person } = event;
   return [
-    Number.isNaN(receivedMs) ? '-' : timeText(receivedMs, 'seconds').replace(' UTC', ''),
+    Number.isNaN(receivedMs) ? '-' : formatTime(receivedMs, 'seconds').replace(' UTC', ''),
     actorOf({
       who: shorten(request.user ?? NO_USER),
       impersonatedUser: impersonatedUser && shorten(impersonatedUser),
@@ -94,5 +94,5 @@ function formatObject({ request, name }: LoggedRequest): string {
 }
 
 function shorten(text: string): string {
-  return text.length > MAX_NAME_LENGTH ? `${cutText(text, MAX_NAME_LENGTH)}…` : text;
+  return text.length > MAX_NAME_LENGTH ? `${cutString(text, MAX_NAME_LENGTH)}…` : text;
 }

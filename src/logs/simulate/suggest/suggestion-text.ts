@@ -1,4 +1,4 @@
-import { bytesText, count, shareText } from '../../../text/format.ts';
+import { formatBytes, count, formatShare } from '../../../text/format.ts';
 import type { NoisePolicy } from './against-log.ts';
 import { precisionOf, totalBytes } from '../evaluate/reliability.ts';
 import type { PolicyResult, RuleResult } from '../model/result.ts';
@@ -72,6 +72,6 @@ export function alsoDroppedText({ left, bodies }: NoisePolicy): string[] {
 
 /** `1.05 GB per day, 76 %`; without timestamps `20 MB of this log, 76 %`. */
 function amountText(bytes: number, perDay: number, whole: number): string {
-  const volume = perDay > 0 ? `${bytesText(perDay)} per day` : `${bytesText(bytes)} of this log`;
-  return `${volume}, ${shareText(bytes, whole)}`;
+  const volume = perDay > 0 ? `${formatBytes(perDay)} per day` : `${formatBytes(bytes)} of this log`;
+  return `${volume}, ${formatShare(bytes, whole)}`;
 }

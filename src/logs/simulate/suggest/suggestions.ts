@@ -6,7 +6,7 @@ import { readPolicySpec } from '../../../policy/content.ts';
 import { decisionsOf } from '../../../policy/evaluate.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
-import { count, numberText } from '../../../text/format.ts';
+import { count, formatNumber } from '../../../text/format.ts';
 import { nameOf, requestOf } from '../evaluate/activities.ts';
 import { OTHER } from '../model/actors.ts';
 import { isChange, isSensitive, significanceOf } from '../model/security-relevant.ts';
@@ -329,7 +329,7 @@ function withDryRuns(activities: readonly Activity[], reason: string): string {
   const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
   if (dryRuns === 0) return reason;
   const { events } = groupOf(activities).seen;
-  const part = `${numberText(dryRuns)} of ${count(events, 'event')} ${dryRuns === 1 ? 'is a dry run' : 'are dry runs'}`;
+  const part = `${formatNumber(dryRuns)} of ${count(events, 'event')} ${dryRuns === 1 ? 'is a dry run' : 'are dry runs'}`;
   return Object.values(CHANGES).includes(reason)
     ? `${part}. Dry runs change nothing, but a rule would also drop real changes`
     : `${reason} (${part})`;

@@ -9,7 +9,7 @@ import {
   checkPolicyMounted,
 } from '../state/control-plane.ts';
 import { getControlPlaneSize, joinSentences, describeInvalidWave } from '../messages.ts';
-import { durationText } from '../../../text/format.ts';
+import { formatDuration } from '../../../text/format.ts';
 import { isInProgress, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
 import { getPropagation } from '../status/policy-status.ts';
@@ -192,7 +192,7 @@ function propagationIsImmediate(_: Assessment, { policy }: Change): 'passes' | u
 function waitingForWaveOrCanary(cluster: Assessment, change: Change): FailedCheck | undefined {
   const { deployment, fleet } = cluster;
   const soakMs = change.policy?.soakMs ?? 0;
-  const done = soakMs === 0 ? 'are done' : `have run this policy for ${durationText(soakMs)}`;
+  const done = soakMs === 0 ? 'are done' : `have run this policy for ${formatDuration(soakMs)}`;
   switch (fleet?.gate) {
     case 'wave':
       return describeQueuedChange(

@@ -1,5 +1,5 @@
 import type { Assessment } from '../state/assess.ts';
-import { messageText } from '../../../text/escape.ts';
+import { formatMessage } from '../../../text/escape.ts';
 import { buildClusterCondition, planEventOnChange, joinSentences } from '../messages.ts';
 import { repairInPlace } from './repair.ts';
 import type { Action, Observed, Plan } from '../types.ts';
@@ -49,7 +49,7 @@ export function withRejectedRecord(observed: Observed, plan: Plan, failure: Writ
   const { message } = plan.condition;
   const condition = {
     ...plan.condition,
-    message: messageText(joinSentences(message, describeFailure(failure))),
+    message: formatMessage(joinSentences(message, describeFailure(failure))),
   };
   const events = plan.events.flatMap((event) =>
     event.message === message ? planEventOnChange(observed, condition, event.reason) : [event],

@@ -2,7 +2,7 @@ import type { ConditionContent } from '../../../api/condition.ts';
 import { configMapName, isObjectName } from '../../../api/names.ts';
 import { REPORT_CONDITION, REPORT_REASONS, type ReportReason } from '../../../api/report-reasons.ts';
 import type { AcceptedPolicy } from '../../../policy/content.ts';
-import { messageText, quoted } from '../../../text/escape.ts';
+import { formatMessage, quoted } from '../../../text/escape.ts';
 import type { Assessment } from '../state/assess.ts';
 import { describeMissingBackend, checkPolicyMounted, describeReadProblem } from '../state/control-plane.ts';
 import { describeInvalidReference, joinSentences } from '../messages.ts';
@@ -38,7 +38,10 @@ export function evaluateReport(cluster: Assessment, unreadable?: string): Verdic
 
 function toVerdict({ reason, message }: Finding, isDesired: boolean): Verdict {
   const { status } = REPORT_REASONS[reason];
-  return { condition: { type: REPORT_CONDITION, status, reason, message: messageText(message) }, isDesired };
+  return {
+    condition: { type: REPORT_CONDITION, status, reason, message: formatMessage(message) },
+    isDesired,
+  };
 }
 
 const KCM_PERMISSION_BUG =

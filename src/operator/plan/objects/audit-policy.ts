@@ -10,7 +10,7 @@ import {
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { readPolicySpec, type PolicyContent } from '../../../policy/content.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
-import { durationMs } from '../../../text/format.ts';
+import { parseGoDuration } from '../../../text/format.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** A ClusterAuditPolicy: decoded, checked and rendered once as it arrives, not once per cluster. */
@@ -74,7 +74,7 @@ export function readClusterAuditPolicy(raw: unknown, previous?: ClusterAuditPoli
     ...(propagation !== undefined ? { propagation } : {}),
     ...(requestedAt ? { requestedAt } : {}),
     ...(changeNow ? { changeNow } : {}),
-    soakMs: durationMs(getAnnotation(raw, ANNOTATION_SOAK) ?? '0'),
+    soakMs: parseGoDuration(getAnnotation(raw, ANNOTATION_SOAK) ?? '0'),
     content: previous?.specSha256 === specSha256 ? previous.content : readPolicySpec(spec),
     specSha256,
     status: {

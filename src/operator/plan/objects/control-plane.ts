@@ -1,5 +1,5 @@
 import { at, isObject, getShortString, getList, getNumber, getString } from '../../../api/json.ts';
-import { cutText } from '../../../text/escape.ts';
+import { cutString } from '../../../text/escape.ts';
 import { hasPauseAnnotation } from './capi-cluster.ts';
 import { findControlPlaneKind } from './control-plane-kinds.ts';
 
@@ -41,7 +41,7 @@ export function readControlPlane(raw: unknown): ControlPlane {
   const nodes = getNumber(spec, 'replicas');
   const version = getShortString(raw, 'status', 'version');
   return {
-    ...(policyFile === undefined ? {} : { policyFile: cutText(policyFile, 512) }),
+    ...(policyFile === undefined ? {} : { policyFile: cutString(policyFile, 512) }),
     hasPolicyFile: secret !== undefined || (flag !== undefined && layout?.files(spec, flag) === true),
     hasBackend: secret !== undefined || BACKEND_FLAGS.some((name) => Boolean(getFlag(name))),
     ...(nodes === undefined ? {} : { nodes }),

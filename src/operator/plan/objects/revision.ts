@@ -1,6 +1,6 @@
 import { isObject, getString } from '../../../api/json.ts';
 import { ANNOTATION_BROKE, ANNOTATION_BROKE_AT, ANNOTATION_CANARY } from '../../../api/names.ts';
-import { cutText } from '../../../text/escape.ts';
+import { cutString } from '../../../text/escape.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** A ControllerRevision that keeps a rendered policy. Its content is read only to restore it. */
@@ -66,7 +66,7 @@ export function isAnnotated({ canary, halt, haltEndedMs }: StoredRevision): bool
 
 /** A revision can name only a cluster of its own namespace. */
 function readCanary(raw: unknown, namespace: string): Canary | undefined {
-  const text = cutText(getString(raw, 'metadata', 'annotations', ANNOTATION_CANARY) ?? '', 512);
+  const text = cutString(getString(raw, 'metadata', 'annotations', ANNOTATION_CANARY) ?? '', 512);
   const [found, name, uid, kind] = text.split('/');
   return found === namespace && name && uid
     ? { key: `${namespace}/${name}`, uid, ...(kind && { kind }) }
@@ -86,8 +86,8 @@ function readHalt(raw: unknown, namespace: string, atMs: number): Halt | undefin
     return (
       first && {
         namespace,
-        cluster: cutText(first[0], 253),
-        error: cutText(String(first[1]), 200),
+        cluster: cutString(first[0], 253),
+        error: cutString(String(first[1]), 200),
         ...(Number.isNaN(atMs) ? {} : { sinceMs: atMs }),
       }
     );

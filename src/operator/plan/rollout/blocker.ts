@@ -1,5 +1,5 @@
 import { isObjectName } from '../../../api/names.ts';
-import { timeText } from '../../../text/format.ts';
+import { formatTime } from '../../../text/format.ts';
 import type { Assessment } from '../state/assess.ts';
 import {
   formatControlPlaneName,
@@ -27,7 +27,7 @@ export function describeOutage(cluster: Assessment): string | undefined {
   if (lost === undefined || !isApiServerLost(cluster)) return undefined;
   return lost.sinceMs === undefined
     ? 'API server does not answer'
-    : `API server has not answered since ${timeText(lost.sinceMs)}`;
+    : `API server has not answered since ${formatTime(lost.sinceMs)}`;
 }
 
 /** Names what an open rollout waits for, and what a user can do. Short waits are not named: each new message is a write. */
@@ -138,7 +138,7 @@ export function describePendingNode(
     return `The provider waits for ${node}. Find it with "kubectl get pods -n ${deployment.namespace}", and delete it if it does not become ready.`;
   if (!isSpecGood || state !== 'leftover' || findPausedObject(cluster) !== undefined)
     return joinSentences(
-      `The provider waits for ${node}${createdMs === undefined ? '' : ` since ${timeText(createdMs)}`}${error === undefined ? '' : ` (${error})`}.`,
+      `The provider waits for ${node}${createdMs === undefined ? '' : ` since ${formatTime(createdMs)}`}${error === undefined ? '' : ` (${error})`}.`,
       state === 'old' ? suggestWakeUp(cluster) : undefined,
     );
   const command = `kubectl delete ${kind.toLowerCase()} -n ${deployment.namespace} ${name}`;

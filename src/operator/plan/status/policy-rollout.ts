@@ -2,7 +2,7 @@ import type { ConditionContent } from '../../../api/condition.ts';
 import { REASONS, type Reason } from '../../../api/reasons.ts';
 import { REPORT_REASONS } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
-import { count, listText, numberText } from '../../../text/format.ts';
+import { count, formatList, formatNumber } from '../../../text/format.ts';
 import { findDeployedRef, isDelivered } from '../state/deployed-state.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
@@ -74,7 +74,7 @@ function describeProgress(all: readonly Progress[], hash: string): ConditionCont
   const total = count(members.length, 'cluster');
   const parts = [
     ...(rolling > 0
-      ? [`Rolling out ${hash}: ${numberText(members.length - rolling)} of ${total} updated`]
+      ? [`Rolling out ${hash}: ${formatNumber(members.length - rolling)} of ${total} updated`]
       : []),
     ...(removing > 0 ? [`Removing the policy from ${count(removing, 'cluster')}`] : []),
   ];
@@ -82,7 +82,7 @@ function describeProgress(all: readonly Progress[], hash: string): ConditionCont
   return unconfirmed > 0
     ? buildRolledOutCondition(
         'Unconfirmed',
-        `Applied ${hash}; cannot observe the nodes of ${numberText(unconfirmed)} of ${total}`,
+        `Applied ${hash}; cannot observe the nodes of ${formatNumber(unconfirmed)} of ${total}`,
       )
     : buildRolledOutCondition('Succeeded', `Running ${hash} on ${total}`);
 }
@@ -133,7 +133,7 @@ function readProblem({ condition, generation }: Observed['deployment']): Reason 
 function describeWaiting(waiting: readonly Progress[]): string[] {
   const hashes = waiting.flatMap(({ deployedHash }) => deployedHash ?? []);
   const unaudited = waiting.length - hashes.length;
-  const retained = listText([...new Set(hashes)].sort(), 'or');
+  const retained = formatList([...new Set(hashes)].sort(), 'or');
   return [
     ...(hashes.length > 0 ? [`${count(hashes.length, 'cluster keeps', 'clusters keep')} ${retained}`] : []),
     ...(unaudited > 0 ? [`${count(unaudited, 'cluster has', 'clusters have')} no policy`] : []),
@@ -141,5 +141,5 @@ function describeWaiting(waiting: readonly Progress[]): string[] {
 }
 
 function listNames(clusters: readonly Progress[]): string {
-  return listText(clusters.map(({ name }) => name).sort());
+  return formatList(clusters.map(({ name }) => name).sort());
 }

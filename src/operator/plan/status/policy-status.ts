@@ -7,7 +7,7 @@ import {
 import { ANNOTATION_PROPAGATION, ANNOTATION_SOAK } from '../../../api/names.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { problemText, refusalText } from '../../../policy/problem.ts';
-import { messageText } from '../../../text/escape.ts';
+import { formatMessage } from '../../../text/escape.ts';
 import { isDelivered } from '../state/deployed-state.ts';
 import type { ClusterAuditPolicy, ClusterAuditPolicyStatus } from '../objects/audit-policy.ts';
 import { joinSentences } from '../messages.ts';
@@ -75,7 +75,7 @@ export function planPolicyStatus(
     wasRolledOut?.observedGeneration === policy.generation;
   const isCounted = before.clusters === counts.clusters && before.clustersInPlace === counts.clustersInPlace;
   if (isReported && isCounted && isWritten(desiredRolledOut)) return { delay: 'none', events: [] };
-  const invalidMessage = accepted ? undefined : messageText(refusalText(policy.content.problems));
+  const invalidMessage = accepted ? undefined : formatMessage(refusalText(policy.content.problems));
   const isNewlyInvalid =
     invalidMessage !== undefined && findCondition(before.conditions, 'Ready')?.message !== invalidMessage;
   return {
@@ -118,7 +118,7 @@ export function planAcceptance(policy: ClusterAuditPolicy): ConditionContent[] {
   const { content, generation } = policy;
   const { accepted, problems } = content;
   const condition = (type: string, status: 'True' | 'False', reason: string, message: string) => {
-    return { type, status, reason, message: messageText(message), observedGeneration: generation };
+    return { type, status, reason, message: formatMessage(message), observedGeneration: generation };
   };
   if (accepted === undefined) {
     return [

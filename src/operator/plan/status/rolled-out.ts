@@ -1,7 +1,7 @@
 import type { ConditionContent } from '../../../api/condition.ts';
 import type { ReportReason } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT, ROLLED_OUT_REASONS, type RolledOutReason } from '../../../api/rolled-out.ts';
-import { messageText } from '../../../text/escape.ts';
+import { formatMessage } from '../../../text/escape.ts';
 import type { Assessment } from '../state/assess.ts';
 import { joinSentences } from '../messages.ts';
 import { NO_POLICY } from '../objects/changes.ts';
@@ -9,7 +9,7 @@ import { describeRollout } from '../rollout/condition.ts';
 
 export function buildRolledOutCondition(reason: RolledOutReason, message: string): ConditionContent {
   const { status } = ROLLED_OUT_REASONS[reason];
-  return { type: ROLLED_OUT, status, reason, message: messageText(message) };
+  return { type: ROLLED_OUT, status, reason, message: formatMessage(message) };
 }
 
 /** KCM has not acted on the last change yet, so the rollout that can be observed is that of the previous policy. */
@@ -30,7 +30,7 @@ export function evaluateObservedRollout(cluster: Assessment, agrees: ConditionCo
   if (agrees.status !== 'True' && problem?.reason !== 'RolloutFailed') return { ...agrees, type: ROLLED_OUT };
   if (problem !== undefined) {
     const cause = agrees.status === 'False' ? agrees.message : undefined;
-    const message = messageText(joinSentences(problem.message, cause));
+    const message = formatMessage(joinSentences(problem.message, cause));
     return { type: ROLLED_OUT, status: problem.status, reason: problem.reason, message };
   }
   const { isVerified, phase, record } = cluster.rollout;
