@@ -2,7 +2,7 @@ import { quote } from '../policy/decode/describe.ts';
 import { type Decision, type RequestAttributes, compileRule, evaluate } from '../policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../policy/types.ts';
 import { formatList } from '../text/format.ts';
-import { wholeName } from '../policy/kubernetes-api.ts';
+import { joinResource } from '../policy/kubernetes-api.ts';
 import { MAX_LISTED } from './diff/fields.ts';
 import { sendsObject, whyNoBody } from './recorded-bodies.ts';
 import { kindOfRequest, stagesOf } from './recorded-stages.ts';
@@ -123,7 +123,7 @@ function resourcesReason(entries: readonly GroupResources[], request: RequestAtt
       ? `the request has no object name, but the entry requires ${listed(named.resourceNames)}`
       : `the name ${quote(name)} is not among ${listed(named.resourceNames)}`;
   const wanted = ofGroup.flatMap(({ resources = [] }) => resources);
-  const asked = wholeName({ resource, subresource });
+  const asked = joinResource({ resource, subresource });
   const hint =
     subresource !== '' && wanted.includes(resource)
       ? `; ${quote(resource)} does not include its subresources, "${resource}/*" does`

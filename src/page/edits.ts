@@ -1,7 +1,7 @@
 import type { Side } from '../analysis/diff/changes.ts';
 import { diffPolicies } from '../analysis/diff/diff.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
-import { refusalText } from '../policy/problem.ts';
+import { formatErrors } from '../policy/problem.ts';
 import { html } from '../logs/report/html.ts';
 import { moreText, table } from '../logs/report/parts.ts';
 import { readPolicy } from './read-policy.ts';
@@ -33,7 +33,7 @@ export function editsOf({ before, after }: Versions): string {
     running !== undefined &&
     html`<p class="note">
       The policy that yours is compared with counts as kube-apiserver would run it, with its errors:
-      ${refusalText(problems)}
+      ${formatErrors(problems)}
     </p>`;
   if (changes.length + undecided.length === 0)
     return html`${mistake}

@@ -7,7 +7,7 @@ import { findSideEffect } from '../analysis/lint/safety.ts';
 import { readMinimumFile } from '../analysis/minimum/config-map.ts';
 import { describeWitness } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
-import { pathBeforeMessage, refusalText } from '../policy/problem.ts';
+import { trimReportedField, formatErrors } from '../policy/problem.ts';
 import { html, type Html } from '../logs/report/html.ts';
 import { count, formatList } from '../text/format.ts';
 import { editOf, readPolicy } from './read-policy.ts';
@@ -78,14 +78,16 @@ export function findingsOf(
     count: found.length === 0 ? 'No findings' : formatList(found),
     notes,
     minimum: html`${hasMinimum && 'The findings include it.'}${
-      minimumText !== undefined && !hasMinimum && `That file is not a valid minimum: ${refusalText(problems)}`
+      minimumText !== undefined &&
+      !hasMinimum &&
+      `That file is not a valid minimum: ${formatErrors(problems)}`
     }`.toString(),
   };
 }
 
 function findingItem(finding: Finding, { edit, sideEffect }: Partial<Note> = {}): Html {
   const { severity, message, isFieldNamed, hint, witness, position, ignoreLines, fix } = finding;
-  const path = pathBeforeMessage(finding.path, message);
+  const path = trimReportedField(finding.path, message);
   // The link names the line already, so the number of the rule can go. Lint names the level, but speaks of the whole rule.
   const place = path.replace(/^(?:spec\.policy\.)?rules\[\d+\]\.?/, '');
   const field = place === 'level' && ignoreLines.length > 0 ? '' : place;

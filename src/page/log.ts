@@ -1,4 +1,4 @@
-import { ruleLinesOf } from '../policy/content.ts';
+import { locateRules } from '../policy/content.ts';
 import { html, type Html } from '../logs/report/html.ts';
 import { type PolicyText, reportParts } from '../logs/report/report.ts';
 import { compareWithLog, policyAgainstNoise, simulatorOf } from '../logs/simulate/suggest/against-log.ts';
@@ -69,7 +69,7 @@ export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer)
     tell(answerOf(simulate({ policies: [] }), [], wrong));
     return;
   }
-  const ruleLines = ruleLinesOf(content);
+  const ruleLines = locateRules(content);
   const result = resultOf(log, { policies: [policy], titles: [YOURS], ruleLines: [ruleLines], pricePerGb });
   // Losses count against the log: the policy before the edits may have dropped the same requests.
   const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };

@@ -3,7 +3,7 @@ import { readObjects } from '../analysis/embedded/objects.ts';
 import { embeddedPolicies, isAuditPolicy } from '../analysis/embedded/policies.ts';
 import { at, getString } from '../api/json.ts';
 import type { Change } from '../policy/change.ts';
-import { readPolicyFile, readPolicySpec, ruleLinesOf, type PolicyContent } from '../policy/content.ts';
+import { readPolicyFile, readPolicySpec, locateRules, type PolicyContent } from '../policy/content.ts';
 import { documentProblem, type Problem } from '../policy/problem.ts';
 import { lastLineOf } from '../logs/report/rule-source.ts';
 
@@ -17,7 +17,7 @@ export function readPolicy(text: string): PolicyContent {
   );
   if (manifest !== undefined) {
     const content = readPolicySpec(at(manifest.value, 'spec'), (path, part) =>
-      manifest.positionOf(['spec', ...path], part),
+      manifest.findPosition(['spec', ...path], part),
     );
     return firstOf(content, nextManifest?.startLine);
   }
@@ -65,7 +65,7 @@ export function linesOfRule(
   text: string,
   rule: number,
 ): [first: number, last: number] | undefined {
-  const starts = ruleLinesOf(content);
+  const starts = locateRules(content);
   const first = starts[rule];
   return first === undefined ? undefined : [first, lastLineOf(text.split('\n'), first, starts[rule + 1])];
 }

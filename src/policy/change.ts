@@ -24,7 +24,7 @@ export function insertAt(at: Path, value: unknown, comment?: string): Change {
 
 /** Returns a copy of a policy with the changes. */
 export function withChanges<T extends object>(policy: T, changes: readonly Change[]): T {
-  const changed = copyOf(policy);
+  const changed = clone(policy);
   for (const change of changes) {
     const last = change.at.at(-1) ?? '';
     const owner = change.at
@@ -37,18 +37,17 @@ export function withChanges<T extends object>(policy: T, changes: readonly Chang
 }
 
 function changeList(list: unknown[], index: number, change: Change): void {
-  if (change.kind === 'replace') list.splice(index, 1, ...copyOf(change.values));
-  if (change.kind === 'insert') list.splice(index, 0, copyOf(change.value));
+  if (change.kind === 'replace') list.splice(index, 1, ...clone(change.values));
+  if (change.kind === 'insert') list.splice(index, 0, clone(change.value));
   if (change.kind === 'move') list.splice(change.to, 0, ...list.splice(index, 1));
 }
 
 function changeField(owner: object, key: string | number, change: Change): void {
   if (change.kind === 'rename') Reflect.set(owner, change.name, Reflect.get(owner, key));
-  if (change.kind === 'replace' && change.values.length > 0)
-    Reflect.set(owner, key, copyOf(change.values[0]));
+  if (change.kind === 'replace' && change.values.length > 0) Reflect.set(owner, key, clone(change.values[0]));
   else Reflect.deleteProperty(owner, key);
 }
 
-function copyOf<T>(value: T): T {
+function clone<T>(value: T): T {
   return JSON.parse(JSON.stringify(value)) as T;
 }

@@ -7,20 +7,20 @@ import { decodePolicyObject, type DecodedPolicy } from './decode/policy.ts';
 import type { Locate } from './decode/value.ts';
 import { fingerprint, sha256Hex } from './hash.ts';
 import { NEWEST_TESTED, formatVersion, type KubernetesVersion } from './kubernetes-version.ts';
-import { firstProblems, type Problem } from './problem.ts';
-import { policyAsRead, renderPolicy } from './render/render.ts';
+import { limitProblems, type Problem } from './problem.ts';
+import { roundTripPolicy, renderPolicy } from './render/render.ts';
 import { findTemplateSyntax } from './template-syntax.ts';
 import type { AuditPolicy } from './types.ts';
 import {
   type ValidationError,
   aggregate,
-  groupWarnings,
-  nameWarnings,
+  checkGroups,
+  checkNames,
   toProblems,
-  urlWarnings,
+  checkUrls,
   validatePolicy,
 } from './validate.ts';
-import type { Place } from './yaml/text-location.ts';
+import type { PositionMapper } from './yaml/text-location.ts';
 
 /** The API server's limit for the data of a ConfigMap, in bytes. */
 export const MAX_RENDERED_BYTES = 1024 * 1024;
@@ -29,7 +29,7 @@ export const MAX_RENDERED_BYTES = 1024 * 1024;
  * The limit for a stored copy, in bytes. The copy is JSON, where quotation marks, backslashes and line feeds take two
  * bytes. etcd accepts 1.5 MiB per request (`--max-request-bytes`), including the rest of the object.
  */
-export const MAX_KEPT_BYTES = 1536 * 1024 - 16 * 1024;
+export const MAX_STORED_BYTES = 1536 * 1024 - 16 * 1024;
 
 /** A policy that decodes, renders, and is valid for the newest Kubernetes version. */
 export interface AcceptedPolicy {
@@ -44,7 +44,7 @@ export interface AcceptedPolicy {
   /** Returns the same value for different spellings of one policy. */
   fingerprint(): string;
   /** Returns the errors of an older kube-apiserver; empty if it accepts the policy. */
-  problemsFor(version: KubernetesVersion): readonly Problem[];
+  checkVersion(version: KubernetesVersion): readonly Problem[];
 }
 
 /** Either `accepted` is set, or there is at least one error. Warnings are possible in both cases. */
@@ -80,25 +80,25 @@ export function readPolicySpec(spec: unknown, locate?: Locate): PolicyContent {
  * Returns the exact error of upstream's validator for a `spec`; empty if the policy is valid. If the policy does not
  * decode, only misspelled values are checked.
  */
-export function upstreamRefusal(spec: unknown): string {
+export function getUpstreamError(spec: unknown): string {
   const { policy, draft } = decodePolicyManifestSpec(spec);
-  return aggregate(policy ? validatePolicy(policy, NEWEST_TESTED) : misspeltIn(draft));
+  return aggregate(policy ? validatePolicy(policy, NEWEST_TESTED) : findMisspellings(draft));
 }
 
 /**
  * Reads a policy file, which contains an `audit.k8s.io/v1` Policy.
  * @param place of a policy file that is a text in another file
  */
-export function readPolicyFile(text: string, place?: Place): PolicyContent {
+export function readPolicyFile(text: string, place?: PositionMapper): PolicyContent {
   const decoded = decodePolicyText(text, place);
-  const content = { ...validateDecoded(decoded, decoded.positionOf), locate: decoded.positionOf };
+  const content = { ...validateDecoded(decoded, decoded.findPosition), locate: decoded.findPosition };
   return withRunning(content, () => loadLeniently(parseLeniently(text)));
 }
 
 /** Reads a policy that is a field of another object. It may lack apiVersion and kind if it has neither. */
 export function readPolicyField(value: unknown, locate: Locate): PolicyContent {
   const embedded = at(value, 'apiVersion') === undefined && at(value, 'kind') === undefined;
-  const decoded = decodePolicyObject(value, { basePath: '', embedded, positionOf: locate });
+  const decoded = decodePolicyObject(value, { basePath: '', embedded, findPosition: locate });
   return withRunning({ ...validateDecoded(decoded, locate), locate }, () => loadFieldLeniently(value));
 }
 
@@ -111,15 +111,15 @@ function withRunning(content: PolicyContent, load: () => AuditPolicy | undefined
 }
 
 /** Refuses a policy for errors of the text around it. It can still run if these are only repeated keys: the last counts. */
-export function refusedFor(errors: readonly Problem[], content: PolicyContent): PolicyContent {
+export function markInvalid(errors: readonly Problem[], content: PolicyContent): PolicyContent {
   if (errors.length === 0) return content;
-  const { accepted, running = accepted?.policy, ...refused } = content;
+  const { accepted, running = accepted?.policy, ...rest } = content;
   const canRun = running !== undefined && errors.every(({ code }) => code === 'DuplicateField');
-  return { ...refused, ...(accepted && { draft: accepted.policy }), ...(canRun && { running }) };
+  return { ...rest, ...(accepted && { draft: accepted.policy }), ...(canRun && { running }) };
 }
 
 /** Returns the line on which each rule of an accepted or running policy begins; undefined if it is unknown. */
-export function ruleLinesOf({
+export function locateRules({
   accepted,
   running,
   locate,
@@ -138,22 +138,24 @@ function validateDecoded(
 ): PolicyContent {
   if (policy === undefined)
     return {
-      problems: firstProblems([
+      problems: limitProblems([
         ...decoding,
-        ...misspeltValues(draft, locate),
-        ...warningsOf(draft ?? {}, locate),
+        ...reportMisspellings(draft, locate),
+        ...findWarnings(draft ?? {}, locate),
       ]),
       ...(draft && { draft }),
     };
   const invalid = toProblems(validatePolicy(policy, NEWEST_TESTED), policy, locate);
-  const warnings = warningsOf(policy, locate).filter(({ path }) => !invalid.some((one) => one.path === path));
-  if (invalid.length > 0) return { problems: firstProblems([...decoding, ...invalid, ...warnings]) };
+  const warnings = findWarnings(policy, locate).filter(
+    ({ path }) => !invalid.some((one) => one.path === path),
+  );
+  if (invalid.length > 0) return { problems: limitProblems([...decoding, ...invalid, ...warnings]) };
   const rendered = renderPolicy(policy);
   if (!rendered.ok) {
     const message = `the policy cannot be written as YAML: ${rendered.error}`;
     return { problems: [...decoding, { code: 'CannotRender', severity: 'error', path: '', message }] };
   }
-  const read = policyAsRead(policy);
+  const read = roundTripPolicy(policy);
   if (!read.ok || !isDeepStrictEqual(read.policy, policy)) {
     const message =
       'a string holds U+0085 or half of a surrogate pair, which kube-apiserver reads differently: remove it.';
@@ -166,17 +168,17 @@ function validateDecoded(
     const message = `the rendered policy has ${bytes} bytes; a ConfigMap holds at most ${MAX_RENDERED_BYTES}: shorten it.`;
     return { problems: [...decoding, { code: 'TooLarge', severity: 'error', path: '', message }] };
   }
-  const keptBytes = bytes * 2 <= MAX_KEPT_BYTES ? 0 : Buffer.byteLength(JSON.stringify(rendered.yaml));
-  if (keptBytes > MAX_KEPT_BYTES) {
-    const message = `the rendered policy has ${keptBytes} bytes as JSON; its second copy holds at most ${MAX_KEPT_BYTES}: shorten it, or use fewer quotation marks, backslashes and lines.`;
+  const storedBytes = bytes * 2 <= MAX_STORED_BYTES ? 0 : Buffer.byteLength(JSON.stringify(rendered.yaml));
+  if (storedBytes > MAX_STORED_BYTES) {
+    const message = `the rendered policy has ${storedBytes} bytes as JSON; its second copy holds at most ${MAX_STORED_BYTES}: shorten it, or use fewer quotation marks, backslashes and lines.`;
     return { problems: [...decoding, { code: 'TooLarge', severity: 'error', path: '', message }] };
   }
   return { accepted: accept(policy, rendered.yaml, locate), problems: [...decoding, ...warnings] };
 }
 
 /** Warns about values that match nothing. A policy with errors has these warnings, too, so that all can be fixed at once. */
-function warningsOf(policy: AuditPolicy, locate: Locate | undefined): Problem[] {
-  return [groupWarnings, urlWarnings, nameWarnings].flatMap((find) => find(policy, locate));
+function findWarnings(policy: AuditPolicy, locate: Locate | undefined): Problem[] {
+  return [checkGroups, checkUrls, checkNames].flatMap((find) => find(policy, locate));
 }
 
 function accept(policy: AuditPolicy, yaml: string, locate: Locate | undefined): AcceptedPolicy {
@@ -189,7 +191,7 @@ function accept(policy: AuditPolicy, yaml: string, locate: Locate | undefined): 
     hash: sha256.slice(0, 8),
     rules: policy.rules?.length ?? 0,
     fingerprint: () => fingerprint(policy),
-    problemsFor(version) {
+    checkVersion(version) {
       const key = formatVersion(version);
       const known = byVersion.get(key) ?? toProblems(validatePolicy(policy, version), policy, locate);
       byVersion.set(key, known);
@@ -199,12 +201,12 @@ function accept(policy: AuditPolicy, yaml: string, locate: Locate | undefined): 
 }
 
 /** Also reports misspelled levels and stages of a policy with other errors, so that all can be fixed at once. */
-function misspeltValues(draft: AuditPolicy | undefined, locate: Locate | undefined): readonly Problem[] {
+function reportMisspellings(draft: AuditPolicy | undefined, locate: Locate | undefined): readonly Problem[] {
   if (draft?.rules === undefined || draft.rules.length === 0) return [];
-  return toProblems(misspeltIn(draft), draft, locate);
+  return toProblems(findMisspellings(draft), draft, locate);
 }
 
-function misspeltIn(draft: AuditPolicy | undefined): ValidationError[] {
+function findMisspellings(draft: AuditPolicy | undefined): ValidationError[] {
   return validatePolicy(draft ?? {}, NEWEST_TESTED).filter(
     ({ type, path }) => type === 'FieldValueNotSupported' || path.includes('omitStages'),
   );

@@ -38,12 +38,12 @@ export interface Decisions {
   noMatch: Decision;
 }
 
-export function decisionsOf(policy: AuditPolicy): Decisions {
+export function listDecisions(policy: AuditPolicy): Decisions {
   const byRule = (policy.rules ?? []).map((rule, index) => {
     const omitManagedFields = rule.omitManagedFields ?? policy.omitManagedFields ?? false;
-    return decision(index, rule.level, [policy.omitStages, rule.omitStages], omitManagedFields);
+    return createDecision(index, rule.level, [policy.omitStages, rule.omitStages], omitManagedFields);
   });
-  const noMatch = decision(-1, 'None', [policy.omitStages], policy.omitManagedFields ?? false);
+  const noMatch = createDecision(-1, 'None', [policy.omitStages], policy.omitManagedFields ?? false);
   return { byRule, noMatch };
 }
 
@@ -53,7 +53,7 @@ export function decisionsOf(policy: AuditPolicy): Decisions {
  */
 export function compilePolicy(policy: AuditPolicy): Evaluator {
   const matchers = (policy.rules ?? []).map(compileRule);
-  const { byRule, noMatch } = decisionsOf(policy);
+  const { byRule, noMatch } = listDecisions(policy);
   return (request) => byRule[matchers.findIndex((matches) => matches(request))] ?? noMatch;
 }
 
@@ -62,7 +62,7 @@ export function evaluate(policy: AuditPolicy, request: RequestAttributes): Decis
   return compilePolicy(policy)(request);
 }
 
-function decision(
+function createDecision(
   rule: number,
   level: string,
   stages: (string[] | undefined)[],
@@ -85,19 +85,19 @@ export function compileRule(rule: PolicyRule): RequestMatcher {
   const conditions: RequestMatcher[] = [];
   const { users, userGroups, verbs } = rule;
   if (hasItems(verbs)) {
-    const wanted = new Set(verbs);
-    conditions.push(({ verb }) => wanted.has(verb));
+    const allowed = new Set(verbs);
+    conditions.push(({ verb }) => allowed.has(verb));
   }
   if (hasItems(users)) {
-    const wanted = new Set(users);
-    conditions.push(({ user }) => user !== null && wanted.has(user));
+    const allowed = new Set(users);
+    conditions.push(({ user }) => user !== null && allowed.has(user));
   }
   if (hasItems(userGroups)) {
-    const wanted = new Set(userGroups);
-    conditions.push(({ user, groups }) => user !== null && groups.some((group) => wanted.has(group)));
+    const allowed = new Set(userGroups);
+    conditions.push(({ user, groups }) => user !== null && groups.some((group) => allowed.has(group)));
   }
   if (hasItems(rule.namespaces) || hasItems(rule.resources)) {
-    conditions.push(...resourceConditions(rule));
+    conditions.push(...compileResourceConditions(rule));
   } else if (hasItems(rule.nonResourceURLs)) {
     const specs = rule.nonResourceURLs.map(compileUrl);
     conditions.push(
@@ -107,11 +107,11 @@ export function compileRule(rule: PolicyRule): RequestMatcher {
   return (request) => conditions.every((holds) => holds(request));
 }
 
-function resourceConditions({ namespaces, resources }: PolicyRule): RequestMatcher[] {
+function compileResourceConditions({ namespaces, resources }: PolicyRule): RequestMatcher[] {
   const conditions: RequestMatcher[] = [({ isResourceRequest }) => isResourceRequest];
   if (hasItems(namespaces)) {
-    const wanted = new Set(namespaces);
-    conditions.push(({ namespace }) => wanted.has(namespace));
+    const allowed = new Set(namespaces);
+    conditions.push(({ namespace }) => allowed.has(namespace));
   }
   if (hasItems(resources)) {
     const entries = resources.map(compileGroupResources);
@@ -150,12 +150,12 @@ function compileResources(resources: string[]): RequestMatcher {
 /** `*` matches every path. Trailing `*` characters make the rest a prefix; elsewhere `*` is an ordinary character. */
 function compileUrl(spec: string): (path: string) => boolean {
   if (!spec.endsWith('*')) return (path) => path === spec;
-  const prefix = prefixOf(spec);
+  const prefix = trimWildcards(spec);
   return (path) => path.startsWith(prefix);
 }
 
 /** Removes all trailing `*`. */
-export function prefixOf(spec: string): string {
+export function trimWildcards(spec: string): string {
   return spec.replace(/(?<!\*)\*+$/, '');
 }
 

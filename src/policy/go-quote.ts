@@ -1,6 +1,6 @@
 import { isGoPrintable } from './go-printable.ts';
 
-const SHORT = new Map<string, string>([
+const SHORT_ESCAPES = new Map<string, string>([
   ['\x07', '\\a'],
   ['\b', '\\b'],
   ['\f', '\\f'],
@@ -16,7 +16,8 @@ const SHORT = new Map<string, string>([
 export function goQuote(text: string): string {
   if (/^[ !#-[\]-~]*$/.test(text)) return `"${text}"`;
   let quoted = '';
-  for (const character of text.toWellFormed()) quoted += SHORT.get(character) ?? quoteCharacter(character);
+  for (const character of text.toWellFormed())
+    quoted += SHORT_ESCAPES.get(character) ?? quoteCharacter(character);
   return `"${quoted}"`;
 }
 

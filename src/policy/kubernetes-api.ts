@@ -142,11 +142,11 @@ export interface KnownResource {
 }
 
 const ALL = ['get', 'list', 'create', 'update', 'patch', 'delete', 'watch', 'deletecollection'];
-const ONE_BY_ONE = ['get', 'list', 'create', 'update', 'patch', 'delete', 'watch'];
+const NO_DELETE_COLLECTION = ['get', 'list', 'create', 'update', 'patch', 'delete', 'watch'];
 const STATUS = ['get', 'update', 'patch'];
 const PROXY = ['get', 'create', 'update', 'patch', 'delete'];
 const CONNECT = ['create', 'get'];
-const LOOK = ['get', 'list'];
+const GET_LIST = ['get', 'list'];
 const CREATE = ['create'];
 const UPDATE = ['update'];
 const GET = ['get'];
@@ -155,7 +155,7 @@ const GET = ['get'];
  * The discovery of the tested versions with all APIs and features on, plus metrics.k8s.io, which metrics-server adds.
  * nodes/log exists only in the kubelet's authorization. test/long/resources.ts names what is missing.
  */
-const SERVED: readonly (readonly [
+const SERVED_RESOURCES: readonly (readonly [
   group: string,
   isNamespaced: boolean,
   verbs: readonly string[],
@@ -168,8 +168,8 @@ const SERVED: readonly (readonly [
     'pods configmaps endpoints events limitranges persistentvolumeclaims podtemplates replicationcontrollers resourcequotas secrets serviceaccounts services',
   ],
   ['', true, CREATE, 'bindings pods/binding pods/eviction serviceaccounts/token'],
-  ['', false, LOOK, 'componentstatuses'],
-  ['', false, ONE_BY_ONE, 'namespaces'],
+  ['', false, GET_LIST, 'componentstatuses'],
+  ['', false, NO_DELETE_COLLECTION, 'namespaces'],
   ['', false, UPDATE, 'namespaces/finalize'],
   ['', false, STATUS, 'namespaces/status nodes/status persistentvolumes/status'],
   ['', false, ALL, 'nodes persistentvolumes'],
@@ -258,12 +258,12 @@ const SERVED: readonly (readonly [
   ['storage.k8s.io', false, STATUS, 'csinodes/status volumeattachments/status'],
   ['storagemigration.k8s.io', false, ALL, 'storageversionmigrations'],
   ['storagemigration.k8s.io', false, STATUS, 'storageversionmigrations/status'],
-  ['metrics.k8s.io', true, LOOK, 'pods'],
-  ['metrics.k8s.io', false, LOOK, 'nodes'],
+  ['metrics.k8s.io', true, GET_LIST, 'pods'],
+  ['metrics.k8s.io', false, GET_LIST, 'nodes'],
 ];
 
 /** Sorted by popularity: searches for examples take the first match. */
-export const KNOWN_RESOURCES: readonly KnownResource[] = SERVED.flatMap(
+export const KNOWN_RESOURCES: readonly KnownResource[] = SERVED_RESOURCES.flatMap(
   ([group, isNamespaced, verbs, names]) =>
     names.split(' ').map((name) => {
       const [resource = '', subresource = ''] = name.split('/');
@@ -272,7 +272,7 @@ export const KNOWN_RESOURCES: readonly KnownResource[] = SERVED.flatMap(
 );
 
 /** Formats a resource as rules do: `pods`, `pods/log`. */
-export function wholeName({
+export function joinResource({
   resource,
   subresource,
 }: Pick<KnownResource, 'resource' | 'subresource'>): string {
@@ -282,7 +282,7 @@ export function wholeName({
 const byGroup = new Map<string, Map<string, readonly string[]>>();
 for (const { group, resource, subresource, verbs } of KNOWN_RESOURCES) {
   const names = byGroup.get(group) ?? new Map<string, readonly string[]>();
-  byGroup.set(group, names.set(wholeName({ resource, subresource }), verbs));
+  byGroup.set(group, names.set(joinResource({ resource, subresource }), verbs));
 }
 
 /** All resources of this group moved to others, the last ones with Kubernetes 1.22. */
@@ -297,17 +297,17 @@ const REMOVED = new Map<string, KubernetesVersion>([
 ]);
 
 /** Returns the Kubernetes version that removed a resource; undefined for other names. */
-export function removedIn(group: string, name: string): KubernetesVersion | undefined {
+export function findRemovalVersion(group: string, name: string): KubernetesVersion | undefined {
   return REMOVED.get(`${group}/${name}`);
 }
 
 /** Returns the resources of a group, with subresources as `pods/log`, and their verbs; undefined for an unknown group. */
-export function knownNames(group: string): ReadonlyMap<string, readonly string[]> | undefined {
+export function getGroupResources(group: string): ReadonlyMap<string, readonly string[]> | undefined {
   return byGroup.get(group);
 }
 
 /** Returns the known groups that have this resource. */
-export function groupsWith(name: string): string[] {
+export function findGroups(name: string): string[] {
   return [...byGroup].filter(([, names]) => names.has(name)).map(([group]) => group);
 }
 
@@ -325,6 +325,6 @@ export function hasVerb(
   request: Pick<RequestAttributes, 'isResourceRequest' | 'apiGroup' | 'resource' | 'subresource' | 'verb'>,
 ): boolean {
   if (!request.isResourceRequest) return HTTP_METHODS.includes(request.verb);
-  const verbs = byGroup.get(request.apiGroup)?.get(wholeName(request)) ?? ALL;
+  const verbs = byGroup.get(request.apiGroup)?.get(joinResource(request)) ?? ALL;
   return verbs.includes(request.verb);
 }

@@ -28,7 +28,7 @@ export function urlTarget(verb: string, path: string): RequestTarget {
 }
 
 /** Accepts a verb or an HTTP method. */
-export function methodOf(verb: string): string {
+export function toHttpMethod(verb: string): string {
   return METHODS.get(verb) ?? verb;
 }
 
@@ -36,9 +36,9 @@ export function methodOf(verb: string): string {
  * Parses a URI like `NewRequestInfo` in k8s.io/apiserver, pkg/endpoints/request. `/api/v1/pods` lists a resource,
  * `/apis/apps` is a plain URL.
  */
-export function targetOf(method: string, uri: string): RequestTarget {
+export function parseRequest(method: string, uri: string): RequestTarget {
   const { path, query } = splitUri(uri);
-  const found = resourceAt(path);
+  const found = parseResourcePath(path);
   if (found === undefined) return urlTarget(method, path);
   const { special, target } = found;
   target.verb = special ?? VERBS.get(method.toLowerCase()) ?? '';
@@ -49,33 +49,34 @@ export function targetOf(method: string, uri: string): RequestTarget {
  * Parses the URI of an audit event, whose verb is known. A list or watch can take its name from a field selector.
  * Fast for large logs: without a query or `%` it only splits the path.
  */
-export function targetOfVerb(verb: string, uri: string): RequestTarget {
+export function parseEventUri(verb: string, uri: string): RequestTarget {
   const { path, query } = splitUri(uri);
-  const found = resourceAt(path);
+  const found = parseResourcePath(path);
   if (found === undefined) return { ...NO_RESOURCE, verb, path, isResourceRequest: false };
   const { special, target } = found;
   target.verb = verb;
   const isCollection = target.name === '' && special === undefined && (verb === 'list' || verb === 'watch');
   // Avoids parsing most queries. The key can also be percent-encoded.
-  if (isCollection && /fieldSelector|%/.test(query)) target.name = selectedName(new URLSearchParams(query));
+  if (isCollection && /fieldSelector|%/.test(query))
+    target.name = getSelectedName(new URLSearchParams(query));
   return target;
 }
 
 function splitUri(uri: string): { path: string; query: string } {
   const mark = uri.indexOf('?');
   const path = mark < 0 ? uri : uri.slice(0, mark);
-  return { path: path.includes('%') ? decoded(path) : path, query: mark < 0 ? '' : uri.slice(mark + 1) };
+  return { path: path.includes('%') ? decodePath(path) : path, query: mark < 0 ? '' : uri.slice(mark + 1) };
 }
 
-interface FoundResource {
+interface ParsedResource {
   target: RequestTarget;
   /** The deprecated form `/api/v1/watch/pods`. */
   special: 'watch' | 'proxy' | undefined;
 }
 
 /** Returns undefined for a plain URL. The caller sets the verb. */
-function resourceAt(path: string): FoundResource | undefined {
-  const parts = withoutOuterSlashes(path).split('/');
+function parseResourcePath(path: string): ParsedResource | undefined {
+  const parts = trimSlashes(path).split('/');
   const isGrouped = parts[0] === 'apis';
   if (!isGrouped && parts[0] !== 'api') return undefined;
   let next = isGrouped ? 3 : 2;
@@ -104,7 +105,7 @@ function resourceAt(path: string): FoundResource | undefined {
   return { target, special };
 }
 
-function withoutOuterSlashes(path: string): string {
+function trimSlashes(path: string): string {
   let start = 0;
   let end = path.length;
   while (start < end && path.charAt(start) === '/') start++;
@@ -112,7 +113,7 @@ function withoutOuterSlashes(path: string): string {
   return path.slice(start, end);
 }
 
-function decoded(path: string): string {
+function decodePath(path: string): string {
   try {
     return decodeURIComponent(path);
   } catch {
@@ -131,22 +132,22 @@ function asCollection(target: RequestTarget, query: string): RequestTarget {
   const parameters = new URLSearchParams(query);
   const watch = parameters.get('watch');
   const isWatch = watch !== null && !['false', '0'].includes(watch.toLowerCase());
-  return { ...target, verb: isWatch ? 'watch' : 'list', name: selectedName(parameters) };
+  return { ...target, verb: isWatch ? 'watch' : 'list', name: getSelectedName(parameters) };
 }
 
-function selectedName(parameters: URLSearchParams): string {
-  return nameInSelector(parameters.get('fieldSelector') ?? '');
+function getSelectedName(parameters: URLSearchParams): string {
+  return parseSelectedName(parameters.get('fieldSelector') ?? '');
 }
 
 /**
  * Returns the name that a field selector asks for; "" if there is none or it cannot occur in a path. Follows
  * `fields.ParseSelector` in k8s.io/apimachinery: terms are sorted, so the alphabetically first of two names wins.
  */
-export function nameInSelector(selector: string): string {
+export function parseSelectedName(selector: string): string {
   let name: string | undefined;
-  for (const term of termsOf(selector).sort()) {
+  for (const term of splitTerms(selector).sort()) {
     const [, field, operator, escaped = ''] = /^([^=]*?)(!=|==?)(.*)$/s.exec(term) ?? [];
-    const value = unescaped(escaped);
+    const value = unescapeValue(escaped);
     if (operator === undefined || value === undefined) return '';
     if (field === 'metadata.name' && operator !== '!=') name ??= value;
   }
@@ -154,24 +155,24 @@ export function nameInSelector(selector: string): string {
 }
 
 /** Splits at commas that are not escaped by a backslash. */
-function termsOf(selector: string): string[] {
+function splitTerms(selector: string): string[] {
   return selector.match(/(?:\\.|[^,\\])+|\\$/gs) ?? [];
 }
 
 /** Returns undefined if the value is not escaped correctly. */
-function unescaped(value: string): string | undefined {
+function unescapeValue(value: string): string | undefined {
   if (/^(?:[^\\,=]|\\[\\,=])*$/s.test(value)) return value.replace(/\\([\\,=])/g, '$1');
   return undefined;
 }
 
 /** These requests have no name in the URL. A create has its name in the body. */
-const OF_COLLECTIONS: readonly string[] = ['list', 'watch', 'create', 'deletecollection'];
+const COLLECTION_VERBS: readonly string[] = ['list', 'watch', 'create', 'deletecollection'];
 
 export function isCollectionRequest(verb: string, subresource: string): boolean {
-  return subresource === '' && OF_COLLECTIONS.includes(verb);
+  return subresource === '' && COLLECTION_VERBS.includes(verb);
 }
 
-export function pathOf(target: Omit<RequestTarget, 'path'>): string {
+export function toRequestPath(target: Omit<RequestTarget, 'path'>): string {
   const { apiGroup, apiVersion, namespace, resource, name, subresource, verb } = target;
   return [
     apiGroup === '' ? '/api' : `/apis/${apiGroup}`,

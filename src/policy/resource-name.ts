@@ -19,13 +19,13 @@ export function findResource(word: string, group?: string): NamedResource {
   const [named = '', ...subresources] = word.split('/');
   const [plain = '', ...suffix] = named.split('.');
   const subresource = subresources.join('/');
-  const wantedGroup = group ?? (suffix.length > 0 ? suffix.join('.') : undefined);
-  const found = API_RESOURCES.find((entry) => isMeant(entry, plain.toLowerCase(), wantedGroup, suffix));
+  const targetGroup = group ?? (suffix.length > 0 ? suffix.join('.') : undefined);
+  const found = API_RESOURCES.find((entry) => matchesName(entry, plain.toLowerCase(), targetGroup, suffix));
   if (found === undefined)
     return {
       resource: plain,
       subresource,
-      group: wantedGroup ?? '',
+      group: targetGroup ?? '',
       version: '',
       isNamespaced: true,
       isKnown: false,
@@ -34,22 +34,24 @@ export function findResource(word: string, group?: string): NamedResource {
   return { resource, subresource, group: found.group, version, isNamespaced, isKnown: true };
 }
 
-function isMeant(entry: ApiResource, word: string, group: string | undefined, suffix: string[]): boolean {
+function matchesName(entry: ApiResource, word: string, group: string | undefined, suffix: string[]): boolean {
   const isNamed = [entry.resource, entry.kind.toLowerCase(), ...entry.shortNames].includes(word);
   if (!isNamed || group === undefined) return isNamed;
   return group === entry.group || suffix.join('.') === `${entry.version}.${entry.group}`;
 }
 
 /** Resolves the kind of an object. For an unknown kind, the plural is a guess. */
-export function resourceOfKind(apiVersion: string, kind: string): NamedResource {
+export function resolveKind(apiVersion: string, kind: string): NamedResource {
   const slash = apiVersion.indexOf('/');
   const group = slash < 0 ? '' : apiVersion.slice(0, slash);
   const found = findResource(kind, group);
-  return found.isKnown ? found : { ...found, resource: pluralOf(kind), version: apiVersion.slice(slash + 1) };
+  return found.isKnown
+    ? found
+    : { ...found, resource: pluralize(kind), version: apiVersion.slice(slash + 1) };
 }
 
 /** Guesses as English does, which most custom resources follow: gateways, policies, meshes. */
-function pluralOf(kind: string): string {
+function pluralize(kind: string): string {
   const word = kind.toLowerCase();
   if (/(?:s|x|z|ch|sh)$/.test(word)) return `${word}es`;
   return /[^aeiou]y$/.test(word) ? `${word.slice(0, -1)}ies` : `${word}s`;

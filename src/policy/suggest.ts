@@ -1,5 +1,5 @@
 import { distance } from 'fastest-levenshtein';
-import { plainText } from './characters.ts';
+import { stripLookalikes } from './characters.ts';
 
 /** Longer words are no typing errors, and comparing them takes time in proportion to both lengths. */
 const MAX_WORD_LENGTH = 40;
@@ -9,7 +9,7 @@ const MAX_WORD_LENGTH = 40;
  * otherwise the closest candidate by Levenshtein distance wins, if at most 40 % of the longer word differ. Undefined
  * if nothing is close, or if the word is a candidate itself.
  */
-export function nearest(word: string, candidates: Iterable<string>): string | undefined {
+export function findClosest(word: string, candidates: Iterable<string>): string | undefined {
   if (word.length > MAX_WORD_LENGTH) return undefined;
   const plain = normalise(word);
   let best: { candidate: string; edits: number } | undefined;
@@ -30,8 +30,8 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
  * Whether a word can only be a misspelling of another one. Near words can mean the opposite, as `emitStages` and `noNamespaces`
  * do, so the first letter must be right and at most one letter too many.
  */
-export function isTypo(word: string, meant: string): boolean {
-  const [one, other] = [normalise(plainText(word)), normalise(meant)];
+export function isTypo(word: string, intended: string): boolean {
+  const [one, other] = [normalise(stripLookalikes(word)), normalise(intended)];
   return one.startsWith(other.charAt(0)) && one.length <= other.length + 1 && distance(one, other) <= 2;
 }
 

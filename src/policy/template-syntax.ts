@@ -1,7 +1,7 @@
 import { quote } from './decode/describe.ts';
 import { formatPath } from './decode/path.ts';
 import type { Locate } from './decode/value.ts';
-import { aboutField, placed, type Problem } from './problem.ts';
+import { describeField, withPosition, type Problem } from './problem.ts';
 import type { AuditPolicy } from './types.ts';
 import type { Path } from './yaml/tree.ts';
 
@@ -20,12 +20,12 @@ export function findTemplateSyntax(policy: AuditPolicy, yaml: string, locate?: L
   if (delimiter === undefined) return undefined;
   const path = findString(policy, delimiter) ?? [];
   const predicate = `contains ${quote(delimiter)}, which cloud-init would run as Jinja template code on control-plane nodes. Remove it`;
-  return placed(
+  return withPosition(
     {
       code: 'TemplateSyntax',
       severity: 'error',
       path: formatPath('', path),
-      ...aboutField('a value', predicate),
+      ...describeField('a value', predicate),
     },
     locate?.([...path], 'value'),
   );

@@ -1,4 +1,4 @@
-import { MAX_KEPT_BYTES } from '../../src/policy/content.ts';
+import { MAX_STORED_BYTES } from '../../src/policy/content.ts';
 import { REQUEST_RULES } from '../support/fleet.ts';
 import { auditPolicies, configMaps, controllerRevisions } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
@@ -73,18 +73,18 @@ test('an edit beyond the size limit leaves the last accepted policy deployed', a
 });
 
 test('a policy whose kept copy has exactly the maximum size is delivered', async () => {
-  await s.fleet.createPolicy('quoted', rulesOfJsonSize(MAX_KEPT_BYTES));
+  await s.fleet.createPolicy('quoted', rulesOfJsonSize(MAX_STORED_BYTES));
   await s.deliver('quoted', 'quoted');
   const content = await kept('quoted');
-  expect(Buffer.byteLength(JSON.stringify(content))).toBe(MAX_KEPT_BYTES);
+  expect(Buffer.byteLength(JSON.stringify(content))).toBe(MAX_STORED_BYTES);
   expect((await s.configMap('quoted'))?.data).toEqual({ policy: content });
 });
 
 test('a policy whose kept copy is one byte too large is refused with its size', async () => {
-  await s.fleet.createPolicy('quoted-more', rulesOfJsonSize(MAX_KEPT_BYTES + 1));
+  await s.fleet.createPolicy('quoted-more', rulesOfJsonSize(MAX_STORED_BYTES + 1));
   await s.fleet.createRelease('quoted-more');
   await s.fleet.createDeployment('quoted-more', { auditPolicy: 'quoted-more' });
-  await s.waitFor('quoted-more', 'False', 'PolicyRefused', `has ${MAX_KEPT_BYTES + 1} bytes as JSON`);
+  await s.waitFor('quoted-more', 'False', 'PolicyRefused', `has ${MAX_STORED_BYTES + 1} bytes as JSON`);
   expect(await s.configMap('quoted-more')).toBeUndefined();
 });
 

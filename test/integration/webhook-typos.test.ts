@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { readClusterAuditPolicy } from '../../src/operator/plan/objects/audit-policy.ts';
-import { problemText } from '../../src/policy/problem.ts';
+import { formatProblemLine } from '../../src/policy/problem.ts';
 import { eventually } from '../support/eventually.ts';
 import { policyManifest, METADATA_RULES } from '../support/fleet.ts';
 import { asRecord, dig } from '../support/json.ts';
@@ -107,7 +107,7 @@ async function outcome({ id, spec, names }: TypoRow, writer: Writer): Promise<Ca
   // The controllers read an accepted policy like this. test/states/rows/refused.ts has the result for a policy that they refuse.
   const { accepted, problems } = readClusterAuditPolicy(body).content;
   if (accepted === undefined) {
-    expect(problems.map(problemText).join()).toMatch(names);
+    expect(problems.map(formatProblemLine).join()).toMatch(names);
     return 'operator';
   }
   expect(headers.warning).toMatch(names);

@@ -180,7 +180,7 @@ function acceptedPresets(): Accepted[] {
 
 /** Returns the faults, or an empty list if there are none. */
 async function checkAccepted(server: Server, { content }: Accepted): Promise<string[]> {
-  const refusals = content.problemsFor(server.version);
+  const refusals = content.checkVersion(server.version);
   const { isUp, said } = await server.restart(content.yaml);
   if (refusals.length > 0) {
     const words = loadRefusal(content.policy, server.version) ?? '(nothing)';
@@ -206,7 +206,7 @@ function sameAudit(wanted: Audited | undefined, found: Audited | undefined): boo
 
 async function checkRefused(server: Server, { file, says = '', readOtherwise }: Row): Promise<string[]> {
   const accepted = readPolicyFile(file).accepted;
-  if (accepted?.problemsFor(server.version).length === 0) return ['the validator accepts it'];
+  if (accepted?.checkVersion(server.version).length === 0) return ['the validator accepts it'];
   const { isUp, said } = await server.restart(file);
   if (!readOtherwise) {
     if (isUp) return [`kube-apiserver starts, and audits the GET at ${await server.levelOfGet()}`];
@@ -241,7 +241,7 @@ for (const version of process.argv.length > 2 ? process.argv.slice(2) : RELEASES
   const server = await Server.start(version);
   try {
     for (const example of accepted) {
-      const isFit = example.content.problemsFor(server.version).length === 0;
+      const isFit = example.content.checkVersion(server.version).length === 0;
       tell(`${version} ${isFit ? 'takes' : 'refuses'} ${example.name}`, await checkAccepted(server, example));
     }
     for (const row of ROWS) {

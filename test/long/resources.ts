@@ -1,6 +1,6 @@
 import { readFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { KNOWN_RESOURCES, wholeName } from '../../src/policy/kubernetes-api.ts';
+import { KNOWN_RESOURCES, joinResource } from '../../src/policy/kubernetes-api.ts';
 import { go } from '../control-plane/go.ts';
 import { RELEASES } from '../control-plane/releases.ts';
 
@@ -40,7 +40,7 @@ function lineOf(group: string, name: string, isNamespaced: boolean, verbs: reado
 }
 
 const known = new Set(
-  KNOWN_RESOURCES.map((one) => lineOf(one.group, wholeName(one), one.isNamespaced, one.verbs)),
+  KNOWN_RESOURCES.map((one) => lineOf(one.group, joinResource(one), one.isNamespaced, one.verbs)),
 );
 const served = await discovery();
 const missing = [...served].filter((line) => !known.has(line));

@@ -1,5 +1,5 @@
 import type { KubernetesVersion } from '../../src/policy/kubernetes-version.ts';
-import { policyAsRead } from '../../src/policy/render/render.ts';
+import { roundTripPolicy } from '../../src/policy/render/render.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
 import { NO_RULES, aggregate, validatePolicy } from '../../src/policy/validate.ts';
 
@@ -9,7 +9,7 @@ import { NO_RULES, aggregate, validatePolicy } from '../../src/policy/validate.t
  * the reason. Returns undefined if the API server would start.
  */
 export function loadRefusal(policy: AuditPolicy, version: KubernetesVersion): string | undefined {
-  const read = policyAsRead(policy);
+  const read = roundTripPolicy(policy);
   if (!read.ok) return read.error;
   const errors = validatePolicy(read.policy, version);
   if (errors.length > 0) return aggregate(errors);

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { explain } from '../../src/analysis/explain.ts';
-import { targetOf } from '../../src/policy/request-path.ts';
+import { parseRequest } from '../../src/policy/request-path.ts';
 import { ANONYMOUS, NO_USER, withImpliedGroups } from '../../src/analysis/request-space/accounts.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
 import { ADMIN_USER } from '../control-plane/credentials.ts';
@@ -58,7 +58,7 @@ export async function expectAsExplained(
     (byId.get(ids[index]) ?? []).map((event) => `${text(event, 'level')} at ${text(event, 'stage')}`).sort(),
   );
   const explained = REQUESTS.map(([sender, method, path]) => {
-    const request = { ...USERS[sender], ...targetOf(method, path) };
+    const request = { ...USERS[sender], ...parseRequest(method, path) };
     const { decision, stages } = explain(accepted.policy, request);
     // No request here causes the stage Panic.
     return stages

@@ -1,6 +1,6 @@
 import { whyNoBody } from '../../../src/analysis/recorded-bodies.ts';
 import { kindOfRequest, stagesOf } from '../../../src/analysis/recorded-stages.ts';
-import { targetOf } from '../../../src/policy/request-path.ts';
+import { parseRequest } from '../../../src/policy/request-path.ts';
 import type { RequestAttributes } from '../../../src/policy/evaluate.ts';
 import { bodiesOf } from './bodies.ts';
 import { uuidOf, type Client } from './clients.ts';
@@ -32,7 +32,7 @@ export interface Line {
 export function linesOf(request: Request, hasBodies: boolean): Line[] {
   const { client, method, uri, startMs, endMs } = request;
   const { username = null, groups = [] } = client.user;
-  const attributes = { ...targetOf(method, uri), user: username, groups };
+  const attributes = { ...parseRequest(method, uri), user: username, groups };
   const level = hasBodies ? 'RequestResponse' : 'Metadata';
   const omitStages = hasBodies ? ['Panic'] : ['RequestReceived', 'Panic'];
   const recorded = stagesOf(

@@ -1,7 +1,7 @@
-import { type RequestAttributes, compilePolicy, decisionsOf } from '../../policy/evaluate.ts';
+import { type RequestAttributes, compilePolicy, listDecisions } from '../../policy/evaluate.ts';
 import { type AuditPolicy, levelRank, type Stage } from '../../policy/types.ts';
 import { STAGE_WITHOUT_USER } from '../recorded-stages.ts';
-import { pathOf } from '../../policy/request-path.ts';
+import { toRequestPath } from '../../policy/request-path.ts';
 import { ANONYMOUS } from '../request-space/accounts.ts';
 import { PolicyPair } from '../request-space/pair.ts';
 import { type Answer, firstFound } from '../request-space/solver.ts';
@@ -17,7 +17,7 @@ export function coveringRules(
   policy: AuditPolicy,
   detection: Detection,
 ): (rule: number, isUnauthenticated?: boolean) => boolean {
-  const { byRule } = decisionsOf(policy);
+  const { byRule } = listDecisions(policy);
   const checkRules = (stages: readonly Stage[]) =>
     byRule.map(
       ({ level, omitStages }) =>
@@ -148,7 +148,7 @@ function simplifyExample(
   let best = request;
   for (const change of changesOf(request)) {
     const changed = { ...best, ...change };
-    const better = changed.isResourceRequest ? { ...changed, path: pathOf(changed) } : changed;
+    const better = changed.isResourceRequest ? { ...changed, path: toRequestPath(changed) } : changed;
     if (isRelevant(better) && isAlike(better)) best = better;
   }
   return best;

@@ -1,4 +1,4 @@
-import { wholeName } from '../../policy/kubernetes-api.ts';
+import { joinResource } from '../../policy/kubernetes-api.ts';
 import { isCollectionRequest } from '../../policy/request-path.ts';
 import { findResource } from '../../policy/resource-name.ts';
 import { ANONYMOUS } from '../request-space/accounts.ts';
@@ -64,7 +64,7 @@ function partsOf(
 ): RequestPattern[] {
   if (resource === undefined) return [{ verbs: [...verbs] }];
   const named = findResource(resource);
-  const entry = { group: named.group, resources: [wholeName(named)] };
+  const entry = { group: named.group, resources: [joinResource(named)] };
   const isNamespace = named.resource === 'namespaces' && named.group === '';
   const ofCollection = verbs.filter((verb) => isCollectionRequest(verb, named.subresource));
   const ofObject = verbs.filter((verb) => !isCollectionRequest(verb, named.subresource));

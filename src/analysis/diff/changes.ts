@@ -1,4 +1,4 @@
-import { type Decision, type RequestAttributes, decisionsOf } from '../../policy/evaluate.ts';
+import { type Decision, type RequestAttributes, listDecisions } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { credentialKindsOf } from '../lint/sensitive.ts';
 import { type Limits, type Overlap, PolicyPair } from '../request-space/pair.ts';
@@ -157,7 +157,7 @@ function sideOf(decision: Decision, sort: RequestSort): Side {
 
 /** Returns the decision of each rule (-1: none). Rules with equal keys record their requests alike. */
 function rulesOf(policy: AuditPolicy) {
-  const { byRule, noMatch } = decisionsOf(policy);
+  const { byRule, noMatch } = listDecisions(policy);
   const withKeys = (decision: Decision) => ({
     decision,
     key: JSON.stringify(SORTS_WITH_USER.map(({ sort }) => outcomeOf(decision, sort))),

@@ -1,18 +1,21 @@
-import type { Place } from '../../policy/yaml/text-location.ts';
+import type { PositionMapper } from '../../policy/yaml/text-location.ts';
 
 /** A text between `<<EOF` and `EOF`, in a shell script or a Terraform file. */
 interface HereDocument {
   text: string;
   /** The line of `<<EOF`, from 1. */
   line: number;
-  place: Place;
+  place: PositionMapper;
 }
 
 const LINE_BREAK = /\r\n|\r|\n/;
 const OPENING = /(?<!<)<<([-~]?)[ \t]*\\?(["']?)([A-Z_][\w-]*)\2/i;
 
 /** @param around the place of the script, if it is a part of a file */
-export function hereDocuments(script: string, around: Place = (position) => position): HereDocument[] {
+export function hereDocuments(
+  script: string,
+  around: PositionMapper = (position) => position,
+): HereDocument[] {
   if (!OPENING.test(script)) return [];
   const lines = script.split(LINE_BREAK);
   const lastLines = new Map(lines.map((line, index) => [line.trim(), index]));
@@ -26,7 +29,7 @@ export function hereDocuments(script: string, around: Place = (position) => posi
     const body = lines.slice(first, end);
     const removed = dash === '' ? [] : indents(body);
     const text = body.map((line, index) => line.slice(removed[index])).join('\n');
-    const place: Place = ({ line, column }) =>
+    const place: PositionMapper = ({ line, column }) =>
       around({ line: first + line, column: column + (removed[line - 1] ?? 0) });
     found.push({ text, line: around({ line: first, column: 1 }).line, place });
     start = end + 1;

@@ -18,7 +18,7 @@ export class UnsupportedPatchError extends Error {}
 const DIRECTIVE = '$patch';
 
 export function trace<S>(source: S, object: TextObject, value = object.value, path: Path = []): Traced<S> {
-  const origin = { source, locate: (part: 'key' | 'value') => object.positionOf(path, part) };
+  const origin = { source, locate: (part: 'key' | 'value') => object.findPosition(path, part) };
   const inner = (key: string | number, one: unknown) => trace(source, object, one ?? null, [...path, key]);
   if (Array.isArray(value)) return { ...origin, items: value.map((item, index) => inner(index, item)) };
   if (!isObject(value)) return { ...origin, scalar: value };

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { compilePolicy, compileRule, decisionsOf } from '../../policy/evaluate.ts';
-import { knownNames, wholeName } from '../../policy/kubernetes-api.ts';
+import { compilePolicy, compileRule, listDecisions } from '../../policy/evaluate.ts';
+import { getGroupResources, joinResource } from '../../policy/kubernetes-api.ts';
 import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
 import { CRITERIA } from '../diff/fields.ts';
 import { WITHOUT_BODIES } from '../recorded-bodies.ts';
@@ -33,7 +33,7 @@ function isServed({ request }: Witness): boolean {
   const { isResourceRequest, apiGroup, verb, subresource, name } = request;
   if (!isResourceRequest) return true;
   if (NAMELESS_VERBS.includes(verb) && subresource === '' && name !== '') return false;
-  return knownNames(apiGroup)?.has(wholeName(request)) !== false;
+  return getGroupResources(apiGroup)?.has(joinResource(request)) !== false;
 }
 
 /** Finds a request of the pattern that the rule decides, and whose bodies can be recorded. */
@@ -132,7 +132,7 @@ export function policyFacts(policy: AuditPolicy, bounds?: Bounds): PolicyFacts {
   const facts: PolicyFacts = {
     policy,
     rules: policy.rules ?? [],
-    decisions: decisionsOf(policy).byRule,
+    decisions: listDecisions(policy).byRule,
     space: new RequestSpace(policy, bounds, matchable),
     ask(request) {
       const { rule, level } = decide(request);

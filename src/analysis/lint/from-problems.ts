@@ -1,6 +1,6 @@
 import type { Change } from '../../policy/change.ts';
 import type { Problem } from '../../policy/problem.ts';
-import { flowText } from '../../policy/suggest-entries.ts';
+import { formatFlow } from '../../policy/suggest-entries.ts';
 import type { LintContext, RawFinding, Severity } from './rule.ts';
 
 /**
@@ -39,7 +39,7 @@ function changeText(change: Change): string {
   if (change.kind !== 'replace') return 'move the entry';
   const isField = typeof last === 'string';
   if (change.values.length === 0) return `remove ${isField ? last : 'the entry'}`;
-  return `write ${isField ? `${last}: ` : ''}${change.values.map(flowText).join(', ')}`;
+  return `write ${isField ? `${last}: ` : ''}${change.values.map(formatFlow).join(', ')}`;
 }
 
 /** Checks whether the upstream validator rejects a value of one of these fields. */

@@ -8,7 +8,7 @@ import type { Minimum } from '../minimum/minimum.ts';
 import type { Bounds } from '../request-space/solver.ts';
 import type { Witness } from '../request-space/space.ts';
 import type { GroupResources } from '../../policy/types.ts';
-import { nameWarnings } from '../../policy/validate.ts';
+import { checkNames } from '../../policy/validate.ts';
 import {
   type Exemption,
   type RawFinding,
@@ -118,7 +118,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
   // caller reports the problems of validation itself.
   const isCapitalMine = content.problems.some(({ code }) => code === 'CapitalLetter');
   const impossible = new Set(
-    nameWarnings(context.policy)
+    checkNames(context.policy)
       .filter(({ code }) => code !== 'CapitalLetter' || !isCapitalMine)
       .map(({ path }) => path),
   );

@@ -1,8 +1,8 @@
-import { KNOWN_RESOURCES, knownNames, wholeName } from '../../policy/kubernetes-api.ts';
-import { withPossibleNames } from '../../policy/names.ts';
-import { verbsOf } from '../../policy/suggest-verbs.ts';
+import { KNOWN_RESOURCES, getGroupResources, joinResource } from '../../policy/kubernetes-api.ts';
+import { dropInvalidNames } from '../../policy/names.ts';
+import { getPossibleVerbs } from '../../policy/suggest-verbs.ts';
 import type { GroupResources, PolicyRule } from '../../policy/types.ts';
-import { groupWarnings, urlWarnings } from '../../policy/validate.ts';
+import { checkGroups, checkUrls } from '../../policy/validate.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 
 /** Verbs whose requests never have the name of an object. */
@@ -14,7 +14,7 @@ export const WELL_FORMED_RESOURCE = /^(?:\*|[^*/.]+)(?:\/(?:\*|[^*/]+))?$/;
 export const CLUSTER_WIDE: RequestPattern = {
   resources: KNOWN_RESOURCES.filter(
     ({ isNamespaced, resource }) => !isNamespaced && resource !== 'namespaces',
-  ).map((known) => ({ group: known.group, resources: [wholeName(known)] })),
+  ).map((known) => ({ group: known.group, resources: [joinResource(known)] })),
 };
 const CLUSTER_WIDE_NAMES = new Set(
   CLUSTER_WIDE.resources?.map(({ group, resources }) => [group, resources].join('/')),
@@ -25,13 +25,13 @@ const CLUSTER_WIDE_NAMES = new Set(
  * @returns undefined if the rule matches no request because of them
  */
 export function matchable(written: PolicyRule): PolicyRule | undefined {
-  const rule = withPossibleNames(written);
+  const rule = dropInvalidNames(written);
   if (rule === undefined) return undefined;
   const { verbs = [], namespaces = [], nonResourceURLs = [], resources = [] } = rule;
   const left = {
-    verbs: verbs.filter((verb) => verbsOf(rule).includes(verb)),
+    verbs: verbs.filter((verb) => getPossibleVerbs(rule).includes(verb)),
     namespaces: namespaces.filter(hasNoStar),
-    nonResourceURLs: nonResourceURLs.filter((url) => isFine(urlWarnings, { nonResourceURLs: [url] })),
+    nonResourceURLs: nonResourceURLs.filter((url) => isFine(checkUrls, { nonResourceURLs: [url] })),
     resources: resources.flatMap((entry) => matchableEntry(entry, rule)),
   };
   const fields = Object.keys(left) as (keyof typeof left)[];
@@ -43,7 +43,7 @@ export function matchable(written: PolicyRule): PolicyRule | undefined {
 function matchableEntry(entry: GroupResources, rule: PolicyRule): GroupResources[] {
   const { group = '', resources = [], resourceNames = [] } = entry;
   const { verbs = [] } = rule;
-  if (!isFine(groupWarnings, { resources: [{ group }] })) return [];
+  if (!isFine(checkGroups, { resources: [{ group }] })) return [];
   if (resources.length === 0) return [entry];
   const names = resourceNames.filter(hasNoStar);
   const isNameless = verbs.length > 0 && verbs.every((verb) => NAMELESS_VERBS.includes(verb));
@@ -60,7 +60,7 @@ function matchableEntry(entry: GroupResources, rule: PolicyRule): GroupResources
 
 /** Whether a name can be a resource of the group. The resources of other groups than those of Kubernetes are not known. */
 export function isResourceOf(group: string, written: string): boolean {
-  const names = knownNames(group);
+  const names = getGroupResources(group);
   if (written === '*' || names?.has(written.replace(/\/\*$/, ''))) return true;
   const isWellFormed = WELL_FORMED_RESOURCE.test(written) && written === written.toLowerCase();
   return isWellFormed && (written.startsWith('*/') || names === undefined);
@@ -79,6 +79,6 @@ function hasNoStar(word: string): boolean {
   return !word.includes('*');
 }
 
-function isFine(warnings: typeof urlWarnings, conditions: Partial<PolicyRule>): boolean {
+function isFine(warnings: typeof checkUrls, conditions: Partial<PolicyRule>): boolean {
   return warnings({ rules: [{ level: 'None', ...conditions }] }).length === 0;
 }

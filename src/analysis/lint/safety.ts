@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Decision, decisionsOf } from '../../policy/evaluate.ts';
+import { type Decision, listDecisions } from '../../policy/evaluate.ts';
 import { READS } from '../../policy/kubernetes-api.ts';
 import { type AuditPolicy, levelRank } from '../../policy/types.ts';
 import { LONG_RUNNING } from '../recorded-stages.ts';
@@ -80,7 +80,7 @@ function listDeciders(policy: AuditPolicy, { rules: others = [] }: AuditPolicy, 
   while (head + tail < shorter && isDeepStrictEqual(rules.at(-1 - tail), others.at(-1 - tail))) tail++;
   // A misspelt name matches no request, so its fix loses none.
   const conditions = rules.map((rule) => solver.conditionOf(matchable(rule) ?? NOTHING));
-  const { byRule, noMatch } = decisionsOf(policy);
+  const { byRule, noMatch } = listDecisions(policy);
   return [...byRule, noMatch].map((decision, index) => ({
     decision,
     ...decidedBy(conditions, decision.rule),

@@ -1,13 +1,13 @@
 import { compileRule, type RequestAttributes } from '../../policy/evaluate.ts';
 import { health } from '../presets/parts.ts';
 import { ANONYMOUS, AUTHENTICATED, NO_USER, UNAUTHENTICATED } from '../request-space/accounts.ts';
-import { targetOf } from '../../policy/request-path.ts';
+import { parseRequest } from '../../policy/request-path.ts';
 import type { LintContext } from './rule.ts';
 
 /** A request with a wrong token. It has no user. */
 export const FAILED_LOGIN: RequestAttributes = {
   ...NO_USER,
-  ...targetOf('get', '/api/v1/namespaces/default/pods'),
+  ...parseRequest('get', '/api/v1/namespaces/default/pods'),
 };
 /** The user of requests without credentials. */
 export const NO_CREDENTIALS = { user: ANONYMOUS, groups: [UNAUTHENTICATED] };
@@ -15,7 +15,7 @@ export const INTRUDERS = [
   { name: 'failed logins (401)', request: FAILED_LOGIN },
   { name: 'anonymous requests', request: { ...FAILED_LOGIN, ...NO_CREDENTIALS } },
 ];
-const PROBE: RequestAttributes = { ...NO_CREDENTIALS, ...targetOf('get', '/readyz') };
+const PROBE: RequestAttributes = { ...NO_CREDENTIALS, ...parseRequest('get', '/readyz') };
 const LIMIT = `userGroups: [${AUTHENTICATED}]`;
 
 /**

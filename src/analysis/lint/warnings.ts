@@ -1,5 +1,5 @@
 import type { PolicyContent } from '../../policy/content.ts';
-import { pathText } from '../../policy/problem.ts';
+import { formatRulePath } from '../../policy/problem.ts';
 import { describeWitness } from '../request-space/describe.ts';
 import { lintPolicy, type Finding, type LintOptions } from './lint.ts';
 
@@ -30,7 +30,7 @@ export function lintWarnings(content: PolicyContent, options: LintOptions = {}):
 }
 
 function warningText({ id, path, message, witness }: Finding): string {
-  const where = path === '' ? '' : `${pathText(path)}: `;
+  const where = path === '' ? '' : `${formatRulePath(path)}: `;
   return short(`${id} ${where}${message}${witness === undefined ? '' : ` (${describeWitness(witness)})`}`);
 }
 

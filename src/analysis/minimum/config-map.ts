@@ -1,6 +1,6 @@
 import { at, isObject, getString } from '../../api/json.ts';
 import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
-import { type PolicyContent, readPolicyFile, refusedFor } from '../../policy/content.ts';
+import { type PolicyContent, readPolicyFile, markInvalid } from '../../policy/content.ts';
 import { formatPath } from '../../policy/decode/path.ts';
 import { documentProblem, type Problem } from '../../policy/problem.ts';
 import { readObjects, type TextObject } from '../embedded/objects.ts';
@@ -27,7 +27,7 @@ export function minimumKeys(object: TextObject, lines: readonly string[]): Minim
       const written = getString(data, key) ?? '';
       const isDerived = field === 'binaryData';
       const text = isDerived ? Buffer.from(written, 'base64').toString() : written;
-      const start = object.positionOf([field, key], 'value');
+      const start = object.findPosition([field, key], 'value');
       const content = readPolicyFile(text, placeOfText(text, isDerived ? [] : lines, start));
       const path = formatPath('', [field, key]);
       const result = readMinimumKey(key, text);
@@ -47,7 +47,7 @@ function ignored(key: string, why: string, content: PolicyContent, line = 1): Po
     message: `the webhook would ignore this minimum: ${why}`,
     advice: isKnown ? 'merge or remove requirements' : 'rename the key to warn or refuse',
   });
-  return { ...refusedFor([problem], content), problems: [problem, ...content.problems] };
+  return { ...markInvalid([problem], content), problems: [problem, ...content.problems] };
 }
 
 /** Reads a policy file as a minimum, or the manifest of the ConfigMap as one for each key. */

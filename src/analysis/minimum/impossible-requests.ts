@@ -1,9 +1,9 @@
 import {
-  groupsWith,
+  findGroups,
   HTTP_METHODS,
   KNOWN_RESOURCES,
-  removedIn,
-  wholeName,
+  findRemovalVersion,
+  joinResource,
   WRITES,
 } from '../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../policy/types.ts';
@@ -26,7 +26,7 @@ const MISSING_NAMESPACE: RequestPattern = {
   namespaces: [''],
   resources: KNOWN_RESOURCES.filter(({ isNamespaced }) => isNamespaced).map((known) => ({
     group: known.group,
-    resources: [wholeName(known)],
+    resources: [joinResource(known)],
   })),
 };
 
@@ -73,8 +73,9 @@ function selectWrongResources({ group = '', resources = [] }: GroupResources): G
   if (matchable({ level: '', resources: [{ group }] }) === undefined) return [{ group }];
   const wrong = resources.filter((written) => {
     const name = written.replace(/\/\*$/, '');
-    const isKnown = [name, `${name}s`].some((one) => groupsWith(one).length > 0);
-    const isMistake = isKnown || removedIn(group, name) !== undefined || !WELL_FORMED_RESOURCE.test(written);
+    const isKnown = [name, `${name}s`].some((one) => findGroups(one).length > 0);
+    const isMistake =
+      isKnown || findRemovalVersion(group, name) !== undefined || !WELL_FORMED_RESOURCE.test(written);
     return isMistake && !isResourceOf(group, written);
   });
   return wrong.length > 0 ? [{ group, resources: wrong }] : [];

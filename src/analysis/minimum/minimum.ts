@@ -1,5 +1,5 @@
-import { type PolicyContent, readPolicyFile, ruleLinesOf } from '../../policy/content.ts';
-import { type Problem, problemText } from '../../policy/problem.ts';
+import { type PolicyContent, readPolicyFile, locateRules } from '../../policy/content.ts';
+import { type Problem, formatProblemLine } from '../../policy/problem.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { cutString, printableLine } from '../../text/escape.ts';
 
@@ -28,7 +28,7 @@ export function readMinimum(text: string): { minimum?: Minimum; problems: readon
 export function minimumOf(content: PolicyContent, text: string): Minimum | undefined {
   if (content.accepted === undefined) return undefined;
   const lines = text.split(/\r\n|\r|\n/).map((line) => line.trim());
-  const reasons = ruleLinesOf(content).map((line = 1, index) => {
+  const reasons = locateRules(content).map((line = 1, index) => {
     const first = lines.slice(0, line - 1).findLastIndex((above) => !above.startsWith('#')) + 1;
     const comment = lines.slice(first, line - 1).map((above) => above.replace(/^#+/, '').trim());
     const reason = comment.join(' ').trim().replace(/\.$/, '');
@@ -51,6 +51,6 @@ export function readMinimumKey(key: string, text: string): Minimum | string {
   if (Buffer.byteLength(text) > MAX_BYTES) return `it is larger than ${MAX_BYTES / 1024} KiB`;
   const { minimum, problems } = readMinimum(text);
   const error = problems.find(({ severity }) => severity === 'error');
-  if (minimum === undefined) return error === undefined ? 'it is not a policy' : problemText(error);
+  if (minimum === undefined) return error === undefined ? 'it is not a policy' : formatProblemLine(error);
   return minimum.reasons.length > MAX_RULES ? `it has more than ${MAX_RULES} rules` : minimum;
 }

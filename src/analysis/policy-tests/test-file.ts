@@ -5,9 +5,9 @@ import { formatPath } from '../../policy/decode/path.ts';
 import { addProblem, decodeStruct, type DecodeContext } from '../../policy/decode/value.ts';
 import { byPosition, parseDocuments, type ParsedDocument } from '../../policy/yaml/documents.ts';
 import { parseKubernetesVersion, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
-import { aboutField, documentProblem, firstProblems, type Problem } from '../../policy/problem.ts';
+import { describeField, documentProblem, limitProblems, type Problem } from '../../policy/problem.ts';
 import type { RequestSpec } from '../request-parsing/request-spec.ts';
-import { nearest } from '../../policy/suggest.ts';
+import { findClosest } from '../../policy/suggest.ts';
 import { LEVELS, STAGES } from '../../policy/types.ts';
 
 export const TEST_API_VERSION = 'cli.auditpolicy.dev/v1alpha1';
@@ -90,11 +90,11 @@ export function decodeTestFile(text: string): DecodedTest {
     basePath: '',
     problems,
     valuesLeft: Number.POSITIVE_INFINITY,
-    positionOf: (path, part) => document.positionOf(path, part),
+    findPosition: (path, part) => document.findPosition(path, part),
   };
   const test = readFile(context, document);
   if (problems.some(({ severity }) => severity === 'error'))
-    return { problems: [...firstProblems(problems.toSorted(byPosition))] };
+    return { problems: [...limitProblems(problems.toSorted(byPosition))] };
   return { test, problems };
 }
 
@@ -160,7 +160,7 @@ function readCase(
     );
   return {
     name: text(one.name) ?? '',
-    line: document.positionOf(path, 'value')?.line ?? 1,
+    line: document.findPosition(path, 'value')?.line ?? 1,
     request: toSpec(request ?? {}),
     ...(kubectl === undefined ? {} : { kubectl }),
     expect: readExpectation(context, [...path, 'expect'], one.expect),
@@ -205,7 +205,7 @@ function mustBe(context: DecodeContext, field: string, found: unknown, expected:
     code: field === 'kind' ? 'WrongKind' : 'WrongApiVersion',
     ...(typeof found === 'string'
       ? { message: `expected ${quote(expected)}, found ${quote(found)}. ${advice}` }
-      : aboutField(field, `is missing. ${advice}`)),
+      : describeField(field, `is missing. ${advice}`)),
     suggestion: expected,
   });
 }
@@ -233,7 +233,7 @@ function oneOf(
   allowed: readonly string[],
 ): void {
   if (allowed.includes(word)) return;
-  const suggestion = nearest(word, allowed);
+  const suggestion = findClosest(word, allowed);
   addProblem(context, path, 'value', {
     code: 'InvalidValue',
     message: `${quote(word)} is unknown. Allowed are ${allowed.join(', ')}`,
@@ -246,7 +246,10 @@ function invalid(context: DecodeContext, path: (string | number)[], message: str
 }
 
 function invalidField(context: DecodeContext, path: (string | number)[], predicate: string): void {
-  addProblem(context, path, 'value', { code: 'InvalidValue', ...aboutField(String(path.at(-1)), predicate) });
+  addProblem(context, path, 'value', {
+    code: 'InvalidValue',
+    ...describeField(String(path.at(-1)), predicate),
+  });
 }
 
 function text(value: unknown): string | undefined {

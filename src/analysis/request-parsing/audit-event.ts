@@ -1,6 +1,6 @@
 import { isObject, getList, getString, type JsonObject } from '../../api/json.ts';
 import type { RequestAttributes } from '../../policy/evaluate.ts';
-import { targetOfVerb, type RequestTarget } from '../../policy/request-path.ts';
+import { parseEventUri, type RequestTarget } from '../../policy/request-path.ts';
 import { NO_USER, type RequestUser } from '../request-space/accounts.ts';
 
 export interface EventRequest {
@@ -24,7 +24,7 @@ export function requestOfEvent(event: JsonObject): EventRequest {
   const verb = textOf(event, 'verb');
   const uri = textOf(event, 'requestURI');
   const { user, groups } = userOf(event.user);
-  const ofUri = targetOfVerb(verb, uri);
+  const ofUri = parseEventUri(verb, uri);
   const reference = event.objectRef;
   if (!isObject(reference)) return { request: { user, groups, ...ofUri }, isAmbiguous: false };
   if (!ofUri.isResourceRequest)

@@ -12,7 +12,7 @@ import {
   targetsOf,
   urlStep,
 } from './kubectl-steps.ts';
-import { nameInSelector } from '../../policy/request-path.ts';
+import { parseSelectedName } from '../../policy/request-path.ts';
 import { UnclearRequest } from './request-spec.ts';
 import { findResource } from '../../policy/resource-name.ts';
 
@@ -116,7 +116,7 @@ function get(line: KubectlCommand): Step[] {
   const url = raw(line, 'get');
   if (url !== undefined) return url;
   const isWatch = isOn(line, 'watch') || isOn(line, 'watch-only');
-  const selected = nameInSelector(line.flags.get('field-selector')?.at(-1) ?? '');
+  const selected = parseSelectedName(line.flags.get('field-selector')?.at(-1) ?? '');
   return targets(line).flatMap((target) => {
     const isCollection = target.name === '';
     // A field selector for one name gives the list that name, as in kube-apiserver.

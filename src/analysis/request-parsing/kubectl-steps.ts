@@ -1,8 +1,13 @@
 import { CATEGORY_ALL } from '../../policy/kubernetes-api.ts';
 import type { KubectlLine } from './kubectl-line.ts';
-import { type RequestTarget, isCollectionRequest, pathOf, targetOf } from '../../policy/request-path.ts';
+import {
+  type RequestTarget,
+  isCollectionRequest,
+  toRequestPath,
+  parseRequest,
+} from '../../policy/request-path.ts';
 import { UnclearRequest } from './request-spec.ts';
-import { type NamedResource, findResource, resourceOfKind } from '../../policy/resource-name.ts';
+import { type NamedResource, findResource, resolveKind } from '../../policy/resource-name.ts';
 
 export interface ManifestObject {
   apiVersion: string;
@@ -65,7 +70,7 @@ function parseTypeAndName(text: string, group?: string): Target {
 }
 
 function fromManifest({ apiVersion, kind, name, namespace }: ManifestObject): Target {
-  const resource = resourceOfKind(apiVersion, kind);
+  const resource = resolveKind(apiVersion, kind);
   return { word: kind, resource, name, ...(namespace === undefined ? {} : { namespace }) };
 }
 
@@ -123,7 +128,7 @@ export function step(
   // Only the URL of one namespace is inside that namespace.
   if (isCollectionRequest(verb, subresource) && !resource.isNamespaced) attributes.namespace = '';
   return {
-    target: { ...attributes, path: pathOf(attributes) },
+    target: { ...attributes, path: toRequestPath(attributes) },
     isMain,
     ...(note === undefined ? {} : { note }),
   };
@@ -131,7 +136,7 @@ export function step(
 
 /** Builds a request for a URL. With `--raw`, the URL may name a resource. */
 export function urlStep(method: string, url: string): Step {
-  return { target: targetOf(method, url), isMain: true };
+  return { target: parseRequest(method, url), isMain: true };
 }
 
 /** Builds a request that prepares the main one. */

@@ -1,4 +1,4 @@
-import { nearest } from '../../policy/suggest.ts';
+import { findClosest } from '../../policy/suggest.ts';
 import { COMMANDS, COMMANDS_WITHOUT_REQUESTS } from './kubectl-commands.ts';
 import { parseKubectl, type KubectlLine, withoutKubectl } from './kubectl-line.ts';
 import type { ManifestObject, Step } from './kubectl-steps.ts';
@@ -60,7 +60,7 @@ function unknownCommand(command: string): UnclearRequest {
     return new UnclearRequest('no kubectl command given. Write one such as: kubectl get secrets -n prod');
   if (COMMANDS_WITHOUT_REQUESTS.includes(command))
     return new UnclearRequest(`kubectl ${command} sends no request to audit`);
-  const meant = nearest(command, Object.keys(COMMANDS));
+  const meant = findClosest(command, Object.keys(COMMANDS));
   const message = `unknown command: kubectl ${command}`;
   return meant === undefined
     ? new UnclearRequest(

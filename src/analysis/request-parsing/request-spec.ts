@@ -1,16 +1,16 @@
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import {
   isCollectionRequest,
-  methodOf,
-  pathOf,
-  targetOf,
+  toHttpMethod,
+  toRequestPath,
+  parseRequest,
   urlTarget,
   type RequestTarget,
 } from '../../policy/request-path.ts';
 import { NO_USER, UNNAMED_USER, withImpliedGroups, type RequestUser } from '../request-space/accounts.ts';
 import { RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
 import { findResource } from '../../policy/resource-name.ts';
-import { subresourceMeant, verbsMeant } from '../../policy/suggest-verbs.ts';
+import { inferSubresource, inferVerbs } from '../../policy/suggest-verbs.ts';
 import { formatList } from '../../text/format.ts';
 
 /** A request in the user's terms: from flags or a test file. */
@@ -115,7 +115,7 @@ function resourceTarget(spec: RequestSpec): DescribedTarget {
     isResourceRequest: true,
   };
   return {
-    target: { ...attributes, path: pathOf(attributes) },
+    target: { ...attributes, path: toRequestPath(attributes) },
     notes: [
       ...verbNote(verb, attributes.resource),
       ...(isNameless && (spec.name ?? '') !== ''
@@ -134,8 +134,8 @@ function resourceTarget(spec: RequestSpec): DescribedTarget {
 /** Explains why no rule matches a verb such as `GET` or `exec`. */
 function verbNote(verb: string, resource: string): string[] {
   if (RESOURCE_VERBS.includes(verb)) return [];
-  const subresource = subresourceMeant(verb);
-  const meant = verbsMeant(verb, { level: 'None', resources: [{ resources: [subresource ?? resource] }] });
+  const subresource = inferSubresource(verb);
+  const meant = inferVerbs(verb, { level: 'None', resources: [{ resources: [subresource ?? resource] }] });
   const verbs = formatList(meant.length > 0 ? meant : RESOURCE_VERBS, 'or');
   return [
     `no request for a resource has the verb "${verb}". Write ${verbs}${subresource === undefined ? '' : `, and the resource ${subresource}`}`,
@@ -162,7 +162,7 @@ function fromUrl(url: string, spec: RequestSpec): DescribedTarget {
   if (!url.startsWith('/'))
     throw new UnclearRequest(`the URL "${url}" is not a path. Write one such as /healthz`);
   const { verb = 'get' } = spec;
-  const target = targetOf(methodOf(verb), url);
+  const target = parseRequest(toHttpMethod(verb), url);
   if (!target.isResourceRequest) return { target: urlTarget(verb, target.path), notes: [] };
   return {
     target,

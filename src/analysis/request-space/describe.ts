@@ -1,4 +1,4 @@
-import { wholeName } from '../../policy/kubernetes-api.ts';
+import { joinResource } from '../../policy/kubernetes-api.ts';
 import { quote } from '../../policy/decode/describe.ts';
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { AUTHENTICATED, UNAUTHENTICATED } from './accounts.ts';
@@ -40,7 +40,7 @@ export function resourceText({
   subresource,
   apiGroup,
 }: Pick<RequestAttributes, 'resource' | 'subresource' | 'apiGroup'>): string {
-  return wholeName({ resource: apiGroup === '' ? resource : `${resource}.${apiGroup}`, subresource });
+  return joinResource({ resource: apiGroup === '' ? resource : `${resource}.${apiGroup}`, subresource });
 }
 
 /** Adds quotes only if necessary. */

@@ -1,6 +1,6 @@
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { ALL_VERBS, KNOWN_RESOURCES } from '../../policy/kubernetes-api.ts';
-import { isCollectionRequest, pathOf } from '../../policy/request-path.ts';
+import { isCollectionRequest, toRequestPath } from '../../policy/request-path.ts';
 
 /** A word that no rule can contain, because a policy with this character cannot be rendered. */
 export const OTHER = '\uFFFF';
@@ -42,7 +42,7 @@ export function useFamiliarWords(
   }
   if (!best.isResourceRequest) return { ...best, namespace: '' };
   if (isCollectionRequest(best.verb, best.subresource)) improve([{ name: '' }]);
-  return { ...best, apiVersion: 'v1', path: pathOf(best) };
+  return { ...best, apiVersion: 'v1', path: toRequestPath(best) };
 }
 
 function requesters({ user, groups }: RequestAttributes): Partial<RequestAttributes>[] {

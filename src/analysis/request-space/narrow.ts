@@ -1,4 +1,4 @@
-import { prefixOf } from '../../policy/evaluate.ts';
+import { trimWildcards } from '../../policy/evaluate.ts';
 import type { GroupResources } from '../../policy/types.ts';
 import { AUTHENTICATED, UNAUTHENTICATED } from './accounts.ts';
 import { common, conditionOf, intersect, type RequestPattern, type Target } from './request-condition.ts';
@@ -60,6 +60,6 @@ function commonUrls(
 ): readonly string[] | undefined {
   if (one.length === 0 || other.length === 0) return common([one, other]);
   const isIn = (urls: readonly string[]) => (url: string) =>
-    urls.some((wide) => wide === url || (wide.endsWith('*') && url.startsWith(prefixOf(wide))));
+    urls.some((wide) => wide === url || (wide.endsWith('*') && url.startsWith(trimWildcards(wide))));
   return [...new Set([...one.filter(isIn(other)), ...other.filter(isIn(one))])];
 }

@@ -1,4 +1,4 @@
-import { prefixOf, type RequestAttributes } from '../../policy/evaluate.ts';
+import { trimWildcards, type RequestAttributes } from '../../policy/evaluate.ts';
 import { ALL_VERBS, hasVerb } from '../../policy/kubernetes-api.ts';
 import { urlTarget } from '../../policy/request-path.ts';
 import { ANONYMOUS, NO_USER, accountOf, memberOf } from './accounts.ts';
@@ -182,7 +182,7 @@ function* targetsOf(wanted: readonly RequestCondition[]): Generator<Choice> {
   if (wanted.some(({ kind }) => kind === 'resource')) return;
   const urls = wanted.flatMap(({ pattern }) => pattern.nonResourceURLs ?? []);
   for (const url of urls.length > 0 ? urls : ['*']) {
-    const path = url.endsWith('*') ? prefixOf(url) + OTHER : url;
+    const path = url.endsWith('*') ? trimWildcards(url) + OTHER : url;
     if (wanted.every(({ parts: [matches] }) => matches?.({ ...NOTHING, path }))) yield { path };
   }
 }

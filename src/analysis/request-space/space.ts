@@ -1,5 +1,5 @@
 import type { RequestAttributes } from '../../policy/evaluate.ts';
-import { withPossibleNames } from '../../policy/names.ts';
+import { dropInvalidNames } from '../../policy/names.ts';
 import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
 import { AUTHENTICATED } from './accounts.ts';
 import { type RequestCondition, conditionOf, decidedBy, type RequestPattern } from './request-condition.ts';
@@ -41,7 +41,7 @@ export class RequestSpace {
   constructor(
     { rules = [] }: AuditPolicy,
     bounds: Bounds = {},
-    matchable: (rule: PolicyRule) => PolicyRule | undefined = withPossibleNames,
+    matchable: (rule: PolicyRule) => PolicyRule | undefined = dropInvalidNames,
   ) {
     this.#levels = rules.map(({ level }) => level);
     this.#rules = rules.map((rule) => conditionOf(matchable(rule) ?? NOTHING));

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
-import { refusedText } from '../../policy/problem.ts';
+import { formatInvalidPolicy } from '../../policy/problem.ts';
 import { count } from '../../text/format.ts';
 import { explainRejectedEdit, listPolicyObjects, applyOverlay } from '../fleet/overlay.ts';
 import { readFleet, requireKind, listSelectedKeys, CLUSTERS_HINT } from '../fleet/read-fleet.ts';
@@ -170,7 +170,7 @@ function reportIgnored({ policies, barePolicies }: Manifests, io: Io): number {
   const refused = [...policies.values()].filter(({ content }) => content.accepted === undefined);
   for (const { key, source, content } of refused) {
     io.err(formatProblems(source, content.problems));
-    io.err(`${printableLine(refusedText(`ClusterAuditPolicy ${key}`, content.problems))}\n`);
+    io.err(`${printableLine(formatInvalidPolicy(`ClusterAuditPolicy ${key}`, content.problems))}\n`);
   }
   return refused.length;
 }

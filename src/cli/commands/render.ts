@@ -104,7 +104,7 @@ function writePolicy(
   version: KubernetesVersion,
   io: Io,
 ): ExitCode {
-  const refusals = accepted?.problemsFor(version) ?? problems;
+  const refusals = accepted?.checkVersion(version) ?? problems;
   if (accepted === undefined || refusals.length > 0) {
     io.err(formatProblems(source, refusals));
     if (accepted !== undefined)
@@ -239,7 +239,7 @@ function blame(
   version: KubernetesVersion,
 ): readonly Problem[] {
   if (reason === 'PolicyRefused') return content.problems;
-  return reason === 'PolicyUnfit' ? (content.accepted?.problemsFor(version) ?? []) : [];
+  return reason === 'PolicyUnfit' ? (content.accepted?.checkVersion(version) ?? []) : [];
 }
 
 function conditionNote({ condition }: Plan): string[] {

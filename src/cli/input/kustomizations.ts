@@ -82,7 +82,7 @@ export class Kustomizations {
           for (const one of readObjects(file.text))
             patches.push({ source: file, path: '', field, object: one, target });
         } else {
-          const start = object.positionOf([field, index, ...(isText ? [] : ['patch'])], 'value');
+          const start = object.findPosition([field, index, ...(isText ? [] : ['patch'])], 'value');
           for (const one of readObjects(inline, placeOfText(inline, linesOf(source), start)))
             patches.push({ source, path: `${field}[${index}]`, field, object: one, target });
         }

@@ -1,6 +1,6 @@
 import { realpath } from 'node:fs/promises';
 import { type Minimum, minimumOf, readMinimum } from '../../analysis/minimum/minimum.ts';
-import { refusalText } from '../../policy/problem.ts';
+import { formatErrors } from '../../policy/problem.ts';
 import { type Io, UsageError } from '../io.ts';
 import { printableLine } from '../output/terminal.ts';
 import { type CheckedPolicy, readPolicies } from './policies.ts';
@@ -19,7 +19,7 @@ export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
     const minimum =
       policy.minimum ?? (text === undefined ? minimumOf(policy, source.text) : readMinimum(text).minimum);
     if (minimum === undefined || policy.accepted === undefined)
-      throw new UsageError(`--minimum ${title}: ${printableLine(refusalText(problems))}`);
+      throw new UsageError(`--minimum ${title}: ${printableLine(formatErrors(problems))}`);
     return minimum;
   });
 }

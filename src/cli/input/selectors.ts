@@ -1,7 +1,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { isRfc3339 } from '../../policy/go-time.ts';
 import { ALL_VERBS, RESOURCE_VERBS } from '../../policy/kubernetes-api.ts';
-import { subresourceMeant, verbsMeant } from '../../policy/suggest-verbs.ts';
+import { inferSubresource, inferVerbs } from '../../policy/suggest-verbs.ts';
 import type { Selectors } from '../../logs/simulate/filter/selectors.ts';
 import { parseGoDuration } from '../../text/format.ts';
 import { UsageError } from '../io.ts';
@@ -53,8 +53,8 @@ function parseVerbs(text: string, before?: readonly string[]): string[] {
   const verbs = parseList(text.toLowerCase(), before);
   const unknown = verbs.find((verb) => !ALL_VERBS.includes(verb));
   if (unknown === undefined) return verbs;
-  const resource = subresourceMeant(unknown);
-  const meant = verbsMeant(unknown, { level: 'Metadata' });
+  const resource = inferSubresource(unknown);
+  const meant = inferVerbs(unknown, { level: 'Metadata' });
   const advice =
     resource !== undefined
       ? `Use --resource ${resource}.`

@@ -1,4 +1,4 @@
-import { placedProblemText, type Position, type Problem } from '../../policy/problem.ts';
+import { formatBareProblem, type Position, type Problem } from '../../policy/problem.ts';
 import type { Input } from '../input/files.ts';
 import { displayWidth, printable, printableLine } from './terminal.ts';
 
@@ -33,7 +33,7 @@ function formatProblem(file: string, problem: Problem, lines: readonly string[],
     file,
     problem.position,
     lines,
-    `${severity}${printableLine(placedProblemText(problem))}`,
+    `${severity}${printableLine(formatBareProblem(problem))}`,
   );
 }
 

@@ -1,4 +1,4 @@
-import { decisionsOf, prefixOf, type Decision } from '../../policy/evaluate.ts';
+import { listDecisions, trimWildcards, type Decision } from '../../policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../policy/types.ts';
 
 /** A field of an event, or of its `user` or `objectRef`. `target` is a resource such as `pods` or `pods/exec`. */
@@ -27,7 +27,7 @@ export interface Test {
 
 /** Converts a policy into tests that decide like `compilePolicy`. */
 export function testsOf(policy: AuditPolicy): Test[] {
-  const { byRule } = decisionsOf(policy);
+  const { byRule } = listDecisions(policy);
   return byRule.map((decision, i) => ({ decision, conditions: conditionsOf(policy.rules?.[i] ?? {}) }));
 }
 
@@ -50,7 +50,7 @@ function conditionsOf({ resources = [], nonResourceURLs = [], ...rule }: Partial
   }
   if (nonResourceURLs.length === 0) return conditions;
   const any = nonResourceURLs.map((url) =>
-    url.endsWith('*') ? compare('startsWith', 'path', prefixOf(url)) : compare('is', 'path', url),
+    url.endsWith('*') ? compare('startsWith', 'path', trimWildcards(url)) : compare('is', 'path', url),
   );
   return [compare('isMissing', 'resource'), ...conditions, { any }];
 }

@@ -17,7 +17,7 @@ import {
   joinSentences,
   describeRetainedHash,
 } from './messages.ts';
-import { refusedText, type Problem } from '../../policy/problem.ts';
+import { formatInvalidPolicy, type Problem } from '../../policy/problem.ts';
 import { reapplyReverted, repairInPlace } from './delivery/repair.ts';
 import { planRecordWrites } from './rollout/record-writes.ts';
 import { planRevert } from './delivery/revert.ts';
@@ -129,7 +129,7 @@ function describeMissingPolicy(auditPolicy: string, namespace: string): FailedCh
 }
 
 function describeInvalidPolicy(auditPolicy: string, problems: readonly Problem[]): FailedCheck {
-  const message = refusedText(`ClusterAuditPolicy "${auditPolicy}"`, problems);
+  const message = formatInvalidPolicy(`ClusterAuditPolicy "${auditPolicy}"`, problems);
   return { reason: 'PolicyRefused', message, event: 'ClusterAuditPolicyError' };
 }
 

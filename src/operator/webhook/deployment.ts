@@ -9,7 +9,7 @@ import {
   joinSentences,
   describeInvalidWave,
 } from '../plan/messages.ts';
-import { refusalText } from '../../policy/problem.ts';
+import { formatErrors } from '../../policy/problem.ts';
 import { type TargetVersion, describeUnsupportedPolicy } from '../plan/state/version.ts';
 import { formatVersion } from '../../policy/kubernetes-version.ts';
 import { type AdmissionResponse, type RequestSummary, allow } from './review.ts';
@@ -93,12 +93,12 @@ function warnAboutPolicy(deployment: ClusterDeployment, name: string, facts: Dep
   const { accepted, problems } = policy.content;
   if (accepted === undefined) {
     const state = isKcmManaged ? 'invalid, but KCM delivers it anyway' : 'invalid and not delivered';
-    return [`${subject}: ${state}. ${refusalText(problems)}`];
+    return [`${subject}: ${state}. ${formatErrors(problems)}`];
   }
   const unsupported = describeUnsupportedPolicy(name, accepted, target);
   if (unsupported === undefined) return [];
   const warning = target.assumed
-    ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(target.version)} would reject it. ${refusalText(accepted.problemsFor(target.version))}`
+    ? `${subject}: may not be supported by this cluster, whose version was not determined. The assumed kube-apiserver ${formatVersion(target.version)} would reject it. ${formatErrors(accepted.checkVersion(target.version))}`
     : unsupported;
   return [joinSentences(warning, isKcmManaged ? KCM_DELIVERS_ANYWAY : undefined)];
 }

@@ -3,8 +3,8 @@ import type { Profile } from '../../analysis/lint/rule.ts';
 import { lintWarnings } from '../../analysis/lint/warnings.ts';
 import { readClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import { summarize } from '../../text/format.ts';
-import { type AcceptedPolicy, upstreamRefusal } from '../../policy/content.ts';
-import { type Problem, problemText } from '../../policy/problem.ts';
+import { type AcceptedPolicy, getUpstreamError } from '../../policy/content.ts';
+import { type Problem, formatProblemLine } from '../../policy/problem.ts';
 import {
   type AdmissionRequest,
   type AdmissionResponse,
@@ -57,7 +57,7 @@ export function admitPolicy(request: AdmissionRequest, facts: PolicyFacts): Poli
 const MAX_PROBLEM_WARNINGS = 10;
 
 function warnAboutProblems(problems: readonly Problem[]): string[] {
-  const shown = problems.slice(0, MAX_PROBLEM_WARNINGS).map(problemText);
+  const shown = problems.slice(0, MAX_PROBLEM_WARNINGS).map(formatProblemLine);
   const more = problems.length - shown.length;
   return more > 0 ? [...shown, `and ${more} more. Run kubectl audit-policy lint to see all`] : shown;
 }
@@ -71,11 +71,11 @@ const DENIAL_PREFIX = 'the ClusterAuditPolicy is invalid: invalid audit policy p
  */
 function formatDenial(spec: unknown, problems: readonly Problem[]): string {
   const errors = problems.filter(({ severity }) => severity === 'error');
-  const upstream = upstreamRefusal(spec);
+  const upstream = getUpstreamError(spec);
   const hasMore = errors.some(({ code }) => code === 'MoreProblems');
   const others = errors
     .filter(({ code }) => !['InvalidValue', 'MoreProblems'].includes(code))
-    .map(problemText);
+    .map(formatProblemLine);
   const hints = errors.flatMap(({ code, path, suggestion, advice }) => {
     if (code !== 'InvalidValue') return [];
     if (advice !== undefined) return `${path}: ${advice}`;

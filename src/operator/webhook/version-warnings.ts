@@ -7,7 +7,7 @@ import {
   NEWEST_TESTED,
   OLDEST_TESTED,
 } from '../../policy/kubernetes-version.ts';
-import { problemText } from '../../policy/problem.ts';
+import { formatProblemLine } from '../../policy/problem.ts';
 import { summarizeNames } from './review.ts';
 
 /** A Kubernetes version that rejects a policy, and its first error. Plain data, which a thread can return. */
@@ -29,8 +29,8 @@ export function findRejections(policy: AcceptedPolicy): Rejection[] {
   const rejections: Rejection[] = [];
   for (let { minor } = OLDEST_TESTED; minor <= NEWEST_TESTED.minor; minor += 1) {
     const version = { ...OLDEST_TESTED, minor };
-    const [problem] = policy.problemsFor(version);
-    if (problem !== undefined) rejections.push({ version, problem: problemText(problem) });
+    const [problem] = policy.checkVersion(version);
+    if (problem !== undefined) rejections.push({ version, problem: formatProblemLine(problem) });
   }
   return rejections;
 }

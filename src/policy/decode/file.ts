@@ -3,14 +3,14 @@ import { parseAllDocuments, type DocumentLimits, type ParsedDocument } from '../
 import type { Locate } from './value.ts';
 import { looksLikeJson } from '../yaml/read-json.ts';
 import { documentProblem, type Problem } from '../problem.ts';
-import type { Place } from '../yaml/text-location.ts';
+import type { PositionMapper } from '../yaml/text-location.ts';
 
 /** A policy itself needs six levels. */
 export const POLICY_FILE_LIMITS: DocumentLimits = { maxDepth: 32, maxBytes: 1024 * 1024 };
 
 /** A policy from text, and where each part of it stands. */
 export interface DecodedPolicyText extends DecodedPolicy {
-  positionOf: Locate;
+  findPosition: Locate;
 }
 
 /**
@@ -18,63 +18,67 @@ export interface DecodedPolicyText extends DecodedPolicy {
  * strict reader refuses: an empty document, a missing apiVersion or kind, aliases, and further documents, which kube-apiserver
  * does not look at. Never throws.
  */
-export function decodePolicyText(text: string, place?: Place): DecodedPolicyText {
+export function decodePolicyText(text: string, place?: PositionMapper): DecodedPolicyText {
   const documents = parseAllDocuments(text, POLICY_FILE_LIMITS, place);
   const [first, ...others] = documents;
   if (!first || documents.every(({ isEmpty }) => isEmpty))
-    return { problems: [emptyFile()], positionOf: () => undefined };
-  const positionOf: Locate = (path, part) => first.positionOf(path, part);
+    return { problems: [reportEmptyFile()], findPosition: () => undefined };
+  const findPosition: Locate = (path, part) => first.findPosition(path, part);
   const problems = [
     ...first.problems,
-    ...notJson(text, first),
-    ...(first.isEmpty ? [emptyFirst(first)] : []),
-    ...furtherDocuments(first, others),
+    ...checkJsonSyntax(text, first),
+    ...(first.isEmpty ? [reportEmptyDocument(first)] : []),
+    ...checkExtraDocuments(first, others),
   ];
   if (first.value === undefined || first.isEmpty)
-    return { ...toDecodedPolicy(undefined, problems), positionOf };
-  const decoded = decodePolicyObject(first.value, { basePath: '', embedded: false, positionOf });
+    return { ...toDecodedPolicy(undefined, problems), findPosition };
+  const decoded = decodePolicyObject(first.value, { basePath: '', embedded: false, findPosition });
   return {
     ...toDecodedPolicy(decoded.policy ?? decoded.draft, [...problems, ...decoded.problems]),
-    positionOf,
+    findPosition,
   };
 }
 
 /** Returns the value that kube-apiserver reads from a file: its first document. Undefined if it is unreadable or unknown. */
 export function parseLeniently(text: string): unknown {
   const [first] = parseAllDocuments(text, { ...POLICY_FILE_LIMITS, expandsAliases: true });
-  if (first === undefined || notJson(text, first).length > 0) return undefined;
-  return first.problems.every((problem) => leavesValue(problem, first, text)) ? first.value : undefined;
+  if (first === undefined || checkJsonSyntax(text, first).length > 0) return undefined;
+  return first.problems.every((problem) => preservesValue(problem, first, text)) ? first.value : undefined;
 }
 
 /**
  * Whether kube-apiserver reads the same value as we do despite a problem. In JSON, Go decodes a repeated key into its first
  * value: the objects of a list are merged, and a null keeps what was there.
  */
-function leavesValue({ code, severity, path }: Problem, { format }: ParsedDocument, text: string): boolean {
+function preservesValue(
+  { code, severity, path }: Problem,
+  { format }: ParsedDocument,
+  text: string,
+): boolean {
   if (code !== 'DuplicateField') return severity === 'warning';
   return format === 'yaml' || !(/^rules(?:\[\d+\]\.resources)?$/.test(path) || /\bnull\b/.test(text));
 }
 
 /** kube-apiserver takes a file that begins with `{` for JSON and refuses YAML's flow style there. */
-function notJson(text: string, first: ParsedDocument): Problem[] {
+function checkJsonSyntax(text: string, first: ParsedDocument): Problem[] {
   if (first.format === 'json' || first.value === undefined || !looksLikeJson(text)) return [];
   const message =
     'the file begins with "{", so kube-apiserver reads it as JSON, which it is not: put keys and texts in double quotes, remove comments and commas before a closing bracket, or write it as YAML without the outer braces';
   return [documentProblem(first.startLine, { code: 'SyntaxError', message })];
 }
 
-function emptyFile(): Problem {
+function reportEmptyFile(): Problem {
   const message = 'expected an audit.k8s.io/v1 Policy, found nothing: the file is empty';
   return documentProblem(1, { code: 'WrongType', message });
 }
 
-function emptyFirst(first: ParsedDocument): Problem {
+function reportEmptyDocument(first: ParsedDocument): Problem {
   const message =
     'the first document of the file is empty, and kube-apiserver reads no other: remove the "---" or "..." after it';
   return documentProblem(first.startLine, { code: 'WrongType', message });
 }
 
-function furtherDocuments(first: ParsedDocument, others: readonly ParsedDocument[]): Problem[] {
+function checkExtraDocuments(first: ParsedDocument, others: readonly ParsedDocument[]): Problem[] {
   const second = first.isEmpty ? undefined : others.find(({ isEmpty }) => !isEmpty);
   const message =
     'a second document begins here, and kube-apiserver reads only the first: put all rules into one policy';

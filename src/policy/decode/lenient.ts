@@ -8,7 +8,7 @@ import { POLICY_V1, type Shape } from './schema.ts';
 import { toAuditPolicy } from './to-policy.ts';
 
 /** The newest Kubernetes that reads each apiVersion. All three have the same fields. */
-const NEWEST_READER = new Map<unknown, KubernetesVersion>([
+const LAST_SUPPORTED_IN = new Map<unknown, KubernetesVersion>([
   [POLICY_API_VERSION, NEWEST_TESTED],
   ['audit.k8s.io/v1beta1', { major: 1, minor: 23 }],
   ['audit.k8s.io/v1alpha1', { major: 1, minor: 23 }],
@@ -22,8 +22,8 @@ class WrongType extends Error {}
  */
 export function loadLeniently(file: unknown): AuditPolicy | undefined {
   if (!isObject(file)) return undefined;
-  const version = NEWEST_READER.get(typeMeta(file, 'apiversion'));
-  const kind = typeMeta(file, 'kind') ?? '';
+  const version = LAST_SUPPORTED_IN.get(readTypeMeta(file, 'apiversion'));
+  const kind = readTypeMeta(file, 'kind') ?? '';
   if (version === undefined || (kind !== '' && kind !== POLICY_KIND)) return undefined;
   try {
     const policy = toAuditPolicy(unmarshal(file, POLICY_V1));
@@ -41,7 +41,7 @@ export function loadFieldLeniently(field: unknown): AuditPolicy | undefined {
 }
 
 /** Returns apiVersion or kind, the only fields that upstream finds in any case. The last in sorted order counts. */
-function typeMeta(file: JsonObject, lowerCase: string): unknown {
+function readTypeMeta(file: JsonObject, lowerCase: string): unknown {
   const keys = Object.keys(file).filter((key) => key.toLowerCase() === lowerCase && file[key] !== null);
   const key = keys.sort().at(-1);
   return key === undefined ? undefined : file[key];
@@ -55,11 +55,11 @@ function unmarshal(value: unknown, shape: Shape): unknown {
     const known = [...shape.fields].filter(([key]) => Object.hasOwn(value, key));
     return Object.fromEntries(known.map(([key, field]) => [key, unmarshal(value[key], field)]));
   }
-  if (!isPlainValueOf(value, shape)) throw new WrongType();
+  if (!matchesShape(value, shape)) throw new WrongType();
   return value;
 }
 
-function isPlainValueOf(value: unknown, { type }: Shape): boolean {
+function matchesShape(value: unknown, { type }: Shape): boolean {
   if (type === 'string') return typeof value === 'string';
   if (type === 'bool') return typeof value === 'boolean';
   if (type === 'int64') return Number.isSafeInteger(value);

@@ -3,15 +3,18 @@ import { describe, quote } from './describe.ts';
 import { POLICY_SPEC } from './schema.ts';
 import { decodePolicyObject, toDecodedPolicy, type DecodedPolicy } from './policy.ts';
 import { addProblem, MAX_VALUES, type DecodeContext, type Locate } from './value.ts';
-import { isEnough, unknownFieldProblem } from '../problem.ts';
-import { nearest, normalise } from '../suggest.ts';
+import { hasTooManyProblems, unknownFieldProblem } from '../problem.ts';
+import { findClosest, normalise } from '../suggest.ts';
 
 /**
  * Decodes the `spec` of a ClusterAuditPolicy, from the API or from text: its only field is `policy`. Problems' paths begin with
  * `spec`; `positionOf` takes paths relative to the spec.
  */
-export function decodePolicyManifestSpec(spec: unknown, positionOf: Locate = () => undefined): DecodedPolicy {
-  const context: DecodeContext = { basePath: 'spec', positionOf, problems: [], valuesLeft: MAX_VALUES };
+export function decodePolicyManifestSpec(
+  spec: unknown,
+  findPosition: Locate = () => undefined,
+): DecodedPolicy {
+  const context: DecodeContext = { basePath: 'spec', findPosition, problems: [], valuesLeft: MAX_VALUES };
   if (!isObject(spec)) {
     addProblem(context, [], 'value', {
       code: 'WrongType',
@@ -20,8 +23,8 @@ export function decodePolicyManifestSpec(spec: unknown, positionOf: Locate = () 
     return { problems: context.problems };
   }
   for (const key of Object.keys(spec)) {
-    if (isEnough(context.problems)) break;
-    if (key !== 'policy') unknownInSpec(context, key);
+    if (hasTooManyProblems(context.problems)) break;
+    if (key !== 'policy') reportUnknownField(context, key);
   }
   if (spec.policy === undefined || spec.policy === null) {
     addProblem(context, ['policy'], 'key', {
@@ -33,14 +36,14 @@ export function decodePolicyManifestSpec(spec: unknown, positionOf: Locate = () 
   const decoded = decodePolicyObject(spec.policy, {
     basePath: 'spec.policy',
     embedded: true,
-    positionOf: (path, part) => positionOf(['policy', ...path], part),
+    findPosition: (path, part) => findPosition(['policy', ...path], part),
   });
   return toDecodedPolicy(decoded.policy ?? decoded.draft, [...context.problems, ...decoded.problems]);
 }
 
-function unknownInSpec(context: DecodeContext, key: string): void {
+function reportUnknownField(context: DecodeContext, key: string): void {
   const inPolicy = [...POLICY_SPEC.fields.keys()].find((field) => normalise(field) === normalise(key));
-  const near = inPolicy === undefined ? nearest(key, ['policy']) : undefined;
+  const near = inPolicy === undefined ? findClosest(key, ['policy']) : undefined;
   const advice =
     inPolicy !== undefined
       ? `"${inPolicy}" belongs one level down, in "policy"`

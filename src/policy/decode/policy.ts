@@ -1,6 +1,6 @@
 import { at, isObject, type JsonObject } from '../../api/json.ts';
 import { replaceAt } from '../change.ts';
-import { describe, placeholderIn, quote, templateMessage } from './describe.ts';
+import { describe, findPlaceholder, quote, describePlaceholder } from './describe.ts';
 import { METADATA, POLICY_SPEC, POLICY_V1 } from './schema.ts';
 import { toAuditPolicy } from './to-policy.ts';
 import {
@@ -13,7 +13,7 @@ import {
   type Locate,
 } from './value.ts';
 import { byPosition } from '../yaml/documents.ts';
-import { aboutField, type Problem } from '../problem.ts';
+import { describeField, type Problem } from '../problem.ts';
 import { normalise } from '../suggest.ts';
 import type { AuditPolicy } from '../types.ts';
 
@@ -35,7 +35,7 @@ export interface DecodeOptions {
   basePath: string;
   /** Inside a ClusterAuditPolicy, where apiVersion, kind and metadata have no place but are often pasted along. */
   embedded: boolean;
-  positionOf?: Locate;
+  findPosition?: Locate;
 }
 
 /**
@@ -44,10 +44,10 @@ export interface DecodeOptions {
  * `validatePolicy`.
  */
 export function decodePolicyObject(value: unknown, options: DecodeOptions): DecodedPolicy {
-  const { basePath, positionOf = () => undefined } = options;
-  const context: DecodeContext = { basePath, positionOf, problems: [], valuesLeft: MAX_VALUES };
+  const { basePath, findPosition = () => undefined } = options;
+  const context: DecodeContext = { basePath, findPosition, problems: [], valuesLeft: MAX_VALUES };
   try {
-    const policy = options.embedded ? decodeEmbedded(context, value) : decodeWhole(context, value);
+    const policy = options.embedded ? decodeEmbedded(context, value) : decodeStandalone(context, value);
     return toDecodedPolicy(policy, context.problems);
   } catch (error) {
     if (!(error instanceof TooManyValues)) throw error;
@@ -60,23 +60,23 @@ export function decodePolicyObject(value: unknown, options: DecodeOptions): Deco
 /** Sorts the problems, and withholds the policy when one of them is an error. */
 export function toDecodedPolicy(policy: AuditPolicy | undefined, problems: Problem[]): DecodedPolicy {
   const sorted = problems.toSorted(byPosition);
-  const isRefused = policy === undefined || problems.some(({ severity }) => severity === 'error');
-  if (!isRefused) return { policy, problems: sorted };
+  const isInvalid = policy === undefined || problems.some(({ severity }) => severity === 'error');
+  if (!isInvalid) return { policy, problems: sorted };
   return policy === undefined ? { problems: sorted } : { draft: policy, problems: sorted };
 }
 
 /** The policy inside a ClusterAuditPolicy. */
 function decodeEmbedded(context: DecodeContext, value: unknown): AuditPolicy | undefined {
-  if (!isObject(value)) return refuseValue(context, value);
+  if (!isObject(value)) return reportNonObject(context, value);
   if ('apiVersion' in value) checkTypeMeta(context, 'apiVersion', value, POLICY_API_VERSION, true);
   if ('kind' in value) checkTypeMeta(context, 'kind', value, POLICY_KIND, true);
-  if ('metadata' in value) ignore(context, 'metadata');
+  if ('metadata' in value) reportIgnored(context, 'metadata');
   return toAuditPolicy(decodeStruct(context, withoutMeta(value), POLICY_SPEC, []));
 }
 
 /** A Policy of its own, as in a policy file. */
-function decodeWhole(context: DecodeContext, value: unknown): AuditPolicy | undefined {
-  if (!isObject(value)) return refuseValue(context, value);
+function decodeStandalone(context: DecodeContext, value: unknown): AuditPolicy | undefined {
+  if (!isObject(value)) return reportNonObject(context, value);
   const isVersion = checkTypeMeta(context, 'apiVersion', value, POLICY_API_VERSION, false);
   const isKind = checkTypeMeta(context, 'kind', value, POLICY_KIND, false);
   // In another kind every field would be unknown, and such a list helps nobody.
@@ -90,8 +90,8 @@ function withoutMeta(value: JsonObject): JsonObject {
   return Object.fromEntries(entries);
 }
 
-function refuseValue(context: DecodeContext, value: unknown): AuditPolicy | undefined {
-  const placeholder = typeof value === 'string' ? placeholderIn(value) : undefined;
+function reportNonObject(context: DecodeContext, value: unknown): AuditPolicy | undefined {
+  const placeholder = typeof value === 'string' ? findPlaceholder(value) : undefined;
   const isText = typeof value === 'string' && value.includes('\n');
   addProblem(
     context,
@@ -102,7 +102,7 @@ function refuseValue(context: DecodeContext, value: unknown): AuditPolicy | unde
           code: 'WrongType',
           message: `expected a policy as an object with "rules", found ${describe(value)}${isText ? ': remove the "|" before it' : ''}`,
         }
-      : { code: 'UnsubstitutedPlaceholder', message: templateMessage(placeholder) },
+      : { code: 'UnsubstitutedPlaceholder', message: describePlaceholder(placeholder) },
   );
   return undefined;
 }
@@ -117,15 +117,15 @@ function checkTypeMeta(
 ): boolean {
   const found = policy[field];
   if (found === expected) {
-    if (isEmbedded) ignore(context, field);
+    if (isEmbedded) reportIgnored(context, field);
     return true;
   }
   const code = field === 'apiVersion' ? 'WrongApiVersion' : 'WrongKind';
-  const placeholder = typeof found === 'string' ? placeholderIn(found) : undefined;
+  const placeholder = typeof found === 'string' ? findPlaceholder(found) : undefined;
   if (placeholder !== undefined) {
     addProblem(context, [field], 'value', {
       code: 'UnsubstitutedPlaceholder',
-      message: templateMessage(placeholder),
+      message: describePlaceholder(placeholder),
     });
     return false;
   }
@@ -137,25 +137,27 @@ function checkTypeMeta(
   addProblem(context, [field], found === undefined ? 'key' : 'value', {
     code,
     ...(state === undefined
-      ? { message: `expected ${quote(expected)}, found ${describe(found)}${reasonFor(found)}: ${advice}` }
-      : aboutField(field, `${state}: ${advice}`)),
+      ? {
+          message: `expected ${quote(expected)}, found ${describe(found)}${explainMismatch(found)}: ${advice}`,
+        }
+      : describeField(field, `${state}: ${advice}`)),
     suggestion: expected,
     ...(isPolicy && { changes: [isEmbedded ? replaceAt([field]) : replaceAt([field], expected)] }),
   });
   return false;
 }
 
-function reasonFor(found: unknown): string {
+function explainMismatch(found: unknown): string {
   if (typeof found !== 'string') return '';
   if (/^audit\.k8s\.io\/v1(?:alpha|beta)1$/.test(found)) return ', which Kubernetes 1.24 removed';
   return normalise(found) === 'clusterauditpolicy' ? ', which holds its policy in spec.policy' : '';
 }
 
-function ignore(context: DecodeContext, field: string): void {
+function reportIgnored(context: DecodeContext, field: string): void {
   addProblem(context, [field], 'key', {
     code: 'IgnoredField',
     severity: 'warning',
-    ...aboutField(field, 'is ignored inside spec.policy: remove it'),
+    ...describeField(field, 'is ignored inside spec.policy: remove it'),
     changes: [replaceAt([field])],
   });
 }

@@ -1,5 +1,5 @@
 import { replaceAt, type Change } from '../change.ts';
-import { entriesMeant, entryText, isGroupClear, isUrl, MAX_NAMES } from '../suggest-entries.ts';
+import { inferEntries, formatEntry, isUnambiguousGroup, isUrl, MAX_NAMES } from '../suggest-entries.ts';
 import type { GroupResources } from '../types.ts';
 import type { Path } from '../yaml/tree.ts';
 import { GROUP_RESOURCES, POLICY_RULE, type StructShape } from './schema.ts';
@@ -16,7 +16,7 @@ interface RbacResources {
 }
 
 /** Finds resources that are written as in RBAC: `apiGroups` beside a list of names. */
-export function rbacResourcesIn(
+export function findRbacResources(
   value: Readonly<Record<string, unknown>>,
   shape: StructShape,
   path: Path,
@@ -25,17 +25,17 @@ export function rbacResourcesIn(
   const key = Object.keys(value).find((one) => /^api_?groups?$/i.test(one));
   if (key === undefined) return undefined;
   const [groups, names, resourceNames] = [value[key], value.resources ?? [], value.resourceNames ?? []].map(
-    wordsIn,
+    toStringList,
   );
   if (groups === undefined || names === undefined || resourceNames === undefined) return undefined;
   const named = resourceNames.length > 0 ? { resourceNames } : {};
-  const entries = entriesMeant(names, groups).map((entry) => ({ ...entry, ...named }));
-  const texts = entries.map(entryText);
+  const entries = inferEntries(names, groups).map((entry) => ({ ...entry, ...named }));
+  const texts = entries.map(formatEntry);
   if (entries.length === 0) return undefined;
   const isComplete = groups.length > 0 && (names.length > 0 || resourceNames.length === 0);
-  const isSure = isComplete && groups.every(isGroupClear) && !names.some(isUrl) && !('group' in value);
+  const isSure = isComplete && groups.every(isUnambiguousGroup) && !names.some(isUrl) && !('group' in value);
   if (shape === GROUP_RESOURCES) {
-    const changes = isSure && entryChanges(value, key, entries, path);
+    const changes = isSure && fixEntry(value, key, entries, path);
     return { key, advice: `write ${texts.join(' and ')}`, ...(changes && { changes }) };
   }
   const removed = [key, 'resourceNames']
@@ -46,7 +46,7 @@ export function rbacResourcesIn(
 }
 
 /** Changes only the group if that is enough. Never drops another field of the entry, which may be a condition. */
-function entryChanges(
+function fixEntry(
   value: Readonly<Record<string, unknown>>,
   key: string,
   entries: readonly GroupResources[],
@@ -60,7 +60,7 @@ function entryChanges(
   return hasOthers ? undefined : [replaceAt(path, ...entries)];
 }
 
-function wordsIn(value: unknown): string[] | undefined {
+function toStringList(value: unknown): string[] | undefined {
   const words: readonly unknown[] = Array.isArray(value) ? value : [value];
   return words.length <= MAX_NAMES && words.every((word) => typeof word === 'string')
     ? [...words]

@@ -17,9 +17,9 @@ const bool: Shape = { type: 'bool' };
 const time: Shape = { type: 'time' };
 const int64: Shape = { type: 'int64' };
 const stringMap: Shape = { type: 'stringMap' };
-const strings = listOf(string);
+const strings = listShape(string);
 
-function listOf(of: Shape): Shape {
+function listShape(of: Shape): Shape {
   return { type: 'list', of };
 }
 
@@ -41,7 +41,7 @@ export const METADATA = struct('metadata', {
   deletionGracePeriodSeconds: int64,
   labels: stringMap,
   annotations: stringMap,
-  ownerReferences: listOf(
+  ownerReferences: listShape(
     struct('an owner reference', {
       apiVersion: string,
       kind: string,
@@ -52,7 +52,7 @@ export const METADATA = struct('metadata', {
     }),
   ),
   finalizers: strings,
-  managedFields: listOf(
+  managedFields: listShape(
     struct('an entry of managedFields', {
       manager: string,
       operation: string,
@@ -78,7 +78,7 @@ export const POLICY_RULE = struct('a rule', {
   users: strings,
   userGroups: strings,
   verbs: strings,
-  resources: listOf(GROUP_RESOURCES),
+  resources: listShape(GROUP_RESOURCES),
   namespaces: strings,
   nonResourceURLs: strings,
   omitStages: strings,
@@ -87,7 +87,7 @@ export const POLICY_RULE = struct('a rule', {
 
 /** The shape of `spec.policy` of a ClusterAuditPolicy: a Policy without type and object meta. */
 export const POLICY_SPEC = struct('the policy', {
-  rules: listOf(POLICY_RULE),
+  rules: listShape(POLICY_RULE),
   omitStages: strings,
   omitManagedFields: bool,
 });

@@ -6,7 +6,7 @@ import type { AuditPolicy, GroupResources, PolicyRule } from '../types.ts';
  * meaning: lists other than `rules`, the core group, and the policy's `omitManagedFields: false`.
  */
 export function toAuditPolicy(decoded: unknown): AuditPolicy {
-  const { list, flag, strings } = reader(decoded);
+  const { list, flag, strings } = createReader(decoded);
   const rules = list('rules');
   return {
     ...(rules && { rules: rules.map(toRule) }),
@@ -16,7 +16,7 @@ export function toAuditPolicy(decoded: unknown): AuditPolicy {
 }
 
 function toRule(decoded: unknown): PolicyRule {
-  const { list, flag, text, strings } = reader(decoded);
+  const { list, flag, text, strings } = createReader(decoded);
   const resources = list('resources') ?? [];
   const omitManagedFields = flag('omitManagedFields');
   return {
@@ -33,12 +33,12 @@ function toRule(decoded: unknown): PolicyRule {
 }
 
 function toGroup(decoded: unknown): GroupResources {
-  const { text, strings } = reader(decoded);
+  const { text, strings } = createReader(decoded);
   const group = text('group');
   return { ...(group !== '' && { group }), ...strings('resources'), ...strings('resourceNames') };
 }
 
-function reader(decoded: unknown) {
+function createReader(decoded: unknown) {
   const fields = isObject(decoded) ? decoded : {};
   const list = (key: string): unknown[] | undefined => {
     const value = fields[key];

@@ -166,7 +166,7 @@ export class YamlEmitter {
   }
 
   #literal(text: string, indent: number): void {
-    this.#token(`|${/^[ \n\u2028\u2029]/.test(text) ? '2' : ''}${chomping(text)}`);
+    this.#token(`|${/^[ \n\u2028\u2029]/.test(text) ? '2' : ''}${getChompingIndicator(text)}`);
     this.#newline();
     this.#inIndentation = true;
     this.#afterSpace = true;
@@ -202,7 +202,7 @@ function isUnicodeBreak(character: string): boolean {
 }
 
 /** `-`: no line break at the end. Empty: one. `+`: several, or the text is a single line break. */
-function chomping(text: string): '' | '-' | '+' {
+function getChompingIndicator(text: string): '' | '-' | '+' {
   if (!/[\n\u2028\u2029]$/.test(text)) return '-';
   return text.length === 1 || /[\n\u2028\u2029]{2}$/.test(text) ? '+' : '';
 }

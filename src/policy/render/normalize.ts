@@ -12,7 +12,7 @@ export function normalizePolicy(policy: AuditPolicy): AuditPolicy {
     ...(policy.rules !== undefined && policy.rules.length > 0
       ? { rules: policy.rules.map(normalizeRule) }
       : {}),
-    ...strings({ omitStages: policy.omitStages }),
+    ...normalizeLists({ omitStages: policy.omitStages }),
     ...(policy.omitManagedFields === true ? { omitManagedFields: true } : {}),
   };
 }
@@ -32,7 +32,7 @@ export function normalizeRule(rule: PolicyRule): PolicyRule {
   } = rule;
   return {
     level,
-    ...strings({ users, userGroups, verbs, namespaces, nonResourceURLs, omitStages }),
+    ...normalizeLists({ users, userGroups, verbs, namespaces, nonResourceURLs, omitStages }),
     ...(resources !== undefined && resources.length > 0 ? { resources: normalizeResources(resources) } : {}),
     ...(omitManagedFields === undefined ? {} : { omitManagedFields }),
   };
@@ -43,14 +43,16 @@ function normalizeResources(entries: GroupResources[]): GroupResources[] {
   for (const { group, resources, resourceNames } of entries) {
     const entry = {
       ...(group === undefined || group === '' ? {} : { group }),
-      ...strings({ resources, resourceNames }),
+      ...normalizeLists({ resources, resourceNames }),
     };
     bySpelling.set(JSON.stringify([entry.group, entry.resources, entry.resourceNames]), entry);
   }
   return [...bySpelling].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
-function strings<K extends string>(lists: Record<K, string[] | undefined>): Partial<Record<K, string[]>> {
+function normalizeLists<K extends string>(
+  lists: Record<K, string[] | undefined>,
+): Partial<Record<K, string[]>> {
   const sets: Partial<Record<K, string[]>> = {};
   for (const key of Object.keys(lists) as K[]) {
     const list = lists[key];

@@ -1,4 +1,4 @@
-import { codeOf } from '../characters.ts';
+import { formatCodePoint } from '../characters.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../types.ts';
 import { YamlEmitter } from './emitter.ts';
 
@@ -15,10 +15,10 @@ type Node = string | boolean | null | Node[] | { [key: string]: Node | undefined
  * `omitManagedFields: false`, every `level`, and `rules`, which is `null` if missing.
  */
 export function renderPolicy(policy: AuditPolicy): Rendered {
-  const read = policyAsRead(policy);
+  const read = roundTripPolicy(policy);
   if (!read.ok) return read;
   const emitter = new YamlEmitter();
-  writeMapping(emitter, documentOf(read.policy), 0);
+  writeMapping(emitter, toDocument(read.policy), 0);
   return { ok: true, yaml: emitter.finish() };
 }
 
@@ -26,53 +26,53 @@ export function renderPolicy(policy: AuditPolicy): Rendered {
  * Returns the policy as kube-apiserver reads it from the rendered file. It differs only in strings with U+0085, which
  * becomes spaces and newlines, or with lone surrogates.
  */
-export function policyAsRead(
+export function roundTripPolicy(
   policy: AuditPolicy,
 ): { ok: true; policy: AuditPolicy } | { ok: false; error: string } {
-  const refused: string[] = [];
+  const invalid: string[] = [];
   const read = mapStrings(policy, (text, path) => {
-    const through = roundTripJson(text);
-    if (through.ok) return through.text;
-    refused.push(`${path}: ${through.error}`);
+    const result = roundTripJson(text);
+    if (result.ok) return result.text;
+    invalid.push(`${path}: ${result.error}`);
     return text;
   });
-  return refused.length > 0 ? { ok: false, error: refused.join('; ') } : { ok: true, policy: read };
+  return invalid.length > 0 ? { ok: false, error: invalid.join('; ') } : { ok: true, policy: read };
 }
 
-function documentOf(policy: AuditPolicy): Record<string, Node | undefined> {
+function toDocument(policy: AuditPolicy): Record<string, Node | undefined> {
   return {
     apiVersion: 'audit.k8s.io/v1',
     kind: 'Policy',
     metadata: {},
     omitManagedFields: policy.omitManagedFields === true ? true : undefined,
-    omitStages: unlessEmpty(policy.omitStages),
-    rules: policy.rules?.map(ruleOf) ?? null,
+    omitStages: omitEmpty(policy.omitStages),
+    rules: policy.rules?.map(toRuleNode) ?? null,
   };
 }
 
-function ruleOf(rule: PolicyRule): Node {
+function toRuleNode(rule: PolicyRule): Node {
   return {
     level: rule.level,
-    namespaces: unlessEmpty(rule.namespaces),
-    nonResourceURLs: unlessEmpty(rule.nonResourceURLs),
+    namespaces: omitEmpty(rule.namespaces),
+    nonResourceURLs: omitEmpty(rule.nonResourceURLs),
     omitManagedFields: rule.omitManagedFields,
-    omitStages: unlessEmpty(rule.omitStages),
-    resources: unlessEmpty(rule.resources)?.map(entryOf),
-    userGroups: unlessEmpty(rule.userGroups),
-    users: unlessEmpty(rule.users),
-    verbs: unlessEmpty(rule.verbs),
+    omitStages: omitEmpty(rule.omitStages),
+    resources: omitEmpty(rule.resources)?.map(toEntryNode),
+    userGroups: omitEmpty(rule.userGroups),
+    users: omitEmpty(rule.users),
+    verbs: omitEmpty(rule.verbs),
   };
 }
 
-function entryOf({ group, resourceNames, resources }: GroupResources): Node {
+function toEntryNode({ group, resourceNames, resources }: GroupResources): Node {
   return {
     group: group === '' ? undefined : group,
-    resourceNames: unlessEmpty(resourceNames),
-    resources: unlessEmpty(resources),
+    resourceNames: omitEmpty(resourceNames),
+    resources: omitEmpty(resources),
   };
 }
 
-function unlessEmpty<T>(list: T[] | undefined): T[] | undefined {
+function omitEmpty<T>(list: T[] | undefined): T[] | undefined {
   return list?.length === 0 ? undefined : list;
 }
 
@@ -105,8 +105,8 @@ function writeValue(emitter: YamlEmitter, value: Node, indent: number): void {
 
 type JsonRoundTrip = { ok: true; text: string } | { ok: false; error: string };
 
-const NEEDS_CARE = /[\x7f-\x9f\ufffe\uffff\ud800-\udfff]/;
-const REFUSED = /[\x7f-\x84\x86-\x9f\ufffe\uffff]/;
+const SPECIAL_CHARACTER = /[\x7f-\x9f\ufffe\uffff\ud800-\udfff]/;
+const CONTROL_CHARACTER = /[\x7f-\x84\x86-\x9f\ufffe\uffff]/;
 /** The lookbehind starts matches only at the first space. Otherwise a long run of spaces takes quadratic time. */
 const NEL_RUN = /(?<! ) *\x85[ \x85]*/g;
 const INDICATOR_AFTER_NEL = /\x85(?:---|\.\.\.)[ \x85]/;
@@ -119,12 +119,12 @@ const INDICATOR_AFTER_NEL = /\x85(?:---|\.\.\.)[ \x85]/;
  * around them disappear. Lone surrogates become U+FFFD as in Go, because JSON cannot carry them to the API server.
  */
 function roundTripJson(text: string): JsonRoundTrip {
-  if (!NEEDS_CARE.test(text)) return { ok: true, text };
-  const refused = REFUSED.exec(text);
-  if (refused) {
+  if (!SPECIAL_CHARACTER.test(text)) return { ok: true, text };
+  const invalid = CONTROL_CHARACTER.exec(text);
+  if (invalid) {
     return {
       ok: false,
-      error: `${codeOf(refused[0])} is not allowed: yaml: control characters are not allowed`,
+      error: `${formatCodePoint(invalid[0])} is not allowed: yaml: control characters are not allowed`,
     };
   }
   if (INDICATOR_AFTER_NEL.test(text)) {
@@ -133,10 +133,10 @@ function roundTripJson(text: string): JsonRoundTrip {
       error: 'U+0085 before --- or ... is not allowed: yaml: found unexpected document indicator',
     };
   }
-  return { ok: true, text: text.toWellFormed().replace(NEL_RUN, foldedBreaks) };
+  return { ok: true, text: text.toWellFormed().replace(NEL_RUN, foldBreaks) };
 }
 
-function foldedBreaks(run: string): string {
+function foldBreaks(run: string): string {
   const breaks = run.replaceAll(' ', '').length;
   return breaks === 1 ? ' ' : '\n'.repeat(breaks - 1);
 }

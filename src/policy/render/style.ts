@@ -2,7 +2,7 @@ import { isBase60Float, resolvePlainScalar } from '../yaml/yaml11-scalar.ts';
 
 export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal';
 
-const ORDINARY = /^[A-Za-z][A-Za-z0-9./_-]{5,}$/;
+const SIMPLE_WORD = /^[A-Za-z][A-Za-z0-9./_-]{5,}$/;
 const SPECIAL = /[^\n\x20-\x7e\xa0-\ud7ff\ue000-\ufffd]|\ufeff/;
 const ANY_BREAK = /[\n\u2028\u2029]/;
 const SPACE_THEN_BREAK = / [\n\u2028\u2029]/;
@@ -19,7 +19,7 @@ const INDICATOR = /^(?:---|\.\.\.|[#,[\]{}&*!|>'"%@`]|[?-](?: |$))|:(?: |$)| #/;
  */
 export function scalarStyle(text: string): ScalarStyle {
   // Fast path: no such word has another type in YAML 1.1.
-  if (ORDINARY.test(text)) return 'plain';
+  if (SIMPLE_WORD.test(text)) return 'plain';
   const isSpecial = SPECIAL.test(text) || SPACE_THEN_BREAK.test(text);
   if (isSpecial) return 'double';
   if (text.includes('\n')) return text.endsWith(' ') ? 'double' : 'literal';

@@ -1,4 +1,4 @@
-import { syntaxError, tooDeep, UnreadableText } from './tree.ts';
+import { syntaxError, tooDeep, ParseError } from './tree.ts';
 import type { Node } from './yaml11-parser.ts';
 
 /** The characters that aliases may add to a document. Each value counts as one more. */
@@ -13,7 +13,7 @@ export function expandAliases(root: Node, maxDepth: number): Node {
   const expand = (node: Node, depth: number, isAdded: boolean): Node => {
     if (isAdded) added += 1 + (node.kind === 'scalar' ? node.text.length : 0);
     if (added > MAX_ADDED_CHARACTERS)
-      throw new UnreadableText('TooLarge', 'the aliases add too much', node.start);
+      throw new ParseError('TooLarge', 'the aliases add too much', node.start);
     if (depth > maxDepth) throw tooDeep(maxDepth, node.start);
     const inner = (part: Node) => expand(part, depth + 1, isAdded);
     switch (node.kind) {

@@ -1,4 +1,4 @@
-import { listOf, objectOf, tooDeep, type Findings, type Path, type Tree } from './tree.ts';
+import { toListTree, toObjectTree, tooDeep, type Reporter, type Path, type Tree } from './tree.ts';
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s",:[\]{}]+|[[\]{}]/g;
 
@@ -24,7 +24,7 @@ export function isJson(text: string): boolean {
  *
  * @throws UnreadableText when it is nested deeper than `maxDepth`
  */
-export function readJson(text: string, maxDepth: number, findings: Findings): Tree {
+export function readJson(text: string, maxDepth: number, reporter: Reporter): Tree {
   const tokens = text.matchAll(TOKEN);
   const next = (): RegExpExecArray => {
     const { value, done } = tokens.next();
@@ -32,25 +32,25 @@ export function readJson(text: string, maxDepth: number, findings: Findings): Tr
     return value;
   };
   const read = ({ 0: token, index: start }: RegExpExecArray, path: Path): Tree => {
-    if (token !== '[' && token !== '{') return { value: scalar(token), start, keyStart: start };
+    if (token !== '[' && token !== '{') return { value: parseScalar(token), start, keyStart: start };
     if (path.length >= maxDepth) throw tooDeep(maxDepth, start);
     if (token === '[') {
       const items: Tree[] = [];
       for (let item = next(); item[0] !== ']'; item = next()) items.push(read(item, [...path, items.length]));
-      return listOf(items, start);
+      return toListTree(items, start);
     }
     const fields: [string, Tree][] = [];
     for (let key = next(); key[0] !== '}'; key = next()) {
-      const name = String(scalar(key[0]));
+      const name = String(parseScalar(key[0]));
       fields.push([name, { ...read(next(), [...path, name]), keyStart: key.index }]);
     }
-    return objectOf(fields, start, path, findings);
+    return toObjectTree(fields, start, path, reporter);
   };
   return read(next(), []);
 }
 
 /** Half a surrogate pair becomes U+FFFD, as in Go. */
-function scalar(token: string): unknown {
+function parseScalar(token: string): unknown {
   const value: unknown = JSON.parse(token);
   return typeof value === 'string' ? value.toWellFormed() : value;
 }

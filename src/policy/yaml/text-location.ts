@@ -1,7 +1,7 @@
 import type { Position } from '../problem.ts';
 
 /** Turns a position in a text into that in the file around it. */
-export type Place = (position: Position) => Position;
+export type PositionMapper = (position: Position) => Position;
 
 /**
  * Turns offsets (UTF-16 units) of a text into lines and columns, both from 1, columns in code points. It looks at the text when it
@@ -11,19 +11,19 @@ export class TextLocation {
   readonly #text: string;
   #lineStarts: number[] | undefined;
   #last = { line: 0, offset: 0, column: 1 };
-  readonly #place: Place;
+  readonly #mapPosition: PositionMapper;
 
-  constructor(text: string, place: Place = (position) => position) {
+  constructor(text: string, mapPosition: PositionMapper = (position) => position) {
     this.#text = text;
-    this.#place = place;
+    this.#mapPosition = mapPosition;
   }
 
   /** The line of an offset, from 1. Offsets beyond the text answer its last line. */
-  lineAt(offset: number): number {
-    return this.#place({ line: this.#lineOf(offset), column: 1 }).line;
+  getLine(offset: number): number {
+    return this.#mapPosition({ line: this.#findLine(offset), column: 1 }).line;
   }
 
-  #lineOf(offset: number): number {
+  #findLine(offset: number): number {
     const starts = this.#starts();
     let low = 0;
     let high = starts.length - 1;
@@ -35,9 +35,9 @@ export class TextLocation {
     return low + 1;
   }
 
-  positionAt(offset: number): Position {
+  getPosition(offset: number): Position {
     const bounded = Math.min(Math.max(offset, 0), this.#text.length);
-    const line = this.#lineOf(bounded);
+    const line = this.#findLine(bounded);
     const isSameLine = this.#last.line === line;
     let { offset: index, column } = isSameLine
       ? this.#last
@@ -45,7 +45,7 @@ export class TextLocation {
     for (; index < bounded; column++) index += (this.#text.codePointAt(index) ?? 0) > 0xffff ? 2 : 1;
     for (; index > bounded; column--) index -= (this.#text.codePointAt(index - 2) ?? 0) > 0xffff ? 2 : 1;
     this.#last = { line, offset: index, column };
-    return this.#place({ line, column });
+    return this.#mapPosition({ line, column });
   }
 
   #starts(): readonly number[] {

@@ -13,15 +13,15 @@ export interface Tree {
 }
 
 /** Takes the problems that leave a document readable. */
-export interface Findings {
-  refuse(code: ProblemCode, message: string, offset: number): void;
+export interface Reporter {
+  error(code: ProblemCode, message: string, offset: number): void;
   /** Reports what current YAML does not allow, or reads otherwise than Kubernetes. */
   warn(message: string, offset: number): void;
   repeatedKey(path: Path, keyStart: number, firstKeyStart: number): void;
 }
 
 /** A document that cannot be read. `offset` is where reading stopped. */
-export class UnreadableText extends Error {
+export class ParseError extends Error {
   readonly code: ProblemCode;
   readonly offset: number;
 
@@ -32,25 +32,25 @@ export class UnreadableText extends Error {
   }
 }
 
-export function syntaxError(message: string, offset: number): UnreadableText {
-  return new UnreadableText('SyntaxError', `not readable as YAML or JSON: ${message}`, offset);
+export function syntaxError(message: string, offset: number): ParseError {
+  return new ParseError('SyntaxError', `not readable as YAML or JSON: ${message}`, offset);
 }
 
-export function tooDeep(maxDepth: number, offset: number): UnreadableText {
+export function tooDeep(maxDepth: number, offset: number): ParseError {
   const message = `nested deeper than ${maxDepth} levels: no Kubernetes object is nested that deep`;
-  return new UnreadableText('TooDeep', message, offset);
+  return new ParseError('TooDeep', message, offset);
 }
 
-export function listOf(items: readonly Tree[], start: number): Tree {
+export function toListTree(items: readonly Tree[], start: number): Tree {
   return { value: items.map(({ value }) => value), start, keyStart: start, parts: new Map(items.entries()) };
 }
 
 /** Builds an object. The last value of a repeated key wins, as in Go. */
-export function objectOf(
+export function toObjectTree(
   fields: readonly (readonly [string, Tree])[],
   start: number,
   path: Path,
-  findings: Findings,
+  reporter: Reporter,
 ): Tree {
   const value: Record<string, unknown> = {};
   const parts = new Map<string, Tree>();
@@ -60,7 +60,7 @@ export function objectOf(
     if (previous) {
       const first = firstStarts.get(key) ?? previous.keyStart;
       firstStarts.set(key, first);
-      findings.repeatedKey([...path, key], part.keyStart, first);
+      reporter.repeatedKey([...path, key], part.keyStart, first);
     }
     parts.set(key, part);
     setOwn(value, key, part.value);
@@ -76,7 +76,7 @@ export function setOwn(object: Record<string, unknown>, key: string, value: unkn
 }
 
 /** Returns where the key or the value at a path begins. If the path leads nowhere, the last object or list on it counts. */
-export function offsetOf(root: Tree, path: Path, part: 'key' | 'value'): number {
+export function findOffset(root: Tree, path: Path, part: 'key' | 'value'): number {
   let found = root;
   for (const step of path) {
     const next = found.parts?.get(step);

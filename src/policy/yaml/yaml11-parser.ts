@@ -1,4 +1,4 @@
-import { syntaxError, tooDeep, type Findings } from './tree.ts';
+import { syntaxError, tooDeep, type Reporter } from './tree.ts';
 import { Scanner, type Token } from './yaml11-scanner.ts';
 
 /** A value as it is written. `tag` is empty without one. */
@@ -17,8 +17,8 @@ const TAG_PREFIX = /^%TAG[ \t]+(!(?:[\w-]*!)?)[ \t]+([\w;/?:@&=+$,.!~*'()[\]-]+)
  * Parses one document like yaml.v2.
  * @throws UnreadableText also for what follows the value, which yaml.v2 does not look at
  */
-export function parseYaml11(text: string, maxDepth: number, findings: Findings): Node {
-  return new Parser(text, maxDepth, findings).document();
+export function parseYaml11(text: string, maxDepth: number, reporter: Reporter): Node {
+  return new Parser(text, maxDepth, reporter).document();
 }
 
 class Parser {
@@ -30,8 +30,8 @@ class Parser {
     ['!!', CORE],
   ]);
 
-  constructor(text: string, maxDepth: number, findings: Findings) {
-    this.#scanner = new Scanner(text, maxDepth, findings);
+  constructor(text: string, maxDepth: number, reporter: Reporter) {
+    this.#scanner = new Scanner(text, maxDepth, reporter);
     this.#maxDepth = maxDepth;
   }
 

@@ -41,11 +41,11 @@ export function resolvePlainScalar(text: string): PlainScalar {
   const word = FLOAT_WORDS.get(text);
   if (word !== undefined) return { kind: 'float', value: word };
   const first = text[0] ?? '';
-  if (first === '.') return leadingDotFloat(text) ?? { kind: 'str', value: text };
+  if (first === '.') return parseLeadingDotFloat(text) ?? { kind: 'str', value: text };
   if (first === '+' || first === '-' || (first >= '0' && first <= '9')) {
     if (isTime(TIMESTAMP.exec(text))) return { kind: 'timestamp', value: text };
     const plain = text.replaceAll('_', '');
-    return integer(plain) ?? decimalFloat(plain) ?? { kind: 'str', value: text };
+    return parseInteger(plain) ?? parseDecimalFloat(plain) ?? { kind: 'str', value: text };
   }
   return { kind: 'str', value: text };
 }
@@ -54,7 +54,7 @@ export function resolvePlainScalar(text: string): PlainScalar {
 export function resolveTagged(tag: string, text: string): PlainScalar | undefined {
   const [, type] = /^tag:yaml\.org,2002:(null|bool|int|float|timestamp|binary)$/.exec(tag) ?? [];
   if (type === undefined) return { kind: 'str', value: text };
-  if (type === 'binary') return binary(text.replaceAll(/[\r\n]/g, ''));
+  if (type === 'binary') return decodeBinary(text.replaceAll(/[\r\n]/g, ''));
   const scalar = resolvePlainScalar(text);
   if (type === 'float' && scalar.kind === 'int' && scalar.value <= MAX_INT64)
     return { kind: 'float', value: Number(scalar.value) };
@@ -62,7 +62,7 @@ export function resolveTagged(tag: string, text: string): PlainScalar | undefine
 }
 
 /** Other bytes than UTF-8 would be damaged. */
-function binary(base64: string): PlainScalar | undefined {
+function decodeBinary(base64: string): PlainScalar | undefined {
   const value = Buffer.from(base64, 'base64').toString();
   return Buffer.from(value).toString('base64') === base64 ? { kind: 'str', value } : undefined;
 }
@@ -75,39 +75,39 @@ export function isBase60Float(text: string): boolean {
   return BASE_60.test(text);
 }
 
-function leadingDotFloat(text: string): PlainScalar | undefined {
-  return GO_LEADING_DOT_FLOAT.test(text) ? finiteFloat(text.replaceAll('_', '')) : undefined;
+function parseLeadingDotFloat(text: string): PlainScalar | undefined {
+  return GO_LEADING_DOT_FLOAT.test(text) ? parseFiniteFloat(text.replaceAll('_', '')) : undefined;
 }
 
-function decimalFloat(plain: string): PlainScalar | undefined {
-  return DECIMAL_FLOAT.test(plain) ? finiteFloat(plain) : undefined;
+function parseDecimalFloat(plain: string): PlainScalar | undefined {
+  return DECIMAL_FLOAT.test(plain) ? parseFiniteFloat(plain) : undefined;
 }
 
 /** Go's ParseFloat refuses what overflows, and the scalar stays a string. */
-function finiteFloat(digits: string): PlainScalar | undefined {
+function parseFiniteFloat(digits: string): PlainScalar | undefined {
   const value = Number(digits);
   return Number.isFinite(value) ? { kind: 'float', value } : undefined;
 }
 
 /** Go's ParseInt, then ParseUint, with base 0; then yaml.v2's own `0b`, where a sign may follow the prefix. */
-function integer(plain: string): PlainScalar | undefined {
+function parseInteger(plain: string): PlainScalar | undefined {
   const signedBinary = /^0b([-+])([01]+)$/.exec(plain);
-  if (signedBinary) return inRange(signedBinary[1] ?? '', magnitudeOf('0b', signedBinary[2] ?? ''));
+  if (signedBinary) return toInt64(signedBinary[1] ?? '', parseMagnitude('0b', signedBinary[2] ?? ''));
   const parts = /^([-+]?)(?:0[xX]([0-9a-fA-F]+)|0[bB]([01]+)|0[oO]?([0-7]+)|([1-9][0-9]*|0))$/.exec(plain);
   if (!parts) return undefined;
-  const [, sign = '', hex, binary, octal, decimal = ''] = parts;
-  if (hex !== undefined) return inRange(sign, magnitudeOf('0x', hex));
-  if (binary !== undefined) return inRange(sign, magnitudeOf('0b', binary));
-  return inRange(sign, octal === undefined ? magnitudeOf('', decimal) : magnitudeOf('0o', octal));
+  const [, sign = '', hex, decodeBinary, octal, decimal = ''] = parts;
+  if (hex !== undefined) return toInt64(sign, parseMagnitude('0x', hex));
+  if (decodeBinary !== undefined) return toInt64(sign, parseMagnitude('0b', decodeBinary));
+  return toInt64(sign, octal === undefined ? parseMagnitude('', decimal) : parseMagnitude('0o', octal));
 }
 
 /** Cut off at 66 significant digits, all of which are beyond 64 bits: a megabyte of digits costs no bigint. */
-function magnitudeOf(prefix: string, digits: string): bigint {
+function parseMagnitude(prefix: string, digits: string): bigint {
   const significant = digits.replace(/^0+/, '').slice(0, 66);
   return significant === '' ? 0n : BigInt(prefix + significant);
 }
 
-function inRange(sign: string, magnitude: bigint): PlainScalar | undefined {
+function toInt64(sign: string, magnitude: bigint): PlainScalar | undefined {
   const value = sign === '-' ? -magnitude : magnitude;
   if (value < MIN_INT64 || value > (sign === '' ? MAX_UINT64 : MAX_INT64)) return undefined;
   return { kind: 'int', value: Number.isSafeInteger(Number(value)) ? Number(value) : value };

@@ -1,4 +1,4 @@
-import { syntaxError, tooDeep, type Findings } from './tree.ts';
+import { syntaxError, tooDeep, type Reporter } from './tree.ts';
 
 /** Objects and lists without brackets go from `map` or `list` to `end`. `key`, `value` and `item` begin their parts. */
 export interface Token {
@@ -21,12 +21,12 @@ interface PossibleKey {
 }
 
 const BLANKS = ' \t';
-const WHITE = ' \t\r\n\u2028\u2029';
+const WHITESPACE = ' \t\r\n\u2028\u2029';
 const LINE = /[^\r\n\u2028\u2029]*/y;
 const LINE_BREAK = /\r?\n|[\u2028\u2029]/y;
 const PLAIN = /(?:[^ \t\r\n\u2028\u2029:]|:(?![ \t\r\n\u2028\u2029]|$))*/y;
 const PLAIN_IN_FLOW = /(?:[^ \t\r\n\u2028\u2029:,?[\]{}]|:(?![ \t\r\n\u2028\u2029]|$))*/y;
-const CLOSED = /"[^"\\]*(?:\\[^][^"\\]*)*"|'[^']*(?:''[^']*)*'(?!')/y;
+const QUOTED_SCALAR = /"[^"\\]*(?:\\[^][^"\\]*)*"|'[^']*(?:''[^']*)*'(?!')/y;
 const SINGLE_QUOTED = /[^' \t\r\n\u2028\u2029]+|''/y;
 const DOUBLE_QUOTED = /[^"\\ \t\r\n\u2028\u2029]+/y;
 const ESCAPE = /\\(?:x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([0abt\tnvfre "'\\N_LP]))/y;
@@ -48,7 +48,7 @@ const ESCAPES: Partial<Record<string, string>> = {
 export class Scanner {
   readonly #text: string;
   readonly #maxDepth: number;
-  readonly #findings: Findings;
+  readonly #reporter: Reporter;
   readonly #queue: Token[] = [];
   #taken = 0;
   #at = 0;
@@ -63,10 +63,10 @@ export class Scanner {
   #isKeyAllowed = true;
 
   /** @param text with `\n`, `\r\n`, U+2028 or U+2029 for line breaks */
-  constructor(text: string, maxDepth: number, findings: Findings) {
+  constructor(text: string, maxDepth: number, reporter: Reporter) {
     this.#text = text;
     this.#maxDepth = maxDepth;
-    this.#findings = findings;
+    this.#reporter = reporter;
   }
 
   /** Returns the next token without taking it. A possible key is looked at until it is known to be one. */
@@ -95,7 +95,7 @@ export class Scanner {
   }
 
   #fetch(): void {
-    this.#skipWhite();
+    this.#skipWhitespace();
     const isEnd = this.#at === this.#text.length;
     this.#unroll(isEnd ? -1 : this.#column);
     const character = this.#text.charAt(this.#at);
@@ -130,7 +130,7 @@ export class Scanner {
     else this.#plain();
   }
 
-  #skipWhite(): void {
+  #skipWhitespace(): void {
     for (;;) {
       while (
         this.#text[this.#at] === ' ' ||
@@ -148,12 +148,12 @@ export class Scanner {
 
   #comment(): void {
     if (this.#text[this.#at] !== '#') return;
-    if (!this.#isWhite(-1)) this.#findings.warn('write a space before the #', this.#at);
+    if (!this.#isWhite(-1)) this.#reporter.warn('write a space before the #', this.#at);
     this.#match(LINE);
   }
 
   #isWhite(distance: number): boolean {
-    return WHITE.includes(this.#text.charAt(this.#at + distance));
+    return WHITESPACE.includes(this.#text.charAt(this.#at + distance));
   }
 
   /** @returns the text, and moves behind it */
@@ -178,7 +178,7 @@ export class Scanner {
   /** Warns about a line with too little indentation, at any of its words within brackets or quotes. */
   #checkIndent(offset: number, least = this.#indent + 1): void {
     if (offset - this.#lineStart < least && offset < this.#text.length)
-      this.#findings.warn('indent the line more than the key before it', offset);
+      this.#reporter.warn('indent the line more than the key before it', offset);
   }
 
   #add(type: Token['type'], pattern = /[^]/y): void {
@@ -318,7 +318,7 @@ export class Scanner {
     const text = this.#match(pattern);
     if (text === '') throw this.#error(`a text that begins with ${this.#text.charAt(start)} needs quotes`);
     if (type === 'tag' && this.#isFlow && /^!(?!<).*[,[\]]/.test(text))
-      this.#findings.warn('write a space after the tag', start);
+      this.#reporter.warn('write a space after the tag', start);
     this.#queue.push({ type, start, text });
   }
 
@@ -369,8 +369,8 @@ export class Scanner {
   #quoted(quote: '"' | "'"): void {
     this.#rememberKey();
     this.#isKeyAllowed = false;
-    CLOSED.lastIndex = this.#at;
-    if (!CLOSED.test(this.#text)) throw this.#error('a text in quotes is not closed');
+    QUOTED_SCALAR.lastIndex = this.#at;
+    if (!QUOTED_SCALAR.test(this.#text)) throw this.#error('a text in quotes is not closed');
     const start = this.#at++;
     let text = '';
     while (this.#text[this.#at] !== quote || (quote === "'" && this.#text[this.#at + 1] === quote)) {
@@ -402,7 +402,7 @@ export class Scanner {
         'an escape within the double quotes is not one of YAML 1.1: write \\\\ for a backslash',
         offset,
       );
-    if (letter === "'") this.#findings.warn("remove the backslash before the '", offset);
+    if (letter === "'") this.#reporter.warn("remove the backslash before the '", offset);
     this.#at += escape.length;
     return letter === '' ? String.fromCodePoint(code) : (ESCAPES[letter] ?? letter);
   }
@@ -428,7 +428,7 @@ export class Scanner {
       this.#text[this.#at] !== '#' &&
       (this.#isFlow || !hasBreak || this.#column > this.#indent)
     );
-    if (this.#isFlow && text.endsWith(':')) this.#findings.warn('put the text in quotes', start);
+    if (this.#isFlow && text.endsWith(':')) this.#reporter.warn('put the text in quotes', start);
     if (hasBreak) this.#isKeyAllowed = true;
     this.#queue.push({ type: 'plain', start, text });
   }

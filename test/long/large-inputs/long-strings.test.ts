@@ -2,7 +2,7 @@ import { isObjectName } from '../../../src/api/names.ts';
 import { formatMessage, quoted } from '../../../src/text/escape.ts';
 import { printableJson, printableYaml } from '../../../src/cli/output/terminal.ts';
 import { readPolicyConfigMap } from '../../../src/operator/plan/objects/config-map.ts';
-import { placeholderIn } from '../../../src/policy/decode/describe.ts';
+import { findPlaceholder } from '../../../src/policy/decode/describe.ts';
 import { compilePolicy } from '../../../src/policy/evaluate.ts';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
 import { parseKubernetesVersion } from '../../../src/policy/kubernetes-version.ts';
@@ -86,7 +86,7 @@ test.each<[string, (text: string) => unknown]>([
   ['terminal JSON', (text) => printableJson(JSON.stringify(text))],
   ['terminal YAML', printableYaml],
   ['versions', parseKubernetesVersion],
-  ['thousands of values', (text) => Array.from({ length: 3_000 }, () => placeholderIn(text))],
+  ['thousands of values', (text) => Array.from({ length: 3_000 }, () => findPlaceholder(text))],
   [
     'a ConfigMap',
     (text) =>

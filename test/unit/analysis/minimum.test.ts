@@ -12,7 +12,7 @@ import { withChanges } from '../../../src/policy/change.ts';
 import { readPolicySpec } from '../../../src/policy/content.ts';
 import { evaluate, type RequestAttributes } from '../../../src/policy/evaluate.ts';
 import { hasVerb, WRITES } from '../../../src/policy/kubernetes-api.ts';
-import { targetOf } from '../../../src/policy/request-path.ts';
+import { parseRequest } from '../../../src/policy/request-path.ts';
 import { type AuditPolicy, levelRank, type PolicyRule } from '../../../src/policy/types.ts';
 import { writtenSamples } from '../../support/advice.ts';
 import { plainVocabulary, policyOf } from '../support/arbitraries/policies.ts';
@@ -54,7 +54,7 @@ const REQUESTS: RequestAttributes[] = [
   '/api',
   '/healthz',
 ]
-  .flatMap((url) => ['get', 'post', 'delete'].map((method) => targetOf(method, url)))
+  .flatMap((url) => ['get', 'post', 'delete'].map((method) => parseRequest(method, url)))
   .filter(
     (target) =>
       hasVerb(target) && !(target.verb === 'create' && target.subresource === '' && target.name !== ''),

@@ -4,7 +4,7 @@ import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
 import type { Client } from '../../../bench/simulate/cluster/clients.ts';
 import { linesOf } from '../../../bench/simulate/cluster/event.ts';
 import { logOf, readLog } from '../../../bench/simulate/run.ts';
-import { methodOf } from '../../../src/policy/request-path.ts';
+import { toHttpMethod } from '../../../src/policy/request-path.ts';
 import { readPolicyFile } from '../../../src/policy/content.ts';
 
 const examples = new URL('../../../examples/', import.meta.url);
@@ -72,7 +72,7 @@ function rewritten(line: string): string | undefined {
       agent: event.userAgent,
       reason: event.annotations?.['authorization.k8s.io/reason'] ?? '',
     },
-    method: methodOf(event.verb),
+    method: toHttpMethod(event.verb),
     uri: event.requestURI,
     status: event.responseStatus.code,
     name: event.objectRef?.name ?? '',

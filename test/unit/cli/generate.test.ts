@@ -19,7 +19,7 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
     const { accepted, problems } = readPolicyFile(out);
     expect(problems).toEqual([]);
     expect(accepted?.fingerprint()).toBe(fingerprint(wanted));
-    expect(accepted?.problemsFor({ major: 1, minor: 34 })).toEqual([]);
+    expect(accepted?.checkVersion({ major: 1, minor: 34 })).toEqual([]);
     const comments = out.split('\n').filter((line) => line.trimStart().startsWith('#'));
     for (const { why } of preset.build({ knownApis: [], groups: [] }).rules)
       expect(comments.map((line) => line.trim())).toEqual(

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readPolicyFile } from '../../../src/policy/content.ts';
 import { evaluate } from '../../../src/policy/evaluate.ts';
-import { targetOf } from '../../../src/policy/request-path.ts';
+import { parseRequest } from '../../../src/policy/request-path.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -125,7 +125,7 @@ test('a correction records no bodies where an earlier rule of the minimum demand
   const { accepted } = readPolicyFile(out);
   const levelOf = (resource: string) =>
     evaluate(accepted!.policy, {
-      ...targetOf('put', `/api/v1/namespaces/a/${resource}/b`),
+      ...parseRequest('put', `/api/v1/namespaces/a/${resource}/b`),
       user: 'jane',
       groups: [],
     }).level;

@@ -1,8 +1,8 @@
 import { formatProblems } from '../../../src/cli/output/problems.ts';
 import {
-  aboutField,
-  problemText,
-  refusedText,
+  describeField,
+  formatProblemLine,
+  formatInvalidPolicy,
   type Problem,
   unknownFieldProblem,
 } from '../../../src/policy/problem.ts';
@@ -94,9 +94,9 @@ describe('the text of a problem has path, fault and suggestion, each once', () =
     ],
     [
       'apiVersion is empty: write it',
-      { path: 'apiVersion', ...aboutField('apiVersion', 'is empty: write it') },
+      { path: 'apiVersion', ...describeField('apiVersion', 'is empty: write it') },
     ],
-    ['spec.policy.kind is ignored', { path: 'spec.policy.kind', ...aboutField('kind', 'is ignored') }],
+    ['spec.policy.kind is ignored', { path: 'spec.policy.kind', ...describeField('kind', 'is ignored') }],
     [
       'rule 1, level: Unsupported value: "Metdt" (did you mean "Metadata"?)',
       {
@@ -125,7 +125,7 @@ describe('the text of a problem has path, fault and suggestion, each once', () =
       },
     ],
   ];
-  test.each(rows)('%s', (expected, given) => expect(problemText(problem(given))).toBe(expected));
+  test.each(rows)('%s', (expected, given) => expect(formatProblemLine(problem(given))).toBe(expected));
 });
 
 test('a refused policy: its name, the first errors, and the number of others', () => {
@@ -135,10 +135,10 @@ test('a refused policy: its name, the first errors, and the number of others', (
     position: { line: 4, column: 3 },
   });
   const warning = problem({ severity: 'warning' });
-  expect(refusedText('policy.yaml', [warning, one])).toBe(
+  expect(formatInvalidPolicy('policy.yaml', [warning, one])).toBe(
     'policy.yaml: invalid. rule 2, verbs (line 4): expected a list.',
   );
-  expect(refusedText('policy.yaml', [one, problem(), problem(), problem(), problem()])).toBe(
+  expect(formatInvalidPolicy('policy.yaml', [one, problem(), problem(), problem(), problem()])).toBe(
     'policy.yaml: invalid. rule 2, verbs (line 4): expected a list; wrong; wrong; and 2 more.',
   );
 });

@@ -1,17 +1,18 @@
 import {
-  MAX_KEPT_BYTES,
+  MAX_STORED_BYTES,
   MAX_RENDERED_BYTES,
   readPolicyFile,
   readPolicySpec,
 } from '../../../src/policy/content.ts';
-import { problemText, refusalText } from '../../../src/policy/problem.ts';
+import { formatProblemLine, formatErrors } from '../../../src/policy/problem.ts';
 import { rulesOfJsonSize, rulesOfSize } from '../../support/sized-policy.ts';
 
-const texts = (content: ReturnType<typeof readPolicySpec>) => content.problems.map(problemText);
+const formatProblems = (content: ReturnType<typeof readPolicySpec>) =>
+  content.problems.map(formatProblemLine);
 
 describe('the content of a policy', () => {
   test('a misspelt level and a misspelt field are reported together', () => {
-    const found = texts(
+    const found = formatProblems(
       readPolicySpec({ policy: { rules: [{ level: 'Metdt', verb: ['get'] }, { level: 'None' }] } }),
     );
     expect(found).toHaveLength(2);
@@ -44,7 +45,7 @@ describe('the content of a policy', () => {
   test('a misspelt "rules" field is reported once, not also as missing rules', () => {
     const content = readPolicySpec({ policy: { Rules: [{ level: 'None' }] } });
     expect(content.accepted).toBeUndefined();
-    expect(texts(content)).toEqual([expect.stringContaining('"rules"')]);
+    expect(formatProblems(content)).toEqual([expect.stringContaining('"rules"')]);
   });
 
   test.each([
@@ -57,7 +58,7 @@ describe('the content of a policy', () => {
       const { problems } = readPolicySpec({ policy });
       expect(problems).toHaveLength(100);
       expect(problems.at(-1)).toMatchObject({ code: 'MoreProblems', severity: 'error' });
-      expect(refusalText(problems)).toMatch(/; and more\.$/);
+      expect(formatErrors(problems)).toMatch(/; and more\.$/);
     },
   );
 
@@ -89,21 +90,21 @@ describe('the content of a policy', () => {
       policy: { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] },
     });
     expect(accepted?.sha256.startsWith(accepted.hash)).toBe(true);
-    expect(accepted?.problemsFor({ major: 1, minor: 36 })).toEqual([]);
-    expect(accepted?.problemsFor({ major: 1, minor: 35 })).toHaveLength(1);
+    expect(accepted?.checkVersion({ major: 1, minor: 36 })).toEqual([]);
+    expect(accepted?.checkVersion({ major: 1, minor: 35 })).toHaveLength(1);
     expect(accepted?.fingerprint()).toMatch(/^[0-9a-f]{64}$/);
   });
 });
 
 test('the size limits of the ConfigMap and the kept copy hold to the byte', () => {
-  const verdict = (rules: unknown) => {
+  const checkRules = (rules: unknown) => {
     const { accepted, problems } = readPolicySpec({ policy: { rules } });
     return accepted
       ? 'accepted'
       : problems.map(({ code, message }) => `${code} ${/\d+ bytes( as JSON)?/.exec(message)?.[0] ?? ''}`);
   };
-  expect(verdict(rulesOfSize(MAX_RENDERED_BYTES))).toBe('accepted');
-  expect(verdict(rulesOfSize(MAX_RENDERED_BYTES + 1))).toEqual(['TooLarge 1048577 bytes']);
-  expect(verdict(rulesOfJsonSize(MAX_KEPT_BYTES))).toBe('accepted');
-  expect(verdict(rulesOfJsonSize(MAX_KEPT_BYTES + 1))).toEqual(['TooLarge 1556481 bytes as JSON']);
+  expect(checkRules(rulesOfSize(MAX_RENDERED_BYTES))).toBe('accepted');
+  expect(checkRules(rulesOfSize(MAX_RENDERED_BYTES + 1))).toEqual(['TooLarge 1048577 bytes']);
+  expect(checkRules(rulesOfJsonSize(MAX_STORED_BYTES))).toBe('accepted');
+  expect(checkRules(rulesOfJsonSize(MAX_STORED_BYTES + 1))).toEqual(['TooLarge 1556481 bytes as JSON']);
 });

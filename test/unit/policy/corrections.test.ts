@@ -6,13 +6,13 @@ import { TYPOS } from '../../typos/rows.ts';
 import { lintText } from '../analysis/lint/lint-text.ts';
 
 const HEAD = { apiVersion: 'audit.k8s.io/v1', kind: 'Policy' };
-const ofRule = (fields: object) => ({ ...HEAD, rules: [{ level: 'None', ...fields }] });
-const inEntry = (...resources: unknown[]) => ({ resources });
+const withRule = (fields: object) => ({ ...HEAD, rules: [{ level: 'None', ...fields }] });
+const withResources = (...resources: unknown[]) => ({ resources });
 const readFile = (policy: object) => readPolicyFile(JSON.stringify(policy));
 const readSpec = (policy: object) => readPolicySpec({ policy }, () => ({ line: 1, column: 1 }));
 
 /** Applies one correction after the other. Each must remove its problem, and add no error. */
-function corrected(policy: object, read: (policy: object) => PolicyContent = readFile): object {
+function applyFixes(policy: object, read: (policy: object) => PolicyContent = readFile): object {
   const { problems } = read(policy);
   const problem = problems.find(({ changes }) => changes !== undefined);
   if (problem?.changes === undefined) return policy;
@@ -22,10 +22,10 @@ function corrected(policy: object, read: (policy: object) => PolicyContent = rea
   const errors = left.filter(({ severity }) => severity === 'error').map(name);
   expect(left.map((one) => one.path + name(one))).not.toContain(problem.path + name(problem));
   expect(problems.map(name)).toEqual(expect.arrayContaining(errors));
-  return corrected(changed, read);
+  return applyFixes(changed, read);
 }
 
-const SURE: [written: object, meant: object][] = [
+const FIXABLE: [written: object, meant: object][] = [
   [{ user: ['a'] }, { users: ['a'] }],
   [{ user: 'a' }, { users: ['a'] }],
   [{ '“users”': ['a'] }, { users: ['a'] }],
@@ -46,25 +46,25 @@ const SURE: [written: object, meant: object][] = [
   [{ level: '“metadata”' }, { level: 'Metadata' }],
   [{ omitStages: ['ResponseCompleted'] }, { omitStages: ['ResponseComplete'] }],
   [{ omitManagedFields: 'True' }, { omitManagedFields: true }],
-  [inEntry('secrets'), inEntry({ group: '', resources: ['secrets'] })],
-  [{ resources: '“pods”' }, inEntry({ group: '', resources: ['pods'] })],
-  [{ resources: 'deploy' }, inEntry({ group: 'apps', resources: ['deployments'] })],
-  [{ resources: { group: 'apps' } }, inEntry({ group: 'apps' })],
-  [inEntry(null, { group: 'apps' }), inEntry({ group: 'apps' })],
-  [inEntry({ group: 'core' }), inEntry({ group: '' })],
-  [inEntry({ group: 'apps/v1' }), inEntry({ group: 'apps' })],
-  [inEntry({ apiGroups: ['apps'] }), inEntry({ group: 'apps' })],
-  [inEntry({ resources: ['Pods'] }), inEntry({ resources: ['pods'] })],
+  [withResources('secrets'), withResources({ group: '', resources: ['secrets'] })],
+  [{ resources: '“pods”' }, withResources({ group: '', resources: ['pods'] })],
+  [{ resources: 'deploy' }, withResources({ group: 'apps', resources: ['deployments'] })],
+  [{ resources: { group: 'apps' } }, withResources({ group: 'apps' })],
+  [withResources(null, { group: 'apps' }), withResources({ group: 'apps' })],
+  [withResources({ group: 'core' }), withResources({ group: '' })],
+  [withResources({ group: 'apps/v1' }), withResources({ group: 'apps' })],
+  [withResources({ apiGroups: ['apps'] }), withResources({ group: 'apps' })],
+  [withResources({ resources: ['Pods'] }), withResources({ resources: ['pods'] })],
   [
-    inEntry({ group: 'v1', resources: ['secrets', 'jobs'], resourceNames: ['a'] }),
-    inEntry(
+    withResources({ group: 'v1', resources: ['secrets', 'jobs'], resourceNames: ['a'] }),
+    withResources(
       { group: '', resources: ['secrets'], resourceNames: ['a'] },
       { group: 'batch', resources: ['jobs'], resourceNames: ['a'] },
     ),
   ],
   [
     { apiGroups: [''], resources: ['secrets'], resourceNames: ['a'] },
-    inEntry({ group: '', resources: ['secrets'], resourceNames: ['a'] }),
+    withResources({ group: '', resources: ['secrets'], resourceNames: ['a'] }),
   ],
   [{ verbs: ['GET', 'list|watch'] }, { verbs: ['get', 'list', 'watch'] }],
   [{ namespaces: ['“Prod”'] }, { namespaces: ['prod'] }],
@@ -79,12 +79,12 @@ const SURE: [written: object, meant: object][] = [
   ],
 ];
 
-test.each(SURE)('%j becomes %j', (written, meant) => {
-  expect(corrected(ofRule(written))).toEqual(ofRule(meant));
-  expect(readFile(ofRule(meant)).problems).toEqual([]);
+test.each(FIXABLE)('%j becomes %j', (written, meant) => {
+  expect(applyFixes(withRule(written))).toEqual(withRule(meant));
+  expect(readFile(withRule(meant)).problems).toEqual([]);
 });
 
-const UNSURE: object[] = [
+const AMBIGUOUS: object[] = [
   { user: null },
   { user: [] },
   { Level: 'Metadata' },
@@ -105,30 +105,30 @@ const UNSURE: object[] = [
   { level: 'Panic' },
   { omitStages: ['RequestComplete'] },
   { resources: {} },
-  inEntry(null),
-  inEntry('widgets'),
-  inEntry('/api/v1/namespaces/prod/secrets'),
-  inEntry({ group: 'knative', resources: ['services'] }),
-  inEntry({ resources: ['secrets'], resourceNames: ['prod/db'] }),
-  inEntry({ apiGroups: ['', 'apps'], resources: ['pods', 'deployments'], verbs: ['get'] }),
+  withResources(null),
+  withResources('widgets'),
+  withResources('/api/v1/namespaces/prod/secrets'),
+  withResources({ group: 'knative', resources: ['services'] }),
+  withResources({ resources: ['secrets'], resourceNames: ['prod/db'] }),
+  withResources({ apiGroups: ['', 'apps'], resources: ['pods', 'deployments'], verbs: ['get'] }),
   { group: 'serving.knative.dev', resources: ['services'] },
   { apiGroups: ['*'], resources: ['secrets'] },
   { nonResourceURLs: ['/debug/*/heap', 'pods', '', '/api/v1/nodes'] },
 ];
 
-test.each(UNSURE)('%j is left to the author', (written) => {
-  const { problems } = readFile(ofRule(written));
+test.each(AMBIGUOUS)('%j is left to the author', (written) => {
+  const { problems } = readFile(withRule(written));
   expect(problems).not.toEqual([]);
   expect(problems.flatMap(({ changes }) => changes ?? [])).toEqual([]);
 });
 
 test.each([
   { rules: [{ level: 'None' }] },
-  { ...ofRule({}), apiVersion: 'audit.k8s.io/v1beta1' },
-  { ...ofRule({}), kind: 'AuditPolicy' },
+  { ...withRule({}), apiVersion: 'audit.k8s.io/v1beta1' },
+  { ...withRule({}), kind: 'AuditPolicy' },
   { ...HEAD, rules: ['none'] },
   { ...HEAD, rules: { level: 'None' } },
-])('%j becomes a policy', (written) => expect(corrected(written)).toEqual(ofRule({})));
+])('%j becomes a policy', (written) => expect(applyFixes(written)).toEqual(withRule({})));
 
 test('a ClusterRole does not become a policy', () => {
   const role = {
@@ -136,18 +136,18 @@ test('a ClusterRole does not become a policy', () => {
     kind: 'ClusterRole',
     rules: [{ verbs: ['get'] }],
   };
-  expect(corrected(role)).toBe(role);
+  expect(applyFixes(role)).toBe(role);
 });
 
 test('fields that spec.policy ignores or refuses are removed', () => {
-  const written = { ...ofRule({}), apiVersion: 'audit.k8s.io/v1beta1', metadata: { name: 'a' } };
-  expect(corrected(written, readSpec)).toEqual({ rules: [{ level: 'None' }] });
+  const written = { ...withRule({}), apiVersion: 'audit.k8s.io/v1beta1', metadata: { name: 'a' } };
+  expect(applyFixes(written, readSpec)).toEqual({ rules: [{ level: 'None' }] });
 });
 
 test('the table of typos: each correction leaves a valid policy', () => {
   const results = TYPOS.flatMap(({ id, spec }) => {
     const { policy } = JSON.parse(spec) as { policy: object };
-    const result = corrected(policy, readSpec);
+    const result = applyFixes(policy, readSpec);
     return result === policy ? [] : [[id, ...readSpec(result).problems]];
   });
   expect(results.flat()).toEqual([
@@ -162,10 +162,10 @@ test('the table of typos: each correction leaves a valid policy', () => {
 });
 
 test('with several mistakes in a rule, each correction still removes its problem', () => {
-  const mistake = fc.constantFrom(...SURE.map(([written]) => written), ...UNSURE);
+  const mistake = fc.constantFrom(...FIXABLE.map(([written]) => written), ...AMBIGUOUS);
   fc.assert(
     fc.property(fc.array(mistake, { minLength: 2, maxLength: 3 }), (mistakes) => {
-      const policy = ofRule(mistakes.reduce((all, one) => ({ ...all, ...one })));
+      const policy = withRule(mistakes.reduce((all, one) => ({ ...all, ...one })));
       for (const { changes, path, message } of readFile(policy).problems) {
         if (changes === undefined) continue;
         const { problems } = readFile(withChanges(policy, changes));
@@ -177,7 +177,7 @@ test('with several mistakes in a rule, each correction still removes its problem
 });
 
 test('changes are in no JSON, and an object from the API has none', () => {
-  const policy = ofRule({ namespaces: ['Prod'] });
+  const policy = withRule({ namespaces: ['Prod'] });
   const { problems } = readFile(policy);
   expect(problems[0]?.changes).toHaveLength(1);
   expect(JSON.stringify(problems)).not.toContain('changes');
@@ -189,8 +189,8 @@ test.each<[object, string]>([
   [{ users: ['a'], user: ['b'] }, 'move its entries into "users"'],
   [{ verbs: 'get' }, 'write verbs: [get]'],
   [{ namespaces: ['a,b'] }, 'write a, b'],
-  [inEntry('secrets'), 'write {group: "", resources: [secrets]}'],
-  [inEntry({ apiGroups: ['apps'] }), 'rename apiGroups to group, and write group: apps'],
+  [withResources('secrets'), 'write {group: "", resources: [secrets]}'],
+  [withResources({ apiGroups: ['apps'] }), 'rename apiGroups to group, and write group: apps'],
 ])('the hint for %j says what the changes do', (written, hint) =>
-  expect(lintText(JSON.stringify(ofRule(written))).findings.map((one) => one.hint)).toContain(hint),
+  expect(lintText(JSON.stringify(withRule(written))).findings.map((one) => one.hint)).toContain(hint),
 );

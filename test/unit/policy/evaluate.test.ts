@@ -181,9 +181,9 @@ describe('the decision', () => {
  * Returns the index of the first rule that matches a request. This reference implementation follows the description of the
  * rules and prepares nothing.
  */
-function naiveRule({ rules = [] }: AuditPolicy, attributes: RequestAttributes): number {
+function findRuleNaively({ rules = [] }: AuditPolicy, attributes: RequestAttributes): number {
   const isIn = (list: string[] | undefined, value: string) => !list?.length || list.includes(value);
-  const takes = ({ group = '', resources = [], resourceNames }: GroupResources) => {
+  const matchesEntry = ({ group = '', resources = [], resourceNames }: GroupResources) => {
     const { resource, subresource, apiGroup, name } = attributes;
     if (group !== '*' && group !== apiGroup) return false;
     if (resources.length === 0) return true;
@@ -201,7 +201,7 @@ function naiveRule({ rules = [] }: AuditPolicy, attributes: RequestAttributes): 
     if (!isIn(verbs, attributes.verb)) return false;
     if (namespaces.length > 0 || resources.length > 0) {
       if (!attributes.isResourceRequest || !isIn(namespaces, attributes.namespace)) return false;
-      return resources.length === 0 || resources.some(takes);
+      return resources.length === 0 || resources.some(matchesEntry);
     }
     if (nonResourceURLs.length === 0) return true;
     if (attributes.isResourceRequest) return false;
@@ -218,7 +218,7 @@ describe('properties', () => {
     fc.assert(
       fc.property(plainPolicy, request, (policy, attributes) => {
         const decision = evaluate(policy, attributes);
-        expect(decision.rule).toBe(naiveRule(policy, attributes));
+        expect(decision.rule).toBe(findRuleNaively(policy, attributes));
         expect(decision.level).toBe(policy.rules?.[decision.rule]?.level ?? 'None');
       }),
       { numRuns: 2000 },

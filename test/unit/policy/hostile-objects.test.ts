@@ -31,19 +31,19 @@ const ROWS: [string, string, string, string][] = [
 ];
 
 /** Returns the same value, but calls `onRead` each time that something in it is read. */
-function counted<T>(value: T, onRead: () => void): T {
+function countReads<T>(value: T, onRead: () => void): T {
   if (typeof value !== 'object' || value === null) return value;
   return new Proxy(value, {
     get(target, key) {
       onRead();
-      return counted<unknown>(Reflect.get(target, key), onRead);
+      return countReads<unknown>(Reflect.get(target, key), onRead);
     },
   });
 }
 
 test.each(ROWS)('an object with %s is refused where it stands, soon', (_, json, code, path) => {
   let reads = 0;
-  const { accepted, problems } = readPolicySpec(counted<unknown>(JSON.parse(json), () => (reads += 1)));
+  const { accepted, problems } = readPolicySpec(countReads<unknown>(JSON.parse(json), () => (reads += 1)));
   expect(reads).toBeGreaterThan(0);
   expect(reads).toBeLessThan(100);
   expect(accepted).toBeUndefined();

@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { isObject } from '../../../src/api/json.ts';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
-import { codeOf } from '../../../src/policy/characters.ts';
+import { formatCodePoint } from '../../../src/policy/characters.ts';
 import { quote } from '../../../src/policy/decode/describe.ts';
-import { impossibleNames } from '../../../src/policy/names.ts';
+import { findInvalidNames } from '../../../src/policy/names.ts';
 import type { PolicyRule } from '../../../src/policy/types.ts';
 import { lintText } from '../analysis/lint/lint-text.ts';
 import { plainPolicy } from '../support/arbitraries/policies.ts';
 
-const wrongIn = (rule: Omit<PolicyRule, 'level'>) =>
-  Array.from(impossibleNames({ rules: [{ level: 'None', ...rule }] }), ({ message, meant }) => [
+const findInvalid = (rule: Omit<PolicyRule, 'level'>) =>
+  Array.from(findInvalidNames({ rules: [{ level: 'None', ...rule }] }), ({ message, meant }) => [
     message,
     ...meant,
   ]);
@@ -32,16 +32,16 @@ test.each([
   ['$NAMESPACE', 'the character "$"'],
 ])('no namespace is called %j', (name, wrong, ...meant) => {
   const message = `no namespace is called ${quote(name)}, because of ${wrong}`;
-  expect(wrongIn({ namespaces: [name] })).toEqual([[message, ...meant]]);
+  expect(findInvalid({ namespaces: [name] })).toEqual([[message, ...meant]]);
 });
 
 test('a wildcard is not suggested as a verb', () => {
-  expect(wrongIn({ verbs: ['“*”'] })).toHaveLength(1);
-  expect(wrongIn({ verbs: ['“*”'] })[0]).toHaveLength(1);
+  expect(findInvalid({ verbs: ['“*”'] })).toHaveLength(1);
+  expect(findInvalid({ verbs: ['“*”'] })[0]).toHaveLength(1);
 });
 
 test('a namespace has at most 63 characters', () => {
-  expect(wrongIn({ namespaces: ['a'.repeat(63), 'a'.repeat(64)] })).toHaveLength(1);
+  expect(findInvalid({ namespaces: ['a'.repeat(63), 'a'.repeat(64)] })).toHaveLength(1);
 });
 
 test.each<Omit<PolicyRule, 'level'>>([
@@ -62,7 +62,7 @@ test.each<Omit<PolicyRule, 'level'>>([
   {
     resources: [{ group: 'user.openshift.io', resources: ['users'], resourceNames: ['Jane', 'kube:admin'] }],
   },
-])('possible names are no problem: %j', (rule) => expect(wrongIn(rule)).toEqual([]));
+])('possible names are no problem: %j', (rule) => expect(findInvalid(rule)).toEqual([]));
 
 test.each<[Omit<PolicyRule, 'level'>, ...string[]]>([
   [{ users: ['“alice”'] }, 'alice'],
@@ -86,7 +86,7 @@ test.each<[Omit<PolicyRule, 'level'>, ...string[]]>([
   [{ resources: [{ resources: ['secrets'], resourceNames: ['a\u200bb'] }] }, 'ab'],
   [{ resources: [{ group: 'rbac.authorization.k8s.io', resourceNames: ['“a b”'] }] }, 'a b'],
 ])('%j has a suggestion', (rule, ...meant) =>
-  expect(wrongIn(rule).map(([, ...one]) => one)).toEqual([meant]),
+  expect(findInvalid(rule).map(([, ...one]) => one)).toEqual([meant]),
 );
 
 test.each<[Omit<PolicyRule, 'level'>, advice: string]>([
@@ -95,7 +95,7 @@ test.each<[Omit<PolicyRule, 'level'>, advice: string]>([
   [{ namespaces: ['$CI_NAMESPACE'] }, 'write the real name instead of $CI_NAMESPACE'],
   [{ users: ['!jane'] }, expect.stringContaining('Put a rule for them before this one') as string],
 ])('%j is no misspelt name, so there is advice', (rule, advice) => {
-  const found = Array.from(impossibleNames({ rules: [{ level: 'None', ...rule }] }));
+  const found = Array.from(findInvalidNames({ rules: [{ level: 'None', ...rule }] }));
   expect(found).toMatchObject([{ meant: [], advice }]);
 });
 
@@ -157,31 +157,31 @@ const POLICY = {
     { level: 'None', nonResourceURLs: ['/healthz'] },
   ],
 };
-const COPIED = ['“', '”', '„', '‘', '’', '«', '\u00a0', '\u202f', '\u3000', '\u200b', '\u2060'];
+const LOOKALIKES = ['“', '”', '„', '‘', '’', '«', '\u00a0', '\u202f', '\u3000', '\u200b', '\u2060'];
 
 type Edit = (text: string) => string;
 
 /** Returns a copy for each value in the policy, with that value changed. */
-function changed(value: unknown, edit: Edit): unknown[] {
+function mutateStrings(value: unknown, edit: Edit): unknown[] {
   if (Array.isArray(value))
     return value.flatMap((item, i) =>
-      changed(item, edit).map((one) => (value as unknown[]).toSpliced(i, 1, one)),
+      mutateStrings(item, edit).map((one) => (value as unknown[]).toSpliced(i, 1, one)),
     );
   if (isObject(value))
     return Object.entries(value).flatMap(([key, inner]) =>
-      changed(inner, edit).map((one) => ({ ...value, [key]: one })),
+      mutateStrings(inner, edit).map((one) => ({ ...value, [key]: one })),
     );
   return [edit(String(value))];
 }
 
 /** Returns the line with this character, unless both lint (as an error) and validate name it. */
-function unnamed(policy: unknown, character: string): string[] {
+function findUnreported(policy: unknown, character: string): string[] {
   const text = JSON.stringify(policy, null, 1);
   const line = text.split('\n').findIndex((one) => one.includes(character)) + 1;
-  const isNamed = ({ message, position }: { message: string; position?: { line: number } }) =>
-    position?.line === line && message.includes(codeOf(character));
+  const isReported = ({ message, position }: { message: string; position?: { line: number } }) =>
+    position?.line === line && message.includes(formatCodePoint(character));
   const errors = lintText(text).findings.filter(({ severity }) => severity === 'error');
-  return errors.some(isNamed) && readPolicyFile(text).problems.some(isNamed)
+  return errors.some(isReported) && readPolicyFile(text).problems.some(isReported)
     ? []
     : [text.split('\n')[line - 1] ?? ''];
 }
@@ -192,10 +192,10 @@ test('an invalid value is reported once', () => {
 });
 
 describe('typographic and invisible characters of copied text are named', () => {
-  test.each(COPIED)('%j in each field', (character) => {
-    const policies = changed(POLICY, (text) => text + character);
+  test.each(LOOKALIKES)('%j in each field', (character) => {
+    const policies = mutateStrings(POLICY, (text) => text + character);
     expect(policies).toHaveLength(16);
-    expect(policies.flatMap((policy) => unnamed(policy, character))).toEqual([]);
+    expect(policies.flatMap((policy) => findUnreported(policy, character))).toEqual([]);
   });
 
   test('in any policy, at both ends of a value', () => {
@@ -205,10 +205,16 @@ describe('typographic and invisible characters of copied text are named', () => 
       (character) => (text) => character + text + character,
     );
     fc.assert(
-      fc.property(plainPolicy, fc.constantFrom(...COPIED), edits, fc.nat(), (policy, character, edit, at) => {
-        const policies = changed({ ...POLICY, ...policy }, edit(character));
-        expect(unnamed(policies[at % policies.length], character)).toEqual([]);
-      }),
+      fc.property(
+        plainPolicy,
+        fc.constantFrom(...LOOKALIKES),
+        edits,
+        fc.nat(),
+        (policy, character, edit, at) => {
+          const policies = mutateStrings({ ...POLICY, ...policy }, edit(character));
+          expect(findUnreported(policies[at % policies.length], character)).toEqual([]);
+        },
+      ),
       { numRuns: 200 },
     );
   });

@@ -5,7 +5,7 @@ import type { Path } from '../../../src/policy/yaml/tree.ts';
 function read(text: string, maxDepth = 100) {
   const repeated: [Path, number, number][] = [];
   const { value } = readJson(text, maxDepth, {
-    refuse: () => undefined,
+    error: () => undefined,
     warn: () => undefined,
     repeatedKey: (...found) => repeated.push(found),
   });

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { parseDocuments } from '../../../src/policy/yaml/documents.ts';
 import { sha256Hex } from '../../../src/policy/hash.ts';
-import { policyAsRead, renderPolicy } from '../../../src/policy/render/render.ts';
+import { roundTripPolicy, renderPolicy } from '../../../src/policy/render/render.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { policyFromJson, withoutEmpty } from '../../../tools/vectors/policy.ts';
 import { policyOf, vocabularyOf } from '../support/arbitraries/policies.ts';
 import { hostileString, nastyString } from '../support/arbitraries/strings.ts';
 
-function yamlOf(policy: AuditPolicy): string {
+function renderYaml(policy: AuditPolicy): string {
   const rendered = renderPolicy(policy);
   if (!rendered.ok) throw new Error(rendered.error);
   return rendered.yaml;
@@ -17,7 +17,7 @@ const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\n';
 
 describe('the rendered policy', () => {
   test('the smallest policy has the same hash as in k0rdent', () => {
-    const yaml = yamlOf({ rules: [{ level: 'Metadata' }] });
+    const yaml = renderYaml({ rules: [{ level: 'Metadata' }] });
     expect(yaml).toBe(`${HEAD}rules:\n- level: Metadata\n`);
     expect(sha256Hex(yaml).slice(0, 8)).toBe('da099788');
     expect(sha256Hex(yaml)).toMatch(/^da099788[0-9a-f]{56}$/);
@@ -41,7 +41,7 @@ describe('the rendered policy', () => {
       omitStages: ['RequestReceived'],
       omitManagedFields: true,
     };
-    expect(yamlOf(policy)).toBe(
+    expect(renderYaml(policy)).toBe(
       `${HEAD}omitManagedFields: true\nomitStages:\n- RequestReceived\nrules:\n` +
         '- level: None\n  namespaces:\n  - "n"\n  nonResourceURLs:\n  - /x\n  omitManagedFields: false\n  omitStages:\n' +
         '  - Panic\n  resources:\n  - group: apps\n    resourceNames:\n    - web\n    resources:\n    - pods\n  - {}\n' +
@@ -56,7 +56,7 @@ describe('the rendered policy', () => {
       resources: [{ group: '', resources: [], resourceNames: [] }],
       verbs: [],
     };
-    const yaml = yamlOf({
+    const yaml = renderYaml({
       rules: [rule, { level: '', resources: [] }],
       omitStages: [],
       omitManagedFields: false,
@@ -65,14 +65,14 @@ describe('the rendered policy', () => {
   });
 
   test('no rules', () => {
-    expect(yamlOf({})).toBe(`${HEAD}rules: null\n`);
-    expect(yamlOf({ rules: [] })).toBe(`${HEAD}rules: []\n`);
+    expect(renderYaml({})).toBe(`${HEAD}rules: null\n`);
+    expect(renderYaml({ rules: [] })).toBe(`${HEAD}rules: []\n`);
   });
 });
 
 /** Returns the YAML of a string that is the level of a rule, without the `- level: ` before it. */
-function written(text: string): string {
-  const yaml = yamlOf({ rules: [{ level: text }] });
+function renderScalar(text: string): string {
+  const yaml = renderYaml({ rules: [{ level: text }] });
   expect(yaml.startsWith(`${HEAD}rules:\n- level: `)).toBe(true);
   return yaml.slice(`${HEAD}rules:\n- level: `.length);
 }
@@ -129,7 +129,7 @@ describe('how strings are written', () => {
     ['folds double quotes before a second space', `\t ${word}  b`, `"\\t ${word}\n    \\ b"\n`],
     ['never folds lines', `a\n${word} b c`, `|-\n    a\n    ${word} b c\n`],
   ])('%s', (_, text, expected) => {
-    expect(written(text)).toBe(expected);
+    expect(renderScalar(text)).toBe(expected);
   });
 
   test.each(['\x7f', '\u0080', '\u009f', '\ufffe', '\uffff', 'a\u0085--- b', '\u0085...\u0085'])(
@@ -168,7 +168,7 @@ describe('properties', () => {
   test('a rendered policy reads as the same policy', () => {
     fc.assert(
       fc.property(policyOf(vocabularyOf(withoutUnicodeBreaks)), (policy) => {
-        const [read] = parseDocuments(yamlOf(policy));
+        const [read] = parseDocuments(renderYaml(policy));
         expect(read?.problems).toEqual([]);
         expect(withoutEmpty(policyFromJson(read?.value))).toEqual(withoutEmpty(policy));
       }),
@@ -178,14 +178,14 @@ describe('properties', () => {
 
   test('a line of U+00A0 alone is text, not a blank line', () => {
     const policy = { rules: [{ level: 'None', users: ['\n\u00a0'] }] };
-    expect(parseDocuments(yamlOf(policy))[0]?.problems).toEqual([]);
+    expect(parseDocuments(renderYaml(policy))[0]?.problems).toEqual([]);
   });
 
   test('policyAsRead reports which strings are refused or changed by rendering', () => {
     fc.assert(
       fc.property(hostileString, (text) => {
         const policy = { rules: [{ level: 'None', users: [text] }] };
-        const read = policyAsRead(policy);
+        const read = roundTripPolicy(policy);
         expect(renderPolicy(policy).ok).toBe(read.ok);
         fc.pre(read.ok);
         const users = read.policy.rules?.[0]?.users;
@@ -198,16 +198,16 @@ describe('properties', () => {
   test('the order of keys does not change the output', () => {
     fc.assert(
       fc.property(policyOf(vocabularyOf(nastyString)), (policy) => {
-        const reversed = (value: unknown): unknown => {
-          if (Array.isArray(value)) return value.map(reversed);
+        const reverseKeys = (value: unknown): unknown => {
+          if (Array.isArray(value)) return value.map(reverseKeys);
           if (typeof value !== 'object' || value === null) return value;
           return Object.fromEntries(
             Object.entries(value)
               .reverse()
-              .map(([key, field]) => [key, reversed(field)]),
+              .map(([key, field]) => [key, reverseKeys(field)]),
           );
         };
-        expect(renderPolicy(reversed(policy) as AuditPolicy)).toEqual(renderPolicy(policy));
+        expect(renderPolicy(reverseKeys(policy) as AuditPolicy)).toEqual(renderPolicy(policy));
       }),
       { numRuns: 50 },
     );

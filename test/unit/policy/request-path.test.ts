@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import {
-  methodOf,
-  nameInSelector,
-  pathOf,
-  targetOf,
-  targetOfVerb,
+  toHttpMethod,
+  parseSelectedName,
+  toRequestPath,
+  parseRequest,
+  parseEventUri,
 } from '../../../src/policy/request-path.ts';
 import { SAMPLES } from '../../long/policy-files/requests.ts';
 
@@ -14,7 +14,7 @@ const POD = { apiVersion: 'v1', resource: 'pods' };
 test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as const))(
   '%s is read as a real kube-apiserver reads it',
   (_, { method, path, attributes }) => {
-    const { path: read, ...found } = targetOf(method, path);
+    const { path: read, ...found } = parseRequest(method, path);
     // Real API servers audited these requests. The version of the API is not compared, since rules do not use it.
     expect({ ...found, apiVersion: '' }).toEqual({ ...attributes, apiVersion: '' });
     expect(read).toBe(path.replace(/\?.*/, ''));
@@ -64,7 +64,7 @@ test.each<[string, string, object]>([
   ['OPTIONS', '/api/v1/pods', { verb: '', ...POD }],
   ['GET', '/api/v1/namespaces/a%2Fb/pods/%', { verb: 'get', ...POD, name: '%', namespace: 'a%2Fb' }],
 ])('%s %s', (method, uri, expected) => {
-  const { isResourceRequest, path, ...found } = targetOf(method, uri);
+  const { isResourceRequest, path, ...found } = parseRequest(method, uri);
   expect(found).toEqual({ ...NONE, ...expected });
   expect(isResourceRequest).toBe(found.resource !== '');
   expect(path).toBe(uri.replace(/\?.*/, ''));
@@ -88,14 +88,14 @@ test.each([
   ['metadata.name=', ''],
   ['', ''],
 ])('the field selector %j selects the name %j', (selector, name) => {
-  expect(nameInSelector(selector)).toBe(name);
+  expect(parseSelectedName(selector)).toBe(name);
 });
 
 test('the path of a request is read as the same request', () => {
   for (const { attributes } of SAMPLES.filter((sample) => sample.attributes.isResourceRequest)) {
-    const path = pathOf(attributes);
+    const path = toRequestPath(attributes);
     const uri = attributes.verb === 'watch' ? `${path}?watch=1` : path;
-    const found = targetOf(methodOf(attributes.verb), uri);
+    const found = parseRequest(toHttpMethod(attributes.verb), uri);
     expect({ ...found, verb: attributes.verb }).toEqual({ ...attributes, path });
   }
 });
@@ -103,7 +103,10 @@ test('the path of a request is read as the same request', () => {
 test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as const))(
   '%s with the verb that was audited',
   (_, { method, path, attributes }) => {
-    expect(targetOfVerb(attributes.verb, path)).toEqual({ ...targetOf(method, path), verb: attributes.verb });
+    expect(parseEventUri(attributes.verb, path)).toEqual({
+      ...parseRequest(method, path),
+      verb: attributes.verb,
+    });
   },
 );
 
@@ -141,8 +144,8 @@ test('a URI is read in the same way by verb and by method', () => {
     .map(([parts, rest]) => `/${parts.join('/')}${rest}`);
   fc.assert(
     fc.property(uri, fc.constantFrom('get', 'post', 'put', 'patch', 'delete'), (text, method) => {
-      const expected = targetOf(method, text);
-      expect(targetOfVerb(expected.verb, text)).toEqual(expected);
+      const expected = parseRequest(method, text);
+      expect(parseEventUri(expected.verb, text)).toEqual(expected);
     }),
     { numRuns: 5000 },
   );

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { nearest } from '../../../src/policy/suggest.ts';
+import { findClosest } from '../../../src/policy/suggest.ts';
 import { LEVELS, STAGES } from '../../../src/policy/types.ts';
 
-const suggestLevel = (word: string) => nearest(word, LEVELS);
+const suggestLevel = (word: string) => findClosest(word, LEVELS);
 
 test.each([
   ['Metdt', 'Metadata'],
@@ -22,7 +22,7 @@ test.each([
   ['RequestRecieved', 'RequestReceived'],
   ['ResponseCompleted', 'ResponseComplete'],
   ['panic', 'Panic'],
-])('the stage %s was meant as %s', (word, stage) => expect(nearest(word, STAGES)).toBe(stage));
+])('the stage %s was meant as %s', (word, stage) => expect(findClosest(word, STAGES)).toBe(stage));
 
 test.each(['', 'x', 'Everything', 'Debug', 'Audit', 'a'.repeat(41), 'Metadata'])(
   'for %s there is no suggestion',
@@ -30,8 +30,8 @@ test.each(['', 'x', 'Everything', 'Debug', 'Audit', 'a'.repeat(41), 'Metadata'])
 );
 
 test('the nearest word is suggested, and the first of equally near words', () => {
-  expect(nearest('verbss', ['verb', 'verbs'])).toBe('verbs');
-  expect(nearest('abcdx', ['abcd1', 'abcd2'])).toBe('abcd1');
+  expect(findClosest('verbss', ['verb', 'verbs'])).toBe('verbs');
+  expect(findClosest('abcdx', ['abcd1', 'abcd2'])).toBe('abcd1');
 });
 
 test('a level of five letters or more with one typo gets the right suggestion', () => {

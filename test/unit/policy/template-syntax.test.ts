@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
-import { problemText } from '../../../src/policy/problem.ts';
+import { formatProblemLine } from '../../../src/policy/problem.ts';
 import { renderPolicy } from '../../../src/policy/render/render.ts';
 import { run, TestFolder } from '../cli/run.ts';
 
@@ -27,7 +27,7 @@ test.each([
   expect(problems).toMatchObject([
     { code: 'TemplateSyntax', path: 'rules[0].users[1]', position: { line: 7, column: 9 } },
   ]);
-  expect(problemText(problems[0]!)).toContain(
+  expect(formatProblemLine(problems[0]!)).toContain(
     `contains "${delimiter}", which cloud-init would run as Jinja template code on control-plane nodes`,
   );
 });

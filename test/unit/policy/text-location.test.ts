@@ -12,7 +12,7 @@ test.each([
   ['ab', 99, 1, 3],
   ['ab', -1, 1, 1],
 ])('in %j offset %i is at %i:%i', (text, offset, line, column) =>
-  expect(new TextLocation(text).positionAt(offset)).toEqual({ line, column }),
+  expect(new TextLocation(text).getPosition(offset)).toEqual({ line, column }),
 );
 
 test('a position does not depend on earlier look-ups', () => {
@@ -21,7 +21,7 @@ test('a position does not depend on earlier look-ups', () => {
     fc.property(text, fc.array(fc.nat(60)), (source, offsets) => {
       const one = new TextLocation(source);
       for (const offset of offsets)
-        expect(one.positionAt(offset)).toEqual(new TextLocation(source).positionAt(offset));
+        expect(one.getPosition(offset)).toEqual(new TextLocation(source).getPosition(offset));
     }),
   );
 });

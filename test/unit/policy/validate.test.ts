@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { NEWEST_TESTED, type KubernetesVersion } from '../../../src/policy/kubernetes-version.ts';
 import { readPolicySpec } from '../../../src/policy/content.ts';
-import { problemText } from '../../../src/policy/problem.ts';
+import { formatProblemLine } from '../../../src/policy/problem.ts';
 import type { AuditPolicy, PolicyRule } from '../../../src/policy/types.ts';
 import { aggregate, toProblems, validatePolicy } from '../../../src/policy/validate.ts';
 import { loadRefusal } from '../../oracle/load-refusal.ts';
@@ -19,7 +19,7 @@ const SLASH = "non-resource URL rules must begin with a '/' character";
 const STAR = "non-resource URL wildcards '*' must be the final character of the rule";
 const MIXED = 'rules cannot apply to both regular resources and non-resource URLs';
 
-const messagesOf = (rule: Partial<PolicyRule>, version = NEWEST_TESTED): string[] =>
+const validateRule = (rule: Partial<PolicyRule>, version = NEWEST_TESTED): string[] =>
   validatePolicy({ rules: [{ level: 'None', ...rule }] }, version).map(({ message }) => message);
 
 describe('upstream’s messages', () => {
@@ -116,7 +116,7 @@ describe('upstream’s messages', () => {
       [],
     ],
   ])('%s', (_, rule, expected) => {
-    expect(messagesOf(rule)).toEqual(expected.map((message) => `rules[0].${message}`));
+    expect(validateRule(rule)).toEqual(expected.map((message) => `rules[0].${message}`));
   });
 
   test('order: the policy’s stages, then rule by rule level, URLs, resources, stages, mixing', () => {
@@ -149,8 +149,8 @@ describe('upstream’s messages', () => {
 
   test('the wildcard group is refused before Kubernetes 1.36', () => {
     const rule = { resources: [{ group: '*' }] };
-    expect(messagesOf(rule, V135)).toEqual([`rules[0].resources.group: Invalid value: "*": ${DNS}`]);
-    expect(messagesOf(rule, { major: 1, minor: 37 })).toEqual([]);
+    expect(validateRule(rule, V135)).toEqual([`rules[0].resources.group: Invalid value: "*": ${DNS}`]);
+    expect(validateRule(rule, { major: 1, minor: 37 })).toEqual([]);
   });
 });
 
@@ -196,11 +196,11 @@ describe('errors of kube-apiserver at its start', () => {
 });
 
 describe('problems for the author of the policy', () => {
-  const problemsOf = (policy: AuditPolicy, version = NEWEST_TESTED) =>
+  const findProblems = (policy: AuditPolicy, version = NEWEST_TESTED) =>
     toProblems(validatePolicy(policy, version), policy);
 
   test('a misspelt level gets a suggestion', () => {
-    expect(problemsOf({ rules: [{ level: 'Metdt' }] })).toEqual([
+    expect(findProblems({ rules: [{ level: 'Metdt' }] })).toEqual([
       {
         code: 'InvalidValue',
         detail:
@@ -218,7 +218,7 @@ describe('problems for the author of the policy', () => {
       rules: [{ level: 'None', omitStages: ['requestReceived', 'xyz'] }],
       omitStages: ['panic'],
     };
-    expect(problemsOf(policy).map(({ path, suggestion }) => [path, suggestion])).toEqual([
+    expect(findProblems(policy).map(({ path, suggestion }) => [path, suggestion])).toEqual([
       ['omitStages[0]', 'Panic'],
       ['rules[0].omitStages[0]', 'RequestReceived'],
       ['rules[0].omitStages[1]', undefined],
@@ -226,7 +226,7 @@ describe('problems for the author of the policy', () => {
   });
 
   test('a level among the stages, and a stage as the level, are named as such', () => {
-    const problems = problemsOf({ rules: [{ level: 'ResponseComplete', omitStages: ['Metadata'] }] });
+    const problems = findProblems({ rules: [{ level: 'ResponseComplete', omitStages: ['Metadata'] }] });
     expect(problems.map(({ message }) => message)).toEqual([
       expect.stringMatching(/"ResponseComplete" is a stage, not a level\.$/),
       expect.stringMatching(/"Metadata" is a level, not a stage\.$/),
@@ -236,7 +236,7 @@ describe('problems for the author of the policy', () => {
 
   test('a group with its version gets the group as a suggestion', () => {
     const groups = ['apps/v1', 'core/v1', 'a/b', 'A/v1'];
-    const problems = problemsOf({
+    const problems = findProblems({
       rules: [{ level: 'None', resources: groups.map((group) => ({ group })) }],
     });
     expect(problems.map(({ suggestion }) => suggestion)).toEqual(['apps', '', undefined, undefined]);
@@ -255,13 +255,13 @@ describe('problems for the author of the policy', () => {
       ['warning', 'apps'],
       ['warning', undefined],
     ]);
-    expect(problemText(content.problems[0]!)).toBe(
+    expect(formatProblemLine(content.problems[0]!)).toBe(
       'rule 1, resources[0].group: no API group is called "core", so this matches no request (did you mean ""?)',
     );
   });
 
   test('a missing level', () => {
-    const [problem] = problemsOf({ rules: [{ level: '' }] });
+    const [problem] = findProblems({ rules: [{ level: '' }] });
     expect(problem?.message).toBe(
       'rules[0].level: Required value: every rule needs one of None, Metadata, Request, RequestResponse',
     );
@@ -269,13 +269,13 @@ describe('problems for the author of the policy', () => {
   });
 
   test('the wildcard group: the path names the entry with the group', () => {
-    const [problem] = problemsOf({ rules: [{ level: 'None', resources: [{}, { group: '*' }] }] }, V135);
+    const [problem] = findProblems({ rules: [{ level: 'None', resources: [{}, { group: '*' }] }] }, V135);
     expect(problem?.path).toBe('rules[0].resources[1].group');
     expect(problem?.message).toMatch(/^rules\[0\]\.resources\.group: Invalid value: "\*": .*from 1\.36 on/);
   });
 
   test('no rules', () => {
-    const [problem, ...others] = problemsOf({ rules: [] });
+    const [problem, ...others] = findProblems({ rules: [] });
     expect(others).toEqual([]);
     expect(problem).toMatchObject({ code: 'NoRules', severity: 'error', path: 'rules' });
     expect(problem?.message).toMatch(/^loaded illegal policy with 0 rules: /);

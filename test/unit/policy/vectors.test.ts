@@ -16,7 +16,8 @@ const RENDER = {
     hash: 'da099788',
   },
 };
-const linesOf = (...vectors: unknown[]) => vectors.map((vector) => `${JSON.stringify(vector)}\n`).join('');
+const toJsonLines = (...vectors: unknown[]) =>
+  vectors.map((vector) => `${JSON.stringify(vector)}\n`).join('');
 
 test.each([
   ['render', 536],
@@ -62,7 +63,7 @@ describe('the runner', () => {
   test.each(['render.jsonl', 'render-2.jsonl', 'render.hidden.jsonl', 'render_x.txt'])(
     'reads %s, plain or compressed',
     (name) => {
-      const text = `${linesOf(RENDER)}\n${linesOf(RENDER)}`;
+      const text = `${toJsonLines(RENDER)}\n${toJsonLines(RENDER)}`;
       expect(runFile(file(name, text))).toEqual({ passed: 2, failures: [] });
       expect(runFile(file(`${name}.gz`, gzipSync(text)))).toEqual({ passed: 2, failures: [] });
     },
@@ -71,7 +72,7 @@ describe('the runner', () => {
   test.each(['renders.jsonl', 'other.jsonl', '2-render.jsonl'])(
     'a file of unknown kind fails: %s',
     (name) => {
-      expect(runFile(file(name, linesOf(RENDER)))).toMatchObject({
+      expect(runFile(file(name, toJsonLines(RENDER)))).toMatchObject({
         passed: 0,
         failures: [{ id: join(folder, name) }],
       });
@@ -97,13 +98,13 @@ describe('the runner', () => {
     ],
     ['no request', 'evaluate.jsonl', { id: 'x', policy: {}, expect: {} }, 'expected an object'],
   ])('a line with %s fails', (_, name, vector, error) => {
-    const { passed, failures } = runFile(file(name, linesOf(vector)));
+    const { passed, failures } = runFile(file(name, toJsonLines(vector)));
     expect({ passed, ids: failures.map(({ id }) => id) }).toEqual({ passed: 0, ids: ['x'] });
     expect(failures[0]?.error).toContain(error);
   });
 
   test('a line that is no JSON fails', () => {
-    const path = file('render.jsonl', `${linesOf(RENDER)}{"id":\n`);
+    const path = file('render.jsonl', `${toJsonLines(RENDER)}{"id":\n`);
     expect(runFile(path)).toMatchObject({ passed: 1, failures: [{ id: `${path}:2` }] });
   });
 
@@ -144,14 +145,17 @@ describe('the runner', () => {
       ),
     ];
     for (const [kind, vector] of wrong) {
-      expect(runFile(file(`${kind}.jsonl`, linesOf(vector)))).toMatchObject({ passed: 0, failures: [{}] });
+      expect(runFile(file(`${kind}.jsonl`, toJsonLines(vector)))).toMatchObject({
+        passed: 0,
+        failures: [{}],
+      });
     }
     const right: [string, unknown][] = [
       ['validate', { id: 'c', kind: 'decode', document, expect: { strict } }],
       ['evaluate', { ...bad, request, expect: decision }],
     ];
     for (const [kind, vector] of right) {
-      expect(runFile(file(`${kind}.jsonl`, linesOf(vector)))).toEqual({ passed: 1, failures: [] });
+      expect(runFile(file(`${kind}.jsonl`, toJsonLines(vector)))).toEqual({ passed: 1, failures: [] });
     }
   });
 
@@ -163,10 +167,10 @@ describe('the runner', () => {
     });
 
   test('the command prints the counts, and its exit status shows failures and unreadable files', async () => {
-    const good = file('render-good.jsonl', linesOf(RENDER));
+    const good = file('render-good.jsonl', toJsonLines(RENDER));
     const bad = file(
       'render-bad.jsonl',
-      linesOf(...Array.from({ length: 25 }, (_, i) => ({ ...RENDER, id: `no ${i}`, expect: {} }))),
+      toJsonLines(...Array.from({ length: 25 }, (_, i) => ({ ...RENDER, id: `no ${i}`, expect: {} }))),
     );
     const [passing, failing, unreadable] = await Promise.all([
       run(good),

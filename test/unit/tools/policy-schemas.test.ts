@@ -28,7 +28,7 @@ const inCluster = (policy: unknown) => ({
 const vectors = readLines('test/vectors/validate.jsonl.gz').map((line) => JSON.parse(line) as Vector);
 const ofKind = (wanted: string) => vectors.filter(({ kind }) => kind === wanted);
 const isAccepted = ({ accepted }: PolicyContent): boolean =>
-  accepted?.problemsFor(NEWEST_TESTED).length === 0;
+  accepted?.checkVersion(NEWEST_TESTED).length === 0;
 
 /**
  * Counts how often a schema and `validate` agree or not. Policies that only `validate` refuses are counted by the code of

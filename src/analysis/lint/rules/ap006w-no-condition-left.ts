@@ -1,4 +1,4 @@
-import { REMARK } from '../../../policy/decode/field-hints.ts';
+import { DESCRIPTIVE_FIELD } from '../../../policy/decode/field-hints.ts';
 import { hasConditions } from '../decisions.ts';
 import { ALL_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
 
@@ -31,7 +31,7 @@ function check({ problems, rules }: LintContext): RawFinding[] {
   return problems.flatMap(({ code, path, suggestion, changes }) => {
     if (code !== 'UnknownField' && code !== 'DuplicateField') return [];
     const [, rule, key = ''] = LOST.exec(path) ?? [];
-    if (NO_CONDITION.test(suggestion ?? key) || REMARK.test(key.toLowerCase())) return [];
+    if (NO_CONDITION.test(suggestion ?? key) || DESCRIPTIVE_FIELD.test(key.toLowerCase())) return [];
     const index = Number(rule ?? NaN);
     const left = rules[index];
     if (left === undefined || seen.has(index) || hasConditions(left)) return [];

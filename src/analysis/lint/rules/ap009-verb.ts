@@ -1,7 +1,7 @@
 import { replaceAt } from '../../../policy/change.ts';
 import { quote } from '../../../policy/decode/describe.ts';
 import { formatList } from '../../../text/format.ts';
-import { isEveryVerb, verbAdvice, verbsMeant, verbsOf } from '../../../policy/suggest-verbs.ts';
+import { meansAllVerbs, adviseOnVerb, inferVerbs, getPossibleVerbs } from '../../../policy/suggest-verbs.ts';
 import { RESOURCE_VERBS } from '../../../policy/kubernetes-api.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
 import { correctWords } from '../fix.ts';
@@ -29,15 +29,15 @@ export const rule: LintRule = {
   },
   check: ({ rules }) =>
     rules.flatMap((one, index) => {
-      const known = verbsOf(one);
+      const known = getPossibleVerbs(one);
       const verbs = one.verbs ?? [];
       const wrong = verbs.filter((verb) => !known.includes(verb) && !verb.includes('*'));
-      const byEdit = Map.groupBy(wrong, (verb) => verbAdvice(verb, one));
+      const byEdit = Map.groupBy(wrong, (verb) => adviseOnVerb(verb, one));
       return [...byEdit].map(([edit, some]) => ({
         at: ['rules', index, 'verbs', verbs.indexOf(some[0] ?? '')],
         alsoAt: some.map((verb) => ['rules', index, 'verbs', verbs.indexOf(verb)]),
         message: `no request that this rule could match has the verb ${formatList(some.map(quote), 'or')}`,
-        ...(edit === undefined || some.some(isEveryVerb) ? correction(one, index, some) : { hint: edit }),
+        ...(edit === undefined || some.some(meansAllVerbs) ? correction(one, index, some) : { hint: edit }),
       }));
     }),
 };
@@ -50,11 +50,11 @@ function correction(
   const { verbs = [] } = one;
   const at = ['rules', index, 'verbs'];
   const meant = new Map(
-    verbs.flatMap((verb, i) => (wrong.includes(verb) ? [[i, verbsMeant(verb, one)]] : [])),
+    verbs.flatMap((verb, i) => (wrong.includes(verb) ? [[i, inferVerbs(verb, one)]] : [])),
   );
   const all = [...verbs, ...[...meant.values()].flat()];
   const hasAll = (list: readonly string[]) => RESOURCE_VERBS.every((verb) => list.includes(verb));
-  if (wrong.some(isEveryVerb) || (hasAll(all) && !hasAll(verbs)))
+  if (wrong.some(meansAllVerbs) || (hasAll(all) && !hasAll(verbs)))
     return { hint: 'remove the field to match every verb', fix: { changes: [replaceAt(at)] } };
   const { hint, changes } = correctWords(at, verbs, meant);
   return { hint, fix: { changes } };

@@ -7,18 +7,18 @@ import {
   formatVersion,
   type KubernetesVersion,
 } from '../../../policy/kubernetes-version.ts';
-import { nearest } from '../../../policy/suggest.ts';
-import { subresourceMeant } from '../../../policy/suggest-verbs.ts';
+import { findClosest } from '../../../policy/suggest.ts';
+import { inferSubresource } from '../../../policy/suggest-verbs.ts';
 import type { NamedResource } from '../../../policy/resource-name.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
-import { knownNames, removedIn } from '../../../policy/kubernetes-api.ts';
+import { getGroupResources, findRemovalVersion } from '../../../policy/kubernetes-api.ts';
 import {
-  entriesText,
-  findWritten,
+  formatEntries,
+  resolveResourceName,
   isUrl,
-  resourceMeant,
-  type RightResource,
-  urlElsewhere,
+  inferResource,
+  type ResolvedResource,
+  adviseUrlRule,
 } from '../../../policy/suggest-entries.ts';
 import { correctWords, removeFrom } from '../fix.ts';
 import { isResourceOf, WELL_FORMED_RESOURCE } from '../matchable.ts';
@@ -50,7 +50,7 @@ export const rule: LintRule = {
 
 interface Mistake {
   /** The right name and its groups; missing if only `hint` can help. */
-  right?: RightResource;
+  right?: ResolvedResource;
   hint?: string;
   /** The version that removed the resource. */
   removed?: KubernetesVersion;
@@ -145,11 +145,11 @@ function correction(
     ? [replaceAt([...at, 'group'], groups[0]), ...(isRenamed ? [replaceAt([...at, 'resources'], names)] : [])]
     : removeFrom([...at, 'resources'], resources, [...meant.keys()]);
   const added = right.slice(isWhole ? 1 : 0).map((one, i) => insertAt(at.with(-1, entry + 1 + i), one));
-  return { hint: `write ${entriesText(right, isWhole)}`, changes: [...own, ...added] };
+  return { hint: `write ${formatEntries(right, isWhole)}`, changes: [...own, ...added] };
 }
 
 /** Whether the rule has the right name, too. Then nothing is lost by the wrong one. */
-function isListed({ resources = [] }: PolicyRule, { groups, name }: RightResource): boolean {
+function isListed({ resources = [] }: PolicyRule, { groups, name }: ResolvedResource): boolean {
   return groups.every((wanted) =>
     resources.some(
       ({ group = '', resources: names = [] }) =>
@@ -159,24 +159,24 @@ function isListed({ resources = [] }: PolicyRule, { groups, name }: RightResourc
 }
 
 function mistakeIn(group: string, written: string, version: KubernetesVersion): Mistake | undefined {
-  const names = knownNames(group);
+  const names = getGroupResources(group);
   const name = written.endsWith('/*') ? written.slice(0, -2) : written;
-  const removed = removedIn(group, name);
+  const removed = findRemovalVersion(group, name);
   if (removed !== undefined) return compareVersions(version, removed) < 0 ? undefined : { removed };
   if (isResourceOf(group, written)) return undefined;
-  const right = resourceMeant(name, group);
+  const right = inferResource(name, group);
   if (right !== undefined) return { right };
-  if (isUrl(written)) return { hint: urlElsewhere([written]) };
-  const found = findWritten(name, group);
+  if (isUrl(written)) return { hint: adviseUrlRule([written]) };
+  const found = resolveResourceName(name, group);
   if (found.isKnown) return wrongSubresource(found);
-  const subresource = group === '' ? subresourceMeant(name) : undefined;
+  const subresource = group === '' ? inferSubresource(name) : undefined;
   if (subresource !== undefined) return { right: { groups: [group], name: subresource } };
   if (/^(?:all|any)$/i.test(name)) return { right: { groups: [group], name: '*' } };
   if (names === undefined && WELL_FORMED_RESOURCE.test(written))
     return { hint: 'write the lower-case plural, as kubectl api-resources does' };
   if (!WELL_FORMED_RESOURCE.test(written))
     return { hint: 'wildcards are *, */sub and res/*, and a name has at most two parts' };
-  const meant = nearest(name, names?.keys() ?? []);
+  const meant = findClosest(name, names?.keys() ?? []);
   if (meant !== undefined) return { right: { groups: [group], name: meant } };
   return { hint: 'kubectl api-resources lists the names and their groups' };
 }
@@ -187,8 +187,10 @@ const KUBELET = /^(?:checkpoint|configz|healthz|metrics|pods|spec|stats)$/;
 function wrongSubresource({ resource, subresource, group }: NamedResource): Mistake {
   if (resource === 'nodes' && KUBELET.test(subresource))
     return { right: { groups: [''], name: 'nodes/proxy' } };
-  const names = [...(knownNames(group)?.keys() ?? [])].filter((name) => name.startsWith(`${resource}/`));
-  const meant = nearest(
+  const names = [...(getGroupResources(group)?.keys() ?? [])].filter((name) =>
+    name.startsWith(`${resource}/`),
+  );
+  const meant = findClosest(
     subresource,
     names.map((name) => name.slice(resource.length + 1)),
   );

@@ -1,4 +1,4 @@
-import { KNOWN_RESOURCES, type KnownResource, wholeName } from '../../../policy/kubernetes-api.ts';
+import { KNOWN_RESOURCES, type KnownResource, joinResource } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
 import { addTo } from '../fix.ts';
@@ -31,7 +31,7 @@ export const rule: LintRule = {
   check: (context) => {
     const entries = context.rules.flatMap(({ resources = [] }) => resources);
     const left = CHANGING.filter((known) =>
-      [wholeName(known), `${known.resource}/*`, `*/${known.subresource}`].every(
+      [joinResource(known), `${known.resource}/*`, `*/${known.subresource}`].every(
         (name) => !entries.some((entry) => isIn(entry, known, name)),
       ),
     );
@@ -39,7 +39,7 @@ export const rule: LintRule = {
       const changing = ['update', 'patch'].filter((verb) => verbs.length === 0 || verbs.includes(verb));
       const added = resources.map((entry) => ({
         ...entry,
-        resources: left.filter((known) => isIn(entry, known, known.resource)).map(wholeName),
+        resources: left.filter((known) => isIn(entry, known, known.resource)).map(joinResource),
       }));
       const missing = added.filter((entry) => entry.resources.length > 0);
       if (!recordsBodies(level) || changing.length === 0 || missing.length === 0) return [];

@@ -1,5 +1,5 @@
 import type { Explanation } from '../../../analysis/explain.ts';
-import { wholeName } from '../../../policy/kubernetes-api.ts';
+import { joinResource } from '../../../policy/kubernetes-api.ts';
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { formatRule } from '../../../text/format.ts';
 import { type CheckedPolicy, originOf, ruleLine } from '../../input/policies.ts';
@@ -40,7 +40,7 @@ export function explainedText(
       ? []
       : [`! The event was recorded at ${other}: the API server ran another policy at that time\n`]),
     ...notes.map((note) => `  ${note}\n`),
-    ...(wholeName(asked.request) === 'pods/exec'
+    ...(joinResource(asked.request) === 'pods/exec'
       ? ['  Every level but None records the command and its arguments, in requestURI\n']
       : []),
     ...(isVerbose && asked.isMain

@@ -1,5 +1,5 @@
 import { answersOf } from '../../../analysis/lint/questions.ts';
-import { ruleLinesOf, type AcceptedPolicy } from '../../../policy/content.ts';
+import { locateRules, type AcceptedPolicy } from '../../../policy/content.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { renderReport } from '../../../logs/report/report.ts';
 import { limited } from '../../../logs/simulate/evaluate/limits.ts';
@@ -89,7 +89,7 @@ export function pageOf(
     const { text } = policy.source;
     const running = policy.accepted?.policy ?? policy.running;
     const answers = running && answersOf(running);
-    return { text, ruleLines: ruleLinesOf(policy), findings, undecided, ignored: ignored.length, answers };
+    return { text, ruleLines: locateRules(policy), findings, undecided, ignored: ignored.length, answers };
   });
   return renderReport(simulation, texts, { program: `audit-policy-operator ${VERSION}`, atMs: Date.now() });
 }

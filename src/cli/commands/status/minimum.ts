@@ -3,7 +3,7 @@ import { idleDemands } from '../../../analysis/minimum/idle-demands.ts';
 import type { Minimum } from '../../../analysis/minimum/minimum.ts';
 import { CAPI_CLUSTER_VERSIONS, CONFIG_MAPS } from '../../../api/kinds.ts';
 import { MINIMUM_CONFIG_MAP } from '../../../api/names.ts';
-import { placedProblemText } from '../../../policy/problem.ts';
+import { formatBareProblem } from '../../../policy/problem.ts';
 import { renderMinimum } from '../../../logs/report/minimum.ts';
 import { summarize } from '../../../text/format.ts';
 import { buildMinimumTable, formatMinimumTable } from '../../fleet/compliance-table.ts';
@@ -91,7 +91,7 @@ async function fetchMinimums({ client }: Session, namespace: string): Promise<Mi
   const { minimums, problems } = readMinimumFile(toYaml([configMap as object]));
   if (minimums.length === 0 && problems.length > 0) {
     // The lines of the problems are those of a text that the user never sees.
-    const errors = problems.filter(({ severity }) => severity === 'error').map(placedProblemText);
+    const errors = problems.filter(({ severity }) => severity === 'error').map(formatBareProblem);
     throw new UsageError(`${subject} is invalid: ${printableLine(summarize(errors))}`);
   }
   return minimums;

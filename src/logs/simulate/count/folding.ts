@@ -1,6 +1,6 @@
 import { FALCO_DETECTIONS } from '../../../analysis/detections/falco.ts';
 import * as parts from '../../../analysis/presets/parts.ts';
-import { prefixOf } from '../../../policy/evaluate.ts';
+import { trimWildcards } from '../../../policy/evaluate.ts';
 import { READS } from '../../../policy/kubernetes-api.ts';
 import { findResource } from '../../../policy/resource-name.ts';
 import { STAGES, type AuditPolicy, type PolicyRule } from '../../../policy/types.ts';
@@ -76,7 +76,9 @@ export class Folding {
     const { objects, accounts, kinds } = namesIn(all);
     this.#asked = { objects: new Set(objects), accounts: new Set(accounts), kinds: new Set(kinds) };
     this.#prefixes = all
-      .flatMap(({ nonResourceURLs = [] }) => nonResourceURLs.filter((url) => url.endsWith('*')).map(prefixOf))
+      .flatMap(({ nonResourceURLs = [] }) =>
+        nonResourceURLs.filter((url) => url.endsWith('*')).map(trimWildcards),
+      )
       .sort((a, b) => b.length - a.length);
   }
 

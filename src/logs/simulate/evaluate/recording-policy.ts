@@ -1,4 +1,4 @@
-import { decisionsOf, type Decision } from '../../../policy/evaluate.ts';
+import { listDecisions, type Decision } from '../../../policy/evaluate.ts';
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { PolicyPair } from '../../../analysis/request-space/pair.ts';
 import { RequestSpace } from '../../../analysis/request-space/space.ts';
@@ -80,7 +80,7 @@ export class RecordingPolicy {
 
 /** Returns the decision of each rule, -1 for no rule. */
 function ruleDecisions(policy: AuditPolicy): (rule: number) => Decision {
-  const { byRule, noMatch } = decisionsOf(policy);
+  const { byRule, noMatch } = listDecisions(policy);
   return (rule) => byRule[rule] ?? noMatch;
 }
 

@@ -1,6 +1,6 @@
 import { getString, type JsonObject } from '../../../api/json.ts';
 import { NO_USER } from '../../../analysis/request-space/describe.ts';
-import { wholeName } from '../../../policy/kubernetes-api.ts';
+import { joinResource } from '../../../policy/kubernetes-api.ts';
 import { copyString, cutString } from '../../../text/escape.ts';
 import { formatTime } from '../../../text/format.ts';
 import { actorOf } from '../model/actors.ts';
@@ -86,7 +86,10 @@ function formatRow(fields: JsonObject, event: LoggedRequest): string[] {
 function formatObject({ request, name }: LoggedRequest): string {
   const { apiGroup, resource, subresource, namespace } = request;
   if (!request.isResourceRequest) return request.path;
-  const type = wholeName({ resource: apiGroup === '' ? resource : `${resource}.${apiGroup}`, subresource });
+  const type = joinResource({
+    resource: apiGroup === '' ? resource : `${resource}.${apiGroup}`,
+    subresource,
+  });
   // The API server reports a Namespace as its own namespace.
   if (namespace === '' || type.startsWith('namespaces/') || type === 'namespaces')
     return `${type} ${name}`.trimEnd();

@@ -1,7 +1,7 @@
 import { getString, type JsonObject } from '../../../api/json.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
-import { findResource, resourceOfKind } from '../../../policy/resource-name.ts';
-import { subresourceMeant } from '../../../policy/suggest-verbs.ts';
+import { findResource, resolveKind } from '../../../policy/resource-name.ts';
+import { inferSubresource } from '../../../policy/suggest-verbs.ts';
 import type { GroupResources } from '../../../policy/types.ts';
 import { requesterOf } from '../model/actors.ts';
 import { isDeletion, isEviction } from '../model/security-relevant.ts';
@@ -85,10 +85,10 @@ function listActions(request: RequestAttributes): RequestAttributes[] {
 
 /** Resolves a resource as kubectl does. A name without a group matches every group. */
 function resolveResource(text: string): GroupResources {
-  const word = subresourceMeant(text) ?? text.toLowerCase();
+  const word = inferSubresource(text) ?? text.toLowerCase();
   const { resource, subresource, group, isKnown } = findResource(word);
   // Without discovery, a custom resource can be written in the plural or as its kind.
-  const names = isKnown || resource === '*' ? [resource] : [resource, resourceOfKind('', resource).resource];
+  const names = isKnown || resource === '*' ? [resource] : [resource, resolveKind('', resource).resource];
   return {
     group: word.includes('.') ? group.replace(/^v\d+(?:(?:alpha|beta)\d+)?\./, '') : '*',
     resources: names.map((one) => (subresource === '' ? one : `${one}/${subresource}`)),

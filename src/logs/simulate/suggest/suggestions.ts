@@ -1,9 +1,9 @@
 import { lintPolicy } from '../../../analysis/lint/lint.ts';
 import { RBAC_OBJECTS, recordsBodies, requestsFor } from '../../../analysis/lint/sensitive.ts';
 import { RequestSpace } from '../../../analysis/request-space/space.ts';
-import { wholeName } from '../../../policy/kubernetes-api.ts';
+import { joinResource } from '../../../policy/kubernetes-api.ts';
 import { readPolicySpec } from '../../../policy/content.ts';
-import { decisionsOf } from '../../../policy/evaluate.ts';
+import { listDecisions } from '../../../policy/evaluate.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
 import { count, formatNumber } from '../../../text/format.ts';
@@ -84,7 +84,7 @@ export interface LeanPolicy {
  * ones of a request. A policy that omits the stage rule by rule, as the presets do, keeps it for changes of RBAC (AP049).
  */
 export function withoutReceived(policy: AuditPolicy): LeanPolicy | undefined {
-  const recording = [...decisionsOf(policy).byRule.entries()].filter(([, { level }]) => level !== 'None');
+  const recording = [...listDecisions(policy).byRule.entries()].filter(([, { level }]) => level !== 'None');
   const twice = recording.filter(([, { omitStages }]) => !omitStages.includes(RECEIVED));
   if (twice.length === 0 || recording.some(([, { omitStages }]) => omitStages.includes('ResponseComplete')))
     return undefined;
@@ -171,7 +171,7 @@ function removeLinted(activities: readonly Activity[], version?: KubernetesVersi
   });
   return activities.filter((one) => {
     const request = requestOf(one);
-    const own = wholeName(request);
+    const own = joinResource(request);
     return !odd.some(({ group, name = own }) => group === request.apiGroup && name === own);
   });
 }
@@ -221,7 +221,7 @@ function ruleFor(activities: readonly Activity[]): PolicyRule {
   const byGroup = Map.groupBy(requests, ({ apiGroup }) => apiGroup);
   const resources = [...byGroup].map(([group, some]) => ({
     group,
-    resources: distinct(some.map(({ resource, subresource }) => wholeName({ resource, subresource }))),
+    resources: distinct(some.map(({ resource, subresource }) => joinResource({ resource, subresource }))),
   }));
   return {
     level: 'None',

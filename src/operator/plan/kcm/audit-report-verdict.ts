@@ -6,7 +6,7 @@ import { formatMessage, quoted } from '../../../text/escape.ts';
 import type { Assessment } from '../state/assess.ts';
 import { describeMissingBackend, checkPolicyMounted, describeReadProblem } from '../state/control-plane.ts';
 import { describeInvalidReference, joinSentences } from '../messages.ts';
-import { refusalText } from '../../../policy/problem.ts';
+import { formatErrors } from '../../../policy/problem.ts';
 import { describeNotConsumed } from '../rollout/condition.ts';
 import { describeUnsupportedPolicy, describeTargetVersion } from '../state/version.ts';
 
@@ -81,7 +81,7 @@ function describePolicyProblem(cluster: Assessment, auditPolicy: string): Findin
   const risk = 'kube-apiserver would not start with it, or would read it differently.';
   return {
     reason: 'PolicyRefused',
-    message: `${subject}: ${risk} ${refusalText(policy.content.problems)} ${kcmWrite}`,
+    message: `${subject}: ${risk} ${formatErrors(policy.content.problems)} ${kcmWrite}`,
   };
 }
 

@@ -8,7 +8,7 @@ import {
   ANNOTATION_WAVE,
 } from '../../../api/names.ts';
 import { CLUSTER_CONDITION } from '../../../api/reasons.ts';
-import { nearest, normalise } from '../../../policy/suggest.ts';
+import { findClosest, normalise } from '../../../policy/suggest.ts';
 import { getAnnotation, readObjectMeta, type ObjectMeta } from './object-meta.ts';
 
 /** The fields of a ClusterDeployment that this program reads. */
@@ -93,7 +93,8 @@ function findMisspelledField(spec: unknown): string | undefined {
     const word = normalise(field);
     // Without the first test "updatePolicy" would be near enough.
     return (
-      word.includes('aud') && (word.includes('auditpolicy') || nearest(field, ['auditPolicy']) !== undefined)
+      word.includes('aud') &&
+      (word.includes('auditpolicy') || findClosest(field, ['auditPolicy']) !== undefined)
     );
   });
 }

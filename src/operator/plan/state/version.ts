@@ -5,7 +5,7 @@ import {
   parseKubernetesVersion,
   type KubernetesVersion,
 } from '../../../policy/kubernetes-version.ts';
-import { refusalText } from '../../../policy/problem.ts';
+import { formatErrors } from '../../../policy/problem.ts';
 import type { ClusterDeployment } from '../objects/cluster-deployment.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
 
@@ -67,9 +67,9 @@ export function describeUnsupportedPolicy(
   policy: AcceptedPolicy,
   target: TargetVersion,
 ): string | undefined {
-  const problems = policy.problemsFor(target.version);
+  const problems = policy.checkVersion(target.version);
   if (problems.length === 0) return undefined;
-  return `ClusterAuditPolicy "${name}": not supported by kube-apiserver ${formatVersion(target.version)} of this cluster. ${refusalText(problems)} ${describeTargetVersion(target)}`;
+  return `ClusterAuditPolicy "${name}": not supported by kube-apiserver ${formatVersion(target.version)} of this cluster. ${formatErrors(problems)} ${describeTargetVersion(target)}`;
 }
 
 function parse(text: string | undefined): KubernetesVersion | undefined {

@@ -6,7 +6,7 @@ import {
 } from '../../../api/condition.ts';
 import { ANNOTATION_PROPAGATION, ANNOTATION_SOAK } from '../../../api/names.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
-import { problemText, refusalText } from '../../../policy/problem.ts';
+import { formatProblemLine, formatErrors } from '../../../policy/problem.ts';
 import { formatMessage } from '../../../text/escape.ts';
 import { isDelivered } from '../state/deployed-state.ts';
 import type { ClusterAuditPolicy, ClusterAuditPolicyStatus } from '../objects/audit-policy.ts';
@@ -75,7 +75,7 @@ export function planPolicyStatus(
     wasRolledOut?.observedGeneration === policy.generation;
   const isCounted = before.clusters === counts.clusters && before.clustersInPlace === counts.clustersInPlace;
   if (isReported && isCounted && isWritten(desiredRolledOut)) return { delay: 'none', events: [] };
-  const invalidMessage = accepted ? undefined : formatMessage(refusalText(policy.content.problems));
+  const invalidMessage = accepted ? undefined : formatMessage(formatErrors(policy.content.problems));
   const isNewlyInvalid =
     invalidMessage !== undefined && findCondition(before.conditions, 'Ready')?.message !== invalidMessage;
   return {
@@ -122,11 +122,11 @@ export function planAcceptance(policy: ClusterAuditPolicy): ConditionContent[] {
   };
   if (accepted === undefined) {
     return [
-      condition('Ready', 'False', 'Refused', refusalText(content.problems)),
+      condition('Ready', 'False', 'Refused', formatErrors(content.problems)),
       condition('Stalled', 'True', 'Refused', 'No cluster gets this policy until its errors are fixed.'),
     ];
   }
-  const notes = problems.filter(({ severity }) => severity === 'warning').map(problemText);
+  const notes = problems.filter(({ severity }) => severity === 'warning').map(formatProblemLine);
   if (getPropagation(policy) === 'Hold') notes.push(`Edits are held back. ${describeHold(policy)}`);
   if (policy.soakMs === undefined)
     notes.push(

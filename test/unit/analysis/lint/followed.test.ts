@@ -3,9 +3,9 @@ import { lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { replaceAt, withChanges } from '../../../../src/policy/change.ts';
 import { readPolicyFile, readPolicySpec } from '../../../../src/policy/content.ts';
 import { compileRule } from '../../../../src/policy/evaluate.ts';
-import { groupsWith, KNOWN_RESOURCES, wholeName } from '../../../../src/policy/kubernetes-api.ts';
+import { findGroups, KNOWN_RESOURCES, joinResource } from '../../../../src/policy/kubernetes-api.ts';
 import type { Problem } from '../../../../src/policy/problem.ts';
-import { pathOf, targetOf } from '../../../../src/policy/request-path.ts';
+import { toRequestPath, parseRequest } from '../../../../src/policy/request-path.ts';
 
 /**
  * A rule as a user writes it, perhaps with mistakes. The tests follow the hints of validate and lint until neither reports a
@@ -76,8 +76,8 @@ describe.each(KNOWN_RESOURCES.filter(({ subresource }) => ['', 'status', 'exec']
   '$group $resource $subresource',
   (known) => {
     const { group, isNamespaced } = known;
-    const name = wholeName(known);
-    const url = pathOf({
+    const name = joinResource(known);
+    const url = toRequestPath({
       ...known,
       apiGroup: group,
       apiVersion: 'v1',
@@ -89,7 +89,7 @@ describe.each(KNOWN_RESOURCES.filter(({ subresource }) => ['', 'status', 'exec']
     const matches = (rule: Rule, groups: readonly string[]) =>
       groups.some((apiGroup) =>
         compileRule({ level: 'None', ...follow({ level: 'None', ...rule }) })({
-          ...targetOf('get', url),
+          ...parseRequest('get', url),
           apiGroup,
           user: 'jane',
           groups: [],
@@ -100,13 +100,13 @@ describe.each(KNOWN_RESOURCES.filter(({ subresource }) => ['', 'status', 'exec']
       const wrong = ['v1', 'core', 'core/v1', 'apps/v1'].map((one) => ({ group: one, resources: [name] }));
       const urls = [[`${url}?timeout=32s`], [{ resources: [url] }]];
       for (const resources of [...wrong.map((one) => [one]), [name], name, ...urls])
-        expect(matches({ resources }, groupsWith(name))).toBe(true);
+        expect(matches({ resources }, findGroups(name))).toBe(true);
     });
 
     test('following the hints corrects capital letters', () => {
       const resources = [name.toUpperCase()];
       expect(matches({ resources: [{ group, resources }] }, [group])).toBe(true);
-      expect(matches({ resources: [{ resources }] }, groupsWith(name))).toBe(true);
+      expect(matches({ resources: [{ resources }] }, findGroups(name))).toBe(true);
     });
 
     test('following the hints corrects the notation of RBAC', () => {

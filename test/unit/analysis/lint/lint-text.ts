@@ -11,7 +11,7 @@ export function lintText(text: string, options: LintOptions = {}): SuppressionRe
 
 function read(text: string, version: KubernetesVersion | undefined): PolicyContent {
   const content = readPolicyFile(text);
-  const refusals = version === undefined ? [] : (content.accepted?.problemsFor(version) ?? []);
+  const refusals = version === undefined ? [] : (content.accepted?.checkVersion(version) ?? []);
   if (refusals.length === 0 || content.accepted === undefined) return content;
   const { accepted, ...rest } = content;
   return { ...rest, draft: accepted.policy, problems: [...content.problems, ...refusals] };

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { decodeTestFile } from '../../../../src/analysis/policy-tests/test-file.ts';
-import { problemText } from '../../../../src/policy/problem.ts';
+import { formatProblemLine } from '../../../../src/policy/problem.ts';
 
 const FILE = `apiVersion: cli.auditpolicy.dev/v1alpha1
 kind: PolicyTest
@@ -145,9 +145,9 @@ test.each<[string, [string, string] | string, string[]]>([
   ],
 ])('%s', (_, [from, to], expected) => {
   const { test: found, problems } = decodeTestFile(FILE.replace(from!, to!));
-  expect(problems.map((one) => `${one.position?.line}:${one.position?.column} ${problemText(one)}`)).toEqual(
-    expected,
-  );
+  expect(
+    problems.map((one) => `${one.position?.line}:${one.position?.column} ${formatProblemLine(one)}`),
+  ).toEqual(expected);
   expect(found).toBeUndefined();
 });
 

@@ -3,7 +3,7 @@ import { readClusterAuditPolicy } from '../../../../src/operator/plan/objects/au
 import { readPolicyConfigMap } from '../../../../src/operator/plan/objects/config-map.ts';
 import { readClusterAuditReport } from '../../../../src/operator/plan/objects/audit-report.ts';
 import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
-import { refusalText } from '../../../../src/policy/problem.ts';
+import { formatErrors } from '../../../../src/policy/problem.ts';
 
 const meta = (name: string, resourceVersion = '1') => ({ namespace: 'ns', name, uid: 'u', resourceVersion });
 
@@ -21,9 +21,9 @@ test('the cache keeps only the message of a refused policy, however many mistake
   const rules = Array.from({ length: 5_000 }, () => ({ level: 'Non', usrs: [] }));
   const raw = { metadata: meta('p'), spec: { policy: { rules } } };
   const kept = cache.readPolicy(raw);
-  const text = refusalText(readClusterAuditPolicy(raw).content.problems);
+  const text = formatErrors(readClusterAuditPolicy(raw).content.problems);
   expect(text).toContain('; and more');
-  expect(refusalText(kept.content.problems)).toBe(text);
+  expect(formatErrors(kept.content.problems)).toBe(text);
   expect(JSON.stringify(kept).length).toBeLessThan(2_000);
   cache.policies.upsert(kept);
   expect(cache.readPolicy({ ...raw, metadata: meta('p', '2') }).content).toBe(kept.content);
