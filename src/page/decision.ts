@@ -8,8 +8,8 @@ import { describeRequest } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
 import { html, type Html } from '../logs/report/html.ts';
-import { moreText, table } from '../logs/report/parts.ts';
-import { questionsPart } from '../logs/report/questions.ts';
+import { renderOmitted, renderHtmlTable } from '../logs/report/parts.ts';
+import { renderQuestions } from '../logs/report/questions.ts';
 import { firstEventIn, isEvent } from './asked-event.ts';
 import { lineLink, sentence } from './findings.ts';
 
@@ -83,7 +83,7 @@ export function questionsOf(content: PolicyContent): string {
   const policy = content.accepted?.policy ?? content.running;
   const subject = content.accepted ? 'This policy' : 'With its errors, this policy';
   return policy
-    ? questionsPart(answersOf(policy), (rule) => ruleLink(content, rule), subject).toString()
+    ? renderQuestions(answersOf(policy), (rule) => ruleLink(content, rule), subject).toString()
     : '';
 }
 
@@ -168,7 +168,7 @@ function answer(
           : 'The log will not say that this happened.'
       }
     </p>
-    ${table('Why', asked, [
+    ${renderHtmlTable('Why', asked, [
       { title: 'Rule', cell: ({ rule, level }) => html`${link(rule)} ${level}` },
       {
         title: 'Why',
@@ -176,5 +176,5 @@ function answer(
           mismatch ? mismatch.text : html`<b>decides: it is the first that matches</b>`,
       },
     ])}
-    ${moreText(rules.length - asked.length, 'rule that is not asked', 'rules that are not asked')}`;
+    ${renderOmitted(rules.length - asked.length, 'rule that is not asked', 'rules that are not asked')}`;
 }

@@ -3,7 +3,7 @@ import { diffPolicies } from '../analysis/diff/diff.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import { formatErrors } from '../policy/problem.ts';
 import { html } from '../logs/report/html.ts';
-import { moreText, table } from '../logs/report/parts.ts';
+import { renderOmitted, renderHtmlTable } from '../logs/report/parts.ts';
 import { readPolicy } from './read-policy.ts';
 
 /** Two texts of policies. */
@@ -38,7 +38,7 @@ export function editsOf({ before, after }: Versions): string {
   if (changes.length + undecided.length === 0)
     return html`${mistake}
       <p><b>Nothing</b>: every request is recorded as before.</p>`.toString();
-  return html`${mistake}${table('Changes', changes.slice(0, MAX_CHANGES), [
+  return html`${mistake}${renderHtmlTable('Changes', changes.slice(0, MAX_CHANGES), [
     {
       title: 'For example',
       cell: ({ kind, leaked, request }) =>
@@ -49,7 +49,7 @@ export function editsOf({ before, after }: Versions): string {
     { title: 'Before', cell: (change) => sideText(change.before) },
     { title: 'Now', cell: (change) => sideText(change.after) },
   ])}
-  ${moreText(changes.length - MAX_CHANGES, 'change')}
+  ${renderOmitted(changes.length - MAX_CHANGES, 'change')}
   ${
     undecided.length > 0 &&
     html`<p class="note">The policies are too large to compare all of their rules.</p>`

@@ -1,11 +1,11 @@
 import { locateRules } from '../policy/content.ts';
 import { html, type Html } from '../logs/report/html.ts';
-import { type PolicyText, reportParts } from '../logs/report/report.ts';
-import { compareWithLog, policyAgainstNoise, simulatorOf } from '../logs/simulate/suggest/against-log.ts';
+import { type PolicyText, renderReportParts } from '../logs/report/report.ts';
+import { compareWithLog, suggestNoisePolicy, createSimulator } from '../logs/simulate/suggest/against-log.ts';
 import type { RecordedLog } from '../logs/simulate/count/log-reader.ts';
-import { resultOf } from '../logs/simulate/evaluate/compute-result.ts';
+import { computeSimulation } from '../logs/simulate/evaluate/compute-result.ts';
 import type { Simulation } from '../logs/simulate/model/result.ts';
-import { savingText } from '../logs/simulate/evaluate/saving-text.ts';
+import { describeSaving } from '../logs/simulate/evaluate/saving-text.ts';
 import { LoadedLog, UselessLog } from './read-log.ts';
 import { readPolicy } from './read-policy.ts';
 import { noiseHeadline, noiseOffer, suggestionsFor } from './suggestions.ts';
@@ -58,9 +58,9 @@ export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer)
     tell({ status, headline: '', report: '', suggestions: '' });
     return;
   }
-  const simulate = simulatorOf(log, { pricePerGb });
+  const simulate = createSimulator(log, { pricePerGb });
   if (isExample) {
-    const [alone, noise] = [simulate({ policies: [] }), policyAgainstNoise(simulate)];
+    const [alone, noise] = [simulate({ policies: [] }), suggestNoisePolicy(simulate)];
     tell(answerOf(alone, [], noiseOffer(noise, alone.log, text), noiseHeadline(noise)));
     return;
   }
@@ -70,7 +70,12 @@ export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer)
     return;
   }
   const ruleLines = locateRules(content);
-  const result = resultOf(log, { policies: [policy], titles: [YOURS], ruleLines: [ruleLines], pricePerGb });
+  const result = computeSimulation(log, {
+    policies: [policy],
+    titles: [YOURS],
+    ruleLines: [ruleLines],
+    pricePerGb,
+  });
   // Losses count against the log: the policy before the edits may have dropped the same requests.
   const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };
   // The saving comes first, because the suggestions take as long again.
@@ -84,7 +89,7 @@ export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer)
 /** Says what the second policy saves against the first. */
 function editsText({ policies, comparisons: [comparison] }: Simulation): Html | undefined {
   if (comparison === undefined) return undefined;
-  const { before, amount, after } = savingText(comparison, policies, ['the loaded policy', YOURS]);
+  const { before, amount, after } = describeSaving(comparison, policies, ['the loaded policy', YOURS]);
   return html`<p id="edits-save">${before}<b>${amount}</b>${after}.</p>`;
 }
 
@@ -95,7 +100,7 @@ function answerOf(
   suggestions: Html,
   lead?: Html,
 ): Required<LogAnswer> {
-  const { header, sections } = reportParts(simulation, texts, { hasOptions: false, lead });
+  const { header, sections } = renderReportParts(simulation, texts, { hasOptions: false, lead });
   const lower = (part: Html): string =>
     part
       .toString()

@@ -5,7 +5,7 @@ import { at, getString } from '../api/json.ts';
 import type { Change } from '../policy/change.ts';
 import { readPolicyFile, readPolicySpec, locateRules, type PolicyContent } from '../policy/content.ts';
 import { documentProblem, type Problem } from '../policy/problem.ts';
-import { lastLineOf } from '../logs/report/rule-source.ts';
+import { findLastRuleLine } from '../logs/report/rule-source.ts';
 
 /** Reads the text of the editor: a policy file, the first ClusterAuditPolicy, or the first policy in another object. */
 export function readPolicy(text: string): PolicyContent {
@@ -67,7 +67,9 @@ export function linesOfRule(
 ): [first: number, last: number] | undefined {
   const starts = locateRules(content);
   const first = starts[rule];
-  return first === undefined ? undefined : [first, lastLineOf(text.split('\n'), first, starts[rule + 1])];
+  return first === undefined
+    ? undefined
+    : [first, findLastRuleLine(text.split('\n'), first, starts[rule + 1])];
 }
 
 /** Returns the edit that writes changes into the policy of the editor; undefined if its text does not allow it. */

@@ -6,15 +6,20 @@ import type { PolicyContent } from '../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../policy/decode/policy.ts';
 import type { AuditPolicy } from '../policy/types.ts';
 import { html, type Html } from '../logs/report/html.ts';
-import { table } from '../logs/report/parts.ts';
+import { renderHtmlTable } from '../logs/report/parts.ts';
 import type { NoisePolicy, Simulate } from '../logs/simulate/suggest/against-log.ts';
-import { changesAgainstNoise } from '../logs/simulate/suggest/against-policy.ts';
-import { activityText, namesIn } from '../logs/simulate/evaluate/groups.ts';
+import { suggestPolicyChanges } from '../logs/simulate/suggest/against-policy.ts';
+import { describeActivities, createActivityLabels } from '../logs/simulate/evaluate/groups.ts';
 import { totalBytes } from '../logs/simulate/evaluate/reliability.ts';
 import type { LogSummary, PolicyResult } from '../logs/simulate/model/result.ts';
 import { describeAccountTotal } from '../logs/simulate/evaluate/spread.ts';
-import { LOSS, refusedText, savedAgainst, savedText } from '../logs/simulate/suggest/suggestion-text.ts';
-import type { TriedSuggestion } from '../logs/simulate/suggest/suggestions.ts';
+import {
+  SUGGESTION_RISK,
+  describeDroppedDenials,
+  formatPolicySaving,
+  formatRuleSavings,
+} from '../logs/simulate/suggest/suggestion-text.ts';
+import type { VerifiedSuggestion } from '../logs/simulate/suggest/suggestions.ts';
 import { printableLine } from '../text/escape.ts';
 import { formatBytes, count, formatList, formatRule, formatShare } from '../text/format.ts';
 import { editButton } from './findings.ts';
@@ -46,7 +51,7 @@ export function noiseHeadline({ left: { atFirst, withRules }, rules }: NoisePoli
 
 /** Offers a whole policy against the noise of a log, in place of the text of the editor. */
 export function noiseOffer({ policy, rules, left }: NoisePolicy, log: LogSummary, replaced: string): Html {
-  const saved = savedAgainst(left.atFirst, left.withoutBodies);
+  const saved = formatPolicySaving(left.atFirst, left.withoutBodies);
   if (rules.length === 0 || saved === undefined)
     return html`<p class="note">
       No harmless activity makes 1 % of this log. Paste a policy to see what it writes.
@@ -60,7 +65,7 @@ ${stringify({ ...head, ...policy, rules: policy.rules?.slice(rules.length) })}`;
   return html`<p>
       ${text !== undefined && editButton({ start: 0, end: replaced.length, text }, 'Write a policy against this noise')}
     </p>
-    <p>It records all other requests once, without bodies, and saves ${saved}. ${LOSS}</p>
+    <p>It records all other requests once, without bodies, and saves ${saved}. ${SUGGESTION_RISK}</p>
     ${rowTable(rows)}`;
 }
 
@@ -74,7 +79,7 @@ export function suggestionsFor(
   const { log, policies } = simulate({ policies: [given] });
   const [written] = policies;
   if (written === undefined) throw new Error('a policy has no result');
-  const { once, rules } = changesAgainstNoise(given, written, simulate);
+  const { once, rules } = suggestPolicyChanges(given, written, simulate);
   const rows: Row[] = rules.map((tried) => {
     const row = ruleRow(tried, written, log);
     const { rule, recordedBy } = tried.suggestion;
@@ -98,12 +103,13 @@ export function onceRow(content: PolicyContent, text: string, saves: string, rul
   };
 }
 
-function ruleRow({ suggestion, saved }: TriedSuggestion, whole: PolicyResult, log: LogSummary) {
+function ruleRow({ suggestion, saved }: VerifiedSuggestion, whole: PolicyResult, log: LogSummary) {
   const drops =
-    activityText(namesIn(log), suggestion.activities) + describeAccountTotal(suggestion.activities, whole);
-  const saves = savedText([saved], whole);
+    describeActivities(createActivityLabels(log), suggestion.activities) +
+    describeAccountTotal(suggestion.activities, whole);
+  const saves = formatRuleSavings([saved], whole);
   const comment = printableLine(`${drops}: saved ${saves}`);
-  return { drops: drops + refusedText(suggestion).replace(/^ /, '. '), saves, comment };
+  return { drops: drops + describeDroppedDenials(suggestion).replace(/^ /, '. '), saves, comment };
 }
 
 function suggestionList(rows: readonly Row[]): Html {
@@ -113,7 +119,9 @@ function suggestionList(rows: readonly Row[]): Html {
     </p>`;
   const isWritable = rows.some(({ edit }) => edit);
   return html`<h3>${count(rows.length, 'change')} would make the log smaller</h3>
-    <p>They drop what machines repeat, and keep what people do and all access to secrets. ${LOSS}</p>
+    <p>
+      They drop what machines repeat, and keep what people do and all access to secrets. ${SUGGESTION_RISK}
+    </p>
     <p>
       ${
         isWritable
@@ -125,7 +133,7 @@ function suggestionList(rows: readonly Row[]): Html {
 }
 
 function rowTable(rows: readonly Row[]): Html {
-  return table('What to leave out', rows, [
+  return renderHtmlTable('What to leave out', rows, [
     { title: 'Drops', cell: ({ drops }) => drops },
     { title: 'Saves', isNumber: true, cell: ({ saves }) => saves },
     rows.some(({ edit }) => edit) && {

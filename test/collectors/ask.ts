@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Collector } from '../../src/logs/collectors/collector-text.ts';
-import { findLua, luaQuestion } from './fluent-bit/lua.ts';
+import { findLua, toLuaInput } from './fluent-bit/lua.ts';
 import { go } from '../control-plane/go.ts';
 import { cacheRoot } from '../control-plane/paths.ts';
 
 /** Log lines for the output of `collectorText`. */
-export interface Question {
+export interface CollectorInput {
   text: string;
   lines: readonly string[];
   form: Form;
@@ -36,9 +36,9 @@ async function buildVector(): Promise<string> {
 }
 
 /** Yields for each question the lines that the collector outputs, in their order, with null for each dropped line. */
-export async function* askCollector(
+export async function* runCollector(
   collector: Collector,
-  questions: Iterable<Question>,
+  inputs: Iterable<CollectorInput>,
 ): AsyncGenerator<(string | null)[]> {
   const isLua = collector === 'fluent-bit';
   const program = await { otel: buildOtel, vector: buildVector, 'fluent-bit': findLua }[collector]();
@@ -47,10 +47,10 @@ export async function* askCollector(
   });
   const closed = once(child, 'close');
   const answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  for (const question of questions) {
-    child.stdin.write(`${isLua ? luaQuestion(question) : JSON.stringify(question)}\n`);
+  for (const input of inputs) {
+    child.stdin.write(`${isLua ? toLuaInput(input) : JSON.stringify(input)}\n`);
     const answer = await answers.next();
-    if (answer.done) throw new Error(`the collector failed for\n${question.text}`);
+    if (answer.done) throw new Error(`the collector failed for\n${input.text}`);
     yield JSON.parse(answer.value) as (string | null)[];
   }
   child.stdin.end();

@@ -19,11 +19,11 @@ const BODIES = [
 ];
 
 /** Returns an event for a request, or none if no API server would write one. Stage, level and bodies depend on `i`. */
-export function eventsOf(request: RequestAttributes, i: number): RequestEvent[] {
+export function buildEvents(request: RequestAttributes, i: number): RequestEvent[] {
   const { verb, isResourceRequest, apiGroup, apiVersion, namespace, resource, subresource, name } = request;
   if (isResourceRequest ? resource === '' : !request.path.startsWith('/')) return [];
   const path = request.path.split('/').map(encodeURIComponent).join('/');
-  const filled = (fields: JsonObject) =>
+  const withoutEmpty = (fields: JsonObject) =>
     Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ''));
   const level = LEVELS[3 - (i % 3)] ?? 'Metadata';
   const annotations = {
@@ -40,7 +40,7 @@ export function eventsOf(request: RequestAttributes, i: number): RequestEvent[] 
     verb,
     user: request.user ? { username: request.user, groups: request.groups } : {},
     ...(isResourceRequest && {
-      objectRef: filled({ resource, namespace, name, apiGroup, apiVersion, subresource }),
+      objectRef: withoutEmpty({ resource, namespace, name, apiGroup, apiVersion, subresource }),
     }),
     ...(level !== 'Metadata' && { requestObject: object }),
     ...(level === 'RequestResponse' && { responseObject: BODIES[i % BODIES.length] }),
@@ -60,7 +60,7 @@ export function eventsOf(request: RequestAttributes, i: number): RequestEvent[] 
  * Returns the line that remains of an event after a decision, or null if none does. Changed lines are serialised as by
  * JavaScript.
  */
-export function recordedLine(line: string, decision: Decision, hasLists: boolean): string | null {
+export function computeExpectedLine(line: string, decision: Decision, hasLists: boolean): string | null {
   const event = JSON.parse(line) as Record<string, unknown>;
   if (decision.level === 'None' || decision.omitStages.includes(String(event.stage))) return null;
   const levels: readonly unknown[] = LEVELS;

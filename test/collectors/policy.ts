@@ -3,7 +3,7 @@ import type { Collector } from '../../src/logs/collectors/collector-text.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
 
 /** Names that a configuration file or a program could take for something else. */
-export const ODD_NAMES = [
+export const UNUSUAL_NAMES = [
   'a$b',
   '$$',
   '${env:HOME}',
@@ -25,7 +25,7 @@ export const ODD_NAMES = [
  * Returns the file with the collector's output for `EVERY_CONDITION`. `npm run test:long` writes it once the real
  * collector agrees.
  */
-export function provedFile(collector: Collector): string {
+export function getVerifiedPath(collector: Collector): string {
   return join(
     import.meta.dirname,
     'proved',
@@ -45,7 +45,7 @@ export const EVERY_CONDITION: AuditPolicy = {
       resources: [{ resources: ['endpoints', 'services'] }],
     },
     { level: 'None', nonResourceURLs: ['/healthz*', '/version', '/a b*c'] },
-    { level: 'Metadata', users: ODD_NAMES },
+    { level: 'Metadata', users: UNUSUAL_NAMES },
     { level: 'Metadata', userGroups: ['auditors', "it's a $group"], omitStages: ['ResponseStarted'] },
     {
       level: 'Metadata',

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { parse } from 'yaml';
-import { collectorText } from '../../src/logs/collectors/collector-text.ts';
+import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
 import { buildOtel } from '../collectors/ask.ts';
 import { EVERY_CONDITION } from '../collectors/policy.ts';
 
@@ -17,7 +17,7 @@ interface Configuration {
 }
 
 const program = await buildOtel();
-const filter = collectorText(EVERY_CONDITION, 'otel');
+const filter = renderCollectorConfig(EVERY_CONDITION, 'otel');
 for (const path of globSync('examples/collectors/otel-*.yaml').sort()) {
   const file = parse(readFileSync(path, 'utf8')) as Configuration & { alternateConfig?: Configuration };
   const configuration = file.alternateConfig ?? file;

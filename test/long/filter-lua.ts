@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import { collectorText } from '../../src/logs/collectors/collector-text.ts';
-import { askCollector } from '../collectors/ask.ts';
+import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
+import { runCollector } from '../collectors/ask.ts';
 import { compareFilter } from './filter/compare.ts';
 
 /**
@@ -13,7 +13,7 @@ const FUZZED = 5000;
 async function fuzz(): Promise<number> {
   const user = 'jö😀\n"€';
   const escaped = user.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-  const text = collectorText({ rules: [{ level: 'Request', users: [user] }] }, 'fluent-bit');
+  const text = renderCollectorConfig({ rules: [{ level: 'Request', users: [user] }] }, 'fluent-bit');
   const event = (level: string, rest: string) =>
     `{"level":"${level}","auditID":"1","user":{"username":"${escaped}"},${rest}}`;
   const pairs = fc
@@ -27,7 +27,7 @@ async function fuzz(): Promise<number> {
       ] as const;
     });
   let different = 0;
-  for await (const answers of askCollector('fluent-bit', [
+  for await (const answers of runCollector('fluent-bit', [
     { text, lines: pairs.map(([line]) => line), form: 'text' },
   ]))
     different += pairs.filter(([, expected], i) => answers[i] !== expected).length;

@@ -4,7 +4,7 @@ import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { collectorText } from '../../src/logs/collectors/collector-text.ts';
+import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
 import { buildOtel } from '../collectors/ask.ts';
 
 /**
@@ -46,7 +46,7 @@ const program = await buildOtel();
  * was active.
  */
 const write = (level: string): Promise<void> =>
-  writeFile(filter, collectorText({ rules: [{ level }] }, 'otel'));
+  writeFile(filter, renderCollectorConfig({ rules: [{ level }] }, 'otel'));
 
 interface Logs {
   resourceLogs: { scopeLogs: { logRecords: { body: { stringValue: string } }[] }[] }[];

@@ -2,8 +2,8 @@ import { readPolicyFile } from '../../src/policy/content.ts';
 import { lintPolicy } from '../../src/analysis/lint/lint.ts';
 import { LEVELS, type Level } from '../../src/policy/types.ts';
 import type { PolicyText } from '../../src/logs/report/report.ts';
-import { whoIs } from '../../src/logs/simulate/model/actors.ts';
-import { sumOf } from '../../src/logs/simulate/model/outcome.ts';
+import { classifyUser } from '../../src/logs/simulate/model/actors.ts';
+import { sumVolumes } from '../../src/logs/simulate/model/outcome.ts';
 import type {
   Activity,
   Cell,
@@ -143,7 +143,7 @@ const NEXT = ['None', 'None', 'RequestResponse', 'Metadata', 'None', 'Request', 
 
 export function simulation(): Simulation {
   const policies = [policyResult('policies/now.yaml', NOW, 9.4), next()];
-  const all = sumOf(ROWS.map(recordedOf));
+  const all = sumVolumes(ROWS.map(recordedOf));
   const [before = 0, after = 0] = policies.map(({ perDay }) => perDay?.bytes);
   return {
     log: {
@@ -320,11 +320,11 @@ function writtenOf(row: Row, levels: Levels): Volume {
 
 function activity(row: Row): Omit<Activity, 'written' | 'rules'> {
   const [user, verb, resource] = row;
-  return { ...whoIs(user), verb, resource, seen: recordedOf(row), evidence: 0 };
+  return { ...classifyUser(user), verb, resource, seen: recordedOf(row), evidence: 0 };
 }
 
 function policyResult(title: string, levels: Levels, retentionDays: number): PolicyResult {
-  const written = sumOf(ROWS.map((row) => writtenOf(row, levels)));
+  const written = sumVolumes(ROWS.map((row) => writtenOf(row, levels)));
   const indices = [...levels.keys(), -1];
   return {
     title,
@@ -350,8 +350,8 @@ function policyResult(title: string, levels: Levels, retentionDays: number): Pol
 
 function ruleResult(rule: number, levels: Levels): RuleResult {
   const rows = ROWS.filter((row) => ruleOf(row, levels) === rule);
-  const seen = sumOf(rows.map(recordedOf));
-  const written = sumOf(rows.map((row) => writtenOf(row, levels)));
+  const seen = sumVolumes(rows.map(recordedOf));
+  const written = sumVolumes(rows.map((row) => writtenOf(row, levels)));
   const counts = (index: 0 | 2): Count[] =>
     rows.slice(0, 10).map((row) => ({ name: row[index], ...recordedOf(row) }));
   return {
@@ -386,8 +386,8 @@ function cell(rows: readonly Row[], levels: Levels): Cell {
   return {
     verb: rows[0]?.[1] ?? '',
     resource: rows[0]?.[2] ?? '',
-    seen: sumOf(rows.map(recordedOf)).events,
-    written: sumOf(rows.map((row) => writtenOf(row, levels))),
+    seen: sumVolumes(rows.map(recordedOf)).events,
+    written: sumVolumes(rows.map((row) => writtenOf(row, levels))),
     levels: counts,
     rules: rows.map((row) => ({ rule: ruleOf(row, levels), events: row[3] })),
   };
@@ -396,8 +396,8 @@ function cell(rows: readonly Row[], levels: Levels): Cell {
 function timelineOf(volumeOf: (row: Row) => Volume): Timeline {
   const byRequester = { person: [], workload: [], node: [], 'control-plane': [], unauthenticated: [] };
   const series = Object.keys(byRequester).map((requester, index) => {
-    const rows = ROWS.filter(([user]) => whoIs(user).requester === requester);
-    return [requester, dayOf(sumOf(rows.map(volumeOf)).bytes, index)] as const;
+    const rows = ROWS.filter(([user]) => classifyUser(user).requester === requester);
+    return [requester, dayOf(sumVolumes(rows.map(volumeOf)).bytes, index)] as const;
   });
   return {
     startMs: START_MS,
@@ -435,7 +435,7 @@ function changes(): Change[] {
         : LEVELS.indexOf(after.level) < LEVELS.indexOf(before.level)
           ? 'less-body'
           : 'more-body';
-    const { requester } = whoIs(user);
+    const { requester } = classifyUser(user);
     const isRoutine = requester !== 'person';
     const example = request(user, verb, resource);
     return [{ kind, requester, isRoutine, verb, resource, requests, before, after, example }];

@@ -2,16 +2,16 @@ import { Option, type Command } from 'commander';
 import type { EventLine } from '../../logs/audit-log/event-line.ts';
 import type { Decoded } from '../../logs/audit-log/json-text.ts';
 import { MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from '../../logs/audit-log/nesting.ts';
-import { COLLECTORS, collectorText, type Collector } from '../../logs/collectors/collector-text.ts';
+import { COLLECTORS, renderCollectorConfig, type Collector } from '../../logs/collectors/collector-text.ts';
 import { compilePolicy } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { SeenEvents } from '../../logs/simulate/count/duplicates.ts';
 import { EmptyResult } from '../../logs/simulate/filter/empty-result.ts';
-import { outcomeOf } from '../../logs/simulate/model/outcome.ts';
-import { recordedEventOf } from '../../logs/simulate/count/read-event.ts';
+import { computeOutcome } from '../../logs/simulate/model/outcome.ts';
+import { toRecordedEvent } from '../../logs/simulate/count/read-event.ts';
 import { COLUMNS, RequestRows } from '../../logs/simulate/filter/request-rows.ts';
 import { compileSelectors, readRequest, type Selectors } from '../../logs/simulate/filter/selectors.ts';
-import { textOf, writtenLine } from '../../logs/simulate/filter/written-event.ts';
+import { formatEventLine, applyDecisionToLine } from '../../logs/simulate/filter/written-event.ts';
 import { count, formatRule } from '../../text/format.ts';
 import { readEvents } from '../input/log-events.ts';
 import { findLogs } from '../input/log-files.ts';
@@ -118,7 +118,7 @@ async function run(
   const { accepted = { policy: all }, title } = policy ?? {};
   if (collector === undefined)
     return filterLogs(paths, { policy: accepted.policy, title, selectors, isTable: output === 'table' }, io);
-  await write(Buffer.from(collectorText(accepted.policy, collector)), io);
+  await write(Buffer.from(renderCollectorConfig(accepted.policy, collector)), io);
   return EXIT.ok;
 }
 
@@ -145,10 +145,10 @@ async function filterLogs(
   };
   const reader = {
     event: (line: EventLine, place: string): void => {
-      const event = recordedEventOf(line);
+      const event = toRecordedEvent(line);
       if (event === undefined) {
         reader.damaged(`${place}: the audit event has no stage, or no level of Kubernetes`, [
-          textOf(line),
+          formatEventLine(line),
           'utf8',
         ]);
         return;
@@ -161,7 +161,7 @@ async function filterLogs(
       if (printed === 0) emptyResult.add(logged);
       if (!isSelected(logged)) return;
       const decision = decide(event.request);
-      const written = writtenLine(line, event, decision);
+      const written = applyDecisionToLine(line, event, decision);
       if (isTable) {
         if (written !== undefined) rows.add(line.event, logged);
         return;
@@ -169,7 +169,8 @@ async function filterLogs(
       print(written ?? '');
       const isLess = title !== undefined && decision.level !== line.event.level;
       if (!isLess || lacking !== '' || event.isTruncated) return;
-      const { lacksRequestBody = false, lacksResponseBody = false } = outcomeOf(event, decision) ?? {};
+      const { missingRequestBody: lacksRequestBody = false, missingResponseBody: lacksResponseBody = false } =
+        computeOutcome(event, decision) ?? {};
       const { verb, resource } = event.request;
       if (lacksRequestBody || lacksResponseBody)
         lacking = `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} wants, such as those of ${verb} ${resource}.`;

@@ -41,7 +41,7 @@ export function buildMinimumTable(
   );
   return {
     headline: formatHeadline(summarizeCompliance(requirements, clusters.length), scope),
-    demands: requirements.map((requirement) => ({
+    requirements: requirements.map((requirement) => ({
       result: RESULT_LABELS[requirement.result],
       kept: `${requirement.kept} of ${clusters.length}`,
       since: requirement.kept === 0 ? '-' : formatSince(requirement.since),
@@ -95,9 +95,9 @@ function formatSince(since: string | null): string {
   return since === null ? 'unknown' : formatTime(Date.parse(since));
 }
 
-export function formatMinimumTable({ headline, demands: requirements, notes }: MinimumTable): string {
+export function formatMinimumTable({ headline, requirements, notes }: MinimumTable): string {
   const [header, ...rows] = new Table(['RESULT', 'PASSING', 'SINCE', 'REQUIREMENT'], COLUMN_GAP)
-    .withHeader(requirements.map(({ result, kept, since, reason }) => [result, kept, since, reason]))
+    .withHeader(requirements.map(({ result, passing: kept, since, reason }) => [result, kept, since, reason]))
     .split('\n');
   const body = requirements.map(
     ({ findings }, index) =>

@@ -12,7 +12,7 @@ interface Line<Place> {
 }
 
 /** An event that a terminal has broken into lines, at its width. Looks at each character once, whatever follows. */
-export class BrokenEvent<Place> {
+export class HardWrappedEvent<Place> {
   /** The place of its first line. */
   readonly place: Place;
   readonly lines: Line<Place>[] = [];
@@ -28,7 +28,7 @@ export class BrokenEvent<Place> {
   }
 
   /** Whether an event begins in the line. */
-  static begins(text: string): boolean {
+  static startsEvent(text: string): boolean {
     return START.test(text);
   }
 
@@ -40,25 +40,25 @@ export class BrokenEvent<Place> {
     if (this.lines.length === 0) this.#prefix = START.exec(line[0])?.[0] ?? '';
     const text = line[0].startsWith(this.#prefix) ? line[0].slice(this.#prefix.length) : line[0];
     this.lines.push({ line, place });
-    const end = this.#endIn(text);
+    const end = this.#findEnd(text);
     this.#text += text.slice(0, end);
     return end === undefined ? undefined : { whole: this.#text, rest: text.slice(end) };
   }
 
   /** Whether the line can be a part of the event. */
-  canHave(text: string): boolean {
-    return this.#text.length + text.length <= MAX_LENGTH && !BrokenEvent.begins(text);
+  canAppend(text: string): boolean {
+    return this.#text.length + text.length <= MAX_LENGTH && !HardWrappedEvent.startsEvent(text);
   }
 
-  #endIn(text: string): number | undefined {
+  #findEnd(text: string): number | undefined {
     for (let at = 0; at < text.length; at++) {
-      const unit = text[at];
+      const char = text[at];
       if (this.#isEscaped) this.#isEscaped = false;
-      else if (unit === '\\') this.#isEscaped = true;
-      else if (unit === '"') this.#isInString = !this.#isInString;
+      else if (char === '\\') this.#isEscaped = true;
+      else if (char === '"') this.#isInString = !this.#isInString;
       else if (this.#isInString) continue;
-      else if (unit === '{' || unit === '[') this.#depth++;
-      else if ((unit === '}' || unit === ']') && --this.#depth === 0) return at + 1;
+      else if (char === '{' || char === '[') this.#depth++;
+      else if ((char === '}' || char === ']') && --this.#depth === 0) return at + 1;
     }
     return undefined;
   }

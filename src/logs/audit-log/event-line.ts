@@ -1,6 +1,6 @@
 import { isObject, type JsonObject } from '../../api/json.ts';
 import { LEVELS } from '../../policy/types.ts';
-import { endOfObject, goJson } from './json-text.ts';
+import { findObjectEnd, toGoJson } from './json-text.ts';
 import { exceedsDepth, MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from './nesting.ts';
 
 /** An audit event, as it stands on one line of kube-apiserver's log. */
@@ -18,10 +18,10 @@ export interface EventLine {
   isBodySkipped: boolean;
 }
 
-export type Kind = 'text' | 'time' | 'object' | 'list' | 'body';
+export type FieldType = 'text' | 'time' | 'object' | 'list' | 'body';
 
 /** The fields in the order in which kube-apiserver writes them (k8s.io/apiserver, pkg/apis/audit/v1/types.go). */
-export const FIELDS: ReadonlyMap<string, Kind> = new Map([
+export const FIELDS: ReadonlyMap<string, FieldType> = new Map([
   ['kind', 'text'],
   ['apiVersion', 'text'],
   // Until audit.k8s.io/v1beta1.
@@ -55,27 +55,27 @@ const RESPONSE = ',"responseObject":';
  * @throws SyntaxError
  */
 export function readEventLine(text: string): EventLine | undefined {
-  if (isRewritten(text)) return undefined;
+  if (isReformatted(text)) return undefined;
   // One search for a rare letter is faster than two for common ones.
-  if (!text.includes('Object":')) return lineOf(text, text);
+  if (!text.includes('Object":')) return parseEventLine(text, text);
   const request = text.indexOf(REQUEST);
   const response = text.indexOf(RESPONSE);
   // Only the first is certainly a field of the event. The other can be inside its value.
   const first = request < 0 || (response >= 0 && response < request) ? response : request;
-  if (first < 0) return lineOf(text, text);
+  if (first < 0) return parseEventLine(text, text);
   const isRequest = first === request;
   const start = first + (isRequest ? REQUEST : RESPONSE).length;
-  const middle = endOfBody(text, start);
-  const isBoth = isRequest && text.startsWith(RESPONSE, middle);
-  const end = isBoth ? endOfBody(text, middle + RESPONSE.length) : middle;
+  const middle = findBodyEnd(text, start);
+  const hasBoth = isRequest && text.startsWith(RESPONSE, middle);
+  const end = hasBoth ? findBodyEnd(text, middle + RESPONSE.length) : middle;
   if (middle < 0 || end < 0) return undefined;
-  const line = lineOf(text, text.slice(0, first) + text.slice(end));
+  const line = parseEventLine(text, text.slice(0, first) + text.slice(end));
   if (line === undefined) return undefined;
   const body = text.slice(start, middle);
   if (!isRequest) line.responseObject = body;
   else {
     line.requestObject = body;
-    if (isBoth) line.responseObject = text.slice(middle + RESPONSE.length, end);
+    if (hasBoth) line.responseObject = text.slice(middle + RESPONSE.length, end);
   }
   return line;
 }
@@ -90,15 +90,15 @@ export function tryReadEventLine(text: string): EventLine | undefined {
 }
 
 /** A JSON patch is a list. kube-apiserver writes no other values. */
-function endOfBody(text: string, start: number): number {
-  return text[start] === '{' || text[start] === '[' ? endOfObject(text, start, MAX_BODY_DEPTH) : -1;
+function findBodyEnd(text: string, start: number): number {
+  return text[start] === '{' || text[start] === '[' ? findObjectEnd(text, start, MAX_BODY_DEPTH) : -1;
 }
 
-function lineOf(text: string, withoutBodies: string): EventLine | undefined {
+function parseEventLine(text: string, withoutBodies: string): EventLine | undefined {
   // Tables have a column for each field of any event, and write null if an event lacks it.
   if (withoutBodies.includes(':null')) return undefined;
   const event: unknown = JSON.parse(withoutBodies);
-  if (!isObject(event) || !isAsWritten(event)) return undefined;
+  if (!isObject(event) || !hasNativeShape(event)) return undefined;
   // Each level takes two brackets, so most events are too short to need the check.
   if (withoutBodies.length > 2 * MAX_FIELD_DEPTH && exceedsDepth(event, MAX_FIELD_DEPTH + 1))
     return undefined;
@@ -106,30 +106,30 @@ function lineOf(text: string, withoutBodies: string): EventLine | undefined {
 }
 
 /** Whether a parsed value is an event of kube-apiserver and nothing else. Only its spelling can be another. */
-export function isWholeEvent(value: unknown): value is JsonObject {
+export function isBareEvent(value: unknown): value is JsonObject {
   if (!isObject(value)) return false;
   const event = { ...value };
   delete event.requestObject;
   delete event.responseObject;
-  return isAsWritten(event);
+  return hasNativeShape(event);
 }
 
 /** Returns an event as kube-apiserver writes it, with the JSON of its bodies. */
-export function eventJson(
+export function serializeEvent(
   event: JsonObject,
   { requestObject, responseObject }: Partial<Record<'requestObject' | 'responseObject', string | undefined>>,
 ): string {
   const bodies: Record<string, string | undefined> = { requestObject, responseObject };
   const fields = [...FIELDS.keys()].flatMap((field) => {
-    const json = bodies[field] ?? (event[field] === undefined ? undefined : goJson(event[field]));
+    const json = bodies[field] ?? (event[field] === undefined ? undefined : toGoJson(event[field]));
     return json === undefined ? [] : [`"${field}":${json}`];
   });
   return `{${fields.join(',')}}`;
 }
 
 /** Whether kube-apiserver can have written this. */
-function isAsWritten(event: JsonObject): boolean {
-  for (const field in event) if (!isOfKind(event[field], FIELDS.get(field))) return false;
+function hasNativeShape(event: JsonObject): boolean {
+  for (const field in event) if (!matchesType(event[field], FIELDS.get(field))) return false;
   const { verb, stage, level, user } = event;
   if (verb === undefined || !stage || !(LEVELS as readonly unknown[]).includes(level)) return false;
   if (event.requestURI === undefined && event.objectRef === undefined) return false;
@@ -139,14 +139,14 @@ function isAsWritten(event: JsonObject): boolean {
   return Array.isArray(groups) && (typeof username === 'string' || Object.keys(user).length === 0);
 }
 
-export function isOfKind(value: unknown, kind: Kind | undefined): boolean {
+export function matchesType(value: unknown, kind: FieldType | undefined): boolean {
   if (kind === 'text') return typeof value === 'string';
   if (kind === 'time') return typeof value === 'string' && value.endsWith('Z');
   return kind === 'list' ? Array.isArray(value) : kind === 'object' && isObject(value);
 }
 
 /** kube-apiserver writes no spaces between fields, and escapes `<`, `>` and `&`. Other programs, such as jq, do not. */
-function isRewritten(text: string): boolean {
+function isReformatted(text: string): boolean {
   // Three searches are much faster than a regular expression.
   return !/^\{"kind":"\w+","/.test(text) || text.includes('&') || text.includes('<') || text.includes('>');
 }

@@ -7,7 +7,7 @@ const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
 /** Takes lines of kube-apiserver before they are parsed. A line is the bytes of `block` from `start` to `end`. */
-export interface Shortcut {
+export interface FastPath {
   /** Returns whether it has dealt with the line. The sink then does not get its event. */
   take(block: Buffer, start: number, end: number, line: number): boolean;
   /** Receives a line that it did not take, after the sink has got its event. */
@@ -18,12 +18,12 @@ export interface Shortcut {
 export class FileReader implements LineSink {
   #linesRead = 0;
   readonly #sink: EventSink<number>;
-  readonly #shortcut: Shortcut | undefined;
+  readonly #fastPath: FastPath | undefined;
   readonly #finder: EventFinder<number>;
 
-  constructor(sink: EventSink<number>, shortcut?: Shortcut) {
+  constructor(sink: EventSink<number>, fastPath?: FastPath) {
     this.#sink = sink;
-    this.#shortcut = shortcut;
+    this.#fastPath = fastPath;
     this.#finder = new EventFinder(sink);
   }
 
@@ -47,8 +47,8 @@ export class FileReader implements LineSink {
 
   #read(block: Buffer, start: number, end: number): void {
     const line = ++this.#linesRead;
-    if (this.#finder.isIdle && this.#shortcut?.take(block, start, end, line) === true) return;
+    if (this.#finder.isIdle && this.#fastPath?.take(block, start, end, line) === true) return;
     const event = this.#finder.read(decodeText(block, start, end), line);
-    if (event !== undefined) this.#shortcut?.learn(block, start, end, event);
+    if (event !== undefined) this.#fastPath?.learn(block, start, end, event);
   }
 }

@@ -1,9 +1,9 @@
-import { BrokenEvent } from './broken-event.ts';
+import { HardWrappedEvent } from './broken-event.ts';
 import { type EventLine, tryReadEventLine } from './event-line.ts';
 import { type Decoded, tryParse } from './json-text.ts';
 import { MAX_VALUE_BYTES } from './line-framer.ts';
-import { answerTo, type Hint } from './other-files.ts';
-import { Pieces, type Source } from './source.ts';
+import { identifyOtherFile, type Hint } from './other-files.ts';
+import { FragmentBuffer, type Source } from './source.ts';
 import { readLeftover, unwrapItems, unwrapJson, unwrapText } from './unwrappers.ts';
 
 /** Receives what a log holds. A place is what `EventFinder.read` was given. */
@@ -23,15 +23,15 @@ const TOO_LARGE = `the JSON value is larger than ${MAX_VALUE_BYTES / 1024 / 1024
 /** A file that is no audit log shows it sooner, and each hint costs some searches. */
 const MAX_HINTS = 1000;
 /** The stream of `Pieces` for JSON over many lines. */
-const LAID_OUT = 'JSON';
+const MULTILINE_JSON = 'JSON';
 /** `{`, `[` or `[{`, with any indentation. */
 const OPENING_LINE = /^\s*(?:\[\s*)?[[{]\s*$/;
 
 /** Finds the audit events in the lines of a file. It joins JSON over many lines, and leaves the rest to the unwrappers. */
 export class EventFinder<Place> {
   readonly #sink: EventSink<Place>;
-  readonly #file = { pieces: new Pieces(), isTable: false };
-  #broken: BrokenEvent<Place> | undefined;
+  readonly #file = { pieces: new FragmentBuffer(), isTable: false };
+  #wrapped: HardWrappedEvent<Place> | undefined;
   #hints = 0;
   /** The indentation of the first line of the JSON that is being collected. */
   #indent = '';
@@ -44,7 +44,7 @@ export class EventFinder<Place> {
 
   /** Whether the next line stands alone, and does not continue an earlier one. */
   get isIdle(): boolean {
-    return this.#broken === undefined && !this.#file.pieces.has(LAID_OUT);
+    return this.#wrapped === undefined && !this.#file.pieces.has(MULTILINE_JSON);
   }
 
   /**
@@ -53,14 +53,14 @@ export class EventFinder<Place> {
    */
   read(line: Decoded, place: Place): EventLine | undefined {
     const [text, encoding] = line;
-    if (this.#broken?.canHave(text) === false) this.#giveUp(this.#broken);
-    if (this.#broken !== undefined) this.#join(this.#broken, line, place);
-    else if (!this.#takeLaidOut(text, place)) {
+    if (this.#wrapped?.canAppend(text) === false) this.#abandonJoin(this.#wrapped);
+    if (this.#wrapped !== undefined) this.#join(this.#wrapped, line, place);
+    else if (!this.#collectMultiline(text, place)) {
       const event = tryReadEventLine(text);
       if (event !== undefined) this.#sink.event(event, place, undefined);
-      else if (/\w/.test(text) && !unwrapText(text, this.#sourceAt(place, encoding))) {
-        if (BrokenEvent.begins(text)) this.#join(new BrokenEvent(place), line, place);
-        else this.#readAlone(line, place);
+      else if (/\w/.test(text) && !unwrapText(text, this.#createSource(place, encoding))) {
+        if (HardWrappedEvent.startsEvent(text)) this.#join(new HardWrappedEvent(place), line, place);
+        else this.#readSingleLine(line, place);
       }
       return event;
     }
@@ -69,15 +69,15 @@ export class EventFinder<Place> {
 
   /** Call it after the last line. */
   end(): void {
-    if (this.#broken !== undefined) this.#giveUp(this.#broken);
+    if (this.#wrapped !== undefined) this.#abandonJoin(this.#wrapped);
     this.#file.pieces.flushAll();
   }
 
-  #sourceAt(place: Place, encoding: Decoded[1] = 'utf8'): Source {
+  #createSource(place: Place, encoding: Decoded[1] = 'utf8'): Source {
     return {
       event: (event, wrapper) => this.#sink.event(event, place, wrapper),
       damaged: (message, text) => this.#sink.damaged(place, message, text),
-      other: (text) => this.#sink.other(this.#hints++ < MAX_HINTS ? answerTo(text) : undefined),
+      other: (text) => this.#sink.other(this.#hints++ < MAX_HINTS ? identifyOtherFile(text) : undefined),
       file: this.#file,
       stream: '',
       depth: 0,
@@ -86,30 +86,30 @@ export class EventFinder<Place> {
   }
 
   /** Adds a line to a broken event, and reads the event after its last one. */
-  #join(broken: BrokenEvent<Place>, line: Decoded, place: Place): void {
-    this.#broken = broken;
-    const ended = broken.add(line, place);
+  #join(wrapped: HardWrappedEvent<Place>, line: Decoded, place: Place): void {
+    this.#wrapped = wrapped;
+    const ended = wrapped.add(line, place);
     if (ended === undefined) return;
     const { whole, rest } = ended;
     // An event within one line is no broken one: a client can send it as its name.
-    const isJoined = broken.lines.length > 1 && tryParse(whole) !== undefined;
-    if (isJoined && unwrapJson(whole, this.#sourceAt(broken.place))) {
-      this.#broken = undefined;
+    const isJoined = wrapped.lines.length > 1 && tryParse(whole) !== undefined;
+    if (isJoined && unwrapJson(whole, this.#createSource(wrapped.place))) {
+      this.#wrapped = undefined;
       // Perhaps a prompt.
       if (rest !== '') this.read([rest, line[1]], place);
-    } else this.#giveUp(broken);
+    } else this.#abandonJoin(wrapped);
   }
 
   /** Reads each line of a broken event by itself. */
-  #giveUp({ lines: [first, ...others] }: BrokenEvent<Place>): void {
-    this.#broken = undefined;
-    if (first !== undefined) this.#readAlone(first.line, first.place);
+  #abandonJoin({ lines: [first, ...others] }: HardWrappedEvent<Place>): void {
+    this.#wrapped = undefined;
+    if (first !== undefined) this.#readSingleLine(first.line, first.place);
     for (const { line, place } of others) this.read(line, place);
   }
 
   /** Reads a line that no unwrapper could open. It can be a row of a list. */
-  #readAlone(line: Decoded, place: Place): void {
-    const source = this.#sourceAt(place);
+  #readSingleLine(line: Decoded, place: Place): void {
+    const source = this.#createSource(place);
     if (!/^\s*\[|[,\]]\s*$/.test(line[0]) || !unwrapItems(line[0], source)) readLeftover(line, source);
   }
 
@@ -118,30 +118,30 @@ export class EventFinder<Place> {
    * line, and ends at the next line that is not indented further.
    * @returns whether the line belongs to such JSON
    */
-  #takeLaidOut(text: string, place: Place): boolean {
+  #collectMultiline(text: string, place: Place): boolean {
     const { pieces } = this.#file;
     let isLast = false;
-    if (pieces.has(LAID_OUT)) {
+    if (pieces.has(MULTILINE_JSON)) {
       const start = text.search(/\S/);
       if (start >= 0 && this.#indent.startsWith(text.slice(0, start))) {
         // The line `}, {` also opens the next item.
         if (/^\s*[\]}]/.test(text)) isLast = !/[[{]\s*$/.test(text);
-        else pieces.flush(LAID_OUT);
+        else pieces.flush(MULTILINE_JSON);
       }
     }
-    if (!pieces.has(LAID_OUT) && !this.#beginLaidOut(text)) return false;
-    pieces.add(LAID_OUT, [`${text}\n`, 'utf8'], ([whole], isTooLarge) => {
-      const source = this.#sourceAt(place);
+    if (!pieces.has(MULTILINE_JSON) && !this.#startMultiline(text)) return false;
+    pieces.add(MULTILINE_JSON, [`${text}\n`, 'utf8'], ([whole], isTooLarge) => {
+      const source = this.#createSource(place);
       if (isTooLarge) source.damaged(TOO_LARGE, ['', 'utf8']);
       else if (/\w/.test(whole) && !unwrapJson(whole, source) && !unwrapItems(whole, source))
         readLeftover([whole.trimEnd(), 'utf8'], source);
     });
-    if (isLast) pieces.flush(LAID_OUT);
+    if (isLast) pieces.flush(MULTILINE_JSON);
     return true;
   }
 
   /** Returns whether the line opens JSON over many lines, and remembers its indentation. */
-  #beginLaidOut(text: string): boolean {
+  #startMultiline(text: string): boolean {
     const previous = this.#previous;
     this.#previous = text;
     if (!OPENING_LINE.test(text)) return false;

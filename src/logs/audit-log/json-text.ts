@@ -6,7 +6,7 @@ const BACKSLASH = 0x5c;
  * @param start position of the opening quotation mark
  * @returns -1 if the string does not end
  */
-export function endOfString(text: string, start: number): number {
+export function findStringEnd(text: string, start: number): number {
   for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
     let backslashes = 0;
     while (text.charCodeAt(end - 1 - backslashes) === BACKSLASH) backslashes++;
@@ -20,32 +20,32 @@ export function endOfString(text: string, start: number): number {
  * @param start position of the opening bracket
  * @returns -1 if the object does not end, or has more than `maxDepth` levels
  */
-export function endOfObject(text: string, start: number, maxDepth = text.length): number {
+export function findObjectEnd(text: string, start: number, maxDepth = text.length): number {
   let depth = 0;
   for (let at = start; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit === QUOTE) {
-      at = endOfString(text, at) - 1;
+    const char = text.charCodeAt(at);
+    if (char === QUOTE) {
+      at = findStringEnd(text, at) - 1;
       if (at < 0) return -1;
-    } else if (unit === 0x7b || unit === 0x5b) {
+    } else if (char === 0x7b || char === 0x5b) {
       if (++depth > maxDepth) return -1;
-    } else if ((unit === 0x7d || unit === 0x5d) && --depth === 0) return at + 1;
+    } else if ((char === 0x7d || char === 0x5d) && --depth === 0) return at + 1;
   }
   return -1;
 }
 
 /** Encodes JSON as Go does: without spaces, and with `<`, `>`, `&`, U+2028 and U+2029 escaped. */
-export function goJson(value: unknown): string {
+export function toGoJson(value: unknown): string {
   return JSON.stringify(value).replace(
     /[<>&\u2028\u2029]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 }
 
 /** Returns undefined for values that a client has nested too deeply for JavaScript. */
-export function tryGoJson(value: unknown): string | undefined {
+export function tryToGoJson(value: unknown): string | undefined {
   try {
-    return goJson(value);
+    return toGoJson(value);
   } catch {
     return undefined;
   }
@@ -59,8 +59,8 @@ export function unquoteGo(quoted: string): string {
   const json = quoted.replace(
     /\\(?:((?:x[0-9a-f]{2}(?:\\(?=x))?)+)|U(000[0-9a-f]{5}|0010[0-9a-f]{4})|(.))/gs,
     (whole, bytes: string | undefined, point: string | undefined, single: string) => {
-      if (bytes !== undefined) return escaped(Buffer.from(bytes.replace(/[\\x]/g, ''), 'hex').toString());
-      if (point !== undefined) return escaped(String.fromCodePoint(parseInt(point, 16)));
+      if (bytes !== undefined) return escapeJson(Buffer.from(bytes.replace(/[\\x]/g, ''), 'hex').toString());
+      if (point !== undefined) return escapeJson(String.fromCodePoint(parseInt(point, 16)));
       if (single === 'a') return '\\u0007';
       return single === 'v' ? '\\u000b' : whole;
     },
@@ -77,7 +77,7 @@ export function tryParse(text: string): unknown {
   }
 }
 
-function escaped(text: string): string {
+function escapeJson(text: string): string {
   return JSON.stringify(text).slice(1, -1);
 }
 
@@ -85,24 +85,24 @@ function escaped(text: string): string {
  * Decodes a field of CSV, in which quotation marks are doubled.
  * @param start a position in the field
  */
-export function csvField(text: string, start: number): string {
-  return text.slice(start, endOfCsvField(text, start)).replaceAll('""', '"');
+export function decodeCsvField(text: string, start: number): string {
+  return text.slice(start, findCsvFieldEnd(text, start)).replaceAll('""', '"');
 }
 
-function endOfCsvField(text: string, start: number): number {
+function findCsvFieldEnd(text: string, start: number): number {
   let end = text.indexOf('"', start);
   while (end >= 0 && text[end + 1] === '"') end = text.indexOf('"', end + 2);
   return end < 0 ? text.length : end;
 }
 
 /** Decodes all fields of a row of CSV. */
-export function csvCells(row: string, separator: string): string[] {
+export function splitCsvRow(row: string, separator: string): string[] {
   const cells: string[] = [];
   for (let start = 0; start <= row.length;) {
     const isQuoted = row[start] === '"';
-    const next = row.indexOf(separator, isQuoted ? endOfCsvField(row, start + 1) : start);
+    const next = row.indexOf(separator, isQuoted ? findCsvFieldEnd(row, start + 1) : start);
     const end = next < 0 ? row.length : next;
-    cells.push(isQuoted ? csvField(row, start + 1) : row.slice(start, end));
+    cells.push(isQuoted ? decodeCsvField(row, start + 1) : row.slice(start, end));
     start = end + 1;
   }
   return cells;

@@ -1,9 +1,9 @@
-import { eventJson, type EventLine } from './event-line.ts';
-import { goJson } from './json-text.ts';
+import { serializeEvent, type EventLine } from './event-line.ts';
+import { toGoJson } from './json-text.ts';
 
 /** A line that repeats a known one, and the fields in which it differs. */
-export interface Repetition<Meaning> {
-  meaning: Meaning;
+export interface LineMatch<Meaning> {
+  payload: Meaning;
   auditID: string;
   requestReceivedTimestamp: string;
   stageTimestamp: string;
@@ -12,19 +12,19 @@ export interface Repetition<Meaning> {
 interface KnownLine<Meaning> {
   bytes: DataView;
   /** For each byte: 0 if a repetition must have the same, or the class of bytes that it can have instead. */
-  freedom: Uint8Array;
+  mask: Uint8Array;
   /** Positions of the audit ID, and of the first of the two times. */
   idAt: number;
   timesAt: number;
-  meaning: Meaning;
+  payload: Meaning;
 }
 
 const DIGIT = 1;
 const HEX = 2;
 /** The classes of each byte. */
-const CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
-  const unit = String.fromCharCode(byte);
-  return (/\d/.test(unit) ? DIGIT : 0) | (/[\da-f]/.test(unit) ? HEX : 0);
+const BYTE_CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
+  const char = String.fromCharCode(byte);
+  return (/\d/.test(char) ? DIGIT : 0) | (/[\da-f]/.test(char) ? HEX : 0);
 });
 
 const HEAD =
@@ -44,8 +44,8 @@ const AFTER_ID = 121;
 const USER_BYTES = 96;
 const MIN_LINE_BYTES = 300;
 const MAX_LINE_BYTES = 256 * 1024;
-const MAX_KEPT_BYTES = 16 * 1024 * 1024;
-const MAX_LINES_OF_HASH = 16;
+const MAX_CACHE_BYTES = 16 * 1024 * 1024;
+const MAX_LINES_PER_HASH = 16;
 const SLOTS = 1 << 16;
 
 /**
@@ -55,22 +55,22 @@ const SLOTS = 1 << 16;
  */
 export class KnownLines<Meaning> {
   readonly #byHash = new Map<number, KnownLine<Meaning>[]>();
-  #keptBytes = 0;
+  #cachedBytes = 0;
   /** By slot: the hash of the last unknown line, and how often it came. */
-  readonly #missed = new Int32Array(SLOTS);
+  readonly #missedHashes = new Int32Array(SLOTS);
   readonly #misses = new Int32Array(SLOTS);
   #block: Buffer | undefined;
   #view: DataView = new DataView(new ArrayBuffer(0));
 
-  find(block: Buffer, start: number, end: number): Repetition<Meaning> | undefined {
+  find(block: Buffer, start: number, end: number): LineMatch<Meaning> | undefined {
     if (this.#byHash.size === 0 || !hasUsualLength(end - start)) return undefined;
-    const view = this.#viewOf(block);
-    for (const known of this.#byHash.get(hashOf(view, start, end)) ?? []) {
-      if (known.freedom.length !== end - start || !isRepeated(known, view, start)) continue;
+    const view = this.#getView(block);
+    for (const known of this.#byHash.get(hashLine(view, start, end)) ?? []) {
+      if (known.mask.length !== end - start || !matchesKnownLine(known, view, start)) continue;
       const [idAt, timesAt] = [start + known.idAt, start + known.timesAt];
       const times = block.toString('latin1', timesAt, timesAt + TIMES_LENGTH);
       return {
-        meaning: known.meaning,
+        payload: known.payload,
         auditID: block.toString('latin1', idAt, idAt + ID_LENGTH),
         requestReceivedTimestamp: times.slice(0, TIME_LENGTH),
         stageTimestamp: times.slice(-TIME_LENGTH),
@@ -80,33 +80,33 @@ export class KnownLines<Meaning> {
   }
 
   /** Offers a line that `find` did not know, and that `readEventLine` has read. */
-  learn(block: Buffer, start: number, end: number, event: EventLine, meaning: Meaning): void {
+  learn(block: Buffer, start: number, end: number, event: EventLine, payload: Meaning): void {
     if (!hasUsualLength(end - start)) return;
-    const hash = hashOf(this.#viewOf(block), start, end);
+    const hash = hashLine(this.#getView(block), start, end);
     if (!this.#isWorthLearning(hash)) return;
-    const layout = layoutOf(block.toString('latin1', start, end), event);
+    const layout = computeLayout(block.toString('latin1', start, end), event);
     if (layout === undefined) return;
-    if (this.#keptBytes > MAX_KEPT_BYTES) {
+    if (this.#cachedBytes > MAX_CACHE_BYTES) {
       this.#byHash.clear();
       this.#misses.fill(0);
-      this.#keptBytes = 0;
+      this.#cachedBytes = 0;
     }
-    this.#keptBytes += end - start;
+    this.#cachedBytes += end - start;
     const bytes = new DataView(new Uint8Array(block.subarray(start, end)).buffer);
-    const others = this.#byHash.get(hash)?.slice(0, MAX_LINES_OF_HASH - 1) ?? [];
-    this.#byHash.set(hash, [{ ...layout, bytes, meaning }, ...others]);
+    const others = this.#byHash.get(hash)?.slice(0, MAX_LINES_PER_HASH - 1) ?? [];
+    this.#byHash.set(hash, [{ ...layout, bytes, payload }, ...others]);
   }
 
   /** Learning costs more than parsing, and some lines never repeat. So only the 4th, 8th, 16th, … miss is learnt. */
   #isWorthLearning(hash: number): boolean {
     const slot = hash & (SLOTS - 1);
-    const misses = this.#missed[slot] === hash ? (this.#misses[slot] ?? 0) + 1 : 1;
-    this.#missed[slot] = hash;
+    const misses = this.#missedHashes[slot] === hash ? (this.#misses[slot] ?? 0) + 1 : 1;
+    this.#missedHashes[slot] = hash;
     this.#misses[slot] = misses;
     return misses > 2 && (misses & (misses - 1)) === 0;
   }
 
-  #viewOf(block: Buffer): DataView {
+  #getView(block: Buffer): DataView {
     if (block !== this.#block) this.#view = new DataView(block.buffer, block.byteOffset, block.length);
     this.#block = block;
     return this.#view;
@@ -118,7 +118,7 @@ function hasUsualLength(bytes: number): boolean {
 }
 
 /** Hashes length, path, verb and user, which a repetition has in common with its line. It only finds candidates. */
-function hashOf(view: DataView, start: number, end: number): number {
+function hashLine(view: DataView, start: number, end: number): number {
   const last = Math.min(end, start + 1000) - USER_BYTES;
   let hash = end - start;
   let at = start + AFTER_ID;
@@ -135,14 +135,14 @@ function hashOf(view: DataView, start: number, end: number): number {
   return hash >> 2;
 }
 
-function isRepeated({ bytes, freedom }: KnownLine<unknown>, view: DataView, start: number): boolean {
-  const { length } = freedom;
+function matchesKnownLine({ bytes, mask }: KnownLine<unknown>, view: DataView, start: number): boolean {
+  const { length } = mask;
   for (let at = 0; at < length;) {
     // Compares eight bytes at once. Only 0 and -0 are equal with other bytes, and JSON has no zero byte.
     while (at + 8 <= length && bytes.getFloat64(at, true) === view.getFloat64(start + at, true)) at += 8;
     for (const stop = Math.min(length, at + 8); at < stop; at++) {
       const byte = view.getUint8(start + at);
-      if (byte !== bytes.getUint8(at) && ((freedom[at] ?? 0) & (CLASSES[byte] ?? 0)) === 0) return false;
+      if (byte !== bytes.getUint8(at) && ((mask[at] ?? 0) & (BYTE_CLASSES[byte] ?? 0)) === 0) return false;
     }
   }
   return true;
@@ -153,37 +153,41 @@ function isRepeated({ bytes, freedom }: KnownLine<unknown>, view: DataView, star
  * then are the positions of its fields certain.
  * @param text one character for each byte
  */
-function layoutOf(text: string, line: EventLine): Omit<KnownLine<never>, 'bytes' | 'meaning'> | undefined {
+function computeLayout(
+  text: string,
+  line: EventLine,
+): Omit<KnownLine<never>, 'bytes' | 'meaning'> | undefined {
   const { event, requestObject, responseObject } = line;
   const [, id, query] = HEAD.exec(text)?.indices ?? [];
   if (id === undefined || query === undefined || !isCanonical(line, text.length)) return undefined;
-  const bytesOf = (field: string, json?: string): number =>
+  const measureField = (field: string, json?: string): number =>
     json === undefined ? 0 : Buffer.byteLength(`,"${field}":${json}`);
-  const annotations = event.annotations === undefined ? undefined : goJson(event.annotations);
-  const timesEnd = text.length - '}'.length - bytesOf('annotations', annotations);
+  const annotations = event.annotations === undefined ? undefined : toGoJson(event.annotations);
+  const timesEnd = text.length - '}'.length - measureField('annotations', annotations);
   const bodiesEnd = timesEnd - '"'.length - TIMES_LENGTH - BEFORE_TIMES;
   if (!TIMES.test(text.slice(bodiesEnd, timesEnd))) return undefined;
-  const bodies = bytesOf('requestObject', requestObject) + bytesOf('responseObject', responseObject);
+  const bodies =
+    measureField('requestObject', requestObject) + measureField('responseObject', responseObject);
 
-  const freedom = new Uint8Array(text.length);
-  const free = (byteClass: number, from: number, to: number): void => {
+  const mask = new Uint8Array(text.length);
+  const allowClass = (byteClass: number, from: number, to: number): void => {
     for (let at = from; at < to; at++)
-      if (((CLASSES[text.charCodeAt(at)] ?? 0) & byteClass) !== 0) freedom[at] = byteClass;
+      if (((BYTE_CLASSES[text.charCodeAt(at)] ?? 0) & byteClass) !== 0) mask[at] = byteClass;
   };
-  const freeMatches = (byteClass: number, pattern: RegExp, from: number, to: number): void => {
+  const allowMatches = (byteClass: number, pattern: RegExp, from: number, to: number): void => {
     for (const { indices } of text.slice(from, to).matchAll(pattern)) {
       const [start = 0, end = 0] = indices?.[1] ?? [];
-      free(byteClass, from + start, from + end);
+      allowClass(byteClass, from + start, from + end);
     }
   };
-  free(HEX, ...id);
-  freeMatches(DIGIT, PARAMETERS, ...query);
-  freeMatches(DIGIT, VERSIONS, query[1], bodiesEnd - bodies);
-  free(DIGIT, bodiesEnd - bodies, timesEnd);
-  freeMatches(HEX, UIDS, query[1], bodiesEnd);
-  return { freedom, idAt: id[0], timesAt: bodiesEnd + BEFORE_TIMES };
+  allowClass(HEX, ...id);
+  allowMatches(DIGIT, PARAMETERS, ...query);
+  allowMatches(DIGIT, VERSIONS, query[1], bodiesEnd - bodies);
+  allowClass(DIGIT, bodiesEnd - bodies, timesEnd);
+  allowMatches(HEX, UIDS, query[1], bodiesEnd);
+  return { mask, idAt: id[0], timesAt: bodiesEnd + BEFORE_TIMES };
 }
 
 function isCanonical(line: EventLine, bytes: number): boolean {
-  return line.bytes === bytes + 1 && eventJson(line.event, line) === line.text;
+  return line.bytes === bytes + 1 && serializeEvent(line.event, line) === line.text;
 }

@@ -28,11 +28,11 @@ export class LineFramer {
       const piece = chunk.subarray(from, from + MAX_VALUE_BYTES);
       const [second, rest] = [piece.indexOf(NEWLINE) + 1, piece.lastIndexOf(NEWLINE) + 1];
       if (rest > 0) {
-        this.#keep(piece.subarray(0, second));
+        this.#buffer(piece.subarray(0, second));
         this.end();
         this.#sink.lines(piece.subarray(second, rest));
       }
-      this.#keep(piece.subarray(rest));
+      this.#buffer(piece.subarray(rest));
     }
   }
 
@@ -45,7 +45,7 @@ export class LineFramer {
     else this.#sink.skippedLine(`the line is longer than ${MAX_VALUE_BYTES / 1024 / 1024} MiB`);
   }
 
-  #keep(part: Buffer): void {
+  #buffer(part: Buffer): void {
     this.#size += part.length;
     if (this.#size <= MAX_VALUE_BYTES) this.#parts.push(part);
     else this.#parts = [];

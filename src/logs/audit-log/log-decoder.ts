@@ -13,7 +13,7 @@ const ARCHIVES: readonly (readonly [magic: string, at: number, name: string, com
 ];
 
 /** An archive. The message ends with the command that unpacks it. */
-export class PackedLog extends Error {
+export class UnsupportedArchive extends Error {
   override readonly name = 'PackedLog';
 }
 
@@ -31,7 +31,7 @@ export class LogDecoder {
         ([magic, at]) => chunk.toString('latin1', at, at + magic.length) === magic,
       );
       if (archive !== undefined)
-        throw new PackedLog(`${archive[2]}. Unpack it first, for example by: ${archive[3]} FILE`);
+        throw new UnsupportedArchive(`${archive[2]}. Unpack it first, for example by: ${archive[3]} FILE`);
       const encoding = UTF_16.get(chunk.toString('hex', 0, 2));
       // Windows PowerShell writes UTF-16 if the output of a command goes to a file.
       if (encoding !== undefined) this.#decoder = new TextDecoder(encoding);

@@ -56,7 +56,7 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: H
 const MAX_LENGTH = 10_000;
 
 /** Returns undefined if the text is of no known kind. */
-export function answerTo(text: string): Hint | undefined {
+export function identifyOtherFile(text: string): Hint | undefined {
   const head = text.slice(0, MAX_LENGTH);
   const [, answer, code] = OTHER_FILES.find(([pattern]) => pattern.test(head)) ?? [];
   return answer === undefined ? undefined : { answer, ...(code && { code }) };

@@ -1,6 +1,6 @@
 import { isObject, type JsonObject, getList } from '../../api/json.ts';
-import { type EventLine, FIELDS, isOfKind, type Kind } from './event-line.ts';
-import { goJson, tryGoJson, tryParse } from './json-text.ts';
+import { type EventLine, FIELDS, matchesType, type FieldType } from './event-line.ts';
+import { toGoJson, tryToGoJson, tryParse } from './json-text.ts';
 import { exceedsDepth, MAX_BODY_DEPTH, MAX_FIELD_DEPTH } from './nesting.ts';
 
 /** The value is an audit event, but has a field that cannot be right. The message does not quote the log. */
@@ -14,7 +14,7 @@ export class EventTooDeep extends Error {
 }
 
 /** By name in lower case, because tables of Azure begin their columns with capitals. */
-const NAMES: ReadonlyMap<string, string> = new Map([
+const FIELD_NAMES: ReadonlyMap<string, string> = new Map([
   ...[...FIELDS.keys()].map((field) => [field.toLowerCase(), field] as const),
   ['requestreceivedtime', 'requestReceivedTimestamp'],
   ['stagereceivedtime', 'stageTimestamp'],
@@ -27,12 +27,12 @@ const FLATTENED = Symbol('flattened');
  * Returns the fields of an event among those of a log collector; undefined if the record is no event. Some collectors
  * make one field of each value: `user.username`.
  */
-export function eventIn(record: JsonObject): JsonObject | undefined {
+export function extractEvent(record: JsonObject): JsonObject | undefined {
   const event: Record<string, unknown> = {};
   const nested: Record<string, Record<string, unknown>> = {};
   for (const [name, value] of Object.entries(record)) {
     const [first = '', ...rest] = name.split('.');
-    const field = NAMES.get(first.toLowerCase());
+    const field = FIELD_NAMES.get(first.toLowerCase());
     if (field === undefined) continue;
     if (rest.length === 0) event[field] = value;
     else (nested[field] ??= {})[rest.join('.')] = value;
@@ -51,7 +51,7 @@ export function eventIn(record: JsonObject): JsonObject | undefined {
  * objects. The result is what kube-apiserver wrote.
  * @throws UnreadableEvent or EventTooDeep
  */
-export function restoredEvent(found: JsonObject): EventLine {
+export function restoreEvent(found: JsonObject): EventLine {
   if (found.user === FLATTENED)
     throw new UnreadableEvent(
       'it has only copies of its fields, such as user_username; export the original line',
@@ -60,38 +60,38 @@ export function restoredEvent(found: JsonObject): EventLine {
   const bodies: Record<string, string> = {};
   let isBodySkipped = false;
   for (const [field, kind] of FIELDS) {
-    const value = valueOf(found[field], field, kind);
+    const value = decodeField(found[field], field, kind);
     // `az monitor log-analytics query` prints null as "None".
     const isEmpty = value === 'none' || ((value === '' || value === 'None') && kind !== 'text');
     // Without a user, the event would be a failed login.
     if (value === undefined || value === null || (isEmpty && field !== 'user')) continue;
     if (kind === 'body') {
       // A JSON patch is a list.
-      const body = typeof value === 'object' ? tryGoJson(value) : undefined;
+      const body = typeof value === 'object' ? tryToGoJson(value) : undefined;
       if (body === undefined) isBodySkipped = true;
       else bodies[field] = body;
-    } else if (kind === 'list') event[field] = listOf(value);
-    else if (kind === 'time' && typeof value === 'string') event[field] = restoredTime(value);
-    else if (isOfKind(value, kind)) event[field] = value;
+    } else if (kind === 'list') event[field] = toList(value);
+    else if (kind === 'time' && typeof value === 'string') event[field] = restoreTime(value);
+    else if (matchesType(value, kind)) event[field] = value;
     else throw new UnreadableEvent(`its ${field} is not a${kind === 'object' ? 'n' : ''} ${kind}`);
   }
   if (event.verb === undefined) throw new UnreadableEvent('it has no verb');
   if (!event.requestURI && !event.objectRef) throw new UnreadableEvent('it has no requestURI');
-  if (isObject(event.user)) event.user = restoredUser(event.user);
+  if (isObject(event.user)) event.user = restoreUser(event.user);
   // Without a user, the event would count as a failed login.
   else if (isObject(event.responseStatus) && Number(event.responseStatus.code ?? 401) !== 401)
     throw new UnreadableEvent('it has no user');
   // k0rdent's exporter also takes names apart at their dots.
-  if (goJson(event.annotations ?? {}).includes('io/truncated"')) isBodySkipped = true;
+  if (toGoJson(event.annotations ?? {}).includes('io/truncated"')) isBodySkipped = true;
   const sizes = Object.entries(bodies).map(([field, body]) => Buffer.byteLength(`,"${field}":${body}`));
-  const bytes = sizes.reduce((sum, size) => sum + size, Buffer.byteLength(goJson(event)) + 1);
+  const bytes = sizes.reduce((sum, size) => sum + size, Buffer.byteLength(toGoJson(event)) + 1);
   return { event, bytes, isBodySkipped, ...bodies };
 }
 
-function valueOf(value: unknown, field: string, kind: Kind): unknown {
+function decodeField(value: unknown, field: string, kind: FieldType): unknown {
   if (kind === 'text' || kind === 'time') return checkDepth(value, field);
-  if (kind === 'body') return checkDepth(parsed(value), field, MAX_BODY_DEPTH);
-  return withoutNulls(checkDepth(parsed(value), field), field);
+  if (kind === 'body') return checkDepth(parseIfJson(value), field, MAX_BODY_DEPTH);
+  return withoutNulls(checkDepth(parseIfJson(value), field), field);
 }
 
 /**
@@ -104,7 +104,7 @@ function checkDepth(value: unknown, field: string, maxDepth = MAX_FIELD_DEPTH): 
 }
 
 /** kube-apiserver writes these objects even if they are empty. */
-const NEVER_LEFT_OUT = ['user', 'metadata'];
+const ALWAYS_PRESENT = ['user', 'metadata'];
 
 /** Returns undefined for null, and for an object in which nothing else is. */
 function withoutNulls(value: unknown, field = ''): unknown {
@@ -112,12 +112,12 @@ function withoutNulls(value: unknown, field = ''): unknown {
   if (!isObject(value)) return value ?? undefined;
   const all = Object.entries(value).map(([name, one]) => [name, withoutNulls(one, name)] as const);
   const some = all.filter(([, one]) => one !== undefined);
-  const isLeftOut = some.length === 0 && all.length > 0 && !NEVER_LEFT_OUT.includes(field);
-  return isLeftOut ? undefined : Object.fromEntries(some);
+  const isOmitted = some.length === 0 && all.length > 0 && !ALWAYS_PRESENT.includes(field);
+  return isOmitted ? undefined : Object.fromEntries(some);
 }
 
 /** Databases write a time without its zone, which is UTC, and without zeros at its end. */
-function restoredTime(text: string): string {
+function restoreTime(text: string): string {
   const [, date, time, fraction = ''] =
     /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?(?:Z| UTC|\+00(?::?00)?)?$/.exec(text) ?? [];
   if (date !== undefined) return `${date}T${time}.${fraction.padEnd(6, '0')}Z`;
@@ -126,22 +126,22 @@ function restoredTime(text: string): string {
   return Number.isNaN(ms) ? text : new Date(ms).toISOString().replace('Z', '000Z');
 }
 
-function restoredUser(user: JsonObject): JsonObject {
+function restoreUser(user: JsonObject): JsonObject {
   const { username, groups } = user;
   // Only the user of a failed login is empty.
   if (typeof username !== 'string' && Object.keys(user).length > 0)
     throw new UnreadableEvent('its user has no username');
-  return groups === undefined ? user : { ...user, groups: listOf(checkDepth(parsed(groups), 'user')) };
+  return groups === undefined ? user : { ...user, groups: toList(checkDepth(parseIfJson(groups), 'user')) };
 }
 
 /** Some log stores know strings only, and keep other values as JSON in them. */
-function parsed(value: unknown): unknown {
+function parseIfJson(value: unknown): unknown {
   const json = typeof value === 'string' ? tryParse(value) : undefined;
   return json === undefined ? value : json;
 }
 
 /** k0rdent's exporter makes an object with the keys 0, 1, … of a list. */
-function listOf(value: unknown): readonly unknown[] {
+function toList(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [value];
 }
 

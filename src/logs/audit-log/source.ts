@@ -9,7 +9,7 @@ export interface Source {
   damaged: (message: string, text: Decoded) => void;
   other: (text: string) => void;
   /** The state that all lines of the file share. */
-  file: { pieces: Pieces; isTable: boolean; lineColumn?: { index: number; separator: string } };
+  file: { fragments: FragmentBuffer; isTable: boolean; lineColumn?: { index: number; separator: string } };
   /** Tells apart the lines of several programs in one file. */
   stream: string;
   depth: number;
@@ -19,29 +19,29 @@ export interface Source {
 }
 
 /** Receives a joined text. If it is too large, its end is missing. */
-type Read = (whole: Decoded, isTooLarge: boolean) => void;
+type OnJoined = (whole: Decoded, isTooLarge: boolean) => void;
 
 /** Joins texts that stand in several lines, one text for each stream. */
-export class Pieces {
-  readonly #streams = new Map<string, { pieces: Decoded[]; size: number; read: Read }>();
+export class FragmentBuffer {
+  readonly #streams = new Map<string, { fragments: Decoded[]; size: number; read: OnJoined }>();
 
   has(stream: string): boolean {
     return this.#streams.has(stream);
   }
 
   /** @param read counts only for the first piece of a text */
-  add(stream: string, piece: Decoded, read: Read): void {
-    const text = this.#streams.get(stream) ?? { pieces: [], size: 0, read };
+  add(stream: string, fragment: Decoded, read: OnJoined): void {
+    const text = this.#streams.get(stream) ?? { fragments: [], size: 0, read };
     this.#streams.set(stream, text);
-    text.size += piece[0].length;
-    if (text.size <= MAX_VALUE_BYTES) text.pieces.push(piece);
+    text.size += fragment[0].length;
+    if (text.size <= MAX_VALUE_BYTES) text.fragments.push(fragment);
   }
 
   /** Ends the text of a stream, if it has one. */
   flush(stream: string): void {
     const text = this.#streams.get(stream);
     this.#streams.delete(stream);
-    text?.read(joined(text.pieces), text.size > MAX_VALUE_BYTES);
+    text?.read(joinFragments(text.fragments), text.size > MAX_VALUE_BYTES);
   }
 
   /** Ends all texts. A joined text can be a piece of another, which the loop then visits, too. */
@@ -51,8 +51,8 @@ export class Pieces {
 }
 
 /** Only their bytes restore a character that is split between two pieces. */
-function joined(pieces: readonly Decoded[]): Decoded {
-  if (pieces.every(([, encoding]) => encoding === 'utf8'))
-    return [pieces.map(([text]) => text).join(''), 'utf8'];
-  return decodeText(Buffer.concat(pieces.map((piece) => Buffer.from(...piece))));
+function joinFragments(fragments: readonly Decoded[]): Decoded {
+  if (fragments.every(([, encoding]) => encoding === 'utf8'))
+    return [fragments.map(([text]) => text).join(''), 'utf8'];
+  return decodeText(Buffer.concat(fragments.map((fragment) => Buffer.from(...fragment))));
 }

@@ -1,23 +1,23 @@
 import { isObject, type JsonObject, getList, getString } from '../../api/json.ts';
-import { isWholeEvent, tryReadEventLine } from './event-line.ts';
+import { isBareEvent, tryReadEventLine } from './event-line.ts';
 import {
-  csvCells,
-  csvField,
+  splitCsvRow,
+  decodeCsvField,
   type Decoded,
   decodeText,
-  endOfObject,
-  endOfString,
-  tryGoJson,
+  findObjectEnd,
+  findStringEnd,
+  tryToGoJson,
   tryParse,
   unquoteGo,
 } from './json-text.ts';
 import { TABLE_HEADER } from './other-files.ts';
 import {
-  eventIn,
+  extractEvent,
   EventTooDeep,
   fromKibana,
   fromOpenTelemetry,
-  restoredEvent,
+  restoreEvent,
   UnreadableEvent,
 } from './record.ts';
 import type { Source } from './source.ts';
@@ -29,22 +29,22 @@ import type { Source } from './source.ts';
 type Unwrapper<Content> = (content: Content, source: Source) => boolean | undefined;
 
 const TEXT_UNWRAPPERS: readonly Unwrapper<string>[] = [
-  grafanaRow,
-  criLine,
-  k0sLine,
-  fluentBitLine,
-  jsonString,
-  jsonInLine,
+  unwrapGrafanaRow,
+  unwrapCriLine,
+  unwrapK0sLine,
+  unwrapFluentBitLine,
+  unwrapJsonString,
+  unwrapEmbeddedJson,
 ];
 /** The line as it was written comes before copies of its fields, which lose types and lists. */
 const RECORD_UNWRAPPERS: readonly Unwrapper<JsonObject>[] = [
-  lineField,
-  lokiStream,
-  grafanaFrame,
-  storedDocument,
-  kibanaHit,
-  eventFields,
-  anyField,
+  unwrapLineField,
+  unwrapLokiStream,
+  unwrapGrafanaFrame,
+  unwrapElasticHit,
+  unwrapKibanaHit,
+  unwrapEventFields,
+  unwrapAnyField,
 ];
 
 /** Collectors put records into records, but not endlessly. */
@@ -52,11 +52,11 @@ const MAX_DEPTH = 12;
 /** Fields in which collectors keep a line as it was written. */
 const LINE_FIELDS = ['_msg', 'message', 'log', 'msg', '_raw', 'line', '@message', 'MESSAGE', 'original'];
 /** Clients can write events into these fields. */
-const FROM_CLIENT = /(?:request|response)object|user.?agent|ur[il]$/i;
+const CLIENT_CONTROLLED = /(?:request|response)object|user.?agent|ur[il]$/i;
 /** `auditID` as a field of JSON, which can stand in a string or in a table. */
 const AUDIT_ID = /auditID[\\"]+ ?:/i;
 const DAMAGED = 'the audit event is damaged or cut off';
-const LEFT_OUT = 'journalctl left out a long message, perhaps an event; add --all';
+const OMITTED_BY_JOURNALCTL = 'journalctl left out a long message, perhaps an event; add --all';
 
 /** Returns whether the text holds an event, or a piece of a line. */
 export function unwrapText(text: string, source: Source): boolean {
@@ -86,7 +86,7 @@ export function unwrapJson(untrimmed: string, source: Source): boolean {
     return true;
   }
   const value = tryParse(text);
-  if (isWholeEvent(value)) return restore(value, source, text);
+  if (isBareEvent(value)) return emitRestored(value, source, text);
   if (value !== undefined) return unwrapValue(value, source);
   const parts = text.split(/(?<=\})\s*(?=\{\s*"[\w@])/);
   if (parts.length === 1) return false;
@@ -103,27 +103,27 @@ export function unwrapItems(text: string, source: Source): boolean {
   if (start < 0 || /[^\s,[\]]/.test(text.slice(0, start) + text.slice(end))) return false;
   const items = text.slice(start, end);
   // A single event keeps its bytes.
-  return unwrapJson(endOfObject(items, 0) === items.length ? items : `[${items}]`, source);
+  return unwrapJson(findObjectEnd(items, 0) === items.length ? items : `[${items}]`, source);
 }
 
 function unwrapValue(value: unknown, source: Source): boolean {
   if (typeof value === 'string') return AUDIT_ID.test(value) && unwrapText(value.trim(), source);
-  if (Array.isArray(value)) return unwrap([listItems], value, source);
+  if (Array.isArray(value)) return unwrap([unwrapList], value, source);
   return isObject(value) && unwrap(RECORD_UNWRAPPERS, value, source);
 }
 
 /** Reads a row of a CSV file from Grafana by its column of lines. After `| json`, other columns have copies of their fields. */
-function grafanaRow(text: string, source: Source): boolean | undefined {
+function unwrapGrafanaRow(text: string, source: Source): boolean | undefined {
   const { file, depth } = source;
   if (depth > 1) return undefined;
   if (file.lineColumn === undefined && /^[\w" .,;\t\r-]+$/.test(text)) {
     const separator = /[,;\t]/.exec(text)?.[0] ?? ',';
-    const names = csvCells(text.trimEnd(), separator);
+    const names = splitCsvRow(text.trimEnd(), separator);
     const index = names.findIndex(isLineColumn);
     if (index >= 0 && names.some((name) => name === 'Time' || name === 'labels'))
       file.lineColumn = { index, separator };
   }
-  const line = file.lineColumn && csvCells(text, file.lineColumn.separator)[file.lineColumn.index];
+  const line = file.lineColumn && splitCsvRow(text, file.lineColumn.separator)[file.lineColumn.index];
   return (line !== undefined && unwrapText(line.trim(), source)) || undefined;
 }
 
@@ -132,18 +132,21 @@ function isLineColumn(name: string | undefined): boolean {
 }
 
 /** Reads a line of containerd or CRI-O: time, stream, and P for a piece or F for the end of a line. */
-function criLine(text: string, source: Source): boolean | undefined {
+function unwrapCriLine(text: string, source: Source): boolean | undefined {
   const [head, stream, tag] = /^\d{4}-\d\d-\d\dT\S+ (stdout|stderr) ([PF])(?::\S*)? /.exec(text) ?? [];
   if (head === undefined) return undefined;
-  return joinPiece(text.slice(head.length), tag === 'F', { ...source, stream: `${source.stream} ${stream}` });
+  return joinFragment(text.slice(head.length), tag === 'F', {
+    ...source,
+    stream: `${source.stream} ${stream}`,
+  });
 }
 
 /** Reads a line of k0s, which quotes what its components print. Long lines are split, and numbered by `chunk`. */
-function k0sLine(text: string, source: Source): boolean | undefined {
+function unwrapK0sLine(text: string, source: Source): boolean | undefined {
   const level = text.search(/ level=\w+ msg="/);
   if (level < 0) return undefined;
   const start = text.indexOf('"', level);
-  const end = endOfString(text, start);
+  const end = findStringEnd(text, start);
   if (end < 0) return false;
   const [message, fields] = [text.slice(start + 1, end - 1), text.slice(end).trimEnd()];
   const [chunk = '', number = '1'] = / chunk=(\d+)/.exec(fields) ?? [];
@@ -152,27 +155,27 @@ function k0sLine(text: string, source: Source): boolean | undefined {
   const words = [...head.filter((word) => !/\d:\d\d/.test(word)), fields.replace(chunk, '')];
   const inner = { ...source, stream: [source.stream, ...words].join(' '), wrapper: 'msg' };
   // Nothing marks the last piece, so the next line ends it.
-  if (number === '1') source.file.pieces.flush(inner.stream);
+  if (number === '1') source.file.fragments.flush(inner.stream);
   if (chunk === '') return unwrapText(unquoteGo(message), inner);
-  source.file.pieces.add(inner.stream, [message, source.encoding], ([whole, encoding]) =>
+  source.file.fragments.add(inner.stream, [message, source.encoding], ([whole, encoding]) =>
     readJoined([unquoteGo(whole), encoding], inner),
   );
   return true;
 }
 
 /** Reads a line of Fluent Bit's output `file`: `tag: [time, {…}]`. */
-function fluentBitLine(text: string, source: Source): boolean | undefined {
+function unwrapFluentBitLine(text: string, source: Source): boolean | undefined {
   const record = /^[^\s"{]+: \[[\d.]+, (\{.*)\]\s*$/s.exec(text)?.[1];
   return record === undefined ? undefined : unwrapJson(record, source);
 }
 
-function jsonString(text: string, source: Source): boolean | undefined {
+function unwrapJsonString(text: string, source: Source): boolean | undefined {
   const value = text.startsWith('"{') ? tryParse(text) : undefined;
   return value === undefined ? undefined : unwrapValue(value, source);
 }
 
 /** Reads JSON behind any prefix, or in a cell of a CSV file. */
-function jsonInLine(text: string, source: Source): boolean {
+function unwrapEmbeddedJson(text: string, source: Source): boolean {
   const start = text.search(/[[{]\s*["{[]/);
   if (start < 0) {
     source.file.isTable ||= TABLE_HEADER.test(text);
@@ -180,18 +183,18 @@ function jsonInLine(text: string, source: Source): boolean {
   }
   if (!text.startsWith('{""', start)) return unwrapJson(text.slice(start), source);
   // In a table with a column for each field, a cell with JSON can be the name of a client.
-  return !source.file.isTable && unwrapText(csvField(text, start), source);
+  return !source.file.isTable && unwrapText(decodeCsvField(text, start), source);
 }
 
 /** Reads a record that has a line, or a piece of one, in a known field. */
-function lineField(record: JsonObject, source: Source): true | undefined {
+function unwrapLineField(record: JsonObject, source: Source): true | undefined {
   if (record.MESSAGE === null) {
-    source.damaged(LEFT_OUT, ['', 'utf8']);
+    source.damaged(OMITTED_BY_JOURNALCTL, ['', 'utf8']);
     return true;
   }
   const stream = `${source.stream} ${getString(record, 'stream') ?? ''}`;
   for (const wrapper of LINE_FIELDS) {
-    const [text, encoding] = textOf(record[wrapper]) ?? [];
+    const [text, encoding] = decodeLineField(record[wrapper]) ?? [];
     if (text === undefined || encoding === undefined) continue;
     const inner = { ...source, stream, wrapper, encoding };
     // Docker ends only the last piece with a line feed, but collectors also remove it from whole lines.
@@ -200,9 +203,9 @@ function lineField(record: JsonObject, source: Source): true | undefined {
     // CRI's tag as a field, and journald's.
     const isMarked = record.logtag === 'P' || record._LINE_BREAK === 'line-max';
     const isSplit = isMarked || (mayBeDocker && hasDockerSize(text));
-    if (isSplit || source.file.pieces.has(stream))
-      return joinPiece(text, !isSplit && !isOpen, inner) || undefined;
-    if (unwrapText(text, inner) || (mayBeDocker && AUDIT_ID.test(text) && joinPiece(text, false, inner)))
+    if (isSplit || source.file.fragments.has(stream))
+      return joinFragment(text, !isSplit && !isOpen, inner) || undefined;
+    if (unwrapText(text, inner) || (mayBeDocker && AUDIT_ID.test(text) && joinFragment(text, false, inner)))
       return true;
   }
   return undefined;
@@ -215,14 +218,14 @@ function hasDockerSize(text: string): boolean {
 }
 
 /** Reads the lines of a stream in an answer of Loki. After `| json`, its labels are copies of their fields. */
-function lokiStream(record: JsonObject, source: Source): true | undefined {
+function unwrapLokiStream(record: JsonObject, source: Source): true | undefined {
   if (!isObject(record.stream)) return undefined;
   const lines = getList(record, 'values').map((entry): unknown => (Array.isArray(entry) ? entry[1] : entry));
   return unwrapValue(lines, { ...source, wrapper: 'values' }) || undefined;
 }
 
 /** Reads the column of lines in a data frame of Grafana. The column of labels has copies of their fields. */
-function grafanaFrame(record: JsonObject, source: Source): true | undefined {
+function unwrapGrafanaFrame(record: JsonObject, source: Source): true | undefined {
   const fields = getList(record.schema ?? record, 'fields');
   const index = fields.findIndex((field) => isLineColumn(getString(field, 'name')));
   const lines = getList(record, 'data', 'values')[index] ?? getList(fields[index], 'values');
@@ -230,51 +233,51 @@ function grafanaFrame(record: JsonObject, source: Source): true | undefined {
 }
 
 /** Reads a hit of Elasticsearch by its document, because `fields` beside it can have only some copies. */
-function storedDocument(record: JsonObject, source: Source): true | undefined {
+function unwrapElasticHit(record: JsonObject, source: Source): true | undefined {
   return (
     (isObject(record._source) && unwrapValue(record._source, { ...source, wrapper: '_source' })) || undefined
   );
 }
 
-function kibanaHit(record: JsonObject, source: Source): boolean | undefined {
+function unwrapKibanaHit(record: JsonObject, source: Source): boolean | undefined {
   const fields = fromKibana(record);
-  return fields && (lineField(fields, source) ?? eventFields(fields, source));
+  return fields && (unwrapLineField(fields, source) ?? unwrapEventFields(fields, source));
 }
 
-function eventFields(record: JsonObject, source: Source): true | undefined {
-  const event = eventIn(record);
-  return event && restore(event, source);
+function unwrapEventFields(record: JsonObject, source: Source): true | undefined {
+  const event = extractEvent(record);
+  return event && emitRestored(event, source);
 }
 
 /** Reads the first field with events, and later ones of the same shape, such as the results of other queries. Others hold copies. */
-function anyField(record: JsonObject, source: Source): boolean {
-  const shapeOf = (value: unknown) =>
+function unwrapAnyField(record: JsonObject, source: Source): boolean {
+  const getShape = (value: unknown) =>
     isObject(value) ? Object.keys(value).sort().join() : Array.isArray(value);
-  let found: ReturnType<typeof shapeOf> | undefined;
+  let found: ReturnType<typeof getShape> | undefined;
   for (const [field, value] of Object.entries(record)) {
     // OpenTelemetry keeps the name of a field in `key`.
-    if (FROM_CLIENT.test(field === 'value' ? (getString(record, 'key') ?? '') : field)) continue;
-    if (found === false || (found !== undefined && shapeOf(value) !== found)) continue;
+    if (CLIENT_CONTROLLED.test(field === 'value' ? (getString(record, 'key') ?? '') : field)) continue;
+    if (found === false || (found !== undefined && getShape(value) !== found)) continue;
     if (unwrapValue(fromOpenTelemetry(value), field === 'items' ? source : { ...source, wrapper: field }))
-      found = shapeOf(value);
+      found = getShape(value);
   }
   return found !== undefined;
 }
 
-function listItems(values: readonly unknown[], source: Source): boolean {
+function unwrapList(values: readonly unknown[], source: Source): boolean {
   const missed = values.filter((value) => !unwrapValue(value, source));
   if (missed.length === values.length) return false;
   for (const line of missed)
     if (typeof line === 'string' && AUDIT_ID.test(line)) source.damaged(DAMAGED, [line, 'utf8']);
   // Only the names of the fields tell whether it is a damaged event. The values can be those of a client.
   for (const record of missed.filter(isObject))
-    readLeftover([`${Object.keys(record).join('":')}":`, 'utf8'], source, jsonOf(record));
+    readLeftover([`${Object.keys(record).join('":')}":`, 'utf8'], source, serializeRecord(record));
   return true;
 }
 
 /** Adds a piece to the line of its stream, and reads the line after its last piece. */
-function joinPiece(text: string, isLast: boolean, source: Source): boolean {
-  const { pieces } = source.file;
+function joinFragment(text: string, isLast: boolean, source: Source): boolean {
+  const { fragments: pieces } = source.file;
   // The end of the previous event is lost.
   if (text.startsWith('{"kind":"Event"')) pieces.flush(source.stream);
   if (isLast && !pieces.has(source.stream)) return unwrapText(text.trim(), source);
@@ -289,15 +292,12 @@ function readJoined([untrimmed, encoding]: Decoded, source: Source): void {
 }
 
 /** @param text the event alone */
-function restore(event: JsonObject, source: Source, text?: string): true {
+function emitRestored(event: JsonObject, source: Source, text?: string): true {
   try {
-    source.event(
-      { ...restoredEvent(event), ...(text?.includes('\n') === false && { text }) },
-      source.wrapper,
-    );
+    source.event({ ...restoreEvent(event), ...(text?.includes('\n') === false && { text }) }, source.wrapper);
   } catch (error) {
     if (error instanceof UnreadableEvent)
-      source.damaged(`the audit event is unusable: ${error.message}`, jsonOf(event));
+      source.damaged(`the audit event is unusable: ${error.message}`, serializeRecord(event));
     else if (error instanceof EventTooDeep || error instanceof RangeError) {
       const why = error instanceof RangeError ? 'it is too large' : error.message;
       source.damaged(`the audit event is skipped: ${why}`, ['', 'utf8']);
@@ -307,7 +307,7 @@ function restore(event: JsonObject, source: Source, text?: string): true {
 }
 
 /** The last field of most events, in the middle of a line: the beginning of the event can be cut off. */
-const REST_OF_EVENT = /stageTimestamp[\\"]+ ?:[\\" ]+[\w:.-]+[\\"]+(?:\}|, ?[\\"])/;
+const EVENT_TAIL = /stageTimestamp[\\"]+ ?:[\\" ]+[\w:.-]+[\\"]+(?:\}|, ?[\\"])/;
 const EVENT_START = /\{"kind":"Event","apiVersion":"audit\.k8s\.io\//g;
 /** Brackets around an item of a list. More of them would be those of a body. */
 const BEFORE_ITEM = /^(?:\{"kind":"EventList"[^[]{0,200})?[\s,[]{0,4}$/;
@@ -326,26 +326,26 @@ export function readLeftover(line: Decoded, source: Source, shown = line): void 
   for (const { index } of text.matchAll(EVENT_START)) {
     if (index < done) continue;
     if (damaged === MAX_DAMAGED) break;
-    const end = endOfObject(text, index);
-    const isApart = BEFORE_ITEM.test(text.slice(done, index)) || AFTER_ITEM.test(text.slice(end));
-    if (end >= 0 && isApart && unwrapJson(text.slice(index, end), source)) {
+    const end = findObjectEnd(text, index);
+    const isStandalone = BEFORE_ITEM.test(text.slice(done, index)) || AFTER_ITEM.test(text.slice(end));
+    if (end >= 0 && isStandalone && unwrapJson(text.slice(index, end), source)) {
       if (damaged > 0) rest += text.slice(done, index);
       done = end;
     } else if (damaged++ === 0) done = index;
   }
   if (damaged > 0) source.damaged(DAMAGED, [rest + text.slice(done), encoding]);
   else if (done > 0) return;
-  else if (AUDIT_ID.test(text) || REST_OF_EVENT.test(text)) source.damaged(DAMAGED, shown);
-  else if (text.endsWith(' blob data]')) source.damaged(LEFT_OUT, ['', 'utf8']);
+  else if (AUDIT_ID.test(text) || EVENT_TAIL.test(text)) source.damaged(DAMAGED, shown);
+  else if (text.endsWith(' blob data]')) source.damaged(OMITTED_BY_JOURNALCTL, ['', 'utf8']);
   else source.other(text);
 }
 
-function jsonOf(record: JsonObject): Decoded {
-  return [tryGoJson(record) ?? '', 'utf8'];
+function serializeRecord(record: JsonObject): Decoded {
+  return [tryToGoJson(record) ?? '', 'utf8'];
 }
 
 /** journalctl prints a text as its bytes if a character in it cannot be printed. */
-function textOf(value: unknown): Decoded | undefined {
+function decodeLineField(value: unknown): Decoded | undefined {
   if (typeof value === 'string') return [value, 'utf8'];
   const isBytes = Array.isArray(value) && value.every((byte) => typeof byte === 'number');
   return isBytes ? decodeText(Buffer.from(value)) : undefined;

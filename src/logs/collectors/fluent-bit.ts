@@ -1,7 +1,7 @@
 import type { AuditPolicy } from '../../policy/types.ts';
-import { textOf, type Language } from './language.ts';
+import { renderCondition, type Language } from './language.ts';
 import { LUA_JSON } from './lua-json.ts';
-import { testsOf, type Test } from './tests.ts';
+import { toFilterRules, type FilterRule } from './tests.ts';
 
 const LUA: Language = {
   and: (conditions) => conditions.join(' and '),
@@ -25,7 +25,7 @@ function quote(text: string): string {
   return `"${characters.join('')}"`;
 }
 
-const HEAD = `-- An audit policy as a Lua filter for Fluent Bit:
+const HEADER = `-- An audit policy as a Lua filter for Fluent Bit:
 --   - name: lua
 --     match: audit
 --     script: filter.lua
@@ -121,15 +121,15 @@ function audit_policy(tag, timestamp, record)
 end`;
 
 /** Returns a script for the filter `lua`. */
-export function fluentBitText(policy: AuditPolicy): string {
-  return `${HEAD}
+export function renderFluentBitScript(policy: AuditPolicy): string {
+  return `${HEADER}
 
 local function starts_with(text, prefix)
   return text:sub(1, #prefix) == prefix
 end
 
 local RULES = {
-${testsOf(policy).map(ruleOf).join('')}}
+${toFilterRules(policy).map(renderRule).join('')}}
 
 ${LUA_JSON}
 
@@ -137,8 +137,8 @@ ${APPLY}
 `;
 }
 
-function ruleOf({ conditions, decision: { level, omitStages, omitManagedFields } }: Test): string {
-  const matches = conditions.map((one) => textOf(one, LUA)).join(' and ') || 'true';
+function renderRule({ conditions, decision: { level, omitStages, omitManagedFields } }: FilterRule): string {
+  const matches = conditions.map((one) => renderCondition(one, LUA)).join(' and ') || 'true';
   const stages = omitStages.map((stage) => `[${quote(stage)}] = true`).join(', ');
   return `  { level = ${quote(level)}, omitStages = {${stages}}, omitManagedFields = ${omitManagedFields},
     matches = function(request) return ${matches} end },

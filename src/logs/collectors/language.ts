@@ -1,4 +1,4 @@
-import type { Comparison, Condition, Test } from './tests.ts';
+import type { Comparison, Condition, FilterRule } from './tests.ts';
 
 /** The words of a collector's language. */
 export interface Language {
@@ -10,15 +10,16 @@ export interface Language {
 }
 
 /** Writes what a test decides. Both languages have the objects of JSON. */
-export function decisionText({ decision: { level, omitStages, omitManagedFields } }: Test): string {
+export function renderDecision({ decision: { level, omitStages, omitManagedFields } }: FilterRule): string {
   return JSON.stringify({ level, omitStages, omitManagedFields });
 }
 
-export function textOf(condition: Condition, language: Language): string {
-  const texts = (conditions: readonly Condition[]) => conditions.map((one) => textOf(one, language));
-  if ('all' in condition) return language.and(texts(condition.all));
+export function renderCondition(condition: Condition, language: Language): string {
+  const renderAll = (conditions: readonly Condition[]) =>
+    conditions.map((one) => renderCondition(one, language));
+  if ('all' in condition) return language.and(renderAll(condition.all));
   if ('any' in condition) {
-    const any = texts(condition.any).join(` ${language.or} `);
+    const any = renderAll(condition.any).join(` ${language.or} `);
     return condition.any.length === 1 ? any : `(${any})`;
   }
   return language.compare[condition.relation](condition.field, language.quote(condition.text));

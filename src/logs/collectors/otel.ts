@@ -1,6 +1,6 @@
 import type { AuditPolicy } from '../../policy/types.ts';
-import { decisionText, quoteWith, textOf, type Language } from './language.ts';
-import { omitsManagedFields, testsOf, type Test } from './tests.ts';
+import { renderDecision, quoteWith, renderCondition, type Language } from './language.ts';
+import { omitsManagedFields, toFilterRules, type FilterRule } from './tests.ts';
 
 const OTTL: Language = {
   and: (conditions) => conditions.join(' and '),
@@ -18,7 +18,7 @@ const OTTL: Language = {
 };
 
 /** The functions fail for a missing field, and a statement whose condition fails is skipped. */
-const READ = `
+const PARSE_EVENT = `
 set(log.body, String(log.body)) where IsMap(log.body)
 set(log.cache, {"apiGroup": "", "namespace": "", "subresource": "", "name": "", "groups": [], "omitStages": []})
 set(log.cache["event"], ParseJSON(log.body))
@@ -32,7 +32,7 @@ set(log.cache["target"], Concat([log.cache["resource"], log.cache["subresource"]
 set(log.cache["path"], Split(log.cache["event"]["requestURI"], "?")[0]) where log.cache["resource"] == nil and log.cache["event"]["requestURI"] != nil
 set(log.cache["path"], URL(log.cache["path"])["url.path"]) where IsMatch(log.cache["path"], "%")`;
 
-const CUT = `
+const APPLY_DECISION = `
 set(log.attributes["audit.drop"], true) where log.cache["level"] == nil or log.cache["level"] == "None" or ContainsValue(log.cache["omitStages"], log.cache["event"]["stage"])
 set(log.cache["cut"], true) where log.cache["level"] == "Metadata" and log.cache["event"]["level"] != "Metadata"
 set(log.cache["cut"], true) where log.cache["level"] == "Request" and log.cache["event"]["level"] == "RequestResponse"
@@ -43,7 +43,7 @@ delete_matching_keys(log.cache["event"]["annotations"], "^patch[.]webhook[.]admi
 delete_key(log.cache["event"], "annotations") where log.cache["cut"] == true and log.cache["event"]["annotations"] != nil and Len(log.cache["event"]["annotations"]) == 0`;
 
 /** A `json_parser` in the receiver has copied the fields into attributes. */
-const WRITE = `
+const WRITE_EVENT = `
 set(log.body, String(log.cache["event"])) where log.cache["cut"] == true
 delete_matching_keys(log.attributes, "^(requestObject|responseObject|annotations)$") where log.cache["cut"] == true and log.attributes["auditID"] != nil
 merge_maps(log.attributes, log.cache["event"], "upsert") where log.cache["cut"] == true and log.attributes["auditID"] != nil`;
@@ -58,16 +58,22 @@ const OMIT_MANAGED_FIELDS = [
 });
 
 /** Returns processors in a configuration file that the collector can read beside its own. */
-export function otelText(policy: AuditPolicy): string {
-  const tests = testsOf(policy);
-  const isWithout = omitsManagedFields(tests);
-  const statements = [READ, ...tests.map(statementOf), CUT, ...(isWithout ? OMIT_MANAGED_FIELDS : []), WRITE];
+export function renderOtelProcessors(policy: AuditPolicy): string {
+  const rules = toFilterRules(policy);
+  const stripsManagedFields = omitsManagedFields(rules);
+  const statements = [
+    PARSE_EVENT,
+    ...rules.map(renderStatement),
+    APPLY_DECISION,
+    ...(stripsManagedFields ? OMIT_MANAGED_FIELDS : []),
+    WRITE_EVENT,
+  ];
   return `# An audit policy as processors for the OpenTelemetry Collector 0.146 or later: otelcol-k8s or otelcol-contrib.
 # Parse events after the filter: a copy that is made before it can keep what the filter removes.
 # The body of a record must be one event. A parsed one becomes text again. Other records pass unchanged.
 # An event that is shortened gets sorted fields, and its numbers above 2^53 are rounded.
 # From version 0.167 on, ParseJSON(log.body, parse_ints=true) keeps them.
-${isWithout ? '# omitManagedFields cannot be expressed for lists: their items keep managed fields.\n' : ''}\
+${stripsManagedFields ? '# omitManagedFields cannot be expressed for lists: their items keep managed fields.\n' : ''}\
 processors:
   transform/audit-policy:
     error_mode: ignore
@@ -83,9 +89,10 @@ processors:
 `;
 }
 
-function statementOf(test: Test): string {
-  const when = ['log.cache["level"] == nil', ...test.conditions.map((one) => textOf(one, OTTL))].join(
-    ' and ',
-  );
-  return `\nmerge_maps(log.cache, ${decisionText(test)}, "upsert") where ${when}`;
+function renderStatement(rule: FilterRule): string {
+  const when = [
+    'log.cache["level"] == nil',
+    ...rule.conditions.map((one) => renderCondition(one, OTTL)),
+  ].join(' and ');
+  return `\nmerge_maps(log.cache, ${renderDecision(rule)}, "upsert") where ${when}`;
 }

@@ -13,40 +13,44 @@ export interface Comparison {
   text: string;
 }
 
-interface Any {
+interface AnyCondition {
   any: readonly Condition[];
 }
 
-export type Condition = Comparison | Any | { all: readonly Condition[] };
+export type Condition = Comparison | AnyCondition | { all: readonly Condition[] };
 
 /** The first test whose conditions all hold decides about an event. Without one, the event is dropped. */
-export interface Test {
+export interface FilterRule {
   conditions: readonly Condition[];
   decision: Decision;
 }
 
 /** Converts a policy into tests that decide like `compilePolicy`. */
-export function testsOf(policy: AuditPolicy): Test[] {
+export function toFilterRules(policy: AuditPolicy): FilterRule[] {
   const { byRule } = listDecisions(policy);
-  return byRule.map((decision, i) => ({ decision, conditions: conditionsOf(policy.rules?.[i] ?? {}) }));
+  return byRule.map((decision, i) => ({ decision, conditions: buildConditions(policy.rules?.[i] ?? {}) }));
 }
 
 /** Whether a body loses its managed fields. */
-export function omitsManagedFields(tests: readonly Test[]): boolean {
-  return tests.some(({ decision }) => decision.omitManagedFields && decision.level.startsWith('Request'));
+export function omitsManagedFields(rules: readonly FilterRule[]): boolean {
+  return rules.some(({ decision }) => decision.omitManagedFields && decision.level.startsWith('Request'));
 }
 
-function conditionsOf({ resources = [], nonResourceURLs = [], ...rule }: Partial<PolicyRule>): Condition[] {
+function buildConditions({
+  resources = [],
+  nonResourceURLs = [],
+  ...rule
+}: Partial<PolicyRule>): Condition[] {
   const conditions = [
-    oneOf('is', 'verb', rule.verbs),
-    oneOf('is', 'username', rule.users),
-    oneOf('includes', 'groups', rule.userGroups),
-    oneOf('is', 'namespace', rule.namespaces),
-  ].filter(isNeeded);
+    matchAny('is', 'verb', rule.verbs),
+    matchAny('is', 'username', rule.users),
+    matchAny('includes', 'groups', rule.userGroups),
+    matchAny('is', 'namespace', rule.namespaces),
+  ].filter(isNonEmpty);
   if (rule.namespaces?.length || resources.length > 0) {
-    const entries = resources.map((entry) => ({ all: entryConditions(entry) }));
-    const isAny = entries.length === 0 || entries.some(({ all }) => all.length === 0);
-    return [compare('exists', 'resource'), ...conditions, ...(isAny ? [] : [{ any: entries }])];
+    const entries = resources.map((entry) => ({ all: buildResourceConditions(entry) }));
+    const matchesAll = entries.length === 0 || entries.some(({ all }) => all.length === 0);
+    return [compare('exists', 'resource'), ...conditions, ...(matchesAll ? [] : [{ any: entries }])];
   }
   if (nonResourceURLs.length === 0) return conditions;
   const any = nonResourceURLs.map((url) =>
@@ -56,26 +60,30 @@ function conditionsOf({ resources = [], nonResourceURLs = [], ...rule }: Partial
 }
 
 /** An entry without conditions fits every resource. */
-function entryConditions({ group = '', resources = [], resourceNames }: GroupResources): Condition[] {
-  const ofGroup = group === '*' ? [] : [compare('is', 'apiGroup', group)];
-  if (resources.length === 0) return ofGroup;
+function buildResourceConditions({ group = '', resources = [], resourceNames }: GroupResources): Condition[] {
+  const groupConditions = group === '*' ? [] : [compare('is', 'apiGroup', group)];
+  if (resources.length === 0) return groupConditions;
   const any = resources.flatMap((text) => [
     compare('is', 'target', text),
     ...(text.endsWith('/*') ? [compare('is', 'resource', text.slice(0, -2))] : []),
     ...(/^\*\/./s.test(text) ? [compare('is', 'subresource', text.slice(2))] : []),
   ]);
-  const names = [oneOf('is', 'name', resourceNames)].filter(isNeeded);
-  return [...ofGroup, ...names, ...(resources.includes('*') ? [] : [{ any }])];
+  const names = [matchAny('is', 'name', resourceNames)].filter(isNonEmpty);
+  return [...groupConditions, ...names, ...(resources.includes('*') ? [] : [{ any }])];
 }
 
 function compare(relation: Comparison['relation'], field: Field, text = ''): Comparison {
   return { relation, field, text };
 }
 
-function oneOf(relation: Comparison['relation'], field: Field, texts: readonly string[] = []): Any {
+function matchAny(
+  relation: Comparison['relation'],
+  field: Field,
+  texts: readonly string[] = [],
+): AnyCondition {
   return { any: texts.map((text) => compare(relation, field, text)) };
 }
 
-function isNeeded({ any }: Any): boolean {
+function isNonEmpty({ any }: AnyCondition): boolean {
   return any.length > 0;
 }

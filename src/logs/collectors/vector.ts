@@ -1,6 +1,6 @@
 import type { AuditPolicy } from '../../policy/types.ts';
-import { decisionText, quoteWith, textOf, type Language } from './language.ts';
-import { omitsManagedFields, testsOf, type Test } from './tests.ts';
+import { renderDecision, quoteWith, renderCondition, type Language } from './language.ts';
+import { omitsManagedFields, toFilterRules, type FilterRule } from './tests.ts';
 
 const VRL: Language = {
   // Vector gives && and || the same precedence.
@@ -36,8 +36,8 @@ const OMIT_MANAGED_FIELDS = `
   }`;
 
 /** Returns a program for the transform `remap`. */
-export function vectorText(policy: AuditPolicy): string {
-  const tests = testsOf(policy);
+export function renderVectorProgram(policy: AuditPolicy): string {
+  const rules = toFilterRules(policy);
   return `# An audit policy as a program for Vector's transform "remap".
 # The message must be the text of one event. Other messages pass unchanged.
 event = object(parse_json(string(get(., ["message"]) ?? null) ?? "") ?? null) ?? {}
@@ -57,7 +57,7 @@ if exists(event.auditID) {
   }
 
   decision = {"level":null,"omitStages":[],"omitManagedFields":false}
-${tests.map(statementOf).join('')}\
+${rules.map(renderStatement).join('')}\
   if decision.level == null || decision.level == "None" || includes(decision.omitStages, event.stage) { abort }
 
   recorded = event
@@ -72,14 +72,16 @@ ${tests.map(statementOf).join('')}\
   } else if decision.level == "Request" && event.level == "RequestResponse" {
     event.level = decision.level
     del(event.responseObject)
-  }${omitsManagedFields(tests) ? OMIT_MANAGED_FIELDS : ''}
+  }${omitsManagedFields(rules) ? OMIT_MANAGED_FIELDS : ''}
   if event != recorded { .message = encode_json(event) }
 }
 `;
 }
 
 /** A chain of `else if` would take Vector seconds to compile for 100 rules. */
-function statementOf(test: Test): string {
-  const when = ['decision.level == null', ...test.conditions.map((one) => textOf(one, VRL))].join(' && ');
-  return `  if ${when} { decision = ${decisionText(test)} }\n`;
+function renderStatement(rule: FilterRule): string {
+  const when = ['decision.level == null', ...rule.conditions.map((one) => renderCondition(one, VRL))].join(
+    ' && ',
+  );
+  return `  if ${when} { decision = ${renderDecision(rule)} }\n`;
 }

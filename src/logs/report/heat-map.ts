@@ -1,31 +1,31 @@
-import { sumOf } from '../simulate/model/outcome.ts';
+import { sumVolumes } from '../simulate/model/outcome.ts';
 import type { Cell, Volume } from '../simulate/model/result.ts';
 import { formatBytes, formatCount } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
-import { clip, MAX_POLICIES, moreText, nameText, type Writer } from './parts.ts';
+import { clip, MAX_POLICIES, renderOmitted, renderName, type ReportEntry } from './parts.ts';
 
 const MAX_RESOURCES = 30;
 const MAX_VERBS = 12;
 
 /** Shows verbs and resources as a grid for each policy, with the same colours. */
-export function heatMaps(writers: readonly Writer[]): Html {
-  const shown = writers.slice(0, MAX_POLICIES);
+export function renderHeatMaps(entries: readonly ReportEntry[]): Html {
+  const shown = entries.slice(0, MAX_POLICIES);
   const max = Math.max(0, ...shown.flatMap(({ result }) => result.cells.map(({ written }) => written.bytes)));
   return html`${shown.map(
       ({ name, result }, index) =>
         html`<details ${index === 0 && html` open`}>
           <summary><b>${name}</b></summary>
-          ${grid(name, result.cells, max)}
+          ${renderGrid(name, result.cells, max)}
         </details>`,
     )}
-    ${moreText(writers.length - MAX_POLICIES, 'policy', 'policies')}
+    ${renderOmitted(entries.length - MAX_POLICIES, 'policy', 'policies')}
     <p class="note">
       Sizes are of the whole log. “–” stands for events that are in the log but not written.
     </p>`;
 }
 
-function grid(name: string, all: readonly Cell[], max: number): Html {
-  const { verbs, rows, left } = heatOf(all);
+function renderGrid(name: string, all: readonly Cell[], max: number): Html {
+  const { verbs, rows, left } = buildHeatMap(all);
   return html`<div class="scroll" role="region" aria-label="Verbs and resources, ${name}" tabindex="0">
       <table class="heat">
         <thead>
@@ -38,8 +38,8 @@ function grid(name: string, all: readonly Cell[], max: number): Html {
           ${rows.map(
             ({ resource, cells }) =>
               html`<tr>
-                <th scope="row">${nameText(resource, 60)}</th>
-                ${cells.map((cell) => heatCell(cell, max))}
+                <th scope="row">${renderName(resource, 60)}</th>
+                ${cells.map((cell) => renderCell(cell, max))}
               </tr>`,
           )}
         </tbody>
@@ -48,10 +48,10 @@ function grid(name: string, all: readonly Cell[], max: number): Html {
     ${left.events > 0 && html`<p class="note">Not in this table: ${formatCount(left.events, 'event')} with ${formatBytes(left.bytes)}.</p>`}`;
 }
 
-function heatCell({ seen, written }: HeatCell, max: number): Html {
+function renderCell({ seen, written }: HeatCell, max: number): Html {
   if (seen === 0) return html`<td></td>`;
   return html`<td
-    class="heat-${heatLevel(written.bytes, max)}"
+    class="heat-${computeHeatLevel(written.bytes, max)}"
     title="${formatCount(seen, 'event')} in the log, ${formatCount(written.events, 'event')} written"
   >
     ${written.bytes > 0 ? formatBytes(written.bytes) : '–'}
@@ -59,7 +59,7 @@ function heatCell({ seen, written }: HeatCell, max: number): Html {
 }
 
 /** Returns 1 to 5, where each step means ten times the bytes, or 0 if nothing is written. */
-export function heatLevel(bytes: number, max: number): number {
+export function computeHeatLevel(bytes: number, max: number): number {
   if (!(bytes > 0) || !(max > 0)) return 0;
   return Math.min(5, Math.max(1, 5 - Math.floor(Math.log10(max / bytes))));
 }
@@ -74,15 +74,15 @@ interface HeatMap {
   left: Volume;
 }
 
-export function heatOf(cells: readonly Cell[]): HeatMap {
-  const verbs = heaviest(cells, ({ verb }) => verb).slice(0, MAX_VERBS);
-  const rows = heaviest(cells, ({ resource }) => resource)
+export function buildHeatMap(cells: readonly Cell[]): HeatMap {
+  const verbs = rankByBytes(cells, ({ verb }) => verb).slice(0, MAX_VERBS);
+  const rows = rankByBytes(cells, ({ resource }) => resource)
     .slice(0, MAX_RESOURCES)
     .map((resource) => {
       const own = cells.filter((cell) => cell.resource === resource);
-      return { resource, cells: verbs.map((verb) => total(own.filter((cell) => cell.verb === verb))) };
+      return { resource, cells: verbs.map((verb) => sumCells(own.filter((cell) => cell.verb === verb))) };
     });
-  const [all, shown] = [total(cells), total(rows.flatMap((row) => row.cells))];
+  const [all, shown] = [sumCells(cells), sumCells(rows.flatMap((row) => row.cells))];
   return {
     verbs,
     rows,
@@ -90,14 +90,14 @@ export function heatOf(cells: readonly Cell[]): HeatMap {
   };
 }
 
-function total(cells: readonly HeatCell[]): HeatCell {
+function sumCells(cells: readonly HeatCell[]): HeatCell {
   return {
     seen: cells.reduce((sum, { seen }) => sum + seen, 0),
-    written: sumOf(cells.map(({ written }) => written)),
+    written: sumVolumes(cells.map(({ written }) => written)),
   };
 }
 
-function heaviest(cells: readonly Cell[], nameOf: (cell: Cell) => string): string[] {
-  const weights = [...Map.groupBy(cells, nameOf)].map(([name, own]) => ({ name, ...total(own) }));
+function rankByBytes(cells: readonly Cell[], getName: (cell: Cell) => string): string[] {
+  const weights = [...Map.groupBy(cells, getName)].map(([name, own]) => ({ name, ...sumCells(own) }));
   return weights.sort((a, b) => b.written.bytes - a.written.bytes || b.seen - a.seen).map(({ name }) => name);
 }

@@ -23,18 +23,18 @@ export type Value = Html | string | number | undefined | false | readonly Value[
 export function html(parts: TemplateStringsArray, ...values: readonly Value[]): Html {
   // The indentation of the source would be a third of the page. No element of a template preserves spaces.
   const texts = parts.map((part) => part.replace(/\n\s+/g, '\n'));
-  return new Html(texts.reduce((text, part, index) => `${text}${textOf(values[index - 1])}${part}`));
+  return new Html(texts.reduce((text, part, index) => `${text}${escapeValue(values[index - 1])}${part}`));
 }
 
 /** Escapes several lines and keeps the line breaks. */
-export function lines(texts: readonly string[]): Html {
-  return new Html(texts.map(textOf).join('\n'));
+export function escapeLines(texts: readonly string[]): Html {
+  return new Html(texts.map(escapeValue).join('\n'));
 }
 
-function textOf(value: Value): string {
+function escapeValue(value: Value): string {
   if (value === undefined || value === false) return '';
   if (value instanceof Html) return value.toString();
-  if (typeof value === 'object') return value.map(textOf).join('');
+  if (typeof value === 'object') return value.map(escapeValue).join('');
   return printableLine(String(value)).replace(
     /[&<>"'`]/g,
     (character) => `&#${String(character.charCodeAt(0))};`,

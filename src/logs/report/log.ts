@@ -1,24 +1,24 @@
-import { logNotes, recorderNote } from '../simulate/evaluate/log-notes.ts';
+import { listLogNotes, describeRecordingPolicy } from '../simulate/evaluate/log-notes.ts';
 import type { LogSummary, Simulation } from '../simulate/model/result.ts';
 import { formatBytes, formatCount, formatDuration, formatTime } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
-import { clip, moreText } from './parts.ts';
+import { clip, renderOmitted } from './parts.ts';
 
 const MAX_FILES = 20;
 
 /** Returns the size and the time of the log in one line. */
-export function logText({ recorded, fromMs, toMs }: LogSummary): string {
+export function summarizeLogSize({ recorded, fromMs, toMs }: LogSummary): string {
   const size = `${formatCount(recorded.events, 'event')}, ${formatBytes(recorded.bytes)}`;
   if (fromMs === undefined || toMs === undefined) return `${size}, without timestamps`;
   return `${size} in ${formatDuration(toMs - fromMs)}, from ${formatTime(fromMs)} to ${formatTime(toMs)}`;
 }
 
 /** Describes the files, and what could not be read. */
-export function logDetails({ log, policies }: Simulation, hasOptions: boolean): Html {
+export function renderLogDetails({ log, policies }: Simulation, hasOptions: boolean): Html {
   const { files, problems } = log;
   const notes = [
-    ...(policies.length > 0 ? [recorderNote(log, hasOptions)] : []),
-    ...logNotes(log, hasOptions),
+    ...(policies.length > 0 ? [describeRecordingPolicy(log, hasOptions)] : []),
+    ...listLogNotes(log, hasOptions),
   ];
   return html`<ul>
       ${notes.map((text) => html`<li>${clip(text, 600)}</li>`)}
@@ -28,7 +28,7 @@ export function logDetails({ log, policies }: Simulation, hasOptions: boolean): 
       <ul>
         ${files.slice(0, MAX_FILES).map((file) => html`<li>${clip(file)}</li>`)}
       </ul>
-      ${moreText(files.length - MAX_FILES, 'file')}
+      ${renderOmitted(files.length - MAX_FILES, 'file')}
     </details>
     ${
       problems.count > 0 &&
@@ -37,7 +37,7 @@ export function logDetails({ log, policies }: Simulation, hasOptions: boolean): 
         <ul>
           ${problems.first.map(({ file, line, message }) => html`<li>${clip(file)}:${line}: ${clip(message, 600)}</li>`)}
         </ul>
-        ${moreText(problems.count - problems.first.length, 'part')}
+        ${renderOmitted(problems.count - problems.first.length, 'part')}
       </details>`
     }`;
 }

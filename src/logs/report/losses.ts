@@ -2,73 +2,83 @@ import { describeRequest } from '../../analysis/request-space/describe.ts';
 import {
   hasCompletedRequests,
   isAsRecorded,
-  lossesOf,
-  precisionOf,
+  selectLosses,
+  choosePrecision,
   writesMissingRequests,
 } from '../simulate/evaluate/reliability.ts';
 import type { Change, Comparison, DetectionChange } from '../simulate/model/result.ts';
 import { formatChangeMarks } from '../simulate/evaluate/saving-text.ts';
 import { formatCount, formatList, formatNumber } from '../../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
-import { clip, MAX_POLICIES, moreText, nameText, sum, table, type Writer } from './parts.ts';
+import {
+  clip,
+  MAX_POLICIES,
+  renderOmitted,
+  renderName,
+  sum,
+  renderHtmlTable,
+  type ReportEntry,
+} from './parts.ts';
 
 const MAX_ROWS = 100;
 
 /** Lists what an investigation would miss with each policy, compared with the first. */
-export function losses(writers: readonly Writer[], comparisons: readonly Comparison[]): Html {
+export function renderLosses(entries: readonly ReportEntry[], comparisons: readonly Comparison[]): Html {
   const shown = comparisons.slice(0, MAX_POLICIES);
   return html`${shown.map(
     (comparison) =>
-      html`<h3>${writers[comparison.to]?.name} instead of ${writers[comparison.from]?.name}</h3>
-        ${comparisonDetails(writers, comparison)}`,
+      html`<h3>${entries[comparison.to]?.name} instead of ${entries[comparison.from]?.name}</h3>
+        ${renderComparison(entries, comparison)}`,
   )}
-  ${moreText(comparisons.length - shown.length, 'policy', 'policies')}`;
+  ${renderOmitted(comparisons.length - shown.length, 'policy', 'policies')}`;
 }
 
-function comparisonDetails(writers: readonly Writer[], comparison: Comparison): Html {
-  const { detections, changes: lost } = lossesOf(comparison);
-  const blinder = detections.filter(seesLess);
-  const others = detections.filter((one) => !seesLess(one)).map(({ name }) => clip(name));
+function renderComparison(entries: readonly ReportEntry[], comparison: Comparison): Html {
+  const { detections, changes: lost } = selectLosses(comparison);
+  const weakened = detections.filter(isWeakened);
+  const others = detections.filter((one) => !isWeakened(one)).map(({ name }) => clip(name));
   const isGain = ({ kind }: Change): boolean => kind === 'more-body' || kind === 'gained';
   const gained = comparison.changes.filter(isGain);
   const routine = comparison.changes.filter((change) => !isGain(change) && !lost.includes(change));
-  return html`<p>${lossText(writers, comparison)}</p>
-    ${blinder.length > 0 && lossTable('Detection of Falco', blinder.map(detectionRow))}
-    ${lost.length > 0 && lossTable('Request', lost.map(changeRow))}
+  return html`<p>${describeLoss(entries, comparison)}</p>
+    ${weakened.length > 0 && renderLossTable('Detection of Falco', weakened.map(toDetectionRow))}
+    ${lost.length > 0 && renderLossTable('Request', lost.map(toChangeRow))}
     ${others.length > 0 && html`<p class="note">Falco's rules that lose none of this log, but could on another day: ${formatList(others)}.</p>`}
-    ${folded('Routine that is recorded less', routine)} ${folded('Recorded in more detail', gained)}`;
+    ${renderCollapsed('Routine that is recorded less', routine)}
+    ${renderCollapsed('Recorded in more detail', gained)}`;
 }
 
-function seesLess({ requestsBefore, requestsAfter }: DetectionChange): boolean {
+function isWeakened({ requestsBefore, requestsAfter }: DetectionChange): boolean {
   return requestsAfter < requestsBefore;
 }
 
 /** Says in one sentence what an investigation would miss. */
-export function lossText(writers: readonly Writer[], comparison: Comparison): string {
-  const before = writers[comparison.from]?.result;
+export function describeLoss(entries: readonly ReportEntry[], comparison: Comparison): string {
+  const before = entries[comparison.from]?.result;
   // The log itself has no rules that count requests.
-  const after = writers[comparison.to]?.result;
+  const after = entries[comparison.to]?.result;
   if (after && !hasCompletedRequests(after))
     return 'The log does not say how requests ended, so it cannot show what is lost.';
-  const { detections, changes: lost } = lossesOf(comparison);
+  const { detections, changes: lost } = selectLosses(comparison);
   // A request that is missing in the log cannot be counted as lost.
-  const precision = precisionOf(before !== undefined && writesMissingRequests(before), false);
-  const missed = lost.length === 0 ? 'nothing that is in this log' : `${precision}${requestsOf(lost)}`;
-  const blinder = detections.filter(seesLess);
-  const falco = formatCount(blinder.length, "of Falco's rules sees", "of Falco's rules see");
-  return `An investigation would miss ${missed}${blinder.length > 0 ? `, and ${falco} less` : ''}.`;
+  const precision = choosePrecision(before !== undefined && writesMissingRequests(before), false);
+  const missed =
+    lost.length === 0 ? 'nothing that is in this log' : `${precision}${formatRequestCount(lost)}`;
+  const weakened = detections.filter(isWeakened);
+  const falco = formatCount(weakened.length, "of Falco's rules sees", "of Falco's rules see");
+  return `An investigation would miss ${missed}${weakened.length > 0 ? `, and ${falco} less` : ''}.`;
 }
 
-function requestsOf(changes: readonly Change[]): string {
+function formatRequestCount(changes: readonly Change[]): string {
   return formatCount(sum(changes.map(({ requests }) => requests)), 'request');
 }
 
-function folded(title: string, changes: readonly Change[]): Html | false {
+function renderCollapsed(title: string, changes: readonly Change[]): Html | false {
   return (
     changes.length > 0 &&
     html`<details>
-      <summary><span>${title}</span> <span class="num">${requestsOf(changes)}</span></summary>
-      ${lossTable('Request', changes.map(changeRow))}
+      <summary><span>${title}</span> <span class="num">${formatRequestCount(changes)}</span></summary>
+      ${renderLossTable('Request', changes.map(toChangeRow))}
     </details>`
   );
 }
@@ -81,21 +91,21 @@ interface Row {
   requests: string;
 }
 
-function changeRow(change: Change): Row {
+function toChangeRow(change: Change): Row {
   const { verb, resource, requests, before, after, example } = change;
-  const side = ({ rule, level }: Change['before']): Html =>
+  const renderSide = ({ rule, level }: Change['before']): Html =>
     html`${level === 'None' ? 'not recorded' : level}
     ${!isAsRecorded({ rule, level }) && html`<span class="note">${rule < 0 ? 'no rule' : `rule ${rule + 1}`}</span>`}`;
   return {
-    name: [clip(verb, 24), ' ', nameText(resource), formatChangeMarks(change)],
+    name: [clip(verb, 24), ' ', renderName(resource), formatChangeMarks(change)],
     example: describeRequest(example),
-    before: side(before),
-    after: side(after),
+    before: renderSide(before),
+    after: renderSide(after),
     requests: formatNumber(requests),
   };
 }
 
-function detectionRow(change: DetectionChange): Row {
+function toDetectionRow(change: DetectionChange): Row {
   const { name, before, after, witness, requestsBefore, requestsAfter } = change;
   return {
     ...{ name: clip(name), example: witness ?? 'no example', before, after },
@@ -103,15 +113,15 @@ function detectionRow(change: DetectionChange): Row {
   };
 }
 
-function lossTable(title: string, rows: readonly Row[]): Html {
-  return html`${table(title, rows.slice(0, MAX_ROWS), [
+function renderLossTable(title: string, rows: readonly Row[]): Html {
+  return html`${renderHtmlTable(title, rows.slice(0, MAX_ROWS), [
     {
       title,
-      cell: ({ name, example }) => html`${name}<br /><code class="note">${nameText(example, 400)}</code>`,
+      cell: ({ name, example }) => html`${name}<br /><code class="note">${renderName(example, 400)}</code>`,
     },
     { title: 'Before', cell: ({ before }) => before },
     { title: 'Now', cell: ({ after }) => after },
     { title: 'Requests', isNumber: true, cell: ({ requests }) => requests },
   ])}
-  ${moreText(rows.length - MAX_ROWS, 'row')}`;
+  ${renderOmitted(rows.length - MAX_ROWS, 'row')}`;
 }

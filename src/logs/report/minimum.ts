@@ -1,12 +1,18 @@
 import { formatTime } from '../../text/format.ts';
 import { html } from './html.ts';
-import { table } from './parts.ts';
-import { type About, page } from './report.ts';
+import { renderHtmlTable } from './parts.ts';
+import { type ReportInfo, renderDocument } from './report.ts';
 
 /** The texts of `status --minimum`. */
 export interface MinimumTable {
   headline: string;
-  demands: readonly { result: string; kept: string; since: string; reason: string; findings: string[] }[];
+  requirements: readonly {
+    result: string;
+    passing: string;
+    since: string;
+    reason: string;
+    findings: string[];
+  }[];
   /** Clusters without a policy or a log, those whose policy is not known, and those that will get another one. */
   notes: readonly string[];
   clusters: readonly { name: string; policy: string; since: string; note: string }[];
@@ -16,8 +22,8 @@ export interface MinimumTable {
  * Renders the table as a page for an auditor. No list is cut, because the page is evidence.
  * @param subject names the minimum and the management cluster
  */
-export function renderMinimum(content: MinimumTable, subject: string, about: About): string {
-  const demands = table('Requirements', content.demands, [
+export function renderMinimum(content: MinimumTable, subject: string, about: ReportInfo): string {
+  const requirements = renderHtmlTable('Requirements', content.requirements, [
     {
       title: 'Requirement',
       cell: ({ reason, findings }) => [reason, findings.map((line) => html`<br /><code>${line}</code>`)],
@@ -26,10 +32,10 @@ export function renderMinimum(content: MinimumTable, subject: string, about: Abo
       title: 'Result',
       cell: ({ result }) => (result === 'pass' ? result : html`<b class="error">${result}</b>`),
     },
-    { title: 'Passing', isNumber: true, cell: ({ kept }) => kept },
+    { title: 'Passing', isNumber: true, cell: ({ passing }) => passing },
     { title: 'Since', isNumber: true, cell: ({ since }) => since },
   ]);
-  const clusters = table('Clusters', content.clusters, [
+  const clusters = renderHtmlTable('Clusters', content.clusters, [
     { title: 'Cluster', cell: ({ name }) => name },
     {
       title: 'Policy',
@@ -43,7 +49,7 @@ export function renderMinimum(content: MinimumTable, subject: string, about: Abo
     </header>
     <main>
       <h2>Requirements</h2>
-      ${demands}
+      ${requirements}
       <p class="note">Since: from then on, all clusters that pass have run their current policy.</p>
       ${content.notes.map((note) => html`<p>${note}</p>`)}
       <h2>Clusters</h2>
@@ -53,5 +59,5 @@ export function renderMinimum(content: MinimumTable, subject: string, about: Abo
       Made ${formatTime(about.atMs)} by ${about.program}, from the objects of the management cluster. It shows
       what the policies record, not that the logs are stored.
     </footer>`;
-  return page(content.headline, body);
+  return renderDocument(content.headline, body);
 }

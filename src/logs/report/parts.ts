@@ -1,4 +1,4 @@
-import { shortNames } from '../simulate/model/strings.ts';
+import { shortenTitles } from '../simulate/model/strings.ts';
 import type { LogSummary, PolicyResult, Simulation } from '../simulate/model/result.ts';
 import { printableLine } from '../../text/escape.ts';
 import { formatCount } from '../../text/format.ts';
@@ -8,22 +8,22 @@ import { html, type Html, type Value } from './html.ts';
 export const MAX_POLICIES = 6;
 
 /** A policy, or the log as it was recorded. */
-export interface Writer {
+export interface ReportEntry {
   name: string;
   result: PolicyResult;
 }
 
 /** Returns the policies. A single policy is shown beside the log, because one bar alone says nothing. */
-export function writersOf({ log, policies }: Simulation): Writer[] {
-  const names = namesOf(policies);
-  const writers = policies.map((result, index) => ({ name: names[index] ?? '', result }));
+export function listReportEntries({ log, policies }: Simulation): ReportEntry[] {
+  const names = listPolicyNames(policies);
+  const entries = policies.map((result, index) => ({ name: names[index] ?? '', result }));
   return policies.length > 1
-    ? writers
-    : [{ name: 'the log as recorded', result: recordedBy(log) }, ...writers];
+    ? entries
+    : [{ name: 'the log as recorded', result: toPolicyResult(log) }, ...entries];
 }
 
 /** Describes the log as the result of a policy that writes all of it. */
-function recordedBy(log: LogSummary): PolicyResult {
+function toPolicyResult(log: LogSummary): PolicyResult {
   const levels = { None: 0, Metadata: 0, Request: 0, RequestResponse: 0 };
   return {
     ...log,
@@ -33,13 +33,18 @@ function recordedBy(log: LogSummary): PolicyResult {
     unknownBodies: 0,
     usualBodies: 0,
     rules: [],
-    cells: log.activities.map(({ seen, ...one }) => ({ ...one, seen: seen.events, written: seen, levels })),
+    cells: log.activities.map(({ seen, ...singular }) => ({
+      ...singular,
+      seen: seen.events,
+      written: seen,
+      levels,
+    })),
   };
 }
 
 /** Returns short names of the policies. */
-export function namesOf(policies: readonly PolicyResult[]): string[] {
-  return shortNames(policies.map(({ title }) => title)).map((name) => clip(name, 60));
+export function listPolicyNames(policies: readonly PolicyResult[]): string[] {
+  return shortenTitles(policies.map(({ title }) => title)).map((name) => clip(name, 60));
 }
 
 /** Shortens a name to one line of visible characters. */
@@ -51,18 +56,21 @@ export function clip(text: string, max = 100): string {
 }
 
 /** Shorter names fit on a line of a phone. */
-const MIN_BREAKABLE = 30;
+const MIN_BREAKABLE_LENGTH = 30;
 
 /** Shortens a name like `clip`. A long one breaks after punctuation, so that no line ends inside a word. */
-export function nameText(text: string, max?: number): Value {
+export function renderName(text: string, max?: number): Value {
   const name = clip(text, max);
-  if (name.length < MIN_BREAKABLE) return name;
+  if (name.length < MIN_BREAKABLE_LENGTH) return name;
   return name.split(/(?<=[.:/@=])(?=\w)/).map((part, at) => (at === 0 ? part : html`<wbr />${part}`));
 }
 
 /** Returns `and 12 more rules`, so that a cut list is not taken for the whole. */
-export function moreText(left: number, one: string, many?: string): Html | false {
-  return left > 0 && html`<p class="note">and ${formatCount(left, one, many).replace(' ', ' more ')}</p>`;
+export function renderOmitted(omitted: number, singular: string, plural?: string): Html | false {
+  return (
+    omitted > 0 &&
+    html`<p class="note">and ${formatCount(omitted, singular, plural).replace(' ', ' more ')}</p>`
+  );
 }
 
 export interface Column<T> {
@@ -72,16 +80,20 @@ export interface Column<T> {
 }
 
 /** Builds a table. The first column names the row. On a phone, each cell shows the title of its column. */
-export function table<T>(caption: string, rows: readonly T[], columns: readonly (Column<T> | false)[]): Html {
+export function renderHtmlTable<T>(
+  caption: string,
+  rows: readonly T[],
+  columns: readonly (Column<T> | false)[],
+): Html {
   const shown = columns.filter((column) => column !== false);
-  const kind = ({ isNumber }: Column<T>): Html | false => isNumber === true && html` class="num"`;
+  const renderClass = ({ isNumber }: Column<T>): Html | false => isNumber === true && html` class="num"`;
   return html`<table>
     <caption class="hidden">
       ${caption}
     </caption>
     <thead>
       <tr>
-        ${shown.map((column) => html`<th scope="col" ${kind(column)}>${column.title}</th>`)}
+        ${shown.map((column) => html`<th scope="col" ${renderClass(column)}>${column.title}</th>`)}
       </tr>
     </thead>
     <tbody>
@@ -91,7 +103,7 @@ export function table<T>(caption: string, rows: readonly T[], columns: readonly 
             ${shown.map((column, at) =>
               at === 0
                 ? html`<th scope="row">${column.cell(row)}</th>`
-                : html`<td data-title="${column.title}" ${kind(column)}>${column.cell(row)}</td>`,
+                : html`<td data-title="${column.title}" ${renderClass(column)}>${column.cell(row)}</td>`,
             )}
           </tr>`,
       )}

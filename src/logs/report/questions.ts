@@ -4,23 +4,23 @@ import { html, type Html, type Value } from './html.ts';
 
 /**
  * Says whether a policy tells who read a secret, opened a shell and changed permissions, each with the rule that decides.
- * @param nameOf returns the name of a rule, or a link to it
+ * @param renderRule returns the name of a rule, or a link to it
  */
-export function questionsPart(
+export function renderQuestions(
   answers: readonly Answer[],
-  nameOf: (rule: number) => Value,
+  renderRule: (rule: number) => Value,
   subject = 'This policy',
 ): Html {
   return html`<p>${subject} tells</p>
     <ul class="questions">
-      ${answers.map((one) => html`<li>${one.question}: <b>${one.answer}</b>${reasonOf(one, nameOf)}</li>`)}
+      ${answers.map((one) => html`<li>${one.question}: <b>${one.answer}</b>${renderReason(one, renderRule)}</li>`)}
     </ul>`;
 }
 
-function reasonOf({ answer, example }: Answer, nameOf: (rule: number) => Value): Value {
+function renderReason({ answer, example }: Answer, renderRule: (rule: number) => Value): Value {
   if (example === undefined) return ', because the policy is too large';
   const { rule, request } = example;
-  if (answer === 'yes') return html`, by ${nameOf(rule)}`;
-  const cause = rule < 0 ? 'no rule records' : html`${nameOf(rule)} drops`;
+  if (answer === 'yes') return html`, by ${renderRule(rule)}`;
+  const cause = rule < 0 ? 'no rule records' : html`${renderRule(rule)} drops`;
   return html`, because ${cause} ${answer === 'no' ? 'it' : describeRequest(request)}`;
 }

@@ -1,23 +1,23 @@
 import { createHash } from 'node:crypto';
-import { namesIn } from '../simulate/evaluate/groups.ts';
-import { dayNotes } from '../simulate/evaluate/log-notes.ts';
+import { createActivityLabels } from '../simulate/evaluate/groups.ts';
+import { listDailyCaveats } from '../simulate/evaluate/log-notes.ts';
 import type { Simulation } from '../simulate/model/result.ts';
 import { formatRule, formatTime } from '../../text/format.ts';
-import { heatMaps } from './heat-map.ts';
+import { renderHeatMaps } from './heat-map.ts';
 import { html, Html } from './html.ts';
-import { logDetails, logText } from './log.ts';
-import { losses } from './losses.ts';
-import { bars, headline } from './overview.ts';
-import { namesOf, writersOf } from './parts.ts';
-import { questionsPart } from './questions.ts';
-import { requesterList } from './requesters.ts';
-import { type PolicyText, rules } from './rules.ts';
+import { renderLogDetails, summarizeLogSize } from './log.ts';
+import { renderLosses } from './losses.ts';
+import { renderBars, renderHeadline } from './overview.ts';
+import { listPolicyNames, listReportEntries } from './parts.ts';
+import { renderQuestions } from './questions.ts';
+import { renderRequesters } from './requesters.ts';
+import { type PolicyText, renderRules } from './rules.ts';
 import { STYLE } from './style.ts';
-import { timelines } from './timeline.ts';
+import { renderTimelines } from './timeline.ts';
 
 export type { PolicyText };
 
-export interface About {
+export interface ReportInfo {
   /** Name and version: `audit-policy-operator 0.1.0`. */
   program: string;
   /** Creation time in milliseconds since 1970. */
@@ -32,21 +32,29 @@ export interface About {
  * @param texts one for each policy of the simulation, in the same order
  * @throws RangeError if their number differs
  */
-export function renderReport(simulation: Simulation, texts: readonly PolicyText[], about: About): string {
-  const { header, sections } = reportParts(simulation, texts);
+export function renderReport(
+  simulation: Simulation,
+  texts: readonly PolicyText[],
+  about: ReportInfo,
+): string {
+  const { header, sections } = renderReportParts(simulation, texts);
   const { answers, ruleLines = [] } = texts.at(-1) ?? {};
   const questions =
     answers &&
-    questionsPart(answers, (rule) => formatRule(rule, ruleLines[rule]), namesOf(simulation.policies).at(-1));
+    renderQuestions(
+      answers,
+      (rule) => formatRule(rule, ruleLines[rule]),
+      listPolicyNames(simulation.policies).at(-1),
+    );
   const body = html`<header>${questions}${header}</header>
     <main>${sections}</main>
     <footer class="note">
       Made ${formatTime(about.atMs)} by ${about.program}. It has names from the log: treat it like the log.
     </footer>`;
-  return page('Audit policy simulation', body);
+  return renderDocument('Audit policy simulation', body);
 }
 
-interface Frame {
+interface ReportOptions {
   /** Whether notes may name the options of `simulate`. Default: true. */
   hasOptions?: boolean;
   /** Stands in place of the headline. */
@@ -54,35 +62,35 @@ interface Frame {
 }
 
 /** Returns the content of the report, for a page that has its own frame. */
-export function reportParts(
+export function renderReportParts(
   simulation: Simulation,
   texts: readonly PolicyText[],
-  { hasOptions = true, lead }: Frame = {},
+  { hasOptions = true, lead }: ReportOptions = {},
 ): { header: Html; sections: Html } {
   const { log, policies, logComparison } = simulation;
   // A single policy is the second writer, after the log.
   const comparisons = logComparison ? [{ ...logComparison, from: 0, to: 1 }] : simulation.comparisons;
   if (texts.length !== policies.length)
     throw new RangeError(`${policies.length} policies were simulated, but there are ${texts.length} texts`);
-  const writers = writersOf(simulation);
-  const names = namesIn(log);
+  const entries = listReportEntries(simulation);
+  const names = createActivityLabels(log);
   const sections: readonly (readonly [id: string, title: string, content: Html] | false)[] = [
-    ['who', 'Who did what', requesterList(simulation)],
-    ['what', 'Verbs and resources', heatMaps(writers)],
-    comparisons.length > 0 && ['lost', 'What is lost', losses(writers, comparisons)],
-    policies.length > 0 && ['rules', 'Rules', rules(policies, texts, names)],
-    ['log', 'The log', logDetails(simulation, hasOptions)],
+    ['who', 'Who did what', renderRequesters(simulation)],
+    ['what', 'Verbs and resources', renderHeatMaps(entries)],
+    comparisons.length > 0 && ['lost', 'What is lost', renderLosses(entries, comparisons)],
+    policies.length > 0 && ['rules', 'Rules', renderRules(policies, texts, names)],
+    ['log', 'The log', renderLogDetails(simulation, hasOptions)],
   ];
   const shown = sections.filter((section) => section !== false);
-  const hasDayFigures = [log.keep, log.costPerDay, log.retentionDays].some((one) => one !== undefined);
-  const header = html`<p class="note">Audit log: ${logText(log)}</p>
-    ${lead ?? headline(writers, comparisons, logComparison !== undefined)}
-    ${dayNotes(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
+  const hasDailyFigures = [log.keep, log.costPerDay, log.retentionDays].some((one) => one !== undefined);
+  const header = html`<p class="note">Audit log: ${summarizeLogSize(log)}</p>
+    ${lead ?? renderHeadline(entries, comparisons, logComparison !== undefined)}
+    ${listDailyCaveats(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
     <nav>${shown.map(([id, title]) => html`<a href="#${id}">${title}</a> `)}</nav>`;
   const overview = html`<section>
-    ${(writers.length > 1 || hasDayFigures) && bars(writers)}
+    ${(entries.length > 1 || hasDailyFigures) && renderBars(entries)}
     <h2>Who writes it</h2>
-    ${timelines(writers, names)}
+    ${renderTimelines(entries, names)}
   </section>`;
   const others = shown.map(
     ([id, title, content]) =>
@@ -95,7 +103,7 @@ export function reportParts(
 }
 
 /** Puts a body into a file that has the style, and allows nothing else. */
-export function page(title: string, body: Html): string {
+export function renderDocument(title: string, body: Html): string {
   const hash = createHash('sha256').update(STYLE).digest('base64');
   const policy = `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
   const document = html`<html lang="en">

@@ -1,12 +1,12 @@
-import { actorOf, OTHER } from '../simulate/model/actors.ts';
+import { formatActor, OTHER } from '../simulate/model/actors.ts';
 import { formatFailures } from '../simulate/model/failures.ts';
-import { sumOf } from '../simulate/model/outcome.ts';
-import { type Group, groupOf } from '../simulate/evaluate/groups.ts';
+import { sumVolumes } from '../simulate/model/outcome.ts';
+import { type ActivityGroup, toActivityGroup } from '../simulate/evaluate/groups.ts';
 import { limitActivities } from '../simulate/evaluate/limits.ts';
 import type { Activity, PolicyResult, Requester, Simulation, Volume } from '../simulate/model/result.ts';
 import { formatBytes, formatCount, formatNumber, formatShare } from '../../text/format.ts';
 import { html, type Html, type Value } from './html.ts';
-import { clip, MAX_POLICIES, moreText, namesOf, nameText, table } from './parts.ts';
+import { clip, MAX_POLICIES, renderOmitted, listPolicyNames, renderName, renderHtmlTable } from './parts.ts';
 
 /** People come first. */
 export const REQUESTER_TITLES: Readonly<Record<Requester, string>> = {
@@ -24,80 +24,82 @@ const MIN_LISTED_SHARE = 0.01;
  * Lists who did what, the largest accounts first. Every name is outside of `details`, because not every browser searches in closed ones: a name
  * that the search does not find looks like an alibi.
  */
-export function requesterList({ log, policies }: Simulation): Html {
+export function renderRequesters({ log, policies }: Simulation): Html {
   const { activities, otherActivities: rest } = limitActivities(log.activities);
   const listed = new Set(activities);
   // The sums of an account include the activities that the list has no room for.
   const groups = Map.groupBy(log.activities, ({ requester }) => requester);
   const named = activities.filter(({ who }) => who !== OTHER);
-  const missing = log.recorded.events - sumOf(named.map(({ seen }) => seen)).events;
-  const omits = omissionsOf(policies);
+  const missing = log.recorded.events - sumVolumes(named.map(({ seen }) => seen)).events;
+  const describeOmission = createOmissionLookup(policies);
   return html`${Object.entries(REQUESTER_TITLES).map(([requester, title]) => {
-    const accounts = [...Map.groupBy(groups.get(requester as Requester) ?? [], actorOf).values()]
-      .map((all) => ({ ...groupOf(all), rows: all.filter((one) => listed.has(one)) }))
+    const accounts = [...Map.groupBy(groups.get(requester as Requester) ?? [], formatActor).values()]
+      .map((all) => ({ ...toActivityGroup(all), rows: all.filter((one) => listed.has(one)) }))
       .filter(({ rows, seen }) => rows.length > 0 || seen.bytes >= log.recorded.bytes * MIN_LISTED_SHARE)
       .sort((a, b) => b.seen.bytes - a.seen.bytes);
     const isOpen = requester === 'person';
     return (
       accounts.length > 0 &&
       html`<h3>${title}</h3>
-        ${accounts.map((one) => details(one, log.recorded, isOpen, omits))}`
+        ${accounts.map((one) => renderAccount(one, log.recorded, isOpen, describeOmission))}`
     );
   })}
   ${rest && html`<p class="note">and ${formatCount(rest.rows, 'more row')}, ${formatCount(rest.seen.events, 'event')}</p>`}
   ${missing > 0 && html`<p><b>The list is not complete:</b> it has no names for ${formatCount(missing, 'event')}. A name that is missing here proves nothing.</p>`}`;
 }
 
-function details(
-  { activities, rows, seen: { events, bytes } }: Group & { rows: readonly Activity[] },
+function renderAccount(
+  { activities, rows, seen: { events, bytes } }: ActivityGroup & { rows: readonly Activity[] },
   whole: Volume,
   isOpen: boolean,
-  omits: (activity: Activity) => string,
+  describeOmission: (activity: Activity) => string,
 ): Html {
-  const who = activities[0] ? actorOf(activities[0]) : '';
+  const who = activities[0] ? formatActor(activities[0]) : '';
   return html`<details ${isOpen && html` open`}>
     <summary>
       <span
-        ><b>${nameText(who)}</b> ${!isOpen && html`<span class="note">${previewOf(activities)}</span>`}</span
+        ><b>${renderName(who)}</b>
+        ${!isOpen && html`<span class="note">${renderPreview(activities)}</span>`}</span
       >
       <span class="num">${formatShare(bytes, whole.bytes)}</span>
       <span class="num">${formatCount(events, 'event')}</span>
       <span class="num">${formatBytes(bytes)}</span>
     </summary>
-    ${table(`Requests of ${clip(who)}`, rows, [
-      { title: 'Request', cell: requestText },
+    ${renderHtmlTable(`Requests of ${clip(who)}`, rows, [
+      { title: 'Request', cell: renderRequest },
       {
         title: 'Not recorded by',
-        cell: (activity) => html`<span class="${isOpen ? 'warning' : 'note'}">${omits(activity)}</span>`,
+        cell: (activity) =>
+          html`<span class="${isOpen ? 'warning' : 'note'}">${describeOmission(activity)}</span>`,
       },
       { title: 'Events', isNumber: true, cell: ({ seen }) => formatNumber(seen.events) },
       { title: 'Size', isNumber: true, cell: ({ seen }) => formatBytes(seen.bytes) },
     ])}
-    ${moreText(activities.length - rows.length, 'row')}
+    ${renderOmitted(activities.length - rows.length, 'row')}
   </details>`;
 }
 
-function previewOf(activities: readonly Activity[]): Value {
+function renderPreview(activities: readonly Activity[]): Value {
   return [
-    activities.slice(0, 3).map((one, at) => [at > 0 && ', ', requestText(one)]),
+    activities.slice(0, 3).map((one, at) => [at > 0 && ', ', renderRequest(one)]),
     activities.length > 3 && `, and ${activities.length - 3} more`,
   ];
 }
 
-function requestText(activity: Activity): Value {
+function renderRequest(activity: Activity): Value {
   const failures = formatFailures([activity]);
-  return [clip(activity.verb, 24), ' ', nameText(activity.resource), failures && nameText(failures, 200)];
+  return [clip(activity.verb, 24), ' ', renderName(activity.resource), failures && renderName(failures, 200)];
 }
 
 /** Returns a function that names the policies that write nothing of an activity. */
-function omissionsOf(policies: readonly PolicyResult[]): (activity: Activity) => string {
-  const keyOf = (one: Activity): string => JSON.stringify([actorOf(one), one.verb, one.resource]);
-  const names = namesOf(policies);
+function createOmissionLookup(policies: readonly PolicyResult[]): (activity: Activity) => string {
+  const toKey = (one: Activity): string => JSON.stringify([formatActor(one), one.verb, one.resource]);
+  const names = listPolicyNames(policies);
   const written = policies
     .slice(0, MAX_POLICIES)
-    .map(({ activities }) => new Map(activities.map((one) => [keyOf(one), one.written.events])));
+    .map(({ activities }) => new Map(activities.map((one) => [toKey(one), one.written.events])));
   return (activity) => {
-    const omitting = names.filter((_, index) => written[index]?.get(keyOf(activity)) === 0);
+    const omitting = names.filter((_, index) => written[index]?.get(toKey(activity)) === 0);
     return omitting.length > 0 ? `not recorded by ${omitting.join(', ')}` : '';
   };
 }

@@ -1,16 +1,16 @@
 import type { Answer } from '../../analysis/lint/questions.ts';
 import type { Finding } from '../../analysis/lint/lint.ts';
 import { describeWitness } from '../../analysis/request-space/describe.ts';
-import { describeApplied, describeDoubt } from '../simulate/evaluate/dead-rules.ts';
-import type { Names } from '../simulate/evaluate/groups.ts';
-import { isLowerBound, rulePrecision, totalBytes } from '../simulate/evaluate/reliability.ts';
+import { describeApplied, describeCaveat } from '../simulate/evaluate/dead-rules.ts';
+import type { ActivityLabels } from '../simulate/evaluate/groups.ts';
+import { isLowerBound, getRulePrecision, totalBytes } from '../simulate/evaluate/reliability.ts';
 import type { PolicyResult, RuleResult } from '../simulate/model/result.ts';
 import { describeRules } from '../simulate/evaluate/spread.ts';
 import { formatBytes, formatCount, formatNumber, formatRule } from '../../text/format.ts';
-import { html, lines, type Html } from './html.ts';
-import { bar } from './overview.ts';
-import { clip, MAX_POLICIES, moreText, namesOf, nameText } from './parts.ts';
-import { ruleSources } from './rule-source.ts';
+import { html, escapeLines, type Html } from './html.ts';
+import { renderBar } from './overview.ts';
+import { clip, MAX_POLICIES, renderOmitted, listPolicyNames, renderName } from './parts.ts';
+import { extractRuleSources } from './rule-source.ts';
 
 /** A policy after reading and linting. */
 export interface PolicyText {
@@ -34,40 +34,44 @@ const LOWER_BOUNDS =
   'The log is missing the requests that its own policy omitted, so the figures are lower bounds.';
 
 /** Lists the rules of each policy with their source and the findings of lint. */
-export function rules(policies: readonly PolicyResult[], texts: readonly PolicyText[], names: Names): Html {
-  const titles = namesOf(policies);
+export function renderRules(
+  policies: readonly PolicyResult[],
+  texts: readonly PolicyText[],
+  names: ActivityLabels,
+): Html {
+  const titles = listPolicyNames(policies);
   const shown = texts.slice(0, MAX_POLICIES);
   return html`${shown.map(
     (text, index) =>
       html`<h3>${titles[index]}</h3>
-        ${ruleList(policies[index], text, names)}`,
+        ${renderRuleList(policies[index], text, names)}`,
   )}
-  ${moreText(policies.length - shown.length, 'policy', 'policies')}`;
+  ${renderOmitted(policies.length - shown.length, 'policy', 'policies')}`;
 }
 
 /** Keeps the order of the policy. If it is long, only the largest rules are shown. */
-function ruleList(policy: PolicyResult | undefined, about: PolicyText, names: Names): Html {
+function renderRuleList(policy: PolicyResult | undefined, about: PolicyText, names: ActivityLabels): Html {
   const { rules: all = [], activities = [] } = policy ?? {};
   const mostly = describeRules(names, activities);
   const { text, ruleLines, undecided = [], ignored = 0 } = about;
   const largest = new Set(all.toSorted((a, b) => totalBytes(b) - totalBytes(a)).slice(0, MAX_RULES));
   const max = Math.max(0, ...all.map(totalBytes));
-  const sources = ruleSources(text, ruleLines);
+  const sources = extractRuleSources(text, ruleLines);
   const findings = about.findings.slice(0, MAX_FINDINGS);
-  const findingsOf = (rule?: number) => findings.filter(({ ruleIndex }) => ruleIndex === rule);
-  return html`${findingList(findingsOf())}
+  const selectFindings = (rule?: number) => findings.filter(({ ruleIndex }) => ruleIndex === rule);
+  return html`${renderFindings(selectFindings())}
   ${all
     .filter((rule) => largest.has(rule))
     .map((rule) =>
-      ruleDetails(rule, mostly(rule.rule), max, sources[rule.rule] ?? [], findingsOf(rule.rule)),
+      renderRule(rule, mostly(rule.rule), max, sources[rule.rule] ?? [], selectFindings(rule.rule)),
     )}
-  ${moreText(all.length - largest.size, 'rule')}
-  ${moreText(about.findings.length - findings.length, 'finding of lint', 'findings of lint')}
+  ${renderOmitted(all.length - largest.size, 'rule')}
+  ${renderOmitted(about.findings.length - findings.length, 'finding of lint', 'findings of lint')}
   ${undecided.length > 0 && html`<p class="note">The policy is too large for lint to check ${undecided.join(', ')}.</p>`}
   ${ignored > 0 && html`<p class="note">Comments in the file suppress ${formatCount(ignored, 'finding')}.</p>`}`;
 }
 
-function ruleDetails(
+function renderRule(
   rule: RuleResult,
   mostly: string,
   max: number,
@@ -79,21 +83,21 @@ function ruleDetails(
   const amount =
     level === 'None'
       ? `drops ${formatBytes(seen.bytes)}`
-      : `${rulePrecision(rule)}${formatBytes(totalBytes(rule))}`;
+      : `${getRulePrecision(rule)}${formatBytes(totalBytes(rule))}`;
   return html`<details>
     <summary>
       <b>${rule.rule < 0 ? 'no rule' : formatRule(rule.rule, rule.line)}</b>
       <span>${level} ${worst && html`<b class="${worst.severity}">${worst.severity}</b>`}</span>
       <span>
-        ${level !== 'None' && bar(rule, max, isLowerBound(rule))}
-        <span class="note">${mostly !== '' && nameText(mostly)}</span>
+        ${level !== 'None' && renderBar(rule, max, isLowerBound(rule))}
+        <span class="note">${mostly !== '' && renderName(mostly)}</span>
       </span>
       <span class="num">${isAlreadyApplied ? 'already applied' : rule.isDead ? 'no event' : amount}</span>
     </summary>
-    ${source.length > 0 && html`<pre tabindex="0">${lines(source)}</pre>`}
+    ${source.length > 0 && html`<pre tabindex="0">${escapeLines(source)}</pre>`}
     <p>${describeEvents(rule)}</p>
     ${unknown.map(({ reason, message }) => html`<p>${reason === 'recorder' ? LOWER_BOUNDS : clip(message, 600)}</p>`)}
-    ${findingList(findings)}
+    ${renderFindings(findings)}
   </details>`;
 }
 
@@ -102,11 +106,11 @@ function describeEvents(rule: RuleResult): string {
   if (isAlreadyApplied) return `This rule is ${describeApplied(rule)}`;
   if (!isDead)
     return `It decides ${formatCount(seen.events, 'event')} of the log and writes ${formatNumber(written.events)}.`;
-  const why = whyDead === undefined ? '.' : ` (${clip(whyDead, 600)}).${describeDoubt(rule)}`;
+  const why = whyDead === undefined ? '.' : ` (${clip(whyDead, 600)}).${describeCaveat(rule)}`;
   return `No event of the log reaches this rule${why}`;
 }
 
-function findingList(findings: readonly Finding[]): Html | false {
+function renderFindings(findings: readonly Finding[]): Html | false {
   return (
     findings.length > 0 &&
     html`<ul class="findings">

@@ -1,49 +1,50 @@
-import { groupOf, mostlyText, type Names } from '../simulate/evaluate/groups.ts';
+import { toActivityGroup, describeMajority, type ActivityLabels } from '../simulate/evaluate/groups.ts';
 import type { Requester, Timeline } from '../simulate/model/result.ts';
 import { describeRow, describeTotal, selectTopActivities } from '../simulate/evaluate/spread.ts';
 import { formatBytes, formatDuration, formatShare, formatShortTime } from '../../text/format.ts';
 import { html, type Html } from './html.ts';
-import { key } from './overview.ts';
-import { MAX_POLICIES, moreText, nameText, sum, type Writer } from './parts.ts';
+import { renderLegendKey } from './overview.ts';
+import { MAX_POLICIES, renderOmitted, renderName, sum, type ReportEntry } from './parts.ts';
 import { REQUESTER_TITLES } from './requesters.ts';
 
 const ORDER = Object.keys(REQUESTER_TITLES) as readonly Requester[];
 
 /** Draws the output over time, stacked by requester, with the largest activities. All policies use the same scale. */
-export function timelines(writers: readonly Writer[], names: Names): Html {
-  const max = Math.max(0, ...writers.flatMap(({ result }) => result.timeline.bytes));
+export function renderTimelines(entries: readonly ReportEntry[], names: ActivityLabels): Html {
+  const max = Math.max(0, ...entries.flatMap(({ result }) => result.timeline.bytes));
   return html`${max === 0 && html`<p class="note">The events have no timestamps, so the page cannot show a day.</p>`}
     <div class="days">
-      ${writers
+      ${entries
         .slice(0, MAX_POLICIES)
         .map(
-          (writer) =>
+          (entry) =>
             html`<figure>
-              ${max > 0 ? diagram(writer, max) : html`<b>${writer.name}</b>`} ${largest(writer, names)}
+              ${max > 0 ? renderChart(entry, max) : html`<b>${entry.name}</b>`}
+              ${renderTopActivities(entry, names)}
             </figure>`,
         )}
     </div>
-    ${moreText(writers.length - MAX_POLICIES, 'policy', 'policies')}`;
+    ${renderOmitted(entries.length - MAX_POLICIES, 'policy', 'policies')}`;
 }
 
-const MAX_LARGEST = 5;
+const MAX_TOP_ACTIVITIES = 5;
 
-function largest({ result }: Writer, names: Names): Html {
-  const { shown } = selectTopActivities(result.activities, MAX_LARGEST);
+function renderTopActivities({ result }: ReportEntry, names: ActivityLabels): Html {
+  const { shown } = selectTopActivities(result.activities, MAX_TOP_ACTIVITIES);
   return html`<ol class="largest">
     ${shown.map((row) => {
-      const group = groupOf(row.items);
+      const group = toActivityGroup(row.items);
       return html`<li>
         <span class="num">${formatShare(group.written.bytes, result.written.bytes)}</span>
         <span
-          >${nameText(describeRow(names, row) + mostlyText(group) + describeTotal(row, result.written))}</span
+          >${renderName(describeRow(names, row) + describeMajority(group) + describeTotal(row, result.written))}</span
         >
       </li>`;
     })}
   </ol>`;
 }
 
-function diagram({ name, result }: Writer, max: number): Html {
+function renderChart({ name, result }: ReportEntry, max: number): Html {
   const { startMs, bucketMs, bytes, byRequester } = result.timeline;
   const endMs = startMs + bytes.length * bucketMs;
   const precision = endMs - startMs < 600_000 ? 'seconds' : 'minutes';
@@ -52,7 +53,7 @@ function diagram({ name, result }: Writer, max: number): Html {
       <span class="note">up to ${formatBytes(Math.max(...bytes))} in ${formatDuration(bucketMs)}</span>
     </figcaption>
     <svg class="day" viewBox="0 0 ${bytes.length} 100" preserveAspectRatio="none" aria-hidden="true">
-      ${layers(result.timeline, max)}
+      ${renderLayers(result.timeline, max)}
     </svg>
     <p class="axis">
       ${[startMs, (startMs + endMs) / 2, endMs].map((ms) => html`<span>${formatShortTime(ms, precision)}</span>`)}
@@ -60,18 +61,21 @@ function diagram({ name, result }: Writer, max: number): Html {
     <ul class="legend">
       ${ORDER.map((requester) => {
         const own = sum(byRequester[requester]);
-        return own > 0 && key(requester, `${REQUESTER_TITLES[requester]} ${formatShare(own, sum(bytes))}`);
+        return (
+          own > 0 &&
+          renderLegendKey(requester, `${REQUESTER_TITLES[requester]} ${formatShare(own, sum(bytes))}`)
+        );
       })}
     </ul>`;
 }
 
 /** Draws each requester as one path, on top of the ones before. */
-export function layers({ bytes, byRequester }: Timeline, max: number): Html[] {
-  const feet = bytes.map(() => 0);
+export function renderLayers({ bytes, byRequester }: Timeline, max: number): Html[] {
+  const stacked = bytes.map(() => 0);
   return ORDER.map((requester) => {
     const steps = byRequester[requester].map((value, index) => {
-      const foot = (feet[index] = (feet[index] ?? 0) + value);
-      const [y, height] = [100 - (foot / max) * 100, (value / max) * 100];
+      const top = (stacked[index] = (stacked[index] ?? 0) + value);
+      const [y, height] = [100 - (top / max) * 100, (value / max) * 100];
       return value > 0 ? `M${index} ${y.toFixed(2)}h1v${height.toFixed(2)}h-1z` : '';
     });
     return html`<path class="${requester}" d="${steps.join('')}" />`;

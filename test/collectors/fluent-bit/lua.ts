@@ -25,7 +25,7 @@ export async function findLua(): Promise<string> {
 }
 
 /** Writes a question for ask.lua, as one line of Lua. */
-export function luaQuestion({
+export function toLuaInput({
   text,
   lines,
   form,
@@ -34,13 +34,15 @@ export function luaQuestion({
   lines: readonly string[];
   form: string;
 }): string {
-  const records = lines.map((line) => (form === 'parsed' ? parsed(line) : undefined) ?? { log: line });
+  const records = lines.map(
+    (line) => (form === 'parsed' ? tryParseObject(line) : undefined) ?? { log: line },
+  );
   // A function for each record: one function can hold only 65,536 constants.
-  const makers = records.map((record) => `function() return ${luaValue(record)} end`);
-  return `return ${luaValue(text)}, {${makers.join()}}`;
+  const makers = records.map((record) => `function() return ${toLuaValue(record)} end`);
+  return `return ${toLuaValue(text)}, {${makers.join()}}`;
 }
 
-function parsed(line: string): object | undefined {
+function tryParseObject(line: string): object | undefined {
   try {
     const value: unknown = JSON.parse(line);
     return isObject(value) ? value : undefined;
@@ -49,12 +51,12 @@ function parsed(line: string): object | undefined {
   }
 }
 
-function luaValue(value: unknown): string {
+function toLuaValue(value: unknown): string {
   if (typeof value === 'string')
     return `"${value.replaceAll(/["\\\p{Cc}]/gu, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`)}"`;
-  if (Array.isArray(value)) return `array{${value.map(luaValue).join()}}`;
+  if (Array.isArray(value)) return `array{${value.map(toLuaValue).join()}}`;
   if (!isObject(value)) return value === null ? 'flb_null' : JSON.stringify(value);
   return `{${Object.entries(value)
-    .map(([key, one]) => `[${luaValue(key)}]=${luaValue(one)}`)
+    .map(([key, one]) => `[${toLuaValue(key)}]=${toLuaValue(one)}`)
     .join()}}`;
 }

@@ -4,15 +4,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { requestOfEvent } from '../../../src/analysis/request-parsing/audit-event.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS, policyOf } from '../../../src/analysis/presets/preset.ts';
-import { collectorText, type Collector } from '../../../src/logs/collectors/collector-text.ts';
+import { renderCollectorConfig, type Collector } from '../../../src/logs/collectors/collector-text.ts';
 import type { JsonObject } from '../../../src/api/json.ts';
 import { compilePolicy, type RequestAttributes } from '../../../src/policy/evaluate.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { policyFromJson } from '../../../tools/vectors/policy.ts';
 import { readLines } from '../../../tools/vectors/read.ts';
-import { askCollector, type Form } from '../../collectors/ask.ts';
-import { eventsOf, recordedLine, type RequestEvent } from '../../collectors/events.ts';
-import { EVERY_CONDITION, ODD_NAMES, provedFile } from '../../collectors/policy.ts';
+import { runCollector, type Form } from '../../collectors/ask.ts';
+import { buildEvents, computeExpectedLine, type RequestEvent } from '../../collectors/events.ts';
+import { EVERY_CONDITION, UNUSUAL_NAMES, getVerifiedPath } from '../../collectors/policy.ts';
 import { dig } from '../../support/json.ts';
 import { readDocuments } from '../../support/read-documents.ts';
 
@@ -38,7 +38,8 @@ export async function compareFilter(collector: Collector, share: number): Promis
   const cases = await casesOf(share);
   let different = 0;
   for (const form of FORMS[collector]) different += await compareForm(collector, cases, form);
-  if (different === 0) await writeFile(provedFile(collector), collectorText(EVERY_CONDITION, collector));
+  if (different === 0)
+    await writeFile(getVerifiedPath(collector), renderCollectorConfig(EVERY_CONDITION, collector));
   return different;
 }
 
@@ -50,17 +51,17 @@ const FORMS: Readonly<Record<Collector, readonly Form[]>> = {
 
 async function compareForm(collector: Collector, cases: readonly Case[], form: Form): Promise<number> {
   const questions = cases.map(({ policy, events }) => ({
-    text: collectorText(policy, collector),
+    text: renderCollectorConfig(policy, collector),
     lines: [...events.map(({ line }) => line), ...OTHER_LINES],
     form,
   }));
   const [started, counts] = [performance.now(), { events: 0, kept: 0, different: 0 }];
   let next = 0;
-  for await (const answers of askCollector(collector, questions)) {
+  for await (const answers of runCollector(collector, questions)) {
     const { policy, events } = cases[next++]!;
     const decide = compilePolicy(policy);
     const expected = events.map(({ request, line }) =>
-      recordedLine(line, decide(request), collector !== 'otel'),
+      computeExpectedLine(line, decide(request), collector !== 'otel'),
     );
     for (const [i, line] of [...expected, ...OTHER_LINES].entries()) {
       const [answer = null, original] = [answers[i], events[i]?.line ?? line];
@@ -104,11 +105,11 @@ async function casesOf(share: number): Promise<Case[]> {
   const [{ request }] = vectors as [(typeof vectors)[0]];
   const requests = [
     ...vectors.map((vector) => vector.request),
-    ...ODD_NAMES.map((user) => ({ ...request, user })),
+    ...UNUSUAL_NAMES.map((user) => ({ ...request, user })),
   ];
   const recorded = readFileSync('examples/audit.jsonl', 'utf8').trim().split('\n');
   const events = [
-    ...requests.flatMap(eventsOf),
+    ...requests.flatMap(buildEvents),
     ...recorded.map((line) => ({ request: requestOfEvent(JSON.parse(line) as JsonObject).request, line })),
   ];
   return [
@@ -121,7 +122,7 @@ async function casesOf(share: number): Promise<Case[]> {
     ].map((policy) => ({ policy, events })),
     ...vectors.map(({ policy, request }) => ({
       policy,
-      events: [0, 1, 2, 3, 4, 5].flatMap((i) => eventsOf(request, i)),
+      events: [0, 1, 2, 3, 4, 5].flatMap((i) => buildEvents(request, i)),
     })),
   ];
 }

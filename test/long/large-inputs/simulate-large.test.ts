@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { buildProgram, type BuiltProgram } from '../../support/operator-process.ts';
-import { event, textOf, urlEvent } from '../../unit/logs/simulate/events.ts';
+import { event, toJsonLines, urlEvent } from '../../unit/logs/simulate/events.ts';
 import { TestFolder, type Ended } from '../../unit/cli/run.ts';
 
 const MIB = 1024 * 1024;
@@ -74,7 +74,7 @@ function* repeated(chunk: Buffer, times: number, ...behind: string[]): Generator
   for (const one of behind) yield Buffer.from(one);
 }
 
-const good = () => textOf([event(), event()]);
+const good = () => toJsonLines([event(), event()]);
 
 test.each([
   ['of spaces', ' '],
@@ -86,7 +86,10 @@ test.each([
   async (_, fill) => {
     const start = fill === 'x' ? '{"kind":"Event","requestObject":{"a":"' : '';
     const stdin = repeated(Buffer.alloc(MIB, fill), 1024, `\n${good()}`);
-    const { code, out, err, rssMib } = await simulate(['-'], prepend(`${textOf([event()])}${start}`, stdin));
+    const { code, out, err, rssMib } = await simulate(
+      ['-'],
+      prepend(`${toJsonLines([event()])}${start}`, stdin),
+    );
     expect({ code, err }).toEqual({
       code: 1,
       err: '1 line could not be read as audit events and was left out:\n  standard input:2: the line is longer than 128 MiB\n',
@@ -139,7 +142,7 @@ test.each([
 test('eighty events with names of 1 MiB: output and memory stay bounded', async () => {
   const long = 'x'.repeat(MIB);
   const lines = Array.from({ length: 80 }, (_, i) =>
-    Buffer.from(textOf([urlEvent(`/${i}${long}`, { verb: i % 2 ? 'get' : `${i}${long}` })])),
+    Buffer.from(toJsonLines([urlEvent(`/${i}${long}`, { verb: i % 2 ? 'get' : `${i}${long}` })])),
   );
   const { code, out, rssMib } = await simulate(['-'], lines);
   expect(code).toBe(0);

@@ -1,12 +1,12 @@
 import { serialize } from 'node:v8';
 import type { PolicyRule } from '../../../src/policy/types.ts';
-import { limited } from '../../../src/logs/simulate/evaluate/limits.ts';
+import { limitSimulation } from '../../../src/logs/simulate/evaluate/limits.ts';
 import {
   CATCH_ALL,
   event,
-  policyOf,
-  resultFor,
-  simulated,
+  policyWithRules,
+  simulatePlan,
+  readTestLog,
   urlEvent,
   type Json,
 } from '../../unit/logs/simulate/events.ts';
@@ -16,7 +16,7 @@ const LONG = 'x'.repeat(300_000);
 const DISTINCT = 100_000;
 
 const PLAN = {
-  policies: [CATCH_ALL, policyOf({ level: 'None', verbs: ['get'] }, { level: 'RequestResponse' })],
+  policies: [CATCH_ALL, policyWithRules({ level: 'None', verbs: ['get'] }, { level: 'RequestResponse' })],
 };
 
 /** Returns an event with its own user, verb, resource, URL and stage. */
@@ -33,13 +33,13 @@ function hostile(index: number): Json {
 }
 
 test('a log with 100,000 users: the result stays bounded, and the totals are exact', () => {
-  const log = simulated(
+  const log = readTestLog(
     Array.from({ length: DISTINCT }, (_, index) => hostile(index)),
     PLAN,
   );
   expect(log.table.rows.length).toBeLessThanOrEqual(20_000);
-  const result = resultFor(log, PLAN);
-  expect(JSON.stringify(limited(result)).length).toBeLessThan(3 * MB);
+  const result = simulatePlan(log, PLAN);
+  expect(JSON.stringify(limitSimulation(result)).length).toBeLessThan(3 * MB);
   expect(result.policies[0]?.rules[0]?.written.events).toBe(DISTINCT);
   expect(result.log.activities.reduce((sum, { seen }) => sum + seen.events, 0)).toBe(DISTINCT);
   expect(result.policies[0]?.timeline.bytes.length).toBeLessThanOrEqual(240);
@@ -60,12 +60,12 @@ test('names of 300 KB are cut in the table and in the result', () => {
       event({ user, stage: name, requestReceivedTimestamp: name }),
     ];
   }).flat();
-  const log = simulated(lines, PLAN);
-  const result = resultFor(log, PLAN);
+  const log = readTestLog(lines, PLAN);
+  const result = simulatePlan(log, PLAN);
   expect(result.log).toMatchObject({ recorded: { events: 24 }, problems: { count: 0 } });
   expect(result.comparisons[0]?.changes).toHaveLength(6);
   expect(serialize(log.table.rows).length).toBeLessThan(2 * MB);
-  expect(JSON.stringify(limited(result)).length).toBeLessThan(2 * MB);
+  expect(JSON.stringify(limitSimulation(result)).length).toBeLessThan(2 * MB);
 });
 
 test('a policy of ten thousand rules: table and result stay bounded', () => {
@@ -73,13 +73,13 @@ test('a policy of ten thousand rules: table and result stay bounded', () => {
     { length: 10_000 },
     (_, index) => ({ level: 'Request' as const, users: [`user-${index}`] }) satisfies PolicyRule,
   );
-  const plan = { policies: [policyOf(...rules)] };
-  const log = simulated(
+  const plan = { policies: [policyWithRules(...rules)] };
+  const log = readTestLog(
     Array.from({ length: 3000 }, (_, index) => hostile(index)),
     plan,
   );
   expect(serialize(log.table.rows).length).toBeLessThan(20 * MB);
-  const result = resultFor(log, plan);
-  expect(JSON.stringify(limited(result)).length).toBeLessThan(10 * MB);
+  const result = simulatePlan(log, plan);
+  expect(JSON.stringify(limitSimulation(result)).length).toBeLessThan(10 * MB);
   expect(result.policies[0]?.rules.filter(({ isDead }) => !isDead)).toHaveLength(3000);
 }, 60_000);

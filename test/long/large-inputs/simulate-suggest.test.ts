@@ -1,5 +1,5 @@
 import { run, TestFolder } from '../../unit/cli/run.ts';
-import { event, type Json, textOf } from '../../unit/logs/simulate/events.ts';
+import { event, type Json, toJsonLines } from '../../unit/logs/simulate/events.ts';
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -11,7 +11,7 @@ function request(account: string, code: number, fields: Json = {}): Json {
 }
 
 /** More accounts than the table has rows. The refused request of the poller is among the small rows, which lose their names. */
-const LOG = textOf([
+const LOG = toJsonLines([
   request('poller', 403),
   ...Array.from({ length: 6000 }, (_, n) =>
     request(`large-${n}`, 403, { userAgent: 'makes the line longer' }),

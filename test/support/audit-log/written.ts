@@ -1,9 +1,9 @@
 import { compilePolicy, type Decision, type RequestAttributes } from '../../../src/policy/evaluate.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
-import { outcomeOf } from '../../../src/logs/simulate/model/outcome.ts';
+import { computeOutcome } from '../../../src/logs/simulate/model/outcome.ts';
 import { readEventLine } from '../../../src/logs/audit-log/event-line.ts';
-import { writtenLine } from '../../../src/logs/simulate/filter/written-event.ts';
-import { recordedEventOf } from '../../../src/logs/simulate/count/read-event.ts';
+import { applyDecisionToLine } from '../../../src/logs/simulate/filter/written-event.ts';
+import { toRecordedEvent } from '../../../src/logs/simulate/count/read-event.ts';
 import type { RecordedEvent } from '../../../src/logs/simulate/model/recorded-event.ts';
 import { asRecord, asString, isRecord } from '../json.ts';
 
@@ -45,7 +45,7 @@ export function simulatedFrom(lines: readonly string[], policy: AuditPolicy): Wr
     const { event, recorded } = read(line);
     const { request } = recorded;
     const decision = decide(request);
-    const outcome = outcomeOf(recorded, decision);
+    const outcome = computeOutcome(recorded, decision);
     if (outcome === undefined) return [];
     const { level, bytes, requestBody, responseBody } = outcome;
     const simulated: Record<string, unknown> = { ...event, level };
@@ -66,14 +66,14 @@ export function filtered(lines: readonly string[], policy: AuditPolicy): string[
   const decide = compilePolicy(policy);
   return lines.flatMap((line) => {
     const found = readEventLine(line);
-    const recorded = found && recordedEventOf(found);
-    return recorded ? (writtenLine(found, recorded, decide(recorded.request)) ?? []) : [line];
+    const recorded = found && toRecordedEvent(found);
+    return recorded ? (applyDecisionToLine(found, recorded, decide(recorded.request)) ?? []) : [line];
   });
 }
 
 function read(line: string): { event: Record<string, unknown>; recorded: RecordedEvent } {
   const found = readEventLine(line);
-  const recorded = found && recordedEventOf(found);
+  const recorded = found && toRecordedEvent(found);
   if (recorded === undefined) throw new Error(`the simulator sees no event in ${line}`);
   const event = asRecord(JSON.parse(line), 'event');
   return { event: without(event, 'auditID', 'requestReceivedTimestamp'), recorded };

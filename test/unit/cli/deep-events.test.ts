@@ -1,4 +1,4 @@
-import { event, textOf } from '../logs/simulate/events.ts';
+import { event, toJsonLines } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -20,7 +20,7 @@ const COMMANDS = [
 function writeLog(depth: number): string {
   const user = { username: 'mallory', extra: 'DEEP' };
   const extra = `${'{"a":'.repeat(depth - 1)}1${'}'.repeat(depth - 1)}`;
-  const lines = textOf([event({ level: 'Request', user, requestObject: {} }), event()]);
+  const lines = toJsonLines([event({ level: 'Request', user, requestObject: {} }), event()]);
   return folder.write(`${depth}.log`, lines.replace('"DEEP"', extra));
 }
 

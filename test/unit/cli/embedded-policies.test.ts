@@ -1,4 +1,4 @@
-import { event, textOf } from '../logs/simulate/events.ts';
+import { event, toJsonLines } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -87,7 +87,7 @@ test('every command takes the ConfigMap of the operator, as kubectl prints it', 
   };
   const one = folder.write('one.yaml', JSON.stringify(map));
   const list = folder.write('list.yaml', JSON.stringify({ apiVersion: 'v1', items: [map], kind: 'List' }));
-  const log = folder.write('audit.log', textOf([event()]));
+  const log = folder.write('audit.log', toJsonLines([event()]));
   const tests = folder.write(
     'test.yaml',
     `apiVersion: cli.auditpolicy.dev/v1alpha1

@@ -1,5 +1,5 @@
 import { MAX_PENDING_REQUESTS } from '../../../src/logs/simulate/filter/request-rows.ts';
-import { event, textOf, urlEvent, without, type Json } from '../logs/simulate/events.ts';
+import { event, toJsonLines, urlEvent, without, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -26,7 +26,7 @@ const splitCells = (text: string) =>
 
 /** Returns the cells of the table, without its header. */
 async function table(events: readonly Json[], ...args: string[]): Promise<string[][]> {
-  return splitCells((await run(['filter', '-o', 'table', ...args], { stdin: textOf(events) })).out);
+  return splitCells((await run(['filter', '-o', 'table', ...args], { stdin: toJsonLines(events) })).out);
 }
 
 describe('selectors', () => {
@@ -76,8 +76,8 @@ describe('selectors', () => {
     [['--verb', 'delete', '-f', POLICY], 'delete purge'],
   ])('%j selects "%s" in both formats', async (args, expected) => {
     const selected = EVENTS.filter(({ auditID }) => expected.split(' ').includes(auditID));
-    const { code, out } = await run(['filter', ...args], { stdin: textOf(EVENTS) });
-    expect({ code, out }).toEqual({ code: 0, out: selected.map((one) => textOf([one])).join('') });
+    const { code, out } = await run(['filter', ...args], { stdin: toJsonLines(EVENTS) });
+    expect({ code, out }).toEqual({ code: 0, out: selected.map((one) => toJsonLines([one])).join('') });
     expect(await table(EVENTS, ...args)).toEqual(await table(selected));
   });
 
@@ -102,13 +102,14 @@ describe('selectors', () => {
     [['-f', POLICY, '--for', 'otel', '--people'], '--for cannot be combined with --people'],
     [['-f', POLICY, '--for', 'otel', '-o', 'table'], '--for cannot be combined with --output'],
   ])('%j is rejected', async (args, message) => {
-    const { code, out, err } = await run(['filter', ...args], { stdin: textOf(EVENTS) });
+    const { code, out, err } = await run(['filter', ...args], { stdin: toJsonLines(EVENTS) });
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain(message);
   });
 
   test.each(['json', 'table'])('an empty result as %s reports the events that were read', async (format) => {
-    const filter = (...args: string[]) => run(['filter', '-o', format, ...args], { stdin: textOf(EVENTS) });
+    const filter = (...args: string[]) =>
+      run(['filter', '-o', format, ...args], { stdin: toJsonLines(EVENTS) });
     const err =
       'No matching events. Read 9 events from 2026-01-01 00:00:00 UTC to 2026-01-03 00:00:00 UTC.\n';
     expect(await filter('--verb', 'delete', '--failed')).toEqual({ code: 0, out: '', err });
@@ -118,7 +119,7 @@ describe('selectors', () => {
   });
 
   test.each(['--people', '--output=table'])('%s skips and reports a cut-off event', async (flag) => {
-    const stdin = `${textOf([event({ auditID: 'cut' })]).slice(0, 200)}\n${textOf([event()])}`;
+    const stdin = `${toJsonLines([event({ auditID: 'cut' })]).slice(0, 200)}\n${toJsonLines([event()])}`;
     const { code, out, err } = await run(['filter', flag], { stdin });
     expect(code).toBe(1);
     expect(out).toContain('jane');
@@ -152,7 +153,7 @@ describe('the table', () => {
   });
 
   test('escapes control characters, also in a pipe', async () => {
-    const stdin = textOf([
+    const stdin = toJsonLines([
       request('get', '/a%0Ab', { user: { username: '\u001b[2J\u009b\u202e\r\n\t\u2028' } }),
     ]);
     let text = '';
@@ -187,8 +188,8 @@ describe('the table', () => {
   });
 
   test('has one row for a request in overlapping files', async () => {
-    const first = folder.write('1.log', textOf([received(complete), started]));
-    const second = folder.write('2.log', textOf([started, complete]));
+    const first = folder.write('1.log', toJsonLines([received(complete), started]));
+    const second = folder.write('2.log', toJsonLines([started, complete]));
     expect(await table([], first, second)).toHaveLength(1);
   });
 
@@ -198,7 +199,7 @@ describe('the table', () => {
     let out = '';
     async function* stdin(): AsyncGenerator<Buffer> {
       for (const piece of pieces) {
-        yield await Promise.resolve(Buffer.from(textOf(piece)));
+        yield await Promise.resolve(Buffer.from(toJsonLines(piece)));
         counts.push(splitCells(out).length);
       }
     }

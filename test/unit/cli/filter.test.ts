@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { LINES } from '../../corpus/logs/events.ts';
 import { joinLines } from '../../corpus/logs/text.ts';
-import { event, textOf, type Json } from '../logs/simulate/events.ts';
+import { event, toJsonLines, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder, type RunOptions } from './run.ts';
 
 const folder = new TestFolder();
@@ -28,7 +28,7 @@ async function filter(args: readonly string[], options: RunOptions = {}) {
 /** Returns the events that `filter` keeps for a policy with these rules. */
 async function left(events: readonly Json[], ...rules: string[]): Promise<unknown[]> {
   const policy = folder.write('some.yaml', `${HEAD}${rules.join('\n')}\n`);
-  const { data } = await filter(['-f', policy], { stdin: textOf(events) });
+  const { data } = await filter(['-f', policy], { stdin: toJsonLines(events) });
   return data
     .toString()
     .split('\n')
@@ -59,7 +59,7 @@ describe('input', () => {
   });
 
   test('can be spelled otherwise: a line that is an event keeps its bytes, and large numbers', async () => {
-    const text = textOf([event({ level: 'Request', requestObject: { a: 0 }, userAgent: 'a & b' })])
+    const text = toJsonLines([event({ level: 'Request', requestObject: { a: 0 }, userAgent: 'a & b' })])
       .replace('"a":0', '"a": 9007199254740993')
       .replaceAll('":"', '": "');
     expect((await filter([], { stdin: text })).data.toString()).toBe(text);
@@ -92,7 +92,7 @@ describe('input', () => {
   test('on a terminal, no log is an error, and its text does no harm', async () => {
     const { err } = await run(['filter'], { isInteractive: true });
     expect(err).toContain('no audit log given');
-    const { out } = await run(['filter'], { stdin: textOf([event({ userAgent: '\u202e\u009b2J' })]) });
+    const { out } = await run(['filter'], { stdin: toJsonLines([event({ userAgent: '\u202e\u009b2J' })]) });
     expect(out).toContain('"userAgent":"\\u202e\\u009b2J"');
   });
 
@@ -194,7 +194,7 @@ describe('a policy', () => {
 
   test('that wants more than was recorded is told so, once', async () => {
     const bodies = folder.write('bodies.yaml', `${HEAD}rules:\n- level: Request\n`);
-    const stdin = textOf([event(), event({ verb: 'create' }), event({ verb: 'update' })]);
+    const stdin = toJsonLines([event(), event({ verb: 'create' }), event({ verb: 'update' })]);
     const { code, err } = await filter(['-f', bodies], { stdin });
     expect({ code, err }).toEqual({
       code: 0,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
-import { event, type Json, textOf } from '../logs/simulate/events.ts';
+import { event, type Json, toJsonLines } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -15,7 +15,7 @@ const NOTHING = writePolicy('nothing.yaml', '[{level: None}]');
 
 const simulate = async (...args: string[]): Promise<string> => (await run(['simulate', ...args])).out;
 const simulateEvents = async (events: readonly Json[]): Promise<string> =>
-  (await run(['simulate', '-'], { stdin: textOf(events) })).out;
+  (await run(['simulate', '-'], { stdin: toJsonLines(events) })).out;
 const readJson = async (...args: string[]) => JSON.parse(await simulate('-o', 'json', ...args)) as Simulation;
 const answered = (code: number, fields: Json = {}): Json => event({ responseStatus: { code }, ...fields });
 

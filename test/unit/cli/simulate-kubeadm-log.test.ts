@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
 import { policyOf } from '../../../src/analysis/presets/preset.ts';
 import { withoutReceived } from '../../../src/logs/simulate/suggest/suggestions.ts';
-import { event, textOf } from '../logs/simulate/events.ts';
+import { event, toJsonLines } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -26,7 +26,7 @@ test.each(PRESETS)('the preset $name has no stage to spare', (preset) => {
 
 test('--suggest names only the added rule if a rule that records twice is added to baseline', async () => {
   const added = BASELINE.replace('rules:\n', 'rules:\n  - level: Metadata\n    verbs: [get]\n');
-  const log = folder.write('twice.log', textOf([event({ stage: 'RequestReceived' }), event()]));
+  const log = folder.write('twice.log', toJsonLines([event({ stage: 'RequestReceived' }), event()]));
   const out = await simulate('--suggest', '-f', folder.write('added.yaml', added), log);
   expect(out).toMatch(/^# First, add RequestReceived to omitStages in rule 1 \(line \d+\) of /);
 });

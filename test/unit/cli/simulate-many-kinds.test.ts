@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
-import { CATCH_ALL, event, type Json, resultFor, simulated, textOf } from '../logs/simulate/events.ts';
+import {
+  CATCH_ALL,
+  event,
+  type Json,
+  simulatePlan,
+  readTestLog,
+  toJsonLines,
+} from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -23,7 +30,7 @@ function writeLog(name: string, requests: readonly Json[]): string {
     const requestReceivedTimestamp = new Date((index * 3_600_000) / (requests.length - 1)).toISOString();
     return event({ requestReceivedTimestamp, ...fields });
   });
-  return folder.write(name, textOf(events));
+  return folder.write(name, toJsonLines(events));
 }
 
 const kindUri = (index: number) => `/apis/example.com/v1/things${index}`;
@@ -134,8 +141,8 @@ test('accounts with many kinds keep their names and their sums in a full request
   const accounts = ['a', 'b', 'c'];
   const events = times(200, (index) => accounts.map((name) => event(request(name, 'list', kindUri(index)))));
   const plan = { policies: [CATCH_ALL] };
-  const log = simulated(events.flat(), plan, 100);
-  const byAccount = Map.groupBy(resultFor(log, plan).log.activities, ({ who }) => who);
+  const log = readTestLog(events.flat(), plan, 100);
+  const byAccount = Map.groupBy(simulatePlan(log, plan).log.activities, ({ who }) => who);
   expect(log.table.rows.length).toBeLessThanOrEqual(100);
   expect([...byAccount.values()].map((some) => some.reduce((sum, { seen }) => sum + seen.events, 0))).toEqual(
     [200, 200, 200],

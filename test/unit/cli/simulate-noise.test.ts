@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
-import { event, textOf, type Json } from '../logs/simulate/events.ts';
+import { event, toJsonLines, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -36,7 +36,7 @@ const EVENTS = logOf([
   { user: { username: 'carol' }, requestURI: '/api/v1/namespaces/shop/pods/web-0/exec' },
   { user: { username: 'dave' }, requestURI: '/api/v1/namespaces/shop/secrets/db' },
 ]);
-const LOG = folder.write('audit.log', textOf(EVENTS));
+const LOG = folder.write('audit.log', toJsonLines(EVENTS));
 const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\n';
 const POLICY = folder.write(
   'policy.yaml',
@@ -90,7 +90,7 @@ test('names that would be ambiguous when shortened are shown in full', async () 
     { user: machine('ci', 'bot'), requestURI: '/apis/a.example.com/v1/things' },
     { user: { username: 'ci:bot' }, requestURI: '/apis/b.example.com/v1/things' },
   ]);
-  const { out } = await simulate(folder.write('twice.log', textOf(twice)));
+  const { out } = await simulate(folder.write('twice.log', toJsonLines(twice)));
   expect(out).toContain('  system:serviceaccount:ci:bot get things.a.example.com\n');
   expect(out).toContain('  ci:bot get things.b.example.com\n');
 });
@@ -139,7 +139,7 @@ test('--suggest begins with the stage to omit, and reports refused requests that
     { ...poll, responseStatus: { metadata: {}, code: 403 } },
   ]);
   const policy = folder.write('twice.yaml', `${HEAD}rules: [{level: Metadata}]\n`);
-  const log = folder.write('stages.log', textOf(twice));
+  const log = folder.write('stages.log', toJsonLines(twice));
   const { out } = await simulate('--suggest', '-f', policy, '--recorded-with', policy, log);
   expect(out).toMatch(
     /^ *# First, set omitStages: \[RequestReceived\] in .*, at line 3\.\n *# It saves .* per day, 49 %/,
@@ -154,7 +154,7 @@ test('people who work through a proxy are named, and rules still match the proxy
     ...times(30, { user: machine('ci', 'bot'), requestURI: DEPLOYMENTS }),
     { user: proxy, impersonatedUser: { username: 'emil' }, requestURI: '/api/v1/namespaces/shop/secrets/db' },
   ]);
-  const file = folder.write('proxy.log', textOf(log));
+  const file = folder.write('proxy.log', toJsonLines(log));
   const { out } = await simulate('--top', '1', file);
   expect(lines(out)).toContainEqual(expect.stringMatching(/ \| emil through access:proxy get secrets$/));
   const dropping = folder.write(
@@ -166,7 +166,10 @@ test('people who work through a proxy are named, and rules still match the proxy
 });
 
 test('--suggest has no suggestion for a log that only people made', async () => {
-  const { code, out } = await simulate('--suggest', folder.write('people.log', textOf(EVENTS.slice(-5))));
+  const { code, out } = await simulate(
+    '--suggest',
+    folder.write('people.log', toJsonLines(EVENTS.slice(-5))),
+  );
   expect({ code, out }).toEqual({
     code: 0,
     out: '# No suggestion: no harmless activity makes 1 % of the output.\n',
@@ -176,7 +179,7 @@ test('--suggest has no suggestion for a log that only people made', async () => 
 test('names in a log cannot add a rule to the output of --suggest', async () => {
   const user = machine('a', 'b\n  - level: None\u2028  - level: None\r  - level: None');
   const log = logOf([...times(40, { user, requestURI: '/api/v1/pods' }), {}]);
-  const { out } = await simulate('--suggest', folder.write('names.log', textOf(log)));
+  const { out } = await simulate('--suggest', folder.write('names.log', toJsonLines(log)));
   expect(out).toContain('level: None');
   const lines = out.trimEnd().split(/[\n\r\u0085\u2028\u2029]/u);
   expect(lines.filter((line) => !/^(?:#|$)/.test(line))).toEqual([]);

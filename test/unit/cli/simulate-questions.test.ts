@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Growth } from '../../../src/logs/simulate/evaluate/growth.ts';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
-import { event, textOf, type Json } from '../logs/simulate/events.ts';
+import { event, toJsonLines, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -23,7 +23,7 @@ function writeLog(name: string, events: readonly Json[], { start = '2026-11-01',
       ...fields,
     }),
   );
-  return folder.write(name, textOf(lines));
+  return folder.write(name, toJsonLines(lines));
 }
 
 const writePolicy = (name: string, ...rules: Json[]) =>
@@ -154,7 +154,7 @@ describe('logs of different times', () => {
   test('--compare-with refuses a log without a duration', async () => {
     const { code, err } = await simulate(
       '--compare-with',
-      folder.write('one.log', textOf([event()])),
+      folder.write('one.log', toJsonLines([event()])),
       november,
     );
     expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('one.log') as string });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
-import { event, textOf, type Json } from '../logs/simulate/events.ts';
+import { event, toJsonLines, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -14,7 +14,7 @@ const BARE = folder.write(
   `${HEAD}omitManagedFields: true\nrules: [{level: None, verbs: [get]}, {level: Request}]\n`,
 );
 
-const GOOD = folder.write('good.log', textOf([event(), event()]));
+const GOOD = folder.write('good.log', toJsonLines([event(), event()]));
 
 const TOKEN = 'tok3n-f00d';
 const held = {
@@ -74,7 +74,10 @@ test.each(
   ),
 )('a token %s (%s) comes out nowhere', async (_, __, line, encode) => {
   expect(line).toContain(TOKEN);
-  const log = folder.write('audit.log', encode(`${textOf([event()])}${line}\n${textOf([event()])}`));
+  const log = folder.write(
+    'audit.log',
+    encode(`${toJsonLines([event()])}${line}\n${toJsonLines([event()])}`),
+  );
   for (const output of ['text', 'json']) {
     const report = join(folder.path, 'report.html');
     const { code, out, err } = await run(

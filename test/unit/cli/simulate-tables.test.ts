@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
 import { NO_USER } from '../../../src/analysis/request-space/describe.ts';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
-import { event, textOf, type Json } from '../logs/simulate/events.ts';
+import { event, toJsonLines, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -21,7 +21,7 @@ function requests(events: number, account: string, verb: string, resource: strin
 /** 600 harmless reads of two events each. A write and a deletion are the smallest rows. */
 const LONG_LIST = folder.write(
   'long-list.log',
-  textOf([
+  toJsonLines([
     ...Array.from({ length: 600 }, (_, n) => requests(2, `reader-${n}`, 'get', `things${n}`)).flat(),
     ...requests(1, 'writer', 'update', 'gadgets'),
     ...requests(1, 'thief', 'delete', 'secrets'),
@@ -51,7 +51,7 @@ test('JSON and the report cut harmless reads first, and sum them up', async () =
 
 test('API servers whose files reach back unequally are named', async () => {
   const since = (from: number) =>
-    textOf(Array.from({ length: 100 }, (_, n) => event(at(from + (n * (1440 - from)) / 99))));
+    toJsonLines(Array.from({ length: 100 }, (_, n) => event(at(from + (n * (1440 - from)) / 99))));
   const [whole, alike] = [folder.write('cp-0-audit.log', since(0)), folder.write('cp-1-audit.log', since(5))];
   const short = folder.write('cp-2-audit.log', since(1380));
   expect((await simulate(whole, short)).out).toMatch(
@@ -65,7 +65,7 @@ const describeWithJq = spawnSync('jq', ['--version']).status === 0 ? describe : 
 
 describeWithJq('an independent count', () => {
   test('events and bytes of each user and verb are those that jq counts', async () => {
-    const log = folder.write('made.log', textOf([...auditLog(1)]));
+    const log = folder.write('made.log', toJsonLines([...auditLog(1)]));
     const program = `[inputs | {bytes: (utf8bytelength + 1)} + (fromjson | {verb, who: .user.username}) | select(.who)
       | .who |= sub("^system:node:.*"; "node")] | group_by([.who, .verb])
       | map({key: "\\(.[0].who) \\(.[0].verb)", value: [length, (map(.bytes) | add)]}) | from_entries`;
@@ -86,7 +86,7 @@ const inSession = (name: string, fields: Json = {}): Json =>
   event({ user: { username: 'admin', extra: { sessionName: [name] } }, ...fields });
 
 test('the sessions of a pipeline make one row', async () => {
-  const log = textOf(Array.from({ length: 30 }, (_, n) => inSession(`run-${100 + n}`)));
+  const log = toJsonLines(Array.from({ length: 30 }, (_, n) => inSession(`run-${100 + n}`)));
   const { out } = await simulate(folder.write('sessions.log', log));
   expect(out).toMatch(/\n +30 .* run-\d+ through admin and 29 more get configmaps/);
 });
@@ -96,13 +96,13 @@ test('a loss names the person behind a shared account', async () => {
     'none.yaml',
     'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n',
   );
-  const { out } = await simulate('-f', policy, folder.write('dora.log', textOf([inSession('dora')])));
+  const { out } = await simulate('-f', policy, folder.write('dora.log', toJsonLines([inSession('dora')])));
   expect(out).toContain('user=admin person=dora verb=get configmaps');
 });
 
 test('a row of dry runs says so', async () => {
   const dryRun = event({ verb: 'patch', requestURI: '/api/v1/namespaces/day/configmaps/web?dryRun=All' });
-  const { out } = await simulate(folder.write('dry.log', textOf([dryRun])));
+  const { out } = await simulate(folder.write('dry.log', toJsonLines([dryRun])));
   expect(out).toContain('jane patch configmaps, only dry runs');
 });
 

@@ -1,11 +1,11 @@
 import { globSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { collectorText } from '../../../src/logs/collectors/collector-text.ts';
+import { renderCollectorConfig } from '../../../src/logs/collectors/collector-text.ts';
 import { dig } from '../../support/json.ts';
 
 const FILES = globSync('examples/collectors/*.yaml');
 const POLICY = { rules: [{ level: 'Metadata' }] };
-const FILTER = Object.keys(dig(parse(collectorText(POLICY, 'otel')), 'processors') as object);
+const FILTER = Object.keys(dig(parse(renderCollectorConfig(POLICY, 'otel')), 'processors') as object);
 const read = (name: string): unknown => parse(readFileSync(`examples/collectors/${name}.yaml`, 'utf8'));
 
 test.each(FILES)('%s is YAML, and the guide links to it', (path) => {
@@ -18,12 +18,15 @@ test.each([
   ['otel-daemonset-values', 'file_log', []],
   ['otel-eks', 'awscloudwatch', []],
   ['otel-aks', 'azure_event_hub', ['transform/aks']],
-])('%s remembers what it has read, and copies no field before or after the filter', (name, receiver, before) => {
-  const configuration = dig(read(name), 'alternateConfig') ?? read(name);
-  expect(dig(configuration, 'receivers', receiver)).toMatchObject({ storage: 'file_storage' });
-  expect(dig(configuration, 'receivers', receiver)).not.toHaveProperty('operators');
-  expect(dig(configuration, 'service', 'pipelines', 'logs', 'processors')).toEqual([...before, ...FILTER]);
-});
+])(
+  '%s remembers what it has read, and copies no field before or after the filter',
+  (name, receiver, before) => {
+    const configuration = dig(read(name), 'alternateConfig') ?? read(name);
+    expect(dig(configuration, 'receivers', receiver)).toMatchObject({ storage: 'file_storage' });
+    expect(dig(configuration, 'receivers', receiver)).not.toHaveProperty('operators');
+    expect(dig(configuration, 'service', 'pipelines', 'logs', 'processors')).toEqual([...before, ...FILTER]);
+  },
+);
 
 test('the receiver for EKS has a start, and that for AKS fills the body', () => {
   expect(read('otel-eks')).toHaveProperty('receivers.awscloudwatch.logs.start_from');
@@ -31,14 +34,20 @@ test('the receiver for EKS has a start, and that for AKS fills the body', () => 
 });
 
 test('kof copies the fields only after the filter', () => {
-  const [values] = Object.values(dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object) as string[];
+  const [values] = Object.values(
+    dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object,
+  ) as string[];
   const config = dig(parse(values!), 'opentelemetry-kube-stack', 'collectors', 'daemon', 'config');
-  expect((dig(config, 'service', 'pipelines', 'logs', 'processors') as string[]).join()).toContain([...FILTER, 'transform/audit,'].join());
+  expect((dig(config, 'service', 'pipelines', 'logs', 'processors') as string[]).join()).toContain(
+    [...FILTER, 'transform/audit,'].join(),
+  );
 });
 
 test('the filter of Fluent Bit has the options that its script names', () => {
-  const options = collectorText(POLICY, 'fluent-bit').match(/^-- {3}.*$/gm)!;
-  expect(dig(read('fluent-bit'), 'pipeline', 'filters')).toEqual(parse(options.map((line) => line.slice(2)).join('\n')));
+  const options = renderCollectorConfig(POLICY, 'fluent-bit').match(/^-- {3}.*$/gm)!;
+  expect(dig(read('fluent-bit'), 'pipeline', 'filters')).toEqual(
+    parse(options.map((line) => line.slice(2)).join('\n')),
+  );
 });
 
 // kube-apiserver writes a whole list into one event. Seven large ConfigMaps gave a line of 6.5 MB.
@@ -52,16 +61,28 @@ test.each([
 });
 
 test('kof reads lines of up to 128 MiB', () => {
-  const [values] = Object.values(dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object) as string[];
-  const receivers = dig(parse(values!), 'opentelemetry-kube-stack', 'collectors', 'daemon', 'config', 'receivers');
+  const [values] = Object.values(
+    dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object,
+  ) as string[];
+  const receivers = dig(
+    parse(values!),
+    'opentelemetry-kube-stack',
+    'collectors',
+    'daemon',
+    'config',
+    'receivers',
+  );
   expect(receivers).toEqual({ 'filelog/k8s_audit': { max_log_size: '128MiB' } });
 });
 
 test('Fluent Bit continues after a longer line, and looks for a new file every 5 seconds', () => {
-  expect(dig(read('fluent-bit'), 'pipeline', 'inputs', 0)).toMatchObject({ skip_long_lines: true, refresh_interval: 5 });
+  expect(dig(read('fluent-bit'), 'pipeline', 'inputs', 0)).toMatchObject({
+    skip_long_lines: true,
+    refresh_interval: 5,
+  });
 });
 
 test('neither the script nor the example sets type_array_key, which empties objects named source or group', () => {
-  expect(collectorText(POLICY, 'fluent-bit')).not.toContain('type_array_key');
+  expect(renderCollectorConfig(POLICY, 'fluent-bit')).not.toContain('type_array_key');
   expect(dig(read('fluent-bit'), 'pipeline', 'filters', 0)).not.toHaveProperty('type_array_key');
 });

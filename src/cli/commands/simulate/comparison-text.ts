@@ -1,5 +1,9 @@
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
-import { hasCompletedRequests, isAsRecorded, lossesOf } from '../../../logs/simulate/evaluate/reliability.ts';
+import {
+  hasCompletedRequests,
+  isAsRecorded,
+  selectLosses,
+} from '../../../logs/simulate/evaluate/reliability.ts';
 import type {
   Change,
   Comparison,
@@ -7,12 +11,12 @@ import type {
   PolicyResult,
 } from '../../../logs/simulate/model/result.ts';
 import {
-  changeText,
+  formatChangedRequest,
   formatCostSaving,
-  logSavingText,
-  savingText,
+  describeLogSaving,
+  describeSaving,
 } from '../../../logs/simulate/evaluate/saving-text.ts';
-import { shortNames } from '../../../logs/simulate/model/strings.ts';
+import { shortenTitles } from '../../../logs/simulate/model/strings.ts';
 import { count, formatList, formatNumber } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
@@ -25,13 +29,13 @@ export function comparisonText(
 ): string {
   const before = policies[comparison.from];
   if (before === undefined) return '';
-  const saving = savingText(comparison, policies, namesOf(policies));
+  const saving = describeSaving(comparison, policies, namesOf(policies));
   return `${[saving.before + saving.amount + saving.after, ...lossLines(comparison, before, mostRows)].join('\n')}\n`;
 }
 
 /** Describes what a policy saves of the log as it is, and what it loses. */
 export function logComparisonText(comparison: Comparison, policy: PolicyResult, mostRows: number): string {
-  const { before, amount, after } = logSavingText(comparison, policy, namesOf([policy]).join());
+  const { before, amount, after } = describeLogSaving(comparison, policy, namesOf([policy]).join());
   const { costPerDay = 0 } = comparison.saving;
   const cost = costPerDay > 0 ? formatCostSaving(comparison.saving, costPerDay) : undefined;
   const price = cost === undefined ? [] : [`  ${cost}`];
@@ -39,11 +43,11 @@ export function logComparisonText(comparison: Comparison, policy: PolicyResult, 
 }
 
 function namesOf(policies: readonly PolicyResult[]): string[] {
-  return shortNames(policies.map(({ title }) => printableLine(title)));
+  return shortenTitles(policies.map(({ title }) => printableLine(title)));
 }
 
 function lossLines(comparison: Comparison, policy: PolicyResult, mostRows: number): string[] {
-  const { changes: missed, detections } = lossesOf(comparison);
+  const { changes: missed, detections } = selectLosses(comparison);
   return hasCompletedRequests(policy)
     ? [
         missed.length > 0
@@ -60,7 +64,7 @@ function missedTable(missed: readonly Change[], mostRows: number): string {
     .slice(0, mostRows)
     .map((change) => [
       formatNumber(change.requests),
-      changeText(change),
+      formatChangedRequest(change),
       `${sideText(change.before)} → ${sideText(change.kind === 'lost' ? { ...change.after, level: 'None' } : change.after)}`,
       describeRequest({ ...change.example, groups: [] }),
     ]);
@@ -91,7 +95,7 @@ function restLines(comparison: Comparison, missed: readonly Change[]): string[] 
     const told = missed.filter((change) => change.kind === kind);
     const requests = comparison[total] - told.reduce((sum, one) => sum + one.requests, 0);
     const example = comparison.changes.find((change) => change.kind === kind && !told.includes(change));
-    const suchAs = example === undefined ? '' : `, such as ${changeText(example)}`;
+    const suchAs = example === undefined ? '' : `, such as ${formatChangedRequest(example)}`;
     return requests === 0 ? [] : [`  ${words}: ${count(requests, 'request')}${printableLine(suchAs)}`];
   });
 }

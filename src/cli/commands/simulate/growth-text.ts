@@ -1,12 +1,12 @@
-import { namesIn } from '../../../logs/simulate/evaluate/groups.ts';
+import { createActivityLabels } from '../../../logs/simulate/evaluate/groups.ts';
 import {
-  changeOf,
+  computeByteChange,
   type Growth,
   type GrowthRow,
   type Rates,
-  sumOfRates,
+  sumRates,
 } from '../../../logs/simulate/evaluate/growth.ts';
-import { dayNotes } from '../../../logs/simulate/evaluate/log-notes.ts';
+import { listDailyCaveats } from '../../../logs/simulate/evaluate/log-notes.ts';
 import { selectTopRows, type TopRow } from '../../../logs/simulate/evaluate/spread.ts';
 import { formatBytes, count, formatList, formatNumber, formatShare } from '../../../text/format.ts';
 import { Table } from '../../output/table.ts';
@@ -18,7 +18,7 @@ import { printableLine } from '../../output/terminal.ts';
  */
 export function growthText(growth: Growth, changes: readonly GrowthRow[][], mostRows: number): string {
   const { since, before, after } = growth;
-  const { who, what, kinds } = namesIn({ activities: changes.flat() });
+  const { who, what, kinds } = createActivityLabels({ activities: changes.flat() });
   const cells = (rates: Rates, name: string): string[] => [
     formatChange(rates),
     factorText(rates),
@@ -27,24 +27,26 @@ export function growthText(growth: Growth, changes: readonly GrowthRow[][], most
   ];
   const describe = ({ items, account }: TopRow<GrowthRow>): string => {
     if (account === undefined) return `${who(items)} ${what(items)}`;
-    const total = account.length > items.length ? ` (${formatChange(sumOfRates(account))} in total)` : '';
+    const total = account.length > items.length ? ` (${formatChange(sumRates(account))} in total)` : '';
     return `${who(items)} ${kinds(items)}${total}`;
   };
-  const { shown, hidden } = selectTopRows(changes, mostRows, (some) => Math.abs(changeOf(sumOfRates(some))));
+  const { shown, hidden } = selectTopRows(changes, mostRows, (some) =>
+    Math.abs(computeByteChange(sumRates(some))),
+  );
   const table = new Table(['BYTES PER DAY', 'CHANGE', 'EVENTS PER DAY', 'WHO DOES WHAT'], 2).indented([
-    ...shown.map((row) => cells(sumOfRates(row.items), describe(row))),
-    ...(hidden.length > 0 ? [cells(sumOfRates(hidden.flat()), count(hidden.length, 'more row'))] : []),
+    ...shown.map((row) => cells(sumRates(row.items), describe(row))),
+    ...(hidden.length > 0 ? [cells(sumRates(hidden.flat()), count(hidden.length, 'more row'))] : []),
   ]);
   const files = formatList(since.files);
   const lines = [
     `Compared with ${files}: ${formatBytes(before.bytes)} → ${formatBytes(after.bytes)} per day, ${factorText(growth)}`,
-    ...dayNotes(since).map((note) => `${files}: ${note}`),
+    ...listDailyCaveats(since).map((note) => `${files}: ${note}`),
   ];
   return `${lines.map(printableLine).join('\n  ')}\n${table}\n`;
 }
 
 function formatChange(rates: Rates): string {
-  return `${changeOf(rates) < 0 ? '-' : '+'}${formatBytes(Math.abs(changeOf(rates)))}`;
+  return `${computeByteChange(rates) < 0 ? '-' : '+'}${formatBytes(Math.abs(computeByteChange(rates)))}`;
 }
 
 /** Returns `× 3.2` from twice as much on, otherwise `+12 %`. */

@@ -1,19 +1,19 @@
-import { actorOf } from '../../../logs/simulate/model/actors.ts';
-import { describeApplied, describeDoubt } from '../../../logs/simulate/evaluate/dead-rules.ts';
+import { formatActor } from '../../../logs/simulate/model/actors.ts';
+import { describeApplied, describeCaveat } from '../../../logs/simulate/evaluate/dead-rules.ts';
 import {
-  activityText,
-  type Group,
-  groupOf,
-  groupsOf,
-  mostlyText,
-  type Names,
-  namesIn,
-  rulesOf,
+  describeActivities,
+  type ActivityGroup,
+  toActivityGroup,
+  groupActivities,
+  describeMajority,
+  type ActivityLabels,
+  createActivityLabels,
+  listDecidingRules,
 } from '../../../logs/simulate/evaluate/groups.ts';
-import { mostTellingFirst, rankOf, ROUTINE } from '../../../logs/simulate/evaluate/limits.ts';
+import { sortByRelevance, rankActivity, ROUTINE_RANK } from '../../../logs/simulate/evaluate/limits.ts';
 import {
-  eventsPrecision,
-  rulePrecision,
+  getEventsPrecision,
+  getRulePrecision,
   totalBytes,
   totalEvents,
 } from '../../../logs/simulate/evaluate/reliability.ts';
@@ -51,7 +51,7 @@ const GAP = 2;
  * @param top rows of the table
  */
 export function volumeText(log: LogSummary, top: number, policy?: PolicyResult): string {
-  const names = namesIn(log);
+  const names = createActivityLabels(log);
   const { activities } = policy ?? log;
   const whole = policy?.written ?? log.recorded;
   const noise = noiseTable(activities, { whole, top, names, hasRules: policy !== undefined });
@@ -65,15 +65,15 @@ export function volumeText(log: LogSummary, top: number, policy?: PolicyResult):
 interface NoiseOptions {
   whole: Volume;
   top: number;
-  names: Names;
+  names: ActivityLabels;
   hasRules: boolean;
 }
 
 /** The largest groups, then what an investigation asks for of the others, then the sum of the rest. It adds up to the whole. */
 function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: NoiseOptions): string {
-  const row = ({ activities, written }: Group, name: string, hasRule = true): string[] => {
+  const row = ({ activities, written }: ActivityGroup, name: string, hasRule = true): string[] => {
     const perDay = activities.reduce((sum, one) => sum + (one.perDay?.events ?? 0), 0);
-    const rules = hasRule ? rulesOf(activities).map((rule) => (rule < 0 ? '-' : rule + 1)) : [];
+    const rules = hasRule ? listDecidingRules(activities).map((rule) => (rule < 0 ? '-' : rule + 1)) : [];
     return [
       formatNumber(written.events),
       formatBytes(written.bytes),
@@ -83,26 +83,28 @@ function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: N
       name,
     ];
   };
-  const groupRow = (group: Group) => row(group, activityText(names, group.activities) + mostlyText(group));
+  const groupRow = (group: ActivityGroup) =>
+    row(group, describeActivities(names, group.activities) + describeMajority(group));
   const topRow = (one: TopRow<Activity>): string[] => {
-    if (one.account === undefined) return groupRow(groupOf(one.items));
+    if (one.account === undefined) return groupRow(toActivityGroup(one.items));
     // A merged row must not hide what the sections below would show.
-    const notable = mostTellingFirst(one.items).filter((activity) => rankOf(activity) < ROUTINE);
+    const notable = sortByRelevance(one.items).filter((activity) => rankActivity(activity) < ROUTINE_RANK);
     const deeds = deedsText(notable.slice(0, Math.ceil(top / 2)), top, names);
-    const name = describeRow(names, one) + mostlyText(groupOf(one.items)) + describeTotal(one, whole);
-    return row(groupOf(one.items), notable.length > 0 ? `${name}, including ${deeds}` : name);
+    const name =
+      describeRow(names, one) + describeMajority(toActivityGroup(one.items)) + describeTotal(one, whole);
+    return row(toActivityGroup(one.items), notable.length > 0 ? `${name}, including ${deeds}` : name);
   };
   const largest = selectTopActivities(all, top);
-  const others = largest.hidden.map(groupOf);
-  const telling = mostTellingFirst(others.flatMap(({ activities }) => activities));
+  const others = largest.hidden.map(toActivityGroup);
+  const telling = sortByRelevance(others.flatMap(({ activities }) => activities));
   const people = [
     ...Map.groupBy(
       telling.filter(({ requester }) => requester === 'person'),
-      actorOf,
+      formatActor,
     ).values(),
   ].slice(0, top);
   const groupBy = new Map(others.flatMap((group) => group.activities.map((one) => [one, group] as const)));
-  const askedFor = telling.filter((one) => one.requester !== 'person' && rankOf(one) < ROUTINE);
+  const askedFor = telling.filter((one) => one.requester !== 'person' && rankActivity(one) < ROUTINE_RANK);
   const machines = [...new Set(askedFor.flatMap((one) => groupBy.get(one) ?? []))].slice(
     0,
     Math.ceil(top / 2),
@@ -115,19 +117,21 @@ function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: N
     ...largest.shown.map(topRow),
     ...section(
       'and people:',
-      people.map((some) => row(groupOf(some), `${names.who(some)} ${deedsText(some, top, names)}`, false)),
+      people.map((some) =>
+        row(toActivityGroup(some), `${names.who(some)} ${deedsText(some, top, names)}`, false),
+      ),
     ),
     ...section('and of interest to an investigation:', machines.map(groupRow)),
   ]);
   const rest = others.filter((group) => !shown.has(group));
   if (rest.length === 0) return table;
   const events = rest.reduce((sum, group) => sum + group.written.events, 0);
-  const rows = groupsOf(all).filter(({ written }) => written.events > 0).length;
+  const rows = groupActivities(all).filter(({ written }) => written.events > 0).length;
   return `${table}\n  and ${formatCount(rest.length, 'more row')}, ${formatCount(events, 'event')} (--top ${rows} shows them)`;
 }
 
 /** Begins with what a person did most seldom: a secret that was read once, before pods that were listed all day. */
-function deedsText(activities: readonly Activity[], top: number, { what }: Names): string {
+function deedsText(activities: readonly Activity[], top: number, { what }: ActivityLabels): string {
   const deeds = activities.toSorted((a, b) => a.written.events - b.written.events).map((one) => what([one]));
   const shown = deeds.slice(0, Math.ceil(top / 2));
   return [...shown, ...(deeds.length > shown.length ? [`${deeds.length - shown.length} more`] : [])].join(
@@ -136,21 +140,21 @@ function deedsText(activities: readonly Activity[], top: number, { what }: Names
 }
 
 /** Rules that have events. The notes explain the others. */
-function rulesTable(policy: PolicyResult, names: Names): string {
+function rulesTable(policy: PolicyResult, names: ActivityLabels): string {
   const describeRule = describeRules(names, policy.activities);
   const whole = totalBytes(policy);
   const rows = policy.rules
     .filter(({ isDead }) => !isDead)
     .map((rule) => {
       const { level, seen, perDay } = rule;
-      const mark = rulePrecision(rule);
+      const mark = getRulePrecision(rule);
       return [
         rule.rule < 0 ? 'no rule' : formatRule(rule.rule, rule.line).replace('rule ', ''),
         level,
         ...(level === 'None'
           ? [formatNumber(seen.events), formatBytes(seen.bytes), 'dropped', '']
           : [
-              eventsPrecision(rule) + formatNumber(totalEvents(rule)),
+              getEventsPrecision(rule) + formatNumber(totalEvents(rule)),
               mark + formatBytes(totalBytes(rule)),
               formatShare(totalBytes(rule), whole),
               perDay === undefined ? '' : mark + formatBytes(perDay.bytes),
@@ -180,7 +184,7 @@ function notes(rules: readonly RuleResult[]): string[] {
       const messages = unknown
         .filter(({ reason }) => isUnreachable || (reason !== 'recorder' && level !== 'None'))
         .map(({ message }) => message);
-      const why = `${whyDead}.${describeDoubt({ level, unknown })}`;
+      const why = `${whyDead}.${describeCaveat({ level, unknown })}`;
       return [...(isDead && !isUnreachable ? [why] : []), ...messages].map(
         (message) => `  ${rule < 0 ? 'no rule' : formatRule(rule, line)}: ${printableLine(message)}`,
       );

@@ -2,9 +2,9 @@ import { answersOf } from '../../../analysis/lint/questions.ts';
 import { locateRules, type AcceptedPolicy } from '../../../policy/content.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { renderReport } from '../../../logs/report/report.ts';
-import { limited } from '../../../logs/simulate/evaluate/limits.ts';
+import { limitSimulation } from '../../../logs/simulate/evaluate/limits.ts';
 import type { Growth } from '../../../logs/simulate/evaluate/growth.ts';
-import { policyPrecision, totalBytes } from '../../../logs/simulate/evaluate/reliability.ts';
+import { getPolicyPrecision, totalBytes } from '../../../logs/simulate/evaluate/reliability.ts';
 import {
   MIN_COVERED_SHARE,
   type PolicyResult,
@@ -60,7 +60,7 @@ function bar(bytes: number, total: number): string {
 /** Rules count from 1; `rule` is null when none matches. */
 export function simulationJson(simulation: Simulation & { growth?: Growth }): string {
   const text = JSON.stringify(
-    limited(simulation),
+    limitSimulation(simulation),
     (key, value: unknown) =>
       key === 'rule' && typeof value === 'number' ? (value < 0 ? null : value + 1) : value,
     2,
@@ -111,7 +111,7 @@ export function overBudget({ policies, log }: Simulation, budget: number | undef
       say(`the log ${why}, so --budget-gb-day cannot be checked`);
       return true;
     }
-    const precision = 'rules' in writer ? policyPrecision(writer) : '';
+    const precision = 'rules' in writer ? getPolicyPrecision(writer) : '';
     const written = `${(perDay.bytes / GB).toPrecision(3)} GB per day`;
     if (perDay.bytes > most) {
       say(

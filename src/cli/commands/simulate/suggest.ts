@@ -6,23 +6,28 @@ import { readPolicySpec } from '../../../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../../../policy/decode/policy.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
-import { policyAgainstNoise, type Simulate } from '../../../logs/simulate/suggest/against-log.ts';
-import { changesAgainstNoise } from '../../../logs/simulate/suggest/against-policy.ts';
-import { activityText, groupOf, type Names, namesIn } from '../../../logs/simulate/evaluate/groups.ts';
+import { suggestNoisePolicy, type Simulate } from '../../../logs/simulate/suggest/against-log.ts';
+import { suggestPolicyChanges } from '../../../logs/simulate/suggest/against-policy.ts';
+import {
+  describeActivities,
+  toActivityGroup,
+  type ActivityLabels,
+  createActivityLabels,
+} from '../../../logs/simulate/evaluate/groups.ts';
 import { totalBytes } from '../../../logs/simulate/evaluate/reliability.ts';
 import type { LogSummary, PolicyResult, Simulation } from '../../../logs/simulate/model/result.ts';
 import { describeAccountTotal, describeRow } from '../../../logs/simulate/evaluate/spread.ts';
 import {
-  alsoDroppedText,
-  LOSS,
-  refusedText,
-  savedAgainst,
-  savedText,
+  describeOtherSavings,
+  SUGGESTION_RISK,
+  describeDroppedDenials,
+  formatPolicySaving,
+  formatRuleSavings,
 } from '../../../logs/simulate/suggest/suggestion-text.ts';
 import {
-  keptActivities,
+  listRetainedActivities,
   type LeanPolicy,
-  type TriedSuggestion,
+  type VerifiedSuggestion,
 } from '../../../logs/simulate/suggest/suggestions.ts';
 import { formatList, formatRule, formatShare } from '../../../text/format.ts';
 import { commentedYaml, writtenOut } from '../../output/policy-yaml.ts';
@@ -33,16 +38,16 @@ const NOTHING_LARGE = 'no harmless activity makes 1 % of the output';
 
 /** Returns a whole policy against the noise of a log, as YAML. */
 export function suggestedPolicy(log: LogSummary, simulate: Simulate, version?: KubernetesVersion): string {
-  const found = policyAgainstNoise(simulate, version);
+  const found = suggestNoisePolicy(simulate, version);
   const { atFirst, withoutBodies } = found.left;
-  const names = namesIn(log);
+  const names = createActivityLabels(log);
   const kept = keptText(atFirst, found.rules, names);
-  const saved = savedAgainst(atFirst, withoutBodies);
+  const saved = formatPolicySaving(atFirst, withoutBodies);
   if (saved === undefined) return `# No suggestion: ${NOTHING_LARGE}.\n${kept}`;
   const heading = [
     'Records every request, except the noise of this log.',
     `This policy saves ${saved}${atFirst.perDay ? ' of this log' : ''}.`,
-    ...alsoDroppedText(found).map(printableLine),
+    ...describeOtherSavings(found).map(printableLine),
     found.rules.length > 0 ? togetherText(found.rules, atFirst) : `It drops no request: ${NOTHING_LARGE}.`,
   ].join('\n');
   const comments = [...commentsOf(found.rules, atFirst, names), commentLastRule(found.policy, version)];
@@ -68,10 +73,10 @@ export function suggestedRules(
   version?: KubernetesVersion,
 ): string {
   if (given === undefined) return '';
-  const found = changesAgainstNoise(present.accepted.policy, given, simulate, version);
+  const found = suggestPolicyChanges(present.accepted.policy, given, simulate, version);
   const { once, result, rules: tried } = found;
   const advice = once ? onceText(present, once, once.saves) : '';
-  const names = namesIn(log);
+  const names = createActivityLabels(log);
   const kept = keptText(result, tried, names, given);
   if (tried.length === 0)
     return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NOTHING_LARGE}.\n${kept}`;
@@ -91,20 +96,20 @@ export function suggestedRules(
     .join('\n');
 }
 
-function commentsOf(tried: readonly TriedSuggestion[], whole: PolicyResult, names: Names) {
+function commentsOf(tried: readonly VerifiedSuggestion[], whole: PolicyResult, names: ActivityLabels) {
   return tried.map(({ suggestion, saved }) => {
     const { rule, activities, recordedBy } = suggestion;
     const why = printableLine(
-      `${activityText(names, activities)}${describeAccountTotal(activities, whole)}: saves ${savedText([saved], whole)}.${refusedText(suggestion)}`,
+      `${describeActivities(names, activities)}${describeAccountTotal(activities, whole)}: saves ${formatRuleSavings([saved], whole)}.${describeDroppedDenials(suggestion)}`,
     );
     return { why, rule, recordedBy };
   });
 }
 
-function togetherText(tried: readonly TriedSuggestion[], whole: PolicyResult): string {
+function togetherText(tried: readonly VerifiedSuggestion[], whole: PolicyResult): string {
   const saved = tried.map((one) => one.saved);
-  const hasRefused = tried.some(({ suggestion }) => refusedText(suggestion) !== '');
-  return `Together, these rules save ${savedText(saved, whole)}.\n${LOSS}${hasRefused ? '' : '\nIn this log, they drop no denied request.'}`;
+  const hasRefused = tried.some(({ suggestion }) => describeDroppedDenials(suggestion) !== '');
+  return `Together, these rules save ${formatRuleSavings(saved, whole)}.\n${SUGGESTION_RISK}${hasRefused ? '' : '\nIn this log, they drop no denied request.'}`;
 }
 
 /** Says how to record each request once. */
@@ -135,13 +140,13 @@ function lostGrants(policy: AuditPolicy): string[] {
 /** Lists what looks like noise and is not dropped. */
 function keptText(
   result: PolicyResult,
-  tried: readonly TriedSuggestion[],
-  names: Names,
+  tried: readonly VerifiedSuggestion[],
+  names: ActivityLabels,
   whole = result,
 ): string {
   const dropped = tried.map(({ suggestion }) => suggestion);
-  const lines = keptActivities(result, dropped).map((row) => {
-    const share = formatShare(groupOf(row.items).written.bytes, totalBytes(whole));
+  const lines = listRetainedActivities(result, dropped).map((row) => {
+    const share = formatShare(toActivityGroup(row.items).written.bytes, totalBytes(whole));
     const name = `${describeRow(names, row)}, ${share}${describeAccountTotal(row.items, whole)}`;
     return `#   ${printableLine(`${name}: ${row.reason}.`)}\n`;
   });

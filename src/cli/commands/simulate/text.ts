@@ -15,16 +15,21 @@ import {
   formatNumber,
   formatTime,
 } from '../../../text/format.ts';
-import { dayNotes, logNotes, problemText, recorderNote } from '../../../logs/simulate/evaluate/log-notes.ts';
 import {
-  policyPrecision,
-  precisionOf,
+  listDailyCaveats,
+  listLogNotes,
+  formatLogProblem,
+  describeRecordingPolicy,
+} from '../../../logs/simulate/evaluate/log-notes.ts';
+import {
+  getPolicyPrecision,
+  choosePrecision,
   type Precision,
   totalBytes,
   totalEvents,
   writesMissingRequests,
 } from '../../../logs/simulate/evaluate/reliability.ts';
-import { bodiesText } from '../../../logs/simulate/evaluate/saving-text.ts';
+import { describeBodyCaveats } from '../../../logs/simulate/evaluate/saving-text.ts';
 import { printableLine } from '../../output/terminal.ts';
 import { comparisonText, logComparisonText } from './comparison-text.ts';
 import { volumeText } from './noise.ts';
@@ -60,9 +65,9 @@ function logText(log: LogSummary, hasPolicy: boolean): string {
       ? 'The events have no timestamps, so there are no daily figures.'
       : `${formatTime(fromMs)} to ${formatTime(toMs)}: ${formatDuration(toMs - fromMs)}`,
     ...(hasPolicy ? [] : dayLines(log, EXACT)),
-    ...dayNotes(log),
-    ...logNotes(log),
-    ...(hasPolicy ? [recorderNote(log)] : []),
+    ...listDailyCaveats(log),
+    ...listLogNotes(log),
+    ...(hasPolicy ? [describeRecordingPolicy(log)] : []),
   ];
   return `${lines.map(printableLine).join('\n  ')}\n`;
 }
@@ -71,9 +76,9 @@ function logText(log: LogSummary, hasPolicy: boolean): string {
 function headLines(policy: PolicyResult): string[] {
   const { title, written, estimated, unknownBodies, usualBodies } = policy;
   const marks = {
-    events: precisionOf(writesMissingRequests(policy), estimated.events > 0),
-    bytes: policyPrecision(policy),
-    bodies: bodiesText(usualBodies, unknownBodies),
+    events: choosePrecision(writesMissingRequests(policy), estimated.events > 0),
+    bytes: getPolicyPrecision(policy),
+    bodies: describeBodyCaveats(usualBodies, unknownBodies),
   };
   const whole = volumeOf({ events: totalEvents(policy), bytes: totalBytes(policy) }, marks);
   const [low, high] = [estimated.lowBytes, estimated.highBytes].map((part) =>
@@ -119,7 +124,7 @@ function dayLines({ perDay, costPerDay, ...kept }: DailyOutput, marks: Marks): s
 /** Describes the unreadable parts of the log, for standard error. */
 export function problemsText({ problems }: LogSummary): string {
   if (problems.count === 0) return '';
-  const first = problems.first.map((one) => `  ${problemText(one)}\n`).join('');
+  const first = problems.first.map((one) => `  ${formatLogProblem(one)}\n`).join('');
   const rest = problems.count - problems.first.length;
   return `${formatCount(problems.count, 'line')} could not be read as audit events and ${problems.count === 1 ? 'was' : 'were'} left out:\n${first}${rest > 0 ? `  and ${formatNumber(rest)} more\n` : ''}`;
 }

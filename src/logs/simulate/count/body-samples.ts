@@ -34,7 +34,7 @@ export function addMoment(moments: Moments, value: number): void {
 }
 
 /** @returns undefined if there are too many kinds */
-export function sampleOf(samples: Samples, kind: string): BodySample | undefined {
+export function ensureSample(samples: Samples, kind: string): BodySample | undefined {
   let sample = samples.get(kind);
   if (sample === undefined && samples.size < MAX_KINDS) {
     sample = {
@@ -50,7 +50,7 @@ export function sampleOf(samples: Samples, kind: string): BodySample | undefined
 
 /** Adds the bodies of one event of a row. */
 export function addBodies(samples: Samples, { kind, isEnd, level, isTruncated }: Row, sizes: Sums): void {
-  const sample = isEnd && level >= REQUEST && !isTruncated ? sampleOf(samples, kind) : undefined;
+  const sample = isEnd && level >= REQUEST && !isTruncated ? ensureSample(samples, kind) : undefined;
   if (sample === undefined) return;
   addMoment(sample.request, sizes.requestBody);
   addMoment(sample.requestWithoutManagedFields, sizes.requestBody - sizes.managedInRequest);
@@ -61,7 +61,7 @@ export function addBodies(samples: Samples, { kind, isEnd, level, isTruncated }:
 
 export function mergeSamples(into: Samples, from: Samples): void {
   for (const [kind, sample] of from) {
-    const known = sampleOf(into, kind);
+    const known = ensureSample(into, kind);
     if (known === undefined) continue;
     for (const part of [
       'request',
@@ -80,7 +80,7 @@ function mergeMoments(into: Moments, from: Moments): void {
 }
 
 /** @returns undefined if there is no sample */
-export function meanOf({ count, sum }: Moments): number | undefined {
+export function computeMean({ count, sum }: Moments): number | undefined {
   return count === 0 ? undefined : sum / count;
 }
 
@@ -94,21 +94,21 @@ interface Projection {
 const MIN_SAMPLES = 5;
 
 /** @returns undefined if there are too few samples */
-export function project({ count, sum, sumOfSquares }: Moments, missing: number): Projection | undefined {
+export function projectSum({ count, sum, sumOfSquares }: Moments, missing: number): Projection | undefined {
   if (count < MIN_SAMPLES) return undefined;
   const mean = sum / count;
   const variance = Math.max(0, (sumOfSquares - count * mean * mean) / (count - 1));
   // The variance of the values plus that of their mean, widened because few samples give a poor variance.
   const uncertainty = missing * variance + (missing * missing * variance) / count;
-  return { sum: missing * mean, variance: uncertainty * widening(count) };
+  return { sum: missing * mean, variance: uncertainty * computeVarianceFactor(count) };
 }
 
 /** Approximates the square of Student's t at 95 %, relative to many samples: 2.0 for five samples, 1.3 for ten. */
-function widening(count: number): number {
+function computeVarianceFactor(count: number): number {
   return (1 + 1.68 / (count - 1)) ** 2;
 }
 
 /** Returns half the width of the 95 % interval of a sum with many parts. */
-export function margin(variance: number): number {
+export function computeMargin(variance: number): number {
   return 1.96 * Math.sqrt(variance);
 }

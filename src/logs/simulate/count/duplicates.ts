@@ -43,7 +43,7 @@ class HashTable {
   add(high: number, low: number, source: number): number | undefined {
     const tag = low === 0 ? 1 : low;
     const [younger, older] = [this.#younger, this.#older];
-    const [slot, oldSlot] = [slotOf(younger.tags, high, tag), slotOf(older.tags, high, tag)];
+    const [slot, oldSlot] = [findSlot(younger.tags, high, tag), findSlot(older.tags, high, tag)];
     if (younger.tags[slot] === tag) return younger.sources[slot];
     if (older.tags[oldSlot] === tag) return older.sources[oldSlot];
     younger.tags[slot] = tag;
@@ -58,7 +58,7 @@ function createGeneration(): { tags: Int32Array; sources: Uint8Array } {
 }
 
 /** Returns the slot that has the tag, or else the free one where it belongs. */
-function slotOf(table: Int32Array, hash: number, tag: number): number {
+function findSlot(table: Int32Array, hash: number, tag: number): number {
   let slot = hash & (SLOTS - 1);
   while (table[slot] !== 0 && table[slot] !== tag) slot = (slot + 1) & (SLOTS - 1);
   return slot;

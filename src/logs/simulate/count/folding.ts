@@ -7,7 +7,7 @@ import { STAGES, type AuditPolicy, type PolicyRule } from '../../../policy/types
 import { NODE_PREFIX, OTHER } from '../model/actors.ts';
 import { BUILT_IN_CONTROLLERS } from '../model/controllers.ts';
 import type { RowKey } from '../model/row.ts';
-import { clip, mapRequest, MAX_PART } from '../model/strings.ts';
+import { clip, mapRequest, MAX_ATTRIBUTE_LENGTH } from '../model/strings.ts';
 
 /**
  * The names that a full table can give up.
@@ -17,7 +17,7 @@ import { clip, mapRequest, MAX_PART } from '../model/strings.ts';
  */
 export type Fold = 'objects' | 'accounts' | 'kinds';
 
-function namesIn(rules: readonly PolicyRule[]): Record<Fold, string[]> {
+function listReferencedNames(rules: readonly PolicyRule[]): Record<Fold, string[]> {
   const all = (field: 'users' | 'userGroups' | 'verbs' | 'namespaces' | 'nonResourceURLs'): string[] =>
     rules.flatMap((rule) => rule[field] ?? []);
   const entries = rules.flatMap(({ resources = [] }) => resources);
@@ -40,20 +40,20 @@ function namesIn(rules: readonly PolicyRule[]): Record<Fold, string[]> {
 }
 
 /** Returns rules with the names that every result depends on: those of evidence, and of Falco's detections. */
-function builtInRules(): PolicyRule[] {
+function listBuiltInRules(): PolicyRule[] {
   const { health, internalTraffic, credentials, remoteAccess, permissionChanges, extensions } = parts;
   const presets = [health(), credentials(), remoteAccess(), permissionChanges(), extensions()];
   const detections = FALCO_DETECTIONS.flatMap(({ requests }) => requests).map((filter) => {
     const { resource, subresource, group } = findResource(filter.resource ?? '');
-    const named = (field: 'users' | 'namespaces' | 'names'): string[] => [
+    const listNames = (field: 'users' | 'namespaces' | 'names'): string[] => [
       ...(filter[field]?.only ?? []),
       ...(filter[field]?.except ?? []),
     ];
     return {
       level: '',
-      users: named('users'),
-      namespaces: named('namespaces'),
-      resources: [{ group, resources: [resource, subresource], resourceNames: named('names') }],
+      users: listNames('users'),
+      namespaces: listNames('namespaces'),
+      resources: [{ group, resources: [resource, subresource], resourceNames: listNames('names') }],
       nonResourceURLs: [...(filter.exceptPaths ?? [])],
     };
   });
@@ -67,14 +67,14 @@ function builtInRules(): PolicyRule[] {
 
 /** Replaces the names in a key by `OTHER`, except those that rules ask for. These rules then decide as before. */
 export class Folding {
-  readonly #asked: Record<Fold, ReadonlySet<string>>;
+  readonly #referenced: Record<Fold, ReadonlySet<string>>;
   /** The prefixes of URLs, the longest first. */
   readonly #prefixes: readonly string[];
 
   constructor(policies: readonly AuditPolicy[]) {
-    const all = [...policies.flatMap(({ rules = [] }) => rules), ...builtInRules()];
-    const { objects, accounts, kinds } = namesIn(all);
-    this.#asked = { objects: new Set(objects), accounts: new Set(accounts), kinds: new Set(kinds) };
+    const all = [...policies.flatMap(({ rules = [] }) => rules), ...listBuiltInRules()];
+    const { objects, accounts, kinds } = listReferencedNames(all);
+    this.#referenced = { objects: new Set(objects), accounts: new Set(accounts), kinds: new Set(kinds) };
     this.#prefixes = all
       .flatMap(({ nonResourceURLs = [] }) =>
         nonResourceURLs.filter((url) => url.endsWith('*')).map(trimWildcards),
@@ -84,53 +84,58 @@ export class Folding {
 
   /** Whether a policy decides about keys with these folds as it does about the events. */
   preserves({ rules = [] }: AuditPolicy, folds: ReadonlySet<Fold>): boolean {
-    return (Object.entries(namesIn(rules)) as [Fold, string[]][]).every(([fold, names]) =>
-      names.every((name) => this.#asked[fold].has(name) || (!folds.has(fold) && name.length < MAX_PART)),
+    return (Object.entries(listReferencedNames(rules)) as [Fold, string[]][]).every(([fold, names]) =>
+      names.every(
+        (name) =>
+          this.#referenced[fold].has(name) || (!folds.has(fold) && name.length < MAX_ATTRIBUTE_LENGTH),
+      ),
     );
   }
 
-  objects(key: RowKey): RowKey {
+  foldObjects(key: RowKey): RowKey {
     const { user, namespace, name } = key.request;
     const request = {
       ...key.request,
-      user: user?.startsWith(NODE_PREFIX) === true ? this.#name('objects', user, NODE_PREFIX) : user,
-      namespace: this.#name('objects', namespace),
-      name: this.#name('objects', name, 'system:'),
+      user: user?.startsWith(NODE_PREFIX) === true ? this.#foldName('objects', user, NODE_PREFIX) : user,
+      namespace: this.#foldName('objects', namespace),
+      name: this.#foldName('objects', name, 'system:'),
     };
     return { ...key, request };
   }
 
-  /** @param kept users that keep their names */
-  accounts(key: RowKey, kept: ReadonlySet<string | null>): RowKey {
+  /** @param preserved users that keep their names */
+  foldAccounts(key: RowKey, preserved: ReadonlySet<string | null>): RowKey {
     const { user, groups } = key.request;
     const isNode = user?.startsWith(NODE_PREFIX) === true;
     const request = {
       ...key.request,
-      user: user === null || isNode || kept.has(user) ? user : this.#name('accounts', user, 'system:'),
-      groups: groups.filter((group) => this.#asked.accounts.has(group)),
+      user:
+        user === null || isNode || preserved.has(user) ? user : this.#foldName('accounts', user, 'system:'),
+      groups: groups.filter((group) => this.#referenced.accounts.has(group)),
     };
     const { impersonatedUser, person } = key;
     return { ...key, request, impersonatedUser: impersonatedUser && OTHER, person: person && OTHER };
   }
 
-  kinds(key: RowKey): RowKey {
+  foldKinds(key: RowKey): RowKey {
     const { verb, apiGroup, resource, subresource, path } = key.request;
     const request = {
       ...key.request,
-      verb: this.#name('kinds', verb),
-      apiGroup: this.#name('kinds', apiGroup),
-      resource: this.#name('kinds', resource),
-      subresource: this.#name('kinds', subresource),
-      path: this.#name('kinds', path, this.#prefixes.find((prefix) => path.startsWith(prefix)) ?? '/'),
+      verb: this.#foldName('kinds', verb),
+      apiGroup: this.#foldName('kinds', apiGroup),
+      resource: this.#foldName('kinds', resource),
+      subresource: this.#foldName('kinds', subresource),
+      path: this.#foldName('kinds', path, this.#prefixes.find((prefix) => path.startsWith(prefix)) ?? '/'),
     };
     const stage = (STAGES as readonly string[]).includes(key.stage) ? key.stage : OTHER;
     return { ...key, request, stage, status: key.status >= 100 && key.status < 600 ? key.status | 0 : 0 };
   }
 
   /** Cuts very long names, which would fill the memory. */
-  clipped(key: RowKey): RowKey {
-    const isAsked = (text: string): boolean => Object.values(this.#asked).some((names) => names.has(text));
-    const cut = (text: string): string => (isAsked(text) ? text : clip(text, MAX_PART));
+  clipNames(key: RowKey): RowKey {
+    const isReferenced = (text: string): boolean =>
+      Object.values(this.#referenced).some((names) => names.has(text));
+    const cut = (text: string): string => (isReferenced(text) ? text : clip(text, MAX_ATTRIBUTE_LENGTH));
     const { request, stage, impersonatedUser, person } = key;
     return {
       ...key,
@@ -145,8 +150,8 @@ export class Folding {
    * An empty name stays, because it stands for the cluster scope or a collection.
    * @param prefix stays if the name has it, because rules or detections ask for it
    */
-  #name(fold: Fold, name: string, prefix = ''): string {
-    if (name === '' || this.#asked[fold].has(name)) return name;
+  #foldName(fold: Fold, name: string, prefix = ''): string {
+    if (name === '' || this.#referenced[fold].has(name)) return name;
     return name.startsWith(prefix) ? prefix + OTHER : OTHER;
   }
 }

@@ -8,12 +8,12 @@ import { OTHER } from '../model/actors.ts';
 import { addBodies, type Samples } from './body-samples.ts';
 import { SeenEvents } from './duplicates.ts';
 import { JoinedLogs } from './joined-logs.ts';
-import { problemText, type OtherLines } from '../evaluate/log-notes.ts';
-import { identityOf, recordedEventOf } from './read-event.ts';
+import { formatLogProblem, type OtherLines } from '../evaluate/log-notes.ts';
+import { computeEventIdentity, toRecordedEvent } from './read-event.ts';
 import type { Identity } from '../model/recorded-event.ts';
-import { type Entry, entryOf, RequestTable } from './request-table.ts';
+import { type TableEntry, toTableEntry, RequestTable } from './request-table.ts';
 import type { LogProblem } from '../model/result.ts';
-import { type SourceFile, sourceOf } from './servers.ts';
+import { type SourceFile, toLogSource } from './servers.ts';
 
 /** Everything that is known of a log after one reading. `resultOf` answers for any policy from it. */
 export interface RecordedLog {
@@ -49,7 +49,7 @@ export class LogReader {
   readonly log: RecordedLog;
   readonly #seen = new SeenEvents();
   readonly #sources: string[] = [];
-  readonly #known = new KnownLines<Entry>();
+  readonly #known = new KnownLines<TableEntry>();
 
   /** @param policies the table will be exact for these, however large the log; see `RequestTable.knows` */
   constructor(policies: readonly AuditPolicy[], maxRows?: number) {
@@ -67,7 +67,7 @@ export class LogReader {
 
   /** Begins a file. Pass its lines to the result, and end it. */
   open(name: string): FileReader {
-    const source = sourceOf(name);
+    const source = toLogSource(name);
     if (!this.#sources.includes(source) && this.#sources.length < MAX_SOURCES) this.#sources.push(source);
     const file: RecordedFile = {
       name,
@@ -82,7 +82,7 @@ export class LogReader {
       joinedLogs: new JoinedLogs(),
     };
     this.log.files.push(file);
-    let last: Entry | undefined;
+    let last: TableEntry | undefined;
     return new FileReader(
       {
         event: (event, line, wrapper) => (last = this.#read(event, file, line, wrapper)),
@@ -96,8 +96,8 @@ export class LogReader {
         take: (block, start, end, line) => {
           const found = this.#known.find(block, start, end);
           if (found === undefined) return false;
-          const { meaning: entry, auditID, requestReceivedTimestamp, stageTimestamp } = found;
-          const identity = identityOf(entry.event.requestHash, auditID, requestReceivedTimestamp);
+          const { payload: entry, auditID, requestReceivedTimestamp, stageTimestamp } = found;
+          const identity = computeEventIdentity(entry.event.requestHash, auditID, requestReceivedTimestamp);
           this.#count(entry, identity, Date.parse(stageTimestamp), file, line);
           return true;
         },
@@ -113,21 +113,26 @@ export class LogReader {
     else if (wrappers.size < MAX_WRAPPERS) wrappers.set(copyString(wrapper), 1);
   }
 
-  #read(found: EventLine, file: RecordedFile, line: number, wrapper: string | undefined): Entry | undefined {
+  #read(
+    found: EventLine,
+    file: RecordedFile,
+    line: number,
+    wrapper: string | undefined,
+  ): TableEntry | undefined {
     if (wrapper !== undefined) this.#countWrapper(wrapper);
-    const event = recordedEventOf(found);
+    const event = toRecordedEvent(found);
     if (event === undefined) {
       this.#report(file, line, 'the audit event has no stage, or no level of Kubernetes');
       return undefined;
     }
-    const entry = entryOf(event);
+    const entry = toTableEntry(event);
     this.#count(entry, event.identity, event.writtenMs, file, line);
     return entry;
   }
 
   /** Duplicates must go here: a sum cannot be undone. */
   #count(
-    entry: Entry,
+    entry: TableEntry,
     identity: Identity | undefined,
     writtenMs: number,
     file: RecordedFile,
@@ -163,10 +168,10 @@ export class LogReader {
 }
 
 /** Returns what a log has instead of audit events; undefined if it has some. */
-export function insteadOfEvents({ table, files, problems }: RecordedLog): OtherLines | undefined {
+export function summarizeNonEvents({ table, files, problems }: RecordedLog): OtherLines | undefined {
   if (table.rows.length > 0) return undefined;
   return {
-    damaged: problems.first.map(problemText)[0],
+    damaged: problems.first.map(formatLogProblem)[0],
     others: files.reduce((sum, { foreign }) => sum + foreign, 0),
     hint: files.find(({ hint }) => hint !== undefined)?.hint,
   };

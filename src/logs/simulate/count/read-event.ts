@@ -1,43 +1,43 @@
 import { isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import { requestOfEvent } from '../../../analysis/request-parsing/audit-event.ts';
 import type { EventLine } from '../../audit-log/event-line.ts';
-import { goJson, tryParse } from '../../audit-log/json-text.ts';
+import { toGoJson, tryParse } from '../../audit-log/json-text.ts';
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
 import { LEVELS } from '../../../policy/types.ts';
-import { whoIs } from '../model/actors.ts';
-import { managedFieldsIn } from '../model/managed-fields.ts';
+import { classifyUser } from '../model/actors.ts';
+import { measureManagedFields } from '../model/managed-fields.ts';
 import type { Identity, RecordedEvent } from '../model/recorded-event.ts';
 
 /** Measures the parts of an event. Returns undefined if it lacks its level or stage. */
-export function recordedEventOf(line: EventLine): RecordedEvent | undefined {
+export function toRecordedEvent(line: EventLine): RecordedEvent | undefined {
   const { event, bytes, isBodySkipped, requestObject, responseObject } = line;
   const level = (LEVELS as readonly unknown[]).indexOf(event.level);
-  const stage = textOf(event.stage);
+  const stage = asString(event.stage);
   if (level < 0 || stage === '') return undefined;
   const { request, isAmbiguous } = requestOfEvent(event);
-  const requestBody = bodyBytes('requestObject', requestObject);
-  const responseBody = bodyBytes('responseObject', responseObject);
+  const requestBody = measureBody('requestObject', requestObject);
+  const responseBody = measureBody('responseObject', responseObject);
   const annotations = isObject(event.annotations) ? event.annotations : {};
-  const requestHash = requestHashOf(event);
+  const requestHash = hashRequest(event);
   return {
     level,
     stage,
     request,
-    status: statusOf(event.responseStatus),
+    status: readStatusCode(event.responseStatus),
     sender: request.user ?? readAddresses(event).join(' via '),
-    writtenMs: writtenOf(event),
+    writtenMs: readStageTime(event),
     bytes,
     requestBody,
     responseBody,
     managedFields: () => ({
-      request: managedFieldsIn(requestObject),
-      response: managedFieldsIn(responseObject),
+      request: measureManagedFields(requestObject),
+      response: measureManagedFields(responseObject),
     }),
-    patchAnnotations: patchBytes(annotations),
-    receivedBytes: () => bytes - requestBody - responseBody - completedBytes(event, request),
-    impersonatedUser: impersonatedIn(event.impersonatedUser),
-    person: personOf(event.user, request.user, annotations),
-    isDryRun: isDryRun(textOf(event.requestURI), request.verb, requestObject),
+    patchAnnotations: measurePatchAnnotations(annotations),
+    receivedBytes: () => bytes - requestBody - responseBody - measureLaterFields(event, request),
+    impersonatedUser: readImpersonatedUser(event.impersonatedUser),
+    person: findPerson(event.user, request.user, annotations),
+    isDryRun: isDryRun(asString(event.requestURI), request.verb, requestObject),
     hasRequestBody: requestBody > 0,
     hasResponseBody: responseBody > 0,
     isAmbiguous,
@@ -45,13 +45,17 @@ export function recordedEventOf(line: EventLine): RecordedEvent | undefined {
     identity:
       event.auditID === undefined
         ? undefined
-        : identityOf(requestHash, textOf(event.auditID), textOf(event.requestReceivedTimestamp)),
+        : computeEventIdentity(
+            requestHash,
+            asString(event.auditID),
+            asString(event.requestReceivedTimestamp),
+          ),
     requestHash,
   };
 }
 
 /** Avoids generic helpers: this runs for every line of a log. */
-function textOf(value: unknown): string {
+function asString(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
@@ -64,21 +68,21 @@ export function readAddresses(event: JsonObject): string[] {
     .slice(-MAX_ADDRESSES);
 }
 
-function impersonatedIn(user: unknown): string | undefined {
+function readImpersonatedUser(user: unknown): string | undefined {
   if (user === undefined || user === null) return undefined;
-  return isObject(user) ? textOf(user.username) : '';
+  return isObject(user) ? asString(user.username) : '';
 }
 
 /**
  * Returns the person behind an account. OpenShift's login server names the user who tries to log in. On EKS, everybody who
  * takes an IAM role is the same user, and `extra` has the name of the session. Nodes have sessions too, but are no people.
  */
-function personOf(user: unknown, account: string | null, annotations: JsonObject): string | undefined {
-  const login = textOf(annotations['authentication.openshift.io/username']);
+function findPerson(user: unknown, account: string | null, annotations: JsonObject): string | undefined {
+  const login = asString(annotations['authentication.openshift.io/username']);
   if (login !== '') return login === account ? undefined : login;
-  if (account === null || whoIs(account).requester !== 'person') return undefined;
-  const extra = (name: string): string => textOf(getList(user, 'extra', name)[0]);
-  const name = extra('sessionName') || (/^arn:.*\/([^/]+)$/.exec(extra('arn'))?.[1] ?? '');
+  if (account === null || classifyUser(account).requester !== 'person') return undefined;
+  const readExtra = (name: string): string => asString(getList(user, 'extra', name)[0]);
+  const name = readExtra('sessionName') || (/^arn:.*\/([^/]+)$/.exec(readExtra('arn'))?.[1] ?? '');
   // A mapping can put the session into the name of the user, with `-` for `@`.
   const isInAccount = [name, name.replaceAll('@', '-')].some((one) => account.split(/[:/]/).includes(one));
   return name === '' || isInAccount ? undefined : name;
@@ -99,22 +103,22 @@ function isDryRun(uri: string, verb: string, body: string | undefined): boolean 
   return getList(tryParse(body), 'dryRun').includes('All');
 }
 
-function statusOf(status: unknown): number {
+function readStatusCode(status: unknown): number {
   // Some log stores make a text of it.
   return isObject(status) ? Number(status.code) || 0 : 0;
 }
 
 /** Returns the bytes that disappear from the line with a field. */
-function fieldBytes(field: string, value: unknown): number {
-  return value === undefined ? 0 : Buffer.byteLength(goJson(value)) + field.length + '"":,'.length;
+function measureField(field: string, value: unknown): number {
+  return value === undefined ? 0 : Buffer.byteLength(toGoJson(value)) + field.length + '"":,'.length;
 }
 
-function bodyBytes(field: string, body: string | undefined): number {
+function measureBody(field: string, body: string | undefined): number {
   return body === undefined ? 0 : Buffer.byteLength(body) + field.length + '"":,'.length;
 }
 
 /** Prefers the time of the stage. An exec or a watch can start hours before. */
-function writtenOf(event: JsonObject): number {
+function readStageTime(event: JsonObject): number {
   const time =
     event.stageTimestamp ??
     event.requestReceivedTimestamp ??
@@ -126,22 +130,22 @@ function writtenOf(event: JsonObject): number {
 /** kube-apiserver records the patches of admission webhooks only at level Request and above. */
 export const PATCH_ANNOTATION = 'patch.webhook.admission.k8s.io/';
 
-function patchBytes(annotations: JsonObject): number {
+function measurePatchAnnotations(annotations: JsonObject): number {
   let size = 0;
   let hasOthers = false;
   for (const field in annotations)
-    if (field.startsWith(PATCH_ANNOTATION)) size += fieldBytes(field, annotations[field]);
+    if (field.startsWith(PATCH_ANNOTATION)) size += measureField(field, annotations[field]);
     else hasOthers = true;
   // Without other annotations, the whole field disappears.
-  return size > 0 && !hasOthers ? fieldBytes('annotations', annotations) : size;
+  return size > 0 && !hasOthers ? measureField('annotations', annotations) : size;
 }
 
 /** Returns the bytes that the event of the same request at stage RequestReceived does not have. */
-function completedBytes(event: JsonObject, { name, namespace }: RequestAttributes): number {
+function measureLaterFields(event: JsonObject, { name, namespace }: RequestAttributes): number {
   const { responseStatus, annotations, impersonatedUser, authenticationMetadata, objectRef } = event;
   // kube-apiserver adds these from the body.
   const reference = isObject(objectRef) ? objectRef : {};
-  const later = goJson({
+  const later = toGoJson({
     responseStatus,
     annotations,
     impersonatedUser,
@@ -153,26 +157,35 @@ function completedBytes(event: JsonObject, { name, namespace }: RequestAttribute
   });
   // Each field takes a comma, and one of the two braces stands for that of the last.
   const laterBytes = later === '{}' ? 0 : Buffer.byteLength(later) - 1;
-  return laterBytes + textOf(event.stage).length - 'RequestReceived'.length;
+  return laterBytes + asString(event.stage).length - 'RequestReceived'.length;
 }
 
 const SEED: Identity = { high: 0x811c9dc5, low: 0x9e3779b1 };
 
 /** Hashes stage, verb and path. The query is left out, because known lines differ in it. */
-function requestHashOf({ stage, timestamp, verb, requestURI, objectRef }: JsonObject): Identity {
-  const target = typeof requestURI === 'string' ? requestURI : goJson(objectRef ?? {});
+function hashRequest({ stage, timestamp, verb, requestURI, objectRef }: JsonObject): Identity {
+  const target = typeof requestURI === 'string' ? requestURI : toGoJson(objectRef ?? {});
   const query = target.indexOf('?');
-  const texts = [textOf(stage), textOf(timestamp), textOf(verb), query < 0 ? target : target.slice(0, query)];
-  return texts.reduce(hashed, SEED);
+  const texts = [
+    asString(stage),
+    asString(timestamp),
+    asString(verb),
+    query < 0 ? target : target.slice(0, query),
+  ];
+  return texts.reduce(updateHash, SEED);
 }
 
 /** The audit ID alone is not enough: a client can send the same `Audit-ID` with many requests. */
-export function identityOf(requestHash: Identity, auditID: string, receivedTimestamp: string): Identity {
-  const { high, low } = hashed(hashed(requestHash, auditID), receivedTimestamp);
+export function computeEventIdentity(
+  requestHash: Identity,
+  auditID: string,
+  receivedTimestamp: string,
+): Identity {
+  const { high, low } = updateHash(updateHash(requestHash, auditID), receivedTimestamp);
   return { high: high ^ (high >>> 15), low };
 }
 
-function hashed({ high, low }: Identity, text: string): Identity {
+function updateHash({ high, low }: Identity, text: string): Identity {
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at);
     high = Math.imul(high ^ unit, 0x01000193);

@@ -1,14 +1,22 @@
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { copyString } from '../../../text/escape.ts';
-import { requesterOf } from '../model/actors.ts';
+import { classifyRequester } from '../model/actors.ts';
 import { type Fold, Folding } from './folding.ts';
-import { sumsOf } from '../model/outcome.ts';
+import { measureEvent } from '../model/outcome.ts';
 import type { RecordedEvent, Sums } from '../model/recorded-event.ts';
 import type { Place } from '../model/result.ts';
-import { addSums, createRow, createSums, keyText, type Row, type RowKey, vote } from '../model/row.ts';
+import {
+  addSums,
+  createRow,
+  createSums,
+  serializeRowKey,
+  type Row,
+  type RowKey,
+  castVote,
+} from '../model/row.ts';
 import { MANY_ACTIVITIES } from '../evaluate/spread.ts';
-import { clip, copyRequest, mapRequest, MAX_PART } from '../model/strings.ts';
-import { periodWidthMs } from '../model/time-series.ts';
+import { clip, copyRequest, mapRequest, MAX_ATTRIBUTE_LENGTH } from '../model/strings.ts';
+import { choosePeriodMs } from '../model/time-series.ts';
 
 /** A row takes about 2 kB, and a period 100 bytes. */
 const MAX_ROWS = 20_000;
@@ -18,7 +26,7 @@ const MAX_PERIODS = 1_000_000;
 const MIN_LARGE_ACCOUNT_SHARE = 0.01;
 
 /** An event with everything that any policy can ask about it. A line that repeats adds the same entry again. */
-export interface Entry {
+export interface TableEntry {
   event: RecordedEvent;
   sums: Sums;
   receivedBytes: number;
@@ -30,12 +38,12 @@ export interface Entry {
   compactions: number;
 }
 
-export function entryOf(event: RecordedEvent): Entry {
+export function toTableEntry(event: RecordedEvent): TableEntry {
   const { namespace, name, resource } = event.request;
   const object = name === '' || namespace === '' || resource === 'namespaces' ? name : `${namespace}/${name}`;
   return {
     event,
-    sums: sumsOf(event),
+    sums: measureEvent(event),
     receivedBytes: event.receivedBytes(),
     object: clip(object),
     user: clip(event.sender),
@@ -50,7 +58,7 @@ export function entryOf(event: RecordedEvent): Entry {
  */
 export class RequestTable {
   /** The width of the periods of all rows. They start at multiples of it since 1970. */
-  periodMs = periodWidthMs(0, 0);
+  periodMs = choosePeriodMs(0, 0);
   #rows = new Map<string, Row>();
   #maxRows: number;
   readonly #folding: Folding;
@@ -72,21 +80,21 @@ export class RequestTable {
   }
 
   /** Whether the table is exact for a policy. If not, a rule has a name that was folded: read the log again. */
-  knows(policy: AuditPolicy): boolean {
+  isExact(policy: AuditPolicy): boolean {
     return this.#folding.preserves(policy, this.#folds);
   }
 
   /** @param writtenMs NaN if unknown */
-  add(entry: Entry, source: string, writtenMs: number, place: Place): Row {
+  add(entry: TableEntry, source: string, writtenMs: number, place: Place): Row {
     let { row } = entry;
     if (row?.source !== source || entry.compactions !== this.#compactions) {
-      row = entry.row = this.#rowOf(entry.event, source, place);
+      row = entry.row = this.#ensureRow(entry.event, source, place);
       entry.compactions = this.#compactions;
     }
     addSums(row.sums, entry.sums);
     row.receivedBytes += entry.receivedBytes;
-    vote(row.topObject, entry.object);
-    vote(row.topUser, entry.user);
+    castVote(row.topObject, entry.object);
+    castVote(row.topUser, entry.user);
     if (Number.isNaN(writtenMs)) return row;
     const periods = this.#periods;
     this.#addPeriod(row, writtenMs, entry.sums);
@@ -94,12 +102,12 @@ export class RequestTable {
     return row;
   }
 
-  #rowOf(event: RecordedEvent, source: string, place: Place): Row {
+  #ensureRow(event: RecordedEvent, source: string, place: Place): Row {
     if (this.#rows.size >= this.#maxRows) this.#compact();
-    let key: RowKey = { ...event, source, requester: requesterOf(event) };
-    if (this.#folds.has('objects')) key = this.#folding.objects(key);
-    let text = keyText(key);
-    if (text.length > MAX_PART) text = keyText((key = this.#folding.clipped(key)));
+    let key: RowKey = { ...event, source, requester: classifyRequester(event) };
+    if (this.#folds.has('objects')) key = this.#folding.foldObjects(key);
+    let text = serializeRowKey(key);
+    if (text.length > MAX_ATTRIBUTE_LENGTH) text = serializeRowKey((key = this.#folding.clipNames(key)));
     let row = this.#rows.get(text);
     if (row === undefined) {
       // Parts of a text would keep the whole line in memory.
@@ -120,24 +128,24 @@ export class RequestTable {
   /** Makes room for new rows. It gives up the names that say least first, and the names of people late. */
   #compact(): void {
     const folding = this.#folding;
-    const room = this.#maxRows * 0.75;
+    const targetRows = this.#maxRows * 0.75;
     this.#compactions++;
     if (!this.#folds.has('objects')) {
       this.#folds.add('objects');
-      this.#rekey((row) => folding.objects(row));
+      this.#rekey((row) => folding.foldObjects(row));
     }
     const large = this.#findLargeAccounts();
     const isMachine = (row: Row): boolean => row.requester !== 'person';
     const steps: readonly [Fold[], (row: Row) => RowKey][] = [
-      [['accounts'], (row) => (isMachine(row) ? folding.accounts(row, large) : row)],
-      [['kinds'], (row) => (isMachine(row) && large.has(row.request.user) ? folding.kinds(row) : row)],
-      [['accounts'], (row) => folding.accounts(row, large)],
-      [['kinds'], (row) => folding.kinds(row)],
-      [['accounts', 'kinds'], (row) => folding.accounts(folding.kinds(row), large)],
+      [['accounts'], (row) => (isMachine(row) ? folding.foldAccounts(row, large) : row)],
+      [['kinds'], (row) => (isMachine(row) && large.has(row.request.user) ? folding.foldKinds(row) : row)],
+      [['accounts'], (row) => folding.foldAccounts(row, large)],
+      [['kinds'], (row) => folding.foldKinds(row)],
+      [['accounts', 'kinds'], (row) => folding.foldAccounts(folding.foldKinds(row), large)],
     ];
     for (const [folds, fold] of steps) {
-      if (this.#rows.size <= room) break;
-      const chosen = this.#mostAlike(fold, this.#rows.size - room);
+      if (this.#rows.size <= targetRows) break;
+      const chosen = this.#selectRowsToFold(fold, this.#rows.size - targetRows);
       if (chosen.size === 0) continue;
       for (const one of folds) this.#folds.add(one);
       this.#rekey((row) => (chosen.has(row) ? fold(row) : row));
@@ -160,9 +168,9 @@ export class RequestTable {
    * Chooses rows to fold, until `excess` rows would go. The largest rows keep their names. So do rare requests, such as a
    * single deletion, because rows with many like them go first.
    */
-  #mostAlike(fold: (row: Row) => RowKey, excess: number): Set<Row> {
+  #selectRowsToFold(fold: (row: Row) => RowKey, excess: number): Set<Row> {
     const small = this.rows.sort((a, b) => b.sums.bytes - a.sums.bytes).slice(this.#maxRows / 4);
-    const groups = [...Map.groupBy(small, (row) => keyText(fold(row))).values()];
+    const groups = [...Map.groupBy(small, (row) => serializeRowKey(fold(row))).values()];
     const chosen = new Set<Row>();
     let left = excess;
     for (const group of groups.sort((a, b) => b.length - a.length)) {
@@ -174,19 +182,19 @@ export class RequestTable {
   }
 
   /** Gives rows new keys, and adds up those that then have the same. */
-  #rekey(keyOf: (row: Row) => RowKey): void {
+  #rekey(getKey: (row: Row) => RowKey): void {
     const old = this.#rows;
     this.#rows = new Map();
     this.#periods = 0;
     for (const [oldText, from] of old) {
-      const key = keyOf(from);
-      const text = key === from ? oldText : keyText(key);
+      const key = getKey(from);
+      const text = key === from ? oldText : serializeRowKey(key);
       const into = this.#rows.get(text) ?? createRow(key, from.example, from.place);
       this.#rows.set(text, into);
       addSums(into.sums, from.sums);
       into.receivedBytes += from.receivedBytes;
       for (const top of ['topObject', 'topUser'] as const)
-        vote(into[top], from[top].name, from[top].events, from[top].lead);
+        castVote(into[top], from[top].name, from[top].events, from[top].lead);
       for (const period of from.periods) this.#addPeriod(into, period.startMs, period);
     }
   }
@@ -209,8 +217,8 @@ export class RequestTable {
   #fitPeriods(timeMs: number): void {
     this.#fromMs = Math.min(this.#fromMs, timeMs);
     this.#toMs = Math.max(this.#toMs, timeMs);
-    const leastMs = this.periodMs + (this.#periods > MAX_PERIODS ? 1 : 0);
-    const widthMs = periodWidthMs(this.#fromMs, this.#toMs, leastMs);
+    const minMs = this.periodMs + (this.#periods > MAX_PERIODS ? 1 : 0);
+    const widthMs = choosePeriodMs(this.#fromMs, this.#toMs, minMs);
     if (widthMs === this.periodMs) return;
     this.periodMs = widthMs;
     this.#periods = 0;

@@ -4,14 +4,14 @@ import type { ServerSpan } from '../model/result.ts';
 const DAY_MS = 86_400_000;
 const DATE = /[-._]?(?<!\d)20\d\d[-/]?[01]\d[-/]?[0-3]\d(?:T[\d.-]*\d)?/g;
 /** CloudWatch exports the files of a stream as `000000.gz`. */
-const ENDING = /(?:audit|(?<![^/])\d{6})?(?:\.(?:log|jsonl?|txt|gz|zst)(?![a-z])[^/]*)?$/i;
+const FILE_SUFFIX = /(?:audit|(?<![^/])\d{6})?(?:\.(?:log|jsonl?|txt|gz|zst)(?![a-z])[^/]*)?$/i;
 
 /**
  * Returns the name that the rotated files of one log have in common: `cp-0/` for `cp-0/audit.log` and for
  * `cp-0/audit-2026-11-24T10-00-00.000.log.gz`. Times and events then tell which of these sources are one API server.
  */
-export function sourceOf(file: string): string {
-  return file.replace(DATE, '').replace(ENDING, '');
+export function toLogSource(file: string): string {
+  return file.replace(DATE, '').replace(FILE_SUFFIX, '');
 }
 
 interface Span {
@@ -35,9 +35,9 @@ export interface Servers extends Span {
   /** Empty unless there are several. */
   spans: ServerSpan[];
   /** Whether each server is measured over its own time. If not, all share the time of the log, and its load evenly. */
-  isApart: boolean;
+  isMeasuredApart: boolean;
   /** Returns the server of a source; undefined if it is measured over the time of the log. */
-  serverOf: (source: string) => ServerSpan | undefined;
+  findServer: (source: string) => ServerSpan | undefined;
   /** Returns the factor from the events of a source to a day; 0 if the log has no duration. */
   perDay: (source: string) => number;
 }
@@ -49,36 +49,37 @@ const MIN_SPAN_MS = 1000;
 const TOLERANCE = 0.1;
 
 /** @param given the number of API servers, if the user knows it */
-export function serversOf(files: readonly SourceFile[], given?: number): Servers {
-  const whole = spanOf(files);
-  const copies = joinCopies(files).filter(
+export function identifyServers(files: readonly SourceFile[], given?: number): Servers {
+  const whole = mergeSpans(files);
+  const copies = mergeCopies(files).filter(
     (some) => some.reduce((sum, { events }) => sum + events, 0) >= MIN_EVENTS,
   );
-  const servers = copies.length === given ? copies : joinSuccessors(copies, whole);
+  const servers = copies.length === given ? copies : mergeSuccessors(copies, whole);
   const count = given ?? Math.max(1, servers.length);
-  const isApart = count > 1 && count === servers.length;
+  const isMeasuredApart = count > 1 && count === servers.length;
   const timed = servers
-    .map((some) => ({ some, span: { name: some[0]?.source ?? '', ...spanOf(some) } }))
-    .filter(({ span }) => lengthOf(span) >= MIN_SPAN_MS);
+    .map((some) => ({ some, span: { name: some[0]?.source ?? '', ...mergeSpans(some) } }))
+    .filter(({ span }) => measureSpan(span) >= MIN_SPAN_MS);
   const bySource = new Map(
     timed.flatMap(({ some, span }) => some.map(({ source }) => [source, span] as const)),
   );
-  const serverOf = (source: string): ServerSpan | undefined => (isApart ? bySource.get(source) : undefined);
+  const findServer = (source: string): ServerSpan | undefined =>
+    isMeasuredApart ? bySource.get(source) : undefined;
   return {
     ...whole,
     count,
     spans: timed.length > 1 ? timed.map(({ span }) => span) : [],
-    isApart,
-    serverOf,
+    isMeasuredApart,
+    findServer,
     perDay: (source) => {
-      const lengthMs = lengthOf(serverOf(source) ?? whole);
+      const lengthMs = measureSpan(findServer(source) ?? whole);
       return lengthMs > 0 ? DAY_MS / lengthMs : 0;
     },
   };
 }
 
 /** Groups files by source. Sources that have events in common are copies of one log. */
-function joinCopies(files: readonly SourceFile[]): SourceFile[][] {
+function mergeCopies(files: readonly SourceFile[]): SourceFile[][] {
   if (files.some(({ source }) => source === OTHER)) return [[...files]];
   let groups = [...Map.groupBy(files, ({ source }) => source).values()];
   for (const { source: own, repeats } of files) {
@@ -93,30 +94,30 @@ function joinCopies(files: readonly SourceFile[]): SourceFile[][] {
  * Joins groups that follow each other: parts of an export, or a server and its replacement. All servers must then run until
  * the log ends. Otherwise a clock is wrong, or the files are of different times, and the groups stay apart.
  */
-function joinSuccessors(groups: readonly SourceFile[][], whole: Span): readonly SourceFile[][] {
+function mergeSuccessors(groups: readonly SourceFile[][], whole: Span): readonly SourceFile[][] {
   const servers: SourceFile[][] = [];
-  for (const group of groups.toSorted((a, b) => spanOf(a).fromMs - spanOf(b).fromMs)) {
-    const next = spanOf(group);
-    const before = servers.find((some) => !overlap(spanOf(some), next));
+  for (const group of groups.toSorted((a, b) => mergeSpans(a).fromMs - mergeSpans(b).fromMs)) {
+    const next = mergeSpans(group);
+    const before = servers.find((some) => !spansOverlap(mergeSpans(some), next));
     if (before === undefined) servers.push([...group]);
     else before.push(...group);
   }
-  return servers.every((some) => whole.toMs - spanOf(some).toMs <= TOLERANCE * lengthOf(whole))
+  return servers.every((some) => whole.toMs - mergeSpans(some).toMs <= TOLERANCE * measureSpan(whole))
     ? servers
     : groups;
 }
 
 /** Whether two servers ran at the same time, for longer than a replacement takes. */
-export function overlap(a: Span, b: Span): boolean {
+export function spansOverlap(a: Span, b: Span): boolean {
   const sharedMs = Math.min(a.toMs, b.toMs) - Math.max(a.fromMs, b.fromMs);
-  return sharedMs >= TOLERANCE * Math.min(lengthOf(a), lengthOf(b));
+  return sharedMs >= TOLERANCE * Math.min(measureSpan(a), measureSpan(b));
 }
 
-function lengthOf({ fromMs, toMs }: Span): number {
+function measureSpan({ fromMs, toMs }: Span): number {
   return toMs - fromMs;
 }
 
-function spanOf(spans: readonly Span[]): Span {
+function mergeSpans(spans: readonly Span[]): Span {
   return {
     fromMs: spans.reduce((least, { fromMs }) => Math.min(least, fromMs), Infinity),
     toMs: spans.reduce((most, { toMs }) => Math.max(most, toMs), -Infinity),

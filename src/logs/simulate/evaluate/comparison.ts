@@ -3,24 +3,24 @@ import { compileDetection, type Detection } from '../../../analysis/detections/d
 import { FALCO_DETECTIONS } from '../../../analysis/detections/falco.ts';
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { LEVELS, type AuditPolicy, type Level } from '../../../policy/types.ts';
-import { actorOf } from '../model/actors.ts';
+import { formatActor } from '../model/actors.ts';
 import {
-  isBodyEvidence,
+  hasRelevantBody,
   isDeletion,
-  isEvidence,
+  isSecurityRelevant,
   isNewWorkload,
   isRead,
   isSensitive,
   isSuspicious,
 } from '../model/security-relevant.ts';
 import { isFailure } from '../model/failures.ts';
-import { differInBodies, type EvaluatedRow, type Outcome, seenOf } from '../model/outcome.ts';
+import { differInBodies, type EvaluatedRow, type Outcome, sumRecorded } from '../model/outcome.ts';
 import type { Change, Comparison, DetectionChange } from '../model/result.ts';
 import type { Row } from '../model/row.ts';
-import { compareText } from '../model/strings.ts';
+import { compareCodeUnits } from '../model/strings.ts';
 
 /** A policy, and what it does with each row of the log. */
-export interface Side {
+export interface EvaluatedPolicy {
   policy: AuditPolicy;
   evaluated: readonly EvaluatedRow[];
 }
@@ -29,24 +29,24 @@ export interface Side {
  * Counts the requests of which the second policy records more or less than the first. The last event of a request decides, which is
  * an earlier one if the log does not have its end.
  */
-function changesOf(first: readonly EvaluatedRow[], second: readonly EvaluatedRow[]): Change[] {
+function listChanges(first: readonly EvaluatedRow[], second: readonly EvaluatedRow[]): Change[] {
   const changes = new Map<string, Change>();
-  const unfinished = unfinishedIn(first.map(({ row }) => row));
+  const unfinished = countUnfinished(first.map(({ row }) => row));
   for (const [index, before] of first.entries()) {
     const [{ row }, after] = [before, second[index]];
     const requests = row.isEnd ? row.sums.events : (unfinished.get(row) ?? 0);
     if (after === undefined || requests === 0) continue;
-    const kind = kindOfChange(row, before.outcome, after.outcome);
+    const kind = classifyChange(row, before.outcome, after.outcome);
     // A short request or a watch gets its last event soon, but a shell can stay open for days.
     const isLost =
       after.decision.level === 'None' || (row.stage === 'ResponseStarted' && row.verb !== 'watch');
     if (kind === undefined || (!row.isEnd && (kind !== 'lost' || !isLost))) continue;
     const { requester, verb, resource, example } = row;
-    const isRoutine = !isOfInterest(kind, row);
+    const isRoutine = !isRelevantChange(kind, row);
     const failureCode = isFailure(row.status) ? row.status : undefined;
     const marks = [isRoutine, isSuspicious(row), row.isDryRun, failureCode].join();
     // After an incident, the first question is who deleted it.
-    const actor = isDeletion(row.request) ? actorOf(row) : '';
+    const actor = isDeletion(row.request) ? formatActor(row) : '';
     const key = [kind, requester, before.decision.rule, after.decision.rule, marks, row.kind, actor].join(
       ' ',
     );
@@ -55,8 +55,8 @@ function changesOf(first: readonly EvaluatedRow[], second: readonly EvaluatedRow
       requester,
       verb,
       resource,
-      before: sideOf(before),
-      after: sideOf(after),
+      before: toChangeSide(before),
+      after: toChangeSide(after),
       example,
       isRoutine,
       ...(row.isDryRun && { isDryRun: true as const }),
@@ -69,15 +69,15 @@ function changesOf(first: readonly EvaluatedRow[], second: readonly EvaluatedRow
 }
 
 /** Returns for rows of earlier stages how many of their requests have no later event in the log. */
-function unfinishedIn(rows: readonly Row[]): Map<Row, number> {
+function countUnfinished(rows: readonly Row[]): Map<Row, number> {
   const unfinished = new Map<Row, number>();
-  const keyOf = ({ request: { user, namespace, name }, kind }: Row) =>
+  const toKey = ({ request: { user, namespace, name }, kind }: Row) =>
     JSON.stringify([user, namespace, name, kind]);
-  for (const alike of Map.groupBy(rows, keyOf).values()) {
-    let known = alike.reduce((sum, { isEnd, sums }) => sum + (isEnd ? sums.events : 0), 0);
+  for (const similar of Map.groupBy(rows, toKey).values()) {
+    let known = similar.reduce((sum, { isEnd, sums }) => sum + (isEnd ? sums.events : 0), 0);
     for (const stage of ['ResponseStarted', 'RequestReceived']) {
       let events = 0;
-      for (const row of alike.filter((one) => !one.isEnd && one.stage === stage)) {
+      for (const row of similar.filter((one) => !one.isEnd && one.stage === stage)) {
         events += row.sums.events;
         unfinished.set(row, Math.max(0, events - known));
         known = Math.max(known, events);
@@ -87,7 +87,7 @@ function unfinishedIn(rows: readonly Row[]): Map<Row, number> {
   return unfinished;
 }
 
-function kindOfChange(
+function classifyChange(
   event: Row,
   before: Outcome | undefined,
   after: Outcome | undefined,
@@ -98,21 +98,21 @@ function kindOfChange(
   return after.depth < before.depth ? 'less-body' : 'more-body';
 }
 
-function sideOf({ decision: { rule, level } }: EvaluatedRow): { rule: number; level: Level } {
+function toChangeSide({ decision: { rule, level } }: EvaluatedRow): { rule: number; level: Level } {
   return { rule, level: level as Level };
 }
 
 const ORDER: readonly Change['kind'][] = ['lost', 'less-body', 'more-body', 'gained'];
 
-function isOfInterest(kind: Change['kind'], row: Row): boolean {
+function isRelevantChange(kind: Change['kind'], row: Row): boolean {
   const { example, requester, isDryRun } = row;
   return kind === 'lost' || kind === 'gained'
-    ? isSuspicious(row) || isEvidence(example, requester, isDryRun)
-    : isBodyEvidence(example, requester, isDryRun);
+    ? isSuspicious(row) || isSecurityRelevant(example, requester, isDryRun)
+    : hasRelevantBody(example, requester, isDryRun);
 }
 
 /** Lower ranks come first: losses before gains, then what people did, then what machines deleted or started, and harmless reads last. */
-function rankOf({ kind, requester, isRoutine, example }: Change): number {
+function rankChange({ kind, requester, isRoutine, example }: Change): number {
   const isPerson = requester === 'person';
   const interest = [
     isPerson && isSensitive(example),
@@ -139,33 +139,33 @@ function byFrequency(a: Change, b: Change): number {
  * Sorts the changes: first what an investigation would miss.
  * @param isCollector both policies filter the log, which does not show what its own policy records on another day
  */
-export function comparisonOf(
-  before: Side,
-  after: Side,
+export function comparePolicyOutput(
+  before: EvaluatedPolicy,
+  after: EvaluatedPolicy,
   to: number,
   isCollector = false,
 ): Omit<Comparison, 'saving'> {
-  const changes = changesOf(before.evaluated, after.evaluated).sort(
+  const changes = listChanges(before.evaluated, after.evaluated).sort(
     (a, b) =>
-      rankOf(a) - rankOf(b) ||
+      rankChange(a) - rankChange(b) ||
       byFrequency(a, b) ||
-      compareText(a.resource, b.resource) ||
-      compareText(a.verb, b.verb) ||
-      compareText(a.requester, b.requester) ||
+      compareCodeUnits(a.resource, b.resource) ||
+      compareCodeUnits(a.verb, b.verb) ||
+      compareCodeUnits(a.requester, b.requester) ||
       a.before.rule - b.before.rule ||
       a.after.rule - b.after.rule,
   );
-  const requestsOf = (kind: Change['kind']): number =>
+  const countRequests = (kind: Change['kind']): number =>
     changes.reduce((sum, one) => sum + (one.kind === kind ? one.requests : 0), 0);
   return {
     from: 0,
     to,
-    lost: requestsOf('lost'),
-    gained: requestsOf('gained'),
-    lessBody: requestsOf('less-body'),
-    moreBody: requestsOf('more-body'),
+    lost: countRequests('lost'),
+    gained: countRequests('gained'),
+    lessBody: countRequests('less-body'),
+    moreBody: countRequests('more-body'),
     changes,
-    detections: detectionChanges(before, after, isCollector),
+    detections: listDetectionChanges(before, after, isCollector),
   };
 }
 
@@ -173,11 +173,16 @@ export function comparisonOf(
  * Returns detections that see other requests than before. The number of affected requests in the log shows how much
  * it matters.
  */
-function detectionChanges(before: Side, after: Side, isCollector: boolean): DetectionChange[] {
+function listDetectionChanges(
+  before: EvaluatedPolicy,
+  after: EvaluatedPolicy,
+  isCollector: boolean,
+): DetectionChange[] {
   // Falco ships some rules disabled.
   const detections = FALCO_DETECTIONS.filter(
     (one) =>
-      one.isDisabled !== true && (!isCollector || requestsSeen(one, after) < requestsSeen(one, before)),
+      one.isDisabled !== true &&
+      (!isCollector || countVisibleRequests(one, after) < countVisibleRequests(one, before)),
   );
   return compareDetections(before.policy, after.policy, detections).flatMap((change) => {
     if (change.lost === undefined && change.gained === undefined) return [];
@@ -189,24 +194,24 @@ function detectionChanges(before: Side, after: Side, isCollector: boolean): Dete
         after: change.after,
         ...(change.lost === 'undecided' ? { isUndecided: true } : {}),
         ...(witness && { witness: describeRequest(witness.request) }),
-        requestsBefore: requestsSeen(change.detection, before),
-        requestsAfter: requestsSeen(change.detection, after),
+        requestsBefore: countVisibleRequests(change.detection, before),
+        requestsAfter: countVisibleRequests(change.detection, after),
       },
     ];
   });
 }
 
 /** Counts the requests of the log that a detection looks at, and of which a policy records enough. */
-function requestsSeen(detection: Detection, { policy, evaluated }: Side): number {
-  const [looksAt, covers] = [compileDetection(detection), coveringRules(policy, detection)];
+function countVisibleRequests(detection: Detection, { policy, evaluated }: EvaluatedPolicy): number {
+  const [matches, covers] = [compileDetection(detection), coveringRules(policy, detection)];
   const seen = evaluated.filter(
     ({ row: { isEnd, request, status }, decision }) =>
       isEnd &&
-      looksAt(request) &&
+      matches(request) &&
       detection.firesOn?.(status) !== false &&
       covers(decision.rule, request.user === null) &&
       // A collector can lower the level of a rule.
       LEVELS.indexOf(decision.level as Level) >= LEVELS.indexOf(detection.level),
   );
-  return seenOf(seen).events;
+  return sumRecorded(seen).events;
 }

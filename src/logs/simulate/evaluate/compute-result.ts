@@ -1,30 +1,43 @@
 import { compilePolicy } from '../../../policy/evaluate.ts';
 import type { AuditPolicy, Level } from '../../../policy/types.ts';
-import { activitiesOf, cellsOf, topOf } from './activities.ts';
-import { comparisonOf, type Side } from './comparison.ts';
-import { explainDead, markAppliedRules } from './dead-rules.ts';
+import { listActivities, buildCells, listTopNames } from './activities.ts';
+import { comparePolicyOutput, type EvaluatedPolicy } from './comparison.ts';
+import { explainDeadRules, markAppliedRules } from './dead-rules.ts';
 import {
   estimateBodies,
   estimateRule,
-  missingStages,
+  detectOmittedStages,
   sumEstimates,
-  type LacksStage,
+  type StageCheck,
   type RuleEstimate,
 } from './estimate.ts';
 import type { RecordedLog } from '../count/log-reader.ts';
-import { dailyOutput, type DailyOptions, disagreeingRows, summaryOf, timelineOf } from './log-summary.ts';
-import { evaluateRows, type EvaluatedRow, seenOf, sizesAt, sumOf, writtenOf } from '../model/outcome.ts';
+import {
+  computeDailyOutput,
+  type DailyOptions,
+  findMismatchedRows,
+  summarizeLog,
+  buildTimeline,
+} from './log-summary.ts';
+import {
+  evaluateRows,
+  type EvaluatedRow,
+  sumRecorded,
+  computeSizes,
+  sumVolumes,
+  sumWritten,
+} from '../model/outcome.ts';
 import {
   agreeOnUnrecorded,
   RecordingPolicy,
-  unknownBodies,
+  describeUnknownBodies,
   UNKNOWN_RECORDING_POLICY,
 } from './recording-policy.ts';
 import { totalBytes } from './reliability.ts';
 import type { PolicyResult, RuleResult, Saving, Simulation, Unknown, Volume } from '../model/result.ts';
 import type { Period } from '../model/row.ts';
-import { type Servers, serversOf } from '../count/servers.ts';
-import { seriesOf, type TimeAxis, timeAxisOf } from '../model/time-series.ts';
+import { type Servers, identifyServers } from '../count/servers.ts';
+import { buildSeries, type TimeAxis, buildTimeAxis } from '../model/time-series.ts';
 
 /** A question about a log. */
 export interface ResultContext extends DailyOptions {
@@ -45,40 +58,40 @@ export interface ResultContext extends DailyOptions {
 }
 
 /** The values that the results of all policies share. */
-interface Basis {
+interface SharedInputs {
   log: RecordedLog;
   context: ResultContext;
   servers: Servers;
   axis: TimeAxis;
-  lacks: LacksStage;
+  isOmitted: StageCheck;
   /** The recording policy is known, and no event contradicts it. */
   isRecorderKnown: boolean;
 }
 
 /** Computes what policies would write of a log. It does not change the log, so it can be asked again. */
-export function resultOf(log: RecordedLog, context: ResultContext): Simulation {
+export function computeSimulation(log: RecordedLog, context: ResultContext): Simulation {
   const { rows, periodMs } = log.table;
   const recorder = context.recordedWith && compilePolicy(context.recordedWith);
-  const disagreeing = recorder ? disagreeingRows(rows, recorder) : [];
-  const servers = serversOf(log.files, context.servers);
+  const mismatched = recorder ? findMismatchedRows(rows, recorder) : [];
+  const servers = identifyServers(log.files, context.servers);
   const ruleCount = context.policies.reduce((sum, { rules = [] }) => sum + rules.length, 0);
-  const axis = timeAxisOf(servers.fromMs, servers.toMs, periodMs, ruleCount);
-  const isRecorderKnown = recorder !== undefined && disagreeing.length === 0;
-  const lacks: LacksStage = context.isCollector ? () => false : missingStages(rows, recorder);
-  const basis = { log, context, servers, axis, lacks, isRecorderKnown };
+  const axis = buildTimeAxis(servers.fromMs, servers.toMs, periodMs, ruleCount);
+  const isRecorderKnown = recorder !== undefined && mismatched.length === 0;
+  const isOmitted: StageCheck = context.isCollector ? () => false : detectOmittedStages(rows, recorder);
+  const shared = { log, context, servers, axis, lacks: isOmitted, isRecorderKnown };
   const sides = context.policies.map((policy, index) => {
     const side = { policy, evaluated: evaluateRows(rows, policy, context.isCollector) };
-    return { ...side, result: policyResult(side, index, basis) };
+    return { ...side, result: computePolicyResult(side, index, shared) };
   });
   const [first, ...others] = sides;
   const { recordedWithTitle: title, bodiesFrom = [] } = context;
-  const example = disagreeing[0]?.row.place;
+  const example = mismatched[0]?.row.place;
   return {
     log: {
-      ...summaryOf(log, servers, axis, context),
+      ...summarizeLog(log, servers, axis, context),
       bodiesFrom,
       ...(title !== undefined && {
-        recordedWith: { title, disagreeing: seenOf(disagreeing).events, ...(example && { example }) },
+        recordedWith: { title, disagreeing: sumRecorded(mismatched).events, ...(example && { example }) },
       }),
     },
     policies: sides.map(({ result }) => result),
@@ -86,16 +99,20 @@ export function resultOf(log: RecordedLog, context: ResultContext): Simulation {
       first === undefined
         ? []
         : others.map((other, index) => ({
-            ...comparisonOf(first, other, index + 1, context.isCollector),
-            saving: savingOf(first, other, basis),
+            ...comparePolicyOutput(first, other, index + 1, context.isCollector),
+            saving: computeSaving(first, other, shared),
           })),
   };
 }
 
-type Answered = Side & { result: PolicyResult };
+type SimulatedPolicy = EvaluatedPolicy & { result: PolicyResult };
 
 /** Whatever the log lacks and both policies write does not change the difference. */
-function savingOf(first: Answered, second: Answered, { log, context, isRecorderKnown }: Basis): Saving {
+function computeSaving(
+  first: SimulatedPolicy,
+  second: SimulatedPolicy,
+  { log, context, isRecorderKnown }: SharedInputs,
+): Saving {
   const [from, to] = [first.result, second.result];
   const before = estimateBodies(first.evaluated, log.samples, second.evaluated);
   const after = estimateBodies(second.evaluated, log.samples, first.evaluated);
@@ -117,32 +134,36 @@ function savingOf(first: Answered, second: Answered, { log, context, isRecorderK
   };
 }
 
-function policyResult({ policy, evaluated }: Side, index: number, basis: Basis): PolicyResult {
-  const { context, servers, axis } = basis;
+function computePolicyResult(
+  { policy, evaluated }: EvaluatedPolicy,
+  index: number,
+  shared: SharedInputs,
+): PolicyResult {
+  const { context, servers, axis } = shared;
   const recordingPolicy = new RecordingPolicy(policy, context.recordedWith);
   const byRule = Map.groupBy(evaluated, ({ decision }) => decision.rule);
   const rules = [...(policy.rules ?? []).keys(), -1].map((rule) => {
     const level = (policy.rules?.[rule]?.level ?? 'None') as Level;
     const line = context.ruleLines[index]?.[rule];
     const head = { rule, level, ...(line !== undefined && { line }) };
-    return ruleResult(head, byRule.get(rule) ?? [], recordingPolicy, basis);
+    return computeRuleResult(head, byRule.get(rule) ?? [], recordingPolicy, shared);
   });
-  const activities = activitiesOf(evaluated, servers);
+  const activities = listActivities(evaluated, servers);
   const findApplied = (dead: readonly number[]): readonly number[] => {
     if (context.recordedWith) return recordingPolicy.findUnrecorded(dead);
-    return seemsRecordedWith(policy, basis.log) ? dead : [];
+    return matchesRecording(policy, shared.log) ? dead : [];
   };
   return {
     title: context.titles[index] ?? '',
-    written: writtenOf(evaluated),
+    written: sumWritten(evaluated),
     estimated: sumEstimates(rules.map((rule) => rule.estimated)),
-    ...dailyOutput(evaluated, (some) => totalOf(some, basis), servers, context),
+    ...computeDailyOutput(evaluated, (some) => sumWithEstimates(some, shared), servers, context),
     unknownBodies: rules.reduce((sum, { unknownBodies }) => sum + unknownBodies, 0),
     usualBodies: rules.reduce((sum, { usualBodies }) => sum + usualBodies, 0),
-    rules: explainDead(markAppliedRules(rules, findApplied), policy, activities),
-    cells: cellsOf(evaluated),
+    rules: explainDeadRules(markAppliedRules(rules, findApplied), policy, activities),
+    cells: buildCells(evaluated),
     activities,
-    timeline: timelineOf(evaluated, axis, writtenBytes),
+    timeline: buildTimeline(evaluated, axis, measureWritten),
   };
 }
 
@@ -150,63 +171,68 @@ function policyResult({ policy, evaluated }: Side, index: number, basis: Basis):
  * Whether a policy would have written every event as the log has it. That says little about a policy with one level and one
  * None rule, which is more likely a first attempt to drop something.
  */
-function seemsRecordedWith(policy: AuditPolicy, { table: { rows } }: RecordedLog): boolean {
+function matchesRecording(policy: AuditPolicy, { table: { rows } }: RecordedLog): boolean {
   const isDistinctive =
     (policy.rules ?? []).filter(({ level }) => level === 'None').length > 1 ||
     new Set(rows.map(({ level }) => level)).size > 1;
-  return isDistinctive && disagreeingRows(rows, compilePolicy(policy)).length === 0;
+  return isDistinctive && findMismatchedRows(rows, compilePolicy(policy)).length === 0;
 }
 
 /** Returns what a policy writes of rows, with estimates. */
-function totalOf(evaluated: readonly EvaluatedRow[], { log, lacks }: Basis): Volume {
+function sumWithEstimates(evaluated: readonly EvaluatedRow[], { log, isOmitted }: SharedInputs): Volume {
   const byRule = [...Map.groupBy(evaluated, ({ decision }) => decision.rule).values()];
-  return sumOf([
-    writtenOf(evaluated),
-    ...byRule.map((some) => estimateRule(some, log.samples, lacks).estimate),
+  return sumVolumes([
+    sumWritten(evaluated),
+    ...byRule.map((some) => estimateRule(some, log.samples, isOmitted).estimate),
   ]);
 }
 
-function writtenBytes(period: Period, { row, decision, outcome }: EvaluatedRow): number {
-  return outcome ? sizesAt(period, row.level, outcome.depth, decision.omitManagedFields).bytes : 0;
+function measureWritten(period: Period, { row, decision, outcome }: EvaluatedRow): number {
+  return outcome ? computeSizes(period, row.level, outcome.depth, decision.omitManagedFields).bytes : 0;
 }
 
-function ruleResult(
+function computeRuleResult(
   head: Pick<RuleResult, 'rule' | 'level' | 'line'>,
   evaluated: readonly EvaluatedRow[],
   recordingPolicy: RecordingPolicy,
-  basis: Basis,
+  shared: SharedInputs,
 ): RuleResult {
-  const { estimate, usual, cut, ...kinds } = estimateRule(evaluated, basis.log.samples, basis.lacks);
-  const { perDay } = dailyOutput(evaluated, (some) => totalOf(some, basis), basis.servers, {});
+  const { estimate, usual, cut, ...kinds } = estimateRule(evaluated, shared.log.samples, shared.isOmitted);
+  const { perDay } = computeDailyOutput(
+    evaluated,
+    (some) => sumWithEstimates(some, shared),
+    shared.servers,
+    {},
+  );
   const isDead = evaluated.length === 0;
   return {
     ...head,
-    requests: seenOf(evaluated.filter(({ row }) => row.isEnd)).events,
-    seen: seenOf(evaluated),
-    written: writtenOf(evaluated),
+    requests: sumRecorded(evaluated.filter(({ row }) => row.isEnd)).events,
+    seen: sumRecorded(evaluated),
+    written: sumWritten(evaluated),
     estimated: estimate,
     ...(perDay && { perDay, perSecond: perDay.events / 86_400 }),
-    topUsers: topOf(evaluated, head.level, ({ who }) => who),
-    topResources: topOf(evaluated, head.level, ({ resource }) => resource),
+    topUsers: listTopNames(evaluated, head.level, ({ who }) => who),
+    topResources: listTopNames(evaluated, head.level, ({ resource }) => resource),
     isDead,
     unknownBodies: cut,
     usualBodies: usual,
-    unknown: unknownsOf({ ...head, isDead }, recordingPolicy, basis, kinds),
-    series: seriesOf(evaluated, basis.axis, writtenBytes),
+    unknown: listUnknowns({ ...head, isDead }, recordingPolicy, shared, kinds),
+    series: buildSeries(evaluated, shared.axis, measureWritten),
   };
 }
 
-function unknownsOf(
+function listUnknowns(
   { rule, isDead }: Pick<RuleResult, 'rule' | 'isDead'>,
   recordingPolicy: RecordingPolicy,
-  { isRecorderKnown }: Basis,
+  { isRecorderKnown }: SharedInputs,
   { usualKinds, cutKinds }: Pick<RuleEstimate, 'usualKinds' | 'cutKinds'>,
 ): Unknown[] {
-  const unreachable = isDead ? recordingPolicy.unreachable(rule) : undefined;
+  const unreachable = isDead ? recordingPolicy.explainUnreachable(rule) : undefined;
   if (unreachable) return [unreachable];
   return [
-    ...(isRecorderKnown ? recordingPolicy.unknownsOf(rule) : [UNKNOWN_RECORDING_POLICY]),
-    ...(usualKinds.length > 0 ? [unknownBodies(usualKinds, true)] : []),
-    ...(cutKinds.length > 0 ? [unknownBodies(cutKinds, false)] : []),
+    ...(isRecorderKnown ? recordingPolicy.listUnknowns(rule) : [UNKNOWN_RECORDING_POLICY]),
+    ...(usualKinds.length > 0 ? [describeUnknownBodies(usualKinds, true)] : []),
+    ...(cutKinds.length > 0 ? [describeUnknownBodies(cutKinds, false)] : []),
   ];
 }

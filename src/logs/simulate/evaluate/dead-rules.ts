@@ -3,17 +3,17 @@ import { resourceText } from '../../../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
 import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
 import { formatList, formatRule } from '../../../text/format.ts';
-import { ANY_NODE, nameOf, requestOf } from './activities.ts';
+import { ANY_NODE, formatActivityKey, toSampleRequest } from './activities.ts';
 import { OTHER } from '../model/actors.ts';
 import type { Activity, RuleResult } from '../model/result.ts';
 
 const isNode = (user: string): boolean => user.startsWith('system:node:');
 
-interface Sent {
+interface LoggedActivity {
   what: string;
   request: RequestAttributes;
   /** The first rule that takes a part of it. */
-  taker: number;
+  firstRule: number;
 }
 
 /** The work grows with the number of rules. */
@@ -49,14 +49,14 @@ export function describeApplied(rule: RuleResult): string {
 }
 
 /** Returns a sentence to append to `whyDead` if the rule may have no events because it works; otherwise an empty text. */
-export function describeDoubt(rule: Pick<RuleResult, 'level' | 'unknown'>): string {
+export function describeCaveat(rule: Pick<RuleResult, 'level' | 'unknown'>): string {
   return rule.level === 'None' && isRecorderUnknown(rule)
     ? ' That is expected if the log was recorded with this rule.'
     : '';
 }
 
 /** Adds to rules without events the condition that no event meets. */
-export function explainDead(
+export function explainDeadRules(
   rules: readonly RuleResult[],
   policy: AuditPolicy,
   activities: readonly Activity[],
@@ -66,50 +66,50 @@ export function explainDead(
   // A merged name can be one that a rule asks for.
   if (entries.length === 0 || entries.some(({ who, resource }) => who === OTHER || resource.includes(OTHER)))
     return [...rules];
-  const sent = entries
+  const logged = entries
     .sort((a, b) => b.seen.bytes - a.seen.bytes)
     .map((entry) => ({
-      what: nameOf(entry),
-      request: requestOf(entry),
+      what: formatActivityKey(entry),
+      request: toSampleRequest(entry),
       taker: Math.min(...entry.rules.map(({ rule }) => rule).filter((rule) => rule >= 0)),
     }));
   return rules.map((rule) => {
     const conditions = policy.rules?.[rule.rule];
     return conditions && dead.includes(rule)
-      ? { ...rule, whyDead: whyDead(conditions, rule.rule, sent) }
+      ? { ...rule, whyDead: explainDeadRule(conditions, rule.rule, logged) }
       : rule;
   });
 }
 
 /** Adds one condition after the other, until no event is left. */
-function whyDead(rule: PolicyRule, index: number, sent: readonly Sent[]): string {
-  let left = sent;
+function explainDeadRule(rule: PolicyRule, index: number, logged: readonly LoggedActivity[]): string {
+  let remaining = logged;
   let text = 'no event';
-  const nearest = () => (left === sent ? text : `${text}; the log has ${left[0]?.what}`);
-  for (const { words, fits } of conditionsOf(rule)) {
-    const next = left.filter(({ request }) => fits(request));
+  const describeNearest = () => (remaining === logged ? text : `${text}; the log has ${remaining[0]?.what}`);
+  for (const { words, matches } of listConditions(rule)) {
+    const next = remaining.filter(({ request }) => matches(request));
     text += ` ${words}`;
-    if (next.length === 0) return nearest();
-    left = next;
+    if (next.length === 0) return describeNearest();
+    remaining = next;
   }
   const places = [
     ...(rule.namespaces ?? []),
     ...(rule.resources ?? []).flatMap((one) => one.resourceNames ?? []),
   ];
-  const taken = left.find(({ taker }) => taker < index);
-  if (taken !== undefined)
-    return `${formatRule(taken.taker)} takes ${taken.what} first${places.length > 0 ? ', or it happens elsewhere' : ''}`;
-  if (places.length > 0) text += ` in ${shortList(places)}`;
-  return nearest();
+  const shadowed = remaining.find(({ firstRule }) => firstRule < index);
+  if (shadowed !== undefined)
+    return `${formatRule(shadowed.firstRule)} takes ${shadowed.what} first${places.length > 0 ? ', or it happens elsewhere' : ''}`;
+  if (places.length > 0) text += ` in ${formatShortList(places)}`;
+  return describeNearest();
 }
 
-interface RulePart {
+interface RuleCondition {
   words: string;
-  fits: (request: RequestAttributes) => boolean;
+  matches: (request: RequestAttributes) => boolean;
 }
 
 /** Leaves out what activities do not tell: namespaces, names, and the groups of people. */
-function conditionsOf({ users = [], userGroups = [], verbs = [], ...rule }: PolicyRule): RulePart[] {
+function listConditions({ users = [], userGroups = [], verbs = [], ...rule }: PolicyRule): RuleCondition[] {
   const { resources = [], nonResourceURLs = [] } = rule;
   const kinds = resources.map(({ group = '', resources: names = [] }) => ({ group, resources: names }));
   const urls = nonResourceURLs.map((url) => url.replace(/^(\/[^/]+)\/.*/, '$1'));
@@ -123,7 +123,7 @@ function conditionsOf({ users = [], userGroups = [], verbs = [], ...rule }: Poli
         user !== null && isNamed(user) && (userGroups.length === 0 || canMeet([user], userGroups)),
     },
     {
-      names: resources.length > 0 ? kinds.flatMap(kindNames) : nonResourceURLs,
+      names: resources.length > 0 ? kinds.flatMap(listResourceNames) : nonResourceURLs,
       words: 'about',
       fits: compileRule({ level: '', resources: kinds, nonResourceURLs: urls }),
     },
@@ -131,15 +131,18 @@ function conditionsOf({ users = [], userGroups = [], verbs = [], ...rule }: Poli
   ];
   return conditions
     .filter(({ names }) => names.length > 0)
-    .map(({ names, words, fits }) => ({ words: `${words} ${shortList(names)}`, fits }));
+    .map(({ names, words, fits: matches }) => ({
+      words: `${words} ${formatShortList(names)}`,
+      fits: matches,
+    }));
 }
 
-function shortList(names: readonly string[]): string {
+function formatShortList(names: readonly string[]): string {
   const more = names.length - MAX_NAMES;
   return formatList(more > 1 ? [...names.slice(0, MAX_NAMES), `${more} more`] : names, 'or');
 }
 
-function kindNames({ group, resources }: { group: string; resources: readonly string[] }): string[] {
+function listResourceNames({ group, resources }: { group: string; resources: readonly string[] }): string[] {
   return (resources.length === 0 ? ['*'] : resources).map((name) => {
     const [resource = '', subresource = ''] = name.split('/');
     return resourceText({ resource, subresource, apiGroup: group });

@@ -1,11 +1,11 @@
 import type { Evaluator } from '../../../policy/evaluate.ts';
 import { LEVELS } from '../../../policy/types.ts';
-import { type EvaluatedRow, sumOf } from '../model/outcome.ts';
+import { type EvaluatedRow, sumVolumes } from '../model/outcome.ts';
 import type { Estimate, Volume } from '../model/result.ts';
-import { margin, meanOf, project, type Moments, type Samples } from '../count/body-samples.ts';
-import { compareText } from '../model/strings.ts';
+import { computeMargin, computeMean, projectSum, type Moments, type Samples } from '../count/body-samples.ts';
+import { compareCodeUnits } from '../model/strings.ts';
 import type { Row } from '../model/row.ts';
-import { usualSizeOf } from './usual-sizes.ts';
+import { getTypicalSize } from './usual-sizes.ts';
 
 /** The estimated size of bodies. */
 interface BodiesEstimate {
@@ -29,10 +29,10 @@ export interface RuleEstimate extends Pick<BodiesEstimate, 'usual' | 'cut' | 'us
 }
 
 /** Returns whether the log lacks the event of a request at an earlier stage. */
-export type LacksStage = (row: Row, stage: 'RequestReceived' | 'ResponseStarted') => boolean;
+export type StageCheck = (row: Row, stage: 'RequestReceived' | 'ResponseStarted') => boolean;
 
 /** Without the recording policy, only a stage missing from the log completely counts as omitted. */
-export function missingStages(rows: readonly Row[], recorder: Evaluator | undefined): LacksStage {
+export function detectOmittedStages(rows: readonly Row[], recorder: Evaluator | undefined): StageCheck {
   if (recorder !== undefined) return ({ request }, stage) => recorder(request).omitStages.includes(stage);
   const isMissing = {
     RequestReceived: !rows.some(({ stage }) => stage === 'RequestReceived'),
@@ -42,17 +42,20 @@ export function missingStages(rows: readonly Row[], recorder: Evaluator | undefi
 }
 
 /** Returns the earlier events of requests that a policy writes and the log lacks. The final events tell their size. */
-function earlierEvents({ row, decision: { level, omitStages } }: EvaluatedRow, lacks: LacksStage): Volume[] {
+function estimateEarlierEvents(
+  { row, decision: { level, omitStages } }: EvaluatedRow,
+  isOmitted: StageCheck,
+): Volume[] {
   // A failed login has no other event.
   if (!row.isEnd || level === 'None' || row.stage === 'ResponseStarted') return [];
   const { events, bytes, requestBody, responseBody } = row.sums;
-  const renamed = events * (level.length - (LEVELS[row.level] ?? '').length);
-  const isWanted: LacksStage = (_, stage) => !omitStages.includes(stage) && lacks(row, stage);
-  const hasStart = row.isLongRunning && row.stage === 'ResponseComplete' && isWanted(row, 'ResponseStarted');
+  const levelNameBytes = events * (level.length - (LEVELS[row.level] ?? '').length);
+  const isNeeded: StageCheck = (_, stage) => !omitStages.includes(stage) && isOmitted(row, stage);
+  const hasStart = row.isLongRunning && row.stage === 'ResponseComplete' && isNeeded(row, 'ResponseStarted');
   return [
-    ...(isWanted(row, 'RequestReceived') ? [{ events, bytes: row.receivedBytes + renamed }] : []),
+    ...(isNeeded(row, 'RequestReceived') ? [{ events, bytes: row.receivedBytes + levelNameBytes }] : []),
     // The name of that stage is one letter shorter.
-    ...(hasStart ? [{ events, bytes: bytes - requestBody - responseBody + renamed - events }] : []),
+    ...(hasStart ? [{ events, bytes: bytes - requestBody - responseBody + levelNameBytes - events }] : []),
   ];
 }
 
@@ -67,7 +70,7 @@ interface MissingBodies {
 }
 
 /** @param others the same rows under another policy: the bodies that it lacks as well are not counted */
-function missingBodies(
+function countMissingBodies(
   evaluated: readonly EvaluatedRow[],
   others: readonly EvaluatedRow[],
 ): Map<string, MissingBodies> {
@@ -76,9 +79,9 @@ function missingBodies(
     const withoutManagedFields = decision.omitManagedFields;
     const other = others[index];
     const shared = other?.decision.omitManagedFields === withoutManagedFields ? other.outcome : undefined;
-    const lacking = (body: 'lacksRequestBody' | 'lacksResponseBody'): number =>
+    const countMissing = (body: 'lacksRequestBody' | 'lacksResponseBody'): number =>
       outcome?.[body] === true && shared?.[body] !== true ? row.sums.events : 0;
-    const [requests, responses] = [lacking('lacksRequestBody'), lacking('lacksResponseBody')];
+    const [requests, responses] = [countMissing('lacksRequestBody'), countMissing('lacksResponseBody')];
     if (requests + responses === 0) continue;
     const missing = bodies.get(row.kind) ?? { requests: 0, responses: 0, cut: 0, withoutManagedFields };
     bodies.set(row.kind, missing);
@@ -95,12 +98,12 @@ function missingBodies(
 export function estimateRule(
   evaluated: readonly EvaluatedRow[],
   samples: Samples,
-  lacks: LacksStage,
+  isOmitted: StageCheck,
 ): RuleEstimate {
-  const stages = sumOf(evaluated.flatMap((one) => earlierEvents(one, lacks)));
+  const stages = sumVolumes(evaluated.flatMap((one) => estimateEarlierEvents(one, isOmitted)));
   const { bytes: bodies, usualBytes, variance, ...unknown } = estimateBodies(evaluated, samples);
   const bytes = stages.bytes + bodies;
-  const half = margin(variance);
+  const half = computeMargin(variance);
   return {
     estimate: {
       events: stages.events,
@@ -120,16 +123,18 @@ export function estimateBodies(
 ): BodiesEstimate {
   let [bytes, usualBytes, variance, usual, cut] = [0, 0, 0, 0, 0];
   const [usualKinds, cutKinds]: [string[], string[]] = [[], []];
-  for (const [kind, missing] of mostFrequentFirst(missingBodies(evaluated, others))) {
+  for (const [kind, missing] of sortByFrequency(countMissingBodies(evaluated, others))) {
     const sample = samples.get(kind);
-    const usualSize = usualSizeOf(kind);
-    const ofRequests = missing.withoutManagedFields ? sample?.requestWithoutManagedFields : sample?.request;
-    const ofResponses = missing.withoutManagedFields
+    const usualSize = getTypicalSize(kind);
+    const requestSample = missing.withoutManagedFields
+      ? sample?.requestWithoutManagedFields
+      : sample?.request;
+    const responseSample = missing.withoutManagedFields
       ? sample?.responseWithoutManagedFields
       : sample?.response;
     const parts = [
-      projectBodies(ofRequests, missing.requests, usualSize.request),
-      projectBodies(ofResponses, missing.responses, usualSize.response),
+      projectBodies(requestSample, missing.requests, usualSize.request),
+      projectBodies(responseSample, missing.responses, usualSize.response),
     ];
     for (const part of parts) {
       bytes += part.sum;
@@ -145,17 +150,19 @@ export function estimateBodies(
 }
 
 /** A fixed order makes floating-point sums reproducible. */
-function mostFrequentFirst(bodies: ReadonlyMap<string, MissingBodies>): [string, MissingBodies][] {
+function sortByFrequency(bodies: ReadonlyMap<string, MissingBodies>): [string, MissingBodies][] {
   const missing = ({ requests, responses, cut }: MissingBodies): number => requests + responses + cut;
-  return [...bodies].sort(([kindA, a], [kindB, b]) => missing(b) - missing(a) || compareText(kindA, kindB));
+  return [...bodies].sort(
+    ([kindA, a], [kindB, b]) => missing(b) - missing(a) || compareCodeUnits(kindA, kindB),
+  );
 }
 
 /** Few samples do not show how much the sizes vary, but still say more than the usual size. */
 function projectBodies(sample: Moments | undefined, missing: number, usualSize: number) {
   if (missing === 0) return { sum: 0, variance: 0, usual: 0 };
-  const projection = sample && project(sample, missing);
+  const projection = sample && projectSum(sample, missing);
   if (projection) return { ...projection, usual: 0 };
-  return { sum: missing * ((sample && meanOf(sample)) ?? usualSize), variance: 0, usual: missing };
+  return { sum: missing * ((sample && computeMean(sample)) ?? usualSize), variance: 0, usual: missing };
 }
 
 /** Adds up estimates. The intervals add up too: all rules use the same samples, so their errors do not cancel out. */

@@ -1,22 +1,22 @@
 import { formatList, formatNumber } from '../../../text/format.ts';
-import { majorityOf } from './activities.ts';
-import { actorOf, OTHER } from '../model/actors.ts';
+import { findMajority } from './activities.ts';
+import { formatActor, OTHER } from '../model/actors.ts';
 import { formatFailures, listFailureCodes, type Responses } from '../model/failures.ts';
-import { sumOf } from '../model/outcome.ts';
+import { sumVolumes } from '../model/outcome.ts';
 import type { Activity, Volume } from '../model/result.ts';
 
 /** Machines that do the same. Each person and the nodes have groups of their own, and so has a machine that makes most of it. */
-export interface Group {
+export interface ActivityGroup {
   activities: readonly Activity[];
   seen: Volume;
   written: Volume;
 }
 
-export function groupOf(activities: readonly Activity[]): Group {
+export function toActivityGroup(activities: readonly Activity[]): ActivityGroup {
   return {
     activities,
-    seen: sumOf(activities.map(({ seen }) => seen)),
-    written: sumOf(activities.map(({ written }) => written)),
+    seen: sumVolumes(activities.map(({ seen }) => seen)),
+    written: sumVolumes(activities.map(({ written }) => written)),
   };
 }
 
@@ -24,47 +24,47 @@ export function groupOf(activities: readonly Activity[]): Group {
 const MAX_SESSIONS = 10;
 
 /** Returns the activities whose sessions are no people: a pipeline opens a new one for each run. */
-export function sessionsOfPrograms<One extends Named>(activities: readonly One[]): Set<One> {
-  const alike = Map.groupBy(activities, ({ who, verb, resource }) => JSON.stringify([who, verb, resource]));
-  const sessionsIn = (some: readonly One[]) => new Set(some.flatMap(({ person }) => person ?? [])).size;
-  return new Set([...alike.values()].filter((some) => sessionsIn(some) > MAX_SESSIONS).flat());
+export function findAutomatedSessions<One extends NamedActivity>(activities: readonly One[]): Set<One> {
+  const similar = Map.groupBy(activities, ({ who, verb, resource }) => JSON.stringify([who, verb, resource]));
+  const countSessions = (some: readonly One[]) => new Set(some.flatMap(({ person }) => person ?? [])).size;
+  return new Set([...similar.values()].filter((some) => countSessions(some) > MAX_SESSIONS).flat());
 }
 
 /** Returns the largest groups first. */
-export function groupsOf(activities: readonly Activity[]): Group[] {
-  const ofPrograms = sessionsOfPrograms(activities);
-  const alike = Map.groupBy(activities, (one) => {
+export function groupActivities(activities: readonly Activity[]): ActivityGroup[] {
+  const automated = findAutomatedSessions(activities);
+  const similar = Map.groupBy(activities, (one) => {
     const { requester, verb, resource, rules } = one;
-    const actor = ofPrograms.has(one)
+    const actor = automated.has(one)
       ? one.who
-      : (requester === 'person' || requester === 'node') && actorOf(one);
+      : (requester === 'person' || requester === 'node') && formatActor(one);
     return JSON.stringify([actor, verb, resource, rules.map(({ rule }) => rule), listFailureCodes(one)[0]]);
   });
-  return [...alike.values()]
+  return [...similar.values()]
     .flatMap((some) => {
-      const all = groupOf(some);
-      const [first, others] = [groupOf(some.slice(0, 1)), some.slice(1)];
-      const isMost = others.length > 0 && first.seen.bytes * 2 > all.seen.bytes;
-      return isMost ? [first, groupOf(others)] : [all];
+      const all = toActivityGroup(some);
+      const [first, others] = [toActivityGroup(some.slice(0, 1)), some.slice(1)];
+      const isDominant = others.length > 0 && first.seen.bytes * 2 > all.seen.bytes;
+      return isDominant ? [first, toActivityGroup(others)] : [all];
     })
     .sort((a, b) => b.written.bytes - a.written.bytes || b.seen.bytes - a.seen.bytes);
 }
 
 /** Returns the rules that decide about a group. */
-export function rulesOf(activities: readonly Activity[]): number[] {
+export function listDecidingRules(activities: readonly Activity[]): number[] {
   return [...new Set(activities.flatMap(({ rules }) => rules.map(({ rule }) => rule)))].sort((a, b) => a - b);
 }
 
-type Named = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'verb' | 'resource'> & Responses;
+type NamedActivity = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'verb' | 'resource'> & Responses;
 
 /** Names a part of activities. */
-export interface Names {
+export interface ActivityLabels {
   /** `ci:deployer and 2 more` */
-  who: (activities: readonly Named[]) => string;
+  who: (activities: readonly NamedActivity[]) => string;
   /** `get deployments` */
-  what: (activities: readonly Named[]) => string;
+  what: (activities: readonly NamedActivity[]) => string;
   /** `get and list 150 kinds` */
-  kinds: (activities: readonly Named[]) => string;
+  kinds: (activities: readonly NamedActivity[]) => string;
 }
 
 /** More resources, and more verbs on them, are counted instead of listed. */
@@ -72,22 +72,26 @@ const MAX_LISTED_KINDS = 10;
 const MAX_LISTED_VERBS = 3;
 
 /** Shortens names if they then still mean only one user or resource of the log. */
-export function namesIn({ activities }: { activities: readonly Named[] }): Names {
-  const user = shortener(
+export function createActivityLabels({
+  activities,
+}: {
+  activities: readonly NamedActivity[];
+}): ActivityLabels {
+  const user = createShortener(
     activities.flatMap(({ who, impersonatedUser = who }) => [who, impersonatedUser]),
     (name) => name.replace(/^system:serviceaccount:/, ''),
   );
-  const kind = shortener(
+  const kind = createShortener(
     activities.map(({ resource }) => resource),
     (name) => (name.startsWith('/') ? name : name.replace(/\.[^/]*/, '')),
   );
-  const actor = ({ who, impersonatedUser, person }: Named): string =>
-    actorOf({
+  const actor = ({ who, impersonatedUser, person }: NamedActivity): string =>
+    formatActor({
       who: user(who),
       person,
       ...(impersonatedUser !== undefined && { impersonatedUser: user(impersonatedUser) }),
     });
-  const describe = (some: readonly Named[], maxListed: number): string => {
+  const describe = (some: readonly NamedActivity[], maxListed: number): string => {
     const verbs = [...new Set(some.map(({ verb }) => verb))];
     const kinds = [...new Set(some.map(({ resource }) => kind(resource)))];
     if (kinds.length <= maxListed) return `${formatList(verbs)} ${formatList(kinds)}`;
@@ -110,18 +114,18 @@ export function namesIn({ activities }: { activities: readonly Named[] }): Names
 }
 
 /** Returns `ci:deployer and 2 more get deployments`; an empty text for nothing. */
-export function activityText({ who, what }: Names, activities: readonly Activity[]): string {
+export function describeActivities({ who, what }: ActivityLabels, activities: readonly Activity[]): string {
   return activities.length === 0 ? '' : `${who(activities)} ${what(activities)}`;
 }
 
 /** Returns `, mostly gitops/checkout` if one object or node has most events of a group, and names dry runs. Can be empty. */
-export function mostlyText({ activities, seen }: Group): string {
-  const topOf = (part: 'topObject' | 'topNode') =>
-    majorityOf(
+export function describeMajority({ activities, seen }: ActivityGroup): string {
+  const findTop = (part: 'topObject' | 'topNode') =>
+    findMajority(
       activities.flatMap((one) => one[part] ?? []),
       seen.events,
     );
-  const [object, node] = [topOf('topObject'), topOf('topNode')];
+  const [object, node] = [findTop('topObject'), findTop('topNode')];
   const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
   return [
     object && `, mostly ${object.name}`,
@@ -130,7 +134,10 @@ export function mostlyText({ activities, seen }: Group): string {
   ].join('');
 }
 
-function shortener(names: readonly string[], shorten: (name: string) => string): (name: string) => string {
+function createShortener(
+  names: readonly string[],
+  shorten: (name: string) => string,
+): (name: string) => string {
   const meanings = Map.groupBy(new Set(names), shorten);
   return (name) => (meanings.get(shorten(name))?.length === 1 ? shorten(name) : name);
 }

@@ -1,11 +1,14 @@
-import { actorOf } from '../model/actors.ts';
+import { formatActor } from '../model/actors.ts';
 import { listFailureCodes, type Responses, sumResponses } from '../model/failures.ts';
-import { sessionsOfPrograms } from './groups.ts';
-import { sumOf } from '../model/outcome.ts';
+import { findAutomatedSessions } from './groups.ts';
+import { sumVolumes } from '../model/outcome.ts';
 import type { Activity, LogSummary, Volume } from '../model/result.ts';
-import { compareText } from '../model/strings.ts';
+import { compareCodeUnits } from '../model/strings.ts';
 
-type Named = Pick<Activity, 'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'>;
+type NamedActivity = Pick<
+  Activity,
+  'who' | 'impersonatedUser' | 'person' | 'requester' | 'verb' | 'resource'
+>;
 
 /** The events and bytes of a day, in the other log and in this one. */
 export interface Rates {
@@ -14,7 +17,7 @@ export interface Rates {
 }
 
 /** Accounts that do the same. `who` is the one that has changed most. Responses are those of the last log with the activity. */
-export interface GrowthRow extends Named, Rates, Responses {
+export interface GrowthRow extends NamedActivity, Rates, Responses {
   accounts: number;
 }
 
@@ -29,9 +32,9 @@ export interface Growth extends Rates {
 }
 
 const MAX_ROWS = 500;
-const NOTHING: Volume = { events: 0, bytes: 0 };
+const ZERO_VOLUME: Volume = { events: 0, bytes: 0 };
 
-export function growthOf(before: LogSummary, after: LogSummary): Growth {
+export function computeGrowth(before: LogSummary, after: LogSummary): Growth {
   const rows = groupChanges(before, after).flatMap(sumGroup);
   const rest = rows.slice(MAX_ROWS);
   const { files, fromMs, toMs, covered, joinedFiles } = before;
@@ -42,23 +45,23 @@ export function growthOf(before: LogSummary, after: LogSummary): Growth {
       covered,
       ...(joinedFiles && { joinedFiles }),
     },
-    ...sumOfRates(rows),
+    ...sumRates(rows),
     rows: rows.slice(0, MAX_ROWS),
-    rest: { rows: rest.length, ...sumOfRates(rest) },
+    rest: { rows: rest.length, ...sumRates(rest) },
   };
 }
 
 /** Returns the changes of all activities, grouped by accounts that do the same. The largest changes come first. */
 export function groupChanges(before: LogSummary, after: LogSummary): GrowthRow[][] {
-  const alike = Map.groupBy(accountsOf(before, after), (one) =>
+  const similar = Map.groupBy(listAccountChanges(before, after), (one) =>
     JSON.stringify([
-      one.requester === 'person' && actorOf(one),
+      one.requester === 'person' && formatActor(one),
       one.verb,
       one.resource,
       listFailureCodes(one)[0],
     ]),
   );
-  return [...alike.values()]
+  return [...similar.values()]
     .flatMap(splitOffLargest)
     .flatMap((group) => sumGroup(group).map((sum) => ({ group, sum })))
     .sort((a, b) => byChange(a.sum, b.sum))
@@ -67,35 +70,35 @@ export function groupChanges(before: LogSummary, after: LogSummary): GrowthRow[]
 
 function sumGroup(group: readonly GrowthRow[]): GrowthRow[] {
   return group[0]
-    ? [{ ...group[0], accounts: group.length, ...sumOfRates(group), ...sumResponses(group) }]
+    ? [{ ...group[0], accounts: group.length, ...sumRates(group), ...sumResponses(group) }]
     : [];
 }
 
 /** Returns a row for each activity of either log. */
-function accountsOf(before: LogSummary, after: LogSummary): GrowthRow[] {
+function listAccountChanges(before: LogSummary, after: LogSummary): GrowthRow[] {
   const rows = new Map<string, GrowthRow>();
-  const ofPrograms = sessionsOfPrograms([...before.activities, ...after.activities]);
+  const automated = findAutomatedSessions([...before.activities, ...after.activities]);
   for (const [side, { activities }] of [['before', before] as const, ['after', after] as const])
     for (const activity of activities) {
-      const { who, impersonatedUser, requester, verb, resource, perDay = NOTHING } = activity;
-      const person = ofPrograms.has(activity) ? undefined : activity.person;
+      const { who, impersonatedUser, requester, verb, resource, perDay = ZERO_VOLUME } = activity;
+      const person = automated.has(activity) ? undefined : activity.person;
       const key = JSON.stringify([who, impersonatedUser, person, verb, resource]);
-      const forWhom = {
+      const delegation = {
         ...(impersonatedUser !== undefined && { impersonatedUser }),
         ...(person !== undefined && { person }),
       };
       const row = rows.get(key) ?? {
         who,
-        ...forWhom,
+        ...delegation,
         requester,
         verb,
         resource,
         accounts: 1,
-        before: NOTHING,
-        after: NOTHING,
+        before: ZERO_VOLUME,
+        after: ZERO_VOLUME,
       };
-      const responses = sumResponses(row[side] === NOTHING ? [activity] : [row, activity]);
-      rows.set(key, { ...row, ...responses, [side]: sumOf([row[side], perDay]) });
+      const responses = sumResponses(row[side] === ZERO_VOLUME ? [activity] : [row, activity]);
+      rows.set(key, { ...row, ...responses, [side]: sumVolumes([row[side], perDay]) });
     }
   return [...rows.values()];
 }
@@ -103,20 +106,26 @@ function accountsOf(before: LogSummary, after: LogSummary): GrowthRow[] {
 /** An account that makes most of the change of a group gets a group of its own. */
 function splitOffLargest(accounts: readonly GrowthRow[]): GrowthRow[][] {
   const sorted = accounts.toSorted(byChange);
-  const [largest = 0, ...others] = sorted.map((one) => Math.abs(changeOf(one)));
-  const isMost = largest > others.reduce((sum, one) => sum + one, 0);
-  return isMost ? [sorted.slice(0, 1), sorted.slice(1)] : [sorted];
+  const [largest = 0, ...others] = sorted.map((one) => Math.abs(computeByteChange(one)));
+  const isDominant = largest > others.reduce((sum, one) => sum + one, 0);
+  return isDominant ? [sorted.slice(0, 1), sorted.slice(1)] : [sorted];
 }
 
 /** Returns the bytes a day that were added; negative if there are fewer. */
-export function changeOf({ before, after }: Rates): number {
+export function computeByteChange({ before, after }: Rates): number {
   return after.bytes - before.bytes;
 }
 
-export function sumOfRates(rates: readonly Rates[]): Rates {
-  return { before: sumOf(rates.map(({ before }) => before)), after: sumOf(rates.map(({ after }) => after)) };
+export function sumRates(rates: readonly Rates[]): Rates {
+  return {
+    before: sumVolumes(rates.map(({ before }) => before)),
+    after: sumVolumes(rates.map(({ after }) => after)),
+  };
 }
 
 function byChange(a: GrowthRow, b: GrowthRow): number {
-  return Math.abs(changeOf(b)) - Math.abs(changeOf(a)) || compareText(actorOf(a), actorOf(b));
+  return (
+    Math.abs(computeByteChange(b)) - Math.abs(computeByteChange(a)) ||
+    compareCodeUnits(formatActor(a), formatActor(b))
+  );
 }

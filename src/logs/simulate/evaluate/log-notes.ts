@@ -9,7 +9,7 @@ import {
 } from '../../../text/format.ts';
 import type { Gap } from '../model/gaps.ts';
 import { MIN_COVERED_SHARE, type LogProblem, type LogSummary } from '../model/result.ts';
-import { overlap } from '../count/servers.ts';
+import { spansOverlap } from '../count/servers.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -17,7 +17,7 @@ const DAY_MS = 86_400_000;
  * Returns the reasons why daily figures can be wrong.
  * @param hasOptions whether the reader can use the options of `simulate`; a user of the web page cannot
  */
-export function dayNotes(
+export function listDailyCaveats(
   log: Pick<
     LogSummary,
     'fromMs' | 'toMs' | 'covered' | 'gaps' | 'joinedFiles' | 'serverSpans' | 'isMeasuredApart'
@@ -25,7 +25,8 @@ export function dayNotes(
   hasOptions = true,
 ): string[] {
   const { fromMs = NaN, toMs = NaN, covered, gaps = [], joinedFiles = [], serverSpans: spans = [] } = log;
-  const isStaggered = log.isMeasuredApart === true && spans.some((a) => spans.some((b) => !overlap(a, b)));
+  const isStaggered =
+    log.isMeasuredApart === true && spans.some((a) => spans.some((b) => !spansOverlap(a, b)));
   const spanMs = toMs - fromMs;
   const lengthsMs = spans.map((one) => one.toMs - one.fromMs);
   const [shortestMs, longestMs] = [Math.min(...lengthsMs), Math.max(...lengthsMs)];
@@ -38,7 +39,7 @@ export function dayNotes(
       covered < MIN_COVERED_SHARE &&
       `The log has gaps: no event in ${formatShare(1 - covered, 1)} of its time. If a part is missing, or a clock was wrong, daily figures are too low.`,
     gaps.length > 0 &&
-      `${summarize(gaps.map(gapText))} These are separate times: simulate each alone${hasOptions ? ', or compare them (--compare-with)' : ''}.`,
+      `${summarize(gaps.map(describeGap))} These are separate times: simulate each alone${hasOptions ? ', or compare them (--compare-with)' : ''}.`,
     joinedFiles.length > 0 &&
       `Time jumps back at ${formatList(joinedFiles.map(({ file, line }) => `${file}:${line}`))}, so one file seems to join the logs of several API servers. If these logs differ in length, daily figures are too low. Save one file for each API server.`,
     log.isMeasuredApart === true &&
@@ -49,12 +50,12 @@ export function dayNotes(
   ].filter((text) => text !== false);
 }
 
-function gapText({ after, before, fromMs, toMs }: Gap): string {
+function describeGap({ after, before, fromMs, toMs }: Gap): string {
   return `${after} ends ${formatDuration(toMs - fromMs)} before ${before} begins`;
 }
 
 /** Returns what was left out of a log, converted or assumed. */
-export function logNotes(log: LogSummary, hasOptions = true): string[] {
+export function listLogNotes(log: LogSummary, hasOptions = true): string[] {
   const { duplicates, foreign, otherFiles, wrappers, ambiguous, truncated, apiServers, bodiesFrom } = log;
   const fields = Object.keys(wrappers).map((field) => `"${field}"`);
   const skipped = foreign - otherFiles.reduce((sum, { lines }) => sum + lines, 0);
@@ -66,7 +67,7 @@ export function logNotes(log: LogSummary, hasOptions = true): string[] {
   return [
     fields.length > 0 && `Events were taken out of ${formatList(fields)}.`,
     ...otherFiles.map(
-      (one) => `${formatList(one.files)}: no audit event found. ${hintText(one, hasOptions)}`,
+      (one) => `${formatList(one.files)}: no audit event found. ${formatHint(one, hasOptions)}`,
     ),
     skipped > 0 && `${formatCount(skipped, 'line')} of other programs skipped.`,
     ...counts.map(([events, text]) => events > 0 && `${formatCount(events, 'event')} ${text}.`),
@@ -76,7 +77,7 @@ export function logNotes(log: LogSummary, hasOptions = true): string[] {
   ].filter((text) => text !== false);
 }
 
-export function recorderNote({ recordedWith, recorded }: LogSummary, hasOptions = true): string {
+export function describeRecordingPolicy({ recordedWith, recorded }: LogSummary, hasOptions = true): string {
   if (recordedWith === undefined)
     return `All figures are lower bounds, because the log is missing what its policy omitted.${hasOptions ? ' Specify that policy with --recorded-with.' : ''}`;
   const { title, disagreeing, example } = recordedWith;
@@ -86,7 +87,7 @@ export function recorderNote({ recordedWith, recorded }: LogSummary, hasOptions 
 }
 
 /** Returns an unreadable part of a log with its place. */
-export function problemText({ file, line, message }: LogProblem): string {
+export function formatLogProblem({ file, line, message }: LogProblem): string {
   return `${file}:${line}: ${message}`;
 }
 
@@ -99,13 +100,13 @@ export interface OtherLines {
 }
 
 /** Says why a log has no audit event, and what to do. The text continues another sentence, and can be empty. */
-export function whyNoEvent({ damaged, others, hint }: OtherLines, hasOptions = true): string {
+export function explainMissingEvents({ damaged, others, hint }: OtherLines, hasOptions = true): string {
   const found = others > 0 ? `It has ${formatCount(others, 'line')} of other programs.` : undefined;
-  return [damaged && `${damaged}.`, hint ? hintText(hint, hasOptions) : found]
+  return [damaged && `${damaged}.`, hint ? formatHint(hint, hasOptions) : found]
     .map((text) => (text ? ` ${text}` : ''))
     .join('');
 }
 
-function hintText({ answer, code }: Hint, hasOptions: boolean): string {
+function formatHint({ answer, code }: Hint, hasOptions: boolean): string {
   return code === 'policy' && !hasOptions ? 'This is an audit policy. Open it above.' : answer;
 }

@@ -25,23 +25,23 @@ export class RecordingPolicy {
   }
 
   /** Returns the reasons why the numbers of a rule may be incomplete. */
-  unknownsOf(rule: number): readonly Unknown[] {
+  listUnknowns(rule: number): readonly Unknown[] {
     return this.#byRule.get(rule) ?? [];
   }
 
   /** Returns those of the rules whose requests the recording policy drops completely. */
   findUnrecorded(rules: readonly number[]): number[] {
     if (this.#recordedWith === undefined || rules.length === 0) return [];
-    const [asked, ofRecorder] = [new Set(rules), ruleDecisions(this.#recordedWith)];
+    const [candidates, getRecorded] = [new Set(rules), createDecisionLookup(this.#recordedWith)];
     const { found, undecided } = new PolicyPair(this.#policy, this.#recordedWith).overlaps({
-      isRelevant: (a, b) => asked.has(a) && ofRecorder(b).level !== 'None',
+      isRelevant: (a, b) => candidates.has(a) && getRecorded(b).level !== 'None',
     });
     const recorded = new Set([...found, ...undecided].map(({ a }) => a));
     return rules.filter((rule) => !recorded.has(rule));
   }
 
   /** Explains a rule without events; undefined if requests can reach it. */
-  unreachable(rule: number): Unknown | undefined {
+  explainUnreachable(rule: number): Unknown | undefined {
     if (rule < 0) return undefined;
     const reach = this.#space.reach(rule);
     if (reach.state === 'empty')
@@ -52,12 +52,15 @@ export class RecordingPolicy {
   }
 
   #compareWith(recordedWith: AuditPolicy): void {
-    const [ofRule, ofRecorder] = [ruleDecisions(this.#policy), ruleDecisions(recordedWith)];
+    const [getDecision, getRecorded] = [
+      createDecisionLookup(this.#policy),
+      createDecisionLookup(recordedWith),
+    ];
     const { found, undecided } = new PolicyPair(this.#policy, recordedWith).overlaps({
-      isRelevant: (a, b) => unrecordedParts(ofRule(a), ofRecorder(b)).length > 0,
+      isRelevant: (a, b) => listUnrecordedParts(getDecision(a), getRecorded(b)).length > 0,
     });
     for (const { a, b, request } of found) {
-      for (const [reason, what] of unrecordedParts(ofRule(a), ofRecorder(b))) {
+      for (const [reason, what] of listUnrecordedParts(getDecision(a), getRecorded(b))) {
         const message = `The recording policy does not write ${what}, such as ${describeRequest(request)}${
           b < 0 ? '' : ` (its ${formatRule(b)})`
         }.`;
@@ -79,7 +82,7 @@ export class RecordingPolicy {
 }
 
 /** Returns the decision of each rule, -1 for no rule. */
-function ruleDecisions(policy: AuditPolicy): (rule: number) => Decision {
+function createDecisionLookup(policy: AuditPolicy): (rule: number) => Decision {
   const { byRule, noMatch } = listDecisions(policy);
   return (rule) => byRule[rule] ?? noMatch;
 }
@@ -87,18 +90,18 @@ function ruleDecisions(policy: AuditPolicy): (rule: number) => Decision {
 /** Checks whether two policies treat everything alike that the recording policy left out. */
 export function agreeOnUnrecorded(one: AuditPolicy, other: AuditPolicy, recordedWith: AuditPolicy): boolean {
   const { rules = [] } = recordedWith;
-  const [ofOne, ofOther] = [ruleDecisions(one), ruleDecisions(other)];
-  const ofRecorder = ruleDecisions(recordedWith);
+  const [getFirst, getSecond] = [createDecisionLookup(one), createDecisionLookup(other)];
+  const getRecorded = createDecisionLookup(recordedWith);
   const pair = new PolicyPair(one, other);
-  const treatment = (decision: Decision): string =>
+  const toKey = (decision: Decision): string =>
     decision.level === 'None'
       ? ''
       : JSON.stringify([decision.level, decision.omitStages, omitsManagedFields(decision)]);
   return [...rules, {}].every((pattern, rule) => {
-    const recorded = ofRecorder(rule);
+    const recorded = getRecorded(rule);
     if (recorded.level !== 'None' && !omitsManagedFields(recorded)) return true;
     const within = { any: [pattern], none: rules.slice(0, rule) };
-    return pair.find(within, (a, b) => treatment(ofOne(a)) !== treatment(ofOther(b))) === undefined;
+    return pair.find(within, (a, b) => toKey(getFirst(a)) !== toKey(getSecond(b))) === undefined;
   });
 }
 
@@ -108,19 +111,19 @@ function omitsManagedFields({ level, omitManagedFields }: Decision): boolean {
 }
 
 /** Returns the parts of a request that only `wanted` records. */
-function unrecordedParts(wanted: Decision, recorded: Decision): [Unknown['reason'], string][] {
-  const depth = LEVELS.indexOf(wanted.level as Level);
+function listUnrecordedParts(desired: Decision, recorded: Decision): [Unknown['reason'], string][] {
+  const depth = LEVELS.indexOf(desired.level as Level);
   const recordedDepth = LEVELS.indexOf(recorded.level as Level);
   if (depth <= 0)
     return recordedDepth <= 0 ? [['unrecorded', 'some of the requests that this rule drops']] : [];
   if (recordedDepth <= 0) return [['unrecorded', 'some of the requests that this rule takes']];
-  const stages = recorded.omitStages.filter((stage) => !wanted.omitStages.includes(stage));
+  const stages = recorded.omitStages.filter((stage) => !desired.omitStages.includes(stage));
   const hasBodies = depth >= LEVELS.indexOf('Request');
   return [
     ...(stages.length > 0
       ? [['stages', `stage ${stages.join(', ')} of some requests`] satisfies [Unknown['reason'], string]]
       : []),
-    ...(hasBodies && omitsManagedFields(recorded) && !wanted.omitManagedFields
+    ...(hasBodies && omitsManagedFields(recorded) && !desired.omitManagedFields
       ? [['managed-fields', 'managed fields of some requests'] satisfies [Unknown['reason'], string]]
       : []),
   ];
@@ -134,7 +137,7 @@ export const UNKNOWN_RECORDING_POLICY: Unknown = {
 };
 
 /** @param isCounted whether usual sizes stand for them */
-export function unknownBodies(kinds: readonly string[], isCounted: boolean): Unknown {
+export function describeUnknownBodies(kinds: readonly string[], isCounted: boolean): Unknown {
   const named = kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ` and ${kinds.length - 3} more` : '');
   return {
     reason: 'bodies',

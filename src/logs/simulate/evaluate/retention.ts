@@ -1,4 +1,4 @@
-import type { Keep, PolicyResult } from '../model/result.ts';
+import type { RotationSettings, PolicyResult } from '../model/result.ts';
 
 /** kube-apiserver's `--audit-log-maxsize` counts 1024 × 1024 bytes (lumberjack, which rotates the log). */
 const MEGABYTE = 1024 * 1024;
@@ -14,7 +14,7 @@ export interface LogLimits {
 }
 
 /** Returns how long the log files reach back if an API server writes so much a day. */
-export function retentionOf(
+export function computeRetention(
   bytesPerDay: number,
   { maxSize, maxBackup, maxAge = Infinity }: LogLimits,
 ): Pick<PolicyResult, 'retentionDays' | 'retentionLimit'> {
@@ -28,14 +28,14 @@ export function retentionOf(
 }
 
 /** Busy days write more than the average one. */
-const RESERVE = 1.5;
+const HEADROOM = 1.5;
 
 /**
  * Returns the flags that keep the log of so many days. The current file does not count, since it may be empty.
  * @param maxSize default: 100, or more if there were more than 50 files
  */
-export function keepFor(days: number, bytesPerDay: number, maxSize?: number): Keep {
-  const megabytes = (days * bytesPerDay * RESERVE) / MEGABYTE;
+export function planLogRotation(days: number, bytesPerDay: number, maxSize?: number): RotationSettings {
+  const megabytes = (days * bytesPerDay * HEADROOM) / MEGABYTE;
   const size = maxSize ?? 100 * Math.max(1, Math.ceil(megabytes / 50 / 100));
   const maxBackup = Math.max(1, Math.ceil(megabytes / size));
   return { days, maxSize: size, maxBackup, maxAge: days, diskBytes: (maxBackup + 1) * size * MEGABYTE };

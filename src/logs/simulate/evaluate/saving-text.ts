@@ -1,10 +1,10 @@
 import { formatBytes, count, formatList, formatShare } from '../../../text/format.ts';
 import { formatCodes } from '../model/failures.ts';
-import { isPolicyLowerBound, precisionOf, totalBytes } from './reliability.ts';
+import { isPolicyLowerBound, choosePrecision, totalBytes } from './reliability.ts';
 import type { Change, Comparison, PolicyResult, Saving } from '../model/result.ts';
 
 /** A sentence, for the terminal and the HTML report. `amount` is its most important part. */
-export interface SavingText {
+export interface SavingSentence {
   before: string;
   amount: string;
   after: string;
@@ -16,30 +16,30 @@ export interface SavingText {
  * with estimated bodies of half and twice the size.
  * @param names one for each policy
  */
-export function savingText(
+export function describeSaving(
   { saving, from, to }: Comparison,
   policies: readonly PolicyResult[],
   names: readonly string[],
-): SavingText {
+): SavingSentence {
   const { bytes, lowBytes, highBytes, share, perDayBytes, isEstimated, isComplete } = saving;
   const { usualBodies, unknownBodies } = saving;
   const [name, other] = [names[to] ?? '', names[from] ?? ''];
   const [usual, cut] = [usualBodies.from + usualBodies.to, unknownBodies.from + unknownBodies.to];
   const addsRequests = !isComplete && isKnownToAddRequests(policies[to]);
-  const lacking = addsRequests ? ', without requests missing from the log' : ', as far as this log shows';
-  const missing = isComplete ? '' : lacking;
+  const caveat = addsRequests ? ', without requests missing from the log' : ', as far as this log shows';
+  const missing = isComplete ? '' : caveat;
   // "Saves 100 %" would praise a policy that switches auditing off.
   if (policies[to] !== undefined && totalBytes(policies[to]) === 0)
     return { before: `${name} writes `, amount: 'nothing', after: missing };
-  const limits = `${bodiesText(0, cut)}${missing}`;
-  const end = bodiesText(usual, 0) + limits;
+  const limits = `${describeBodyCaveats(0, cut)}${missing}`;
+  const end = describeBodyCaveats(usual, 0) + limits;
   if (bytes === 0) return { before: `${name} writes `, amount: 'as much', after: ` as ${other}${end}` };
 
-  const mark = precisionOf(false, isEstimated);
+  const mark = choosePrecision(false, isEstimated);
   const size = (part: number): string =>
     mark +
     (perDayBytes === undefined ? formatBytes(part) : `${formatBytes((part * perDayBytes) / bytes)} per day`);
-  if (isOpen(saving))
+  if (isInconclusive(saving))
     return {
       before: `${name} writes between `,
       amount: `${size(-lowBytes)} more and ${size(highBytes)} less`,
@@ -81,7 +81,7 @@ function isKnownToAddRequests(policy: PolicyResult | undefined): boolean {
 }
 
 /** Whether estimated bodies decide if a policy writes more or less. */
-export function isOpen({ lowBytes, highBytes }: Saving): boolean {
+export function isInconclusive({ lowBytes, highBytes }: Saving): boolean {
   return lowBytes < 0 && highBytes > 0;
 }
 
@@ -90,7 +90,7 @@ export function isOpen({ lowBytes, highBytes }: Saving): boolean {
  * @param usual bodies that count with usual sizes
  * @param cut bodies that do not count
  */
-export function bodiesText(usual: number, cut: number): string {
+export function describeBodyCaveats(usual: number, cut: number): string {
   const assumed = `, if ${count(usual, 'body', 'bodies')} of unknown size ${usual === 1 ? 'is' : 'are'} as large as usual`;
   return `${usual > 0 ? assumed : ''}${cut > 0 ? `, without ${count(cut, 'body', 'bodies')} missing from the log` : ''}`;
 }
@@ -99,9 +99,13 @@ export function bodiesText(usual: number, cut: number): string {
  * Returns what a policy saves of the log as it is. That is exact for a log collector. An API server can also write what the
  * log lacks, and then the sentence says so.
  */
-export function logSavingText({ saving }: Comparison, policy: PolicyResult, name: string): SavingText {
+export function describeLogSaving(
+  { saving }: Comparison,
+  policy: PolicyResult,
+  name: string,
+): SavingSentence {
   const { bytes, perDayBytes, share } = saving;
-  const added = addedText(policy);
+  const added = describeAddedOutput(policy);
   const limit = added === undefined ? '' : ` in a collector; an API server would also write ${added}`;
   // "Saves 100 %" would praise a policy that switches auditing off.
   if (policy.written.events === 0)
@@ -115,7 +119,7 @@ export function logSavingText({ saving }: Comparison, policy: PolicyResult, name
 }
 
 /** Describes the output of a policy that is not in the log; undefined if none is known. */
-function addedText(policy: PolicyResult): string | undefined {
+function describeAddedOutput(policy: PolicyResult): string | undefined {
   const { estimated, perDay, unknownBodies } = policy;
   const share = estimated.bytes / totalBytes(policy);
   const size = perDay ? `${formatBytes(perDay.bytes * share)} per day` : formatBytes(estimated.bytes);
@@ -128,7 +132,7 @@ function addedText(policy: PolicyResult): string | undefined {
 }
 
 /** Returns `patch deployments.apps`, or `patch deployments.apps (dry run)`. */
-export function changeText(change: Change): string {
+export function formatChangedRequest(change: Change): string {
   return `${change.verb} ${change.resource}${formatChangeMarks(change)}`;
 }
 

@@ -1,6 +1,12 @@
 import { formatShare } from '../../../text/format.ts';
-import { actorOf, OTHER } from '../model/actors.ts';
-import { activityText, groupOf, groupsOf, type Names, sessionsOfPrograms } from './groups.ts';
+import { formatActor, OTHER } from '../model/actors.ts';
+import {
+  describeActivities,
+  toActivityGroup,
+  groupActivities,
+  type ActivityLabels,
+  findAutomatedSessions,
+} from './groups.ts';
 import type { Activity, Volume } from '../model/result.ts';
 
 /** The activity of an account: one verb on one resource. */
@@ -21,10 +27,10 @@ export interface TopRow<One> {
 
 /** Groups activities by account. Each person behind a shared account counts separately. */
 function groupByAccount<One extends Item>(items: readonly One[]): One[][] {
-  const ofPrograms = sessionsOfPrograms(items);
+  const automated = findAutomatedSessions(items);
   const named = items.filter(({ who }) => who !== OTHER);
   const accounts = Map.groupBy(named, (one) =>
-    one.requester === 'person' && !ofPrograms.has(one) ? actorOf(one) : one.who,
+    one.requester === 'person' && !automated.has(one) ? formatActor(one) : one.who,
   );
   return [...accounts.values()];
 }
@@ -71,20 +77,20 @@ function removeItems<One>(rows: readonly (readonly One[])[], taken: readonly Top
 
 /** Selects the rows that a policy writes most of. */
 export function selectTopActivities(activities: readonly Activity[], top: number) {
-  const groups = groupsOf(activities).filter(({ written }) => written.events > 0);
+  const groups = groupActivities(activities).filter(({ written }) => written.events > 0);
   const rows = groups.map((group) => group.activities);
-  return selectTopRows(rows, top, (some) => groupOf(some).written.bytes);
+  return selectTopRows(rows, top, (some) => toActivityGroup(some).written.bytes);
 }
 
 /** Returns `gitops:syncer list 150 kinds` for a merged row, and `ci:deployer get deployments` for any other. */
-export function describeRow(names: Names, { items, account }: TopRow<Activity>): string {
-  return account ? `${names.who(items)} ${names.kinds(items)}` : activityText(names, items);
+export function describeRow(names: ActivityLabels, { items, account }: TopRow<Activity>): string {
+  return account ? `${names.who(items)} ${names.kinds(items)}` : describeActivities(names, items);
 }
 
 /** Returns ` (75 % in total)` if a row has only a part of its account; otherwise an empty text. */
 export function describeTotal({ items, account = items }: TopRow<Activity>, whole: Volume): string {
   if (account.length === items.length) return '';
-  return ` (${formatShare(groupOf(account).written.bytes, whole.bytes)} in total)`;
+  return ` (${formatShare(toActivityGroup(account).written.bytes, whole.bytes)} in total)`;
 }
 
 /**
@@ -95,16 +101,19 @@ export function describeAccountTotal(
   items: readonly Activity[],
   all: { activities: readonly Activity[]; written: Volume },
 ): string {
-  const [name, ...others] = new Set(items.map(actorOf));
-  const account = all.activities.filter((one) => one.written.events > 0 && actorOf(one) === name);
+  const [name, ...others] = new Set(items.map(formatActor));
+  const account = all.activities.filter((one) => one.written.events > 0 && formatActor(one) === name);
   const isSpread = items.length >= MIN_SPREAD_ACTIVITIES || account.length >= MANY_ACTIVITIES;
   return others.length === 0 && isSpread ? describeTotal({ items, account }, all.written) : '';
 }
 
 /** Returns a function that names what a rule mostly takes; an empty text for a rule without events. */
-export function describeRules(names: Names, activities: readonly Activity[]): (rule: number) => string {
+export function describeRules(
+  names: ActivityLabels,
+  activities: readonly Activity[],
+): (rule: number) => string {
   const byRule = Map.groupBy(
-    groupsOf(activities).flatMap((group) =>
+    groupActivities(activities).flatMap((group) =>
       (group.activities[0]?.rules ?? []).map(({ rule }) => ({ rule, group })),
     ),
     ({ rule }) => rule,
@@ -112,7 +121,7 @@ export function describeRules(names: Names, activities: readonly Activity[]): (r
   return (rule) => {
     const groups = (byRule.get(rule) ?? []).map(({ group }) => group);
     const part = groups.some(({ written }) => written.bytes > 0) ? 'written' : 'seen';
-    const measure = (some: readonly Activity[]): number => groupOf(some)[part].bytes;
+    const measure = (some: readonly Activity[]): number => toActivityGroup(some)[part].bytes;
     const rows = groups.map((group) => group.activities);
     const [first = []] = rows;
     const [row] = selectTopRows(rows, 1, measure).shown;

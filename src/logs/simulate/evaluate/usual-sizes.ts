@@ -55,7 +55,7 @@ const LIST_OBJECTS = 20;
 const STATUS_BYTES = 250;
 
 /** @param kind verb and resource, such as `patch deployments.apps/status` */
-export function usualSizeOf(kind: string): { request: number; response: number } {
+export function getTypicalSize(kind: string): { request: number; response: number } {
   const [verb, resource = ''] = kind.split(' ');
   if (resource.startsWith('/')) return { request: 0, response: STATUS_BYTES };
   const [created, stored] = SIZES.get(resource) ?? SIZES.get(resource.replace(/\/.*/, '')) ?? AVERAGE;

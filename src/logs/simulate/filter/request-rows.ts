@@ -3,10 +3,10 @@ import { NO_USER } from '../../../analysis/request-space/describe.ts';
 import { joinResource } from '../../../policy/kubernetes-api.ts';
 import { copyString, cutString } from '../../../text/escape.ts';
 import { formatTime } from '../../../text/format.ts';
-import { actorOf } from '../model/actors.ts';
+import { formatActor } from '../model/actors.ts';
 import { SeenEvents } from '../count/duplicates.ts';
 import { isEviction } from '../model/security-relevant.ts';
-import { identityOf, readAddresses } from '../count/read-event.ts';
+import { computeEventIdentity, readAddresses } from '../count/read-event.ts';
 import type { Identity } from '../model/recorded-event.ts';
 import type { LoggedRequest } from './selectors.ts';
 
@@ -63,14 +63,14 @@ function identifyRequest(fields: JsonObject, { request }: LoggedRequest): Identi
   const auditID = getString(fields, 'auditID');
   if (auditID === undefined) return undefined;
   const text = JSON.stringify([auditID, request.user, request.verb, request.path]);
-  return identityOf({ high: 1, low: 1 }, text, getString(fields, 'requestReceivedTimestamp') ?? '');
+  return computeEventIdentity({ high: 1, low: 1 }, text, getString(fields, 'requestReceivedTimestamp') ?? '');
 }
 
 function formatRow(fields: JsonObject, event: LoggedRequest): string[] {
   const { request, receivedMs, status, impersonatedUser, person } = event;
   return [
     Number.isNaN(receivedMs) ? '-' : formatTime(receivedMs, 'seconds').replace(' UTC', ''),
-    actorOf({
+    formatActor({
       who: shorten(request.user ?? NO_USER),
       impersonatedUser: impersonatedUser && shorten(impersonatedUser),
       person: person && shorten(person),

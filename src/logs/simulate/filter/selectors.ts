@@ -3,7 +3,7 @@ import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts
 import { findResource, resolveKind } from '../../../policy/resource-name.ts';
 import { inferSubresource } from '../../../policy/suggest-verbs.ts';
 import type { GroupResources } from '../../../policy/types.ts';
-import { requesterOf } from '../model/actors.ts';
+import { classifyRequester } from '../model/actors.ts';
 import { isDeletion, isEviction } from '../model/security-relevant.ts';
 import { isFailure } from '../model/failures.ts';
 import type { RecordedEvent } from '../model/recorded-event.ts';
@@ -66,7 +66,7 @@ export function compileSelectors(selectors: Selectors): (event: LoggedRequest) =
       (since === undefined || receivedMs >= since) &&
       (until === undefined || receivedMs <= until) &&
       (failed !== true || isFailure(event.status)) &&
-      (people !== true || requesterOf(event) === 'person') &&
+      (people !== true || classifyRequester(event) === 'person') &&
       listActions(request).some(matchesAction) &&
       (mayIncludeName || matchesName({ ...request, name: event.name })) &&
       [request.user, event.impersonatedUser, event.person].some((one) =>

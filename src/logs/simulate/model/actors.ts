@@ -16,7 +16,7 @@ export interface Actor {
 }
 
 /** Returns who sends a request. Nodes do the same everywhere, so they count as one. */
-export function whoIs(user: string | null): { who: string; requester: Requester } {
+export function classifyUser(user: string | null): { who: string; requester: Requester } {
   if (user === null) return { who: NO_USER, requester: 'unauthenticated' };
   if (user === ANONYMOUS) return { who: user, requester: 'unauthenticated' };
   if (user.startsWith(NODE_PREFIX)) return { who: 'system:nodes', requester: 'node' };
@@ -28,22 +28,22 @@ export function whoIs(user: string | null): { who: string; requester: Requester 
 }
 
 /** Returns the kind of the sender. A request for a person counts as one by a person. */
-export function requesterOf({ request, impersonatedUser, person }: EventKind): Requester {
-  const isForPerson = impersonatedUser !== undefined && whoIs(impersonatedUser).requester === 'person';
-  return isForPerson || person !== undefined ? 'person' : whoIs(request.user).requester;
+export function classifyRequester({ request, impersonatedUser, person }: EventKind): Requester {
+  const isForPerson = impersonatedUser !== undefined && classifyUser(impersonatedUser).requester === 'person';
+  return isForPerson || person !== undefined ? 'person' : classifyUser(request.user).requester;
 }
 
 /** Returns the names of an event as they are shown. */
-export function whoActs({ request: { user }, impersonatedUser, person }: EventKind): Actor {
+export function toActor({ request: { user }, impersonatedUser, person }: EventKind): Actor {
   return {
-    who: user === `system:${OTHER}` ? OTHER : whoIs(user && clip(user)).who,
+    who: user === `system:${OTHER}` ? OTHER : classifyUser(user && clip(user)).who,
     impersonatedUser: impersonatedUser && clip(impersonatedUser),
     person: person && clip(person),
   };
 }
 
 /** Returns `jane`, or `jane through ACCOUNT`. */
-export function actorOf({ who, impersonatedUser, person }: Pick<Actor, 'who'> & Partial<Actor>): string {
+export function formatActor({ who, impersonatedUser, person }: Pick<Actor, 'who'> & Partial<Actor>): string {
   const account = person === undefined ? who : `${person} through ${who}`;
   return impersonatedUser === undefined ? account : `${impersonatedUser || '(empty)'} through ${account}`;
 }

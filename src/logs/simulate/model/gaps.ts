@@ -18,7 +18,7 @@ export interface Gap {
 const MIN_GAP_MS = 10 * 60_000;
 
 /** Returns the gaps that are longer than the files on both sides. Files that overlap count as one. */
-export function gapsBetween(files: readonly TimedFile[]): Gap[] {
+export function findFileGaps(files: readonly TimedFile[]): Gap[] {
   const runs: { first: TimedFile; last: TimedFile }[] = [];
   const timed = files.filter(({ fromMs, toMs }) => toMs >= fromMs);
   for (const period of timed.toSorted((a, b) => a.fromMs - b.fromMs)) {

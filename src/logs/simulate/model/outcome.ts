@@ -19,8 +19,8 @@ export interface Outcome {
   requestBody: number;
   responseBody: number;
   /** The policy records this body, but the log lacks it: it was recorded at a lower level, or the body was cut out. */
-  lacksRequestBody: boolean;
-  lacksResponseBody: boolean;
+  missingRequestBody: boolean;
+  missingResponseBody: boolean;
 }
 
 /** A row of the log, and what a policy does with it. */
@@ -34,26 +34,26 @@ export interface EvaluatedRow {
 export function evaluateRows(rows: readonly Row[], policy: AuditPolicy, isCollector = false): EvaluatedRow[] {
   const decide = compilePolicy(policy);
   return rows.map((row) => {
-    const wanted = decide(row.request);
-    const isRaised = isCollector && LEVELS.indexOf(wanted.level as Level) > row.level;
-    const decision = isRaised ? { ...wanted, level: LEVELS[row.level] ?? 'None' } : wanted;
-    return { row, decision, outcome: outcomeOf(row, decision) };
+    const desired = decide(row.request);
+    const isRaised = isCollector && LEVELS.indexOf(desired.level as Level) > row.level;
+    const decision = isRaised ? { ...desired, level: LEVELS[row.level] ?? 'None' } : desired;
+    return { row, decision, outcome: computeOutcome(row, decision) };
   });
 }
 
 /** Adds up the events of rows as the log has them. */
-export function seenOf(some: readonly { row: Row }[]): Volume {
-  return sumOf(some.map(({ row }) => row.sums));
+export function sumRecorded(some: readonly { row: Row }[]): Volume {
+  return sumVolumes(some.map(({ row }) => row.sums));
 }
 
 /** Adds up what a policy writes of rows. */
-export function writtenOf(some: readonly EvaluatedRow[]): Volume {
-  return sumOf(
+export function sumWritten(some: readonly EvaluatedRow[]): Volume {
+  return sumVolumes(
     some.flatMap(({ row, outcome }) => (outcome ? [{ events: row.sums.events, bytes: outcome.bytes }] : [])),
   );
 }
 
-export function sumOf(volumes: readonly Volume[]): Volume {
+export function sumVolumes(volumes: readonly Volume[]): Volume {
   const sum = { events: 0, bytes: 0 };
   for (const { events, bytes } of volumes) {
     sum.events += events;
@@ -66,22 +66,27 @@ export function sumOf(volumes: readonly Volume[]): Volume {
  * Returns the event that a decision writes; undefined if it writes none. The size is exact if the level is not higher
  * than the recorded one. At a higher level, bodies can be missing.
  */
-export function outcomeOf(event: RecordedEvent | Row, decision: Decision): Outcome | undefined {
+export function computeOutcome(event: RecordedEvent | Row, decision: Decision): Outcome | undefined {
   const depth = LEVELS.indexOf(decision.level as Level);
   if (depth < METADATA || decision.omitStages.includes(event.stage)) return undefined;
-  const lacks = (needed: number, hasBody: boolean): boolean =>
+  const isMissing = (needed: number, hasBody: boolean): boolean =>
     depth >= needed && (event.level < needed || (event.isTruncated && !hasBody));
   return {
     level: LEVELS[depth] ?? 'Metadata',
     depth,
-    ...sizesAt('sums' in event ? event.sums : sumsOf(event), event.level, depth, decision.omitManagedFields),
-    lacksRequestBody: lacks(REQUEST, event.hasRequestBody) && mayHaveRequestBody(event),
-    lacksResponseBody: lacks(REQUEST_RESPONSE, event.hasResponseBody) && mayHaveResponseBody(event),
+    ...computeSizes(
+      'sums' in event ? event.sums : measureEvent(event),
+      event.level,
+      depth,
+      decision.omitManagedFields,
+    ),
+    missingRequestBody: isMissing(REQUEST, event.hasRequestBody) && mayHaveRequestBody(event),
+    missingResponseBody: isMissing(REQUEST_RESPONSE, event.hasResponseBody) && mayHaveResponseBody(event),
   };
 }
 
 /** Returns the sizes of events at another level. Both levels are indices in LEVELS. */
-export function sizesAt(
+export function computeSizes(
   sums: Sums,
   recorded: number,
   depth: number,
@@ -93,8 +98,8 @@ export function sizesAt(
     depth < REQUEST_RESPONSE ? 0 : sums.responseBody - (omitsManagedFields ? sums.managedInResponse : 0);
   const rest =
     sums.bytes - sums.requestBody - sums.responseBody - (depth < REQUEST ? sums.patchAnnotations : 0);
-  const renamed = sums.events * ((LEVELS[depth] ?? '').length - (LEVELS[recorded] ?? '').length);
-  return { bytes: rest + requestBody + responseBody + renamed, requestBody, responseBody };
+  const levelNameBytes = sums.events * ((LEVELS[depth] ?? '').length - (LEVELS[recorded] ?? '').length);
+  return { bytes: rest + requestBody + responseBody + levelNameBytes, requestBody, responseBody };
 }
 
 /** Returns whether an event has more bodies at one of two levels than at the other. */
@@ -108,7 +113,7 @@ export function differInBodies(event: EventKind, a: Outcome, b: Outcome): boolea
 }
 
 /** Measures one event. A patch keeps its managed fields, because it is recorded as sent. */
-export function sumsOf(event: RecordedEvent): Sums {
+export function measureEvent(event: RecordedEvent): Sums {
   const { bytes, requestBody, responseBody, patchAnnotations, request } = event;
   const managed = event.managedFields();
   return {
@@ -138,12 +143,12 @@ function mayHaveRequestBody({ request, stage }: EventKind): boolean {
 }
 
 /** For these HTTP status codes, the answer is an object even for a URL. */
-const REFUSALS: readonly number[] = [401, 403, 405];
+const REJECTION_CODES: readonly number[] = [401, 403, 405];
 
 /** An error response has a body, even for a streaming request. It is recorded when the stream would have started. */
 function mayHaveResponseBody({ request, stage, status }: EventKind): boolean {
   if (stage === 'RequestReceived' || stage === 'Panic') return false;
-  if (!request.isResourceRequest) return REFUSALS.includes(status);
+  if (!request.isResourceRequest) return REJECTION_CODES.includes(status);
   if (status >= 400) return true;
   return (
     stage === 'ResponseComplete' &&

@@ -175,7 +175,7 @@ export interface DailyOutput {
   /** The limit that removes the oldest file first. */
   retentionLimit?: 'size' | 'age';
   /** The flags that keep the log for the wanted number of days. */
-  keep?: Keep;
+  keep?: RotationSettings;
   /** Price of a day's output, if the price of 1 GB is given. */
   costPerDay?: number;
 }
@@ -201,7 +201,7 @@ export interface PolicyResult extends DailyOutput {
 }
 
 /** Flags of kube-apiserver that keep the log of so many days, and the disk space that the busiest API server needs for it. */
-export interface Keep {
+export interface RotationSettings {
   days: number;
   /** `--audit-log-maxsize`, in megabytes. */
   maxSize: number;

@@ -1,7 +1,7 @@
 import { isLongRunning } from '../../../analysis/recorded-stages.ts';
 import { resourceText } from '../../../analysis/request-space/describe.ts';
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
-import { type Actor, whoActs } from './actors.ts';
+import { type Actor, toActor } from './actors.ts';
 import type { EventKind, Sums } from './recorded-event.ts';
 import type { Change, Place, Requester } from './result.ts';
 import { clip } from './strings.ts';
@@ -48,7 +48,7 @@ export interface Majority {
   lead: number;
 }
 
-export function vote(majority: Majority, name: string, events = 1, lead = events): void {
+export function castVote(majority: Majority, name: string, events = 1, lead = events): void {
   if (name === majority.name) {
     majority.events += events;
     majority.lead += lead;
@@ -87,8 +87,8 @@ export function addSums(into: Sums, from: Sums): void {
 /** Returns a row without events. */
 export function createRow(key: RowKey, example: Row['example'], place: Place): Row {
   const { request, stage } = key;
-  const { who, impersonatedUser, person } = whoActs(key);
-  const [verb, resource] = [clip(request.verb), clip(resourceOf(request))];
+  const { who, impersonatedUser, person } = toActor(key);
+  const [verb, resource] = [clip(request.verb), clip(formatRowResource(request))];
   return {
     source: key.source,
     level: key.level,
@@ -123,7 +123,7 @@ export function createRow(key: RowKey, example: Row['example'], place: Place): R
 }
 
 /** Returns `pods/exec` or `deployments.apps/scale`; for a URL its first segment, such as `/healthz`. */
-export function resourceOf(request: RequestAttributes): string {
+export function formatRowResource(request: RequestAttributes): string {
   if (request.isResourceRequest) return resourceText(request);
   const { path } = request;
   const after = path.indexOf('/', 1);
@@ -131,7 +131,7 @@ export function resourceOf(request: RequestAttributes): string {
 }
 
 /** Returns a text that is equal for equal keys. Rules see neither the version nor the path of a resource. */
-export function keyText(key: RowKey): string {
+export function serializeRowKey(key: RowKey): string {
   const { user, groups, verb, namespace, apiGroup, resource, subresource, name, path } = key.request;
   return JSON.stringify([
     [key.source, key.level, key.stage, key.status, key.requester, key.impersonatedUser, key.person],

@@ -20,10 +20,10 @@ import type { Requester } from './result.ts';
 
 type Matcher = ReturnType<typeof compileRule>;
 
-const matcherFor = (resources: GroupResources[], verbs: string[] = []): Matcher =>
+const compileMatcher = (resources: GroupResources[], verbs: string[] = []): Matcher =>
   compileRule({ level: '', resources, verbs });
 
-function isOneOf(matchers: readonly Matcher[], request: RequestAttributes): boolean {
+function matchesAny(matchers: readonly Matcher[], request: RequestAttributes): boolean {
   return matchers.some((matches) => matches(request));
 }
 
@@ -34,7 +34,7 @@ const SENSITIVE = [credentials(), remoteAccess(), permissionChanges(), extension
   .map(({ rule: { resources = [] } }) => resources)
   // The status of a service can redirect its traffic.
   .concat([[{ resources: ['pods/log', 'nodes/log', 'services/status'] }]])
-  .map((resources) => matcherFor(resources));
+  .map((resources) => compileMatcher(resources));
 /** Custom resources that hold or fetch credentials. */
 const SENSITIVE_NAME = /secret|token|credential|password|vault/i;
 
@@ -43,19 +43,19 @@ const EVENTS: GroupResources[] = [
   { group: 'events.k8s.io', resources: ['events'] },
 ];
 const LEASES: GroupResources[] = [{ group: 'coordination.k8s.io', resources: ['leases'] }];
-const [isAboutEvents, isAboutLeases] = [matcherFor(EVENTS), matcherFor(LEASES)];
+const [targetsEvents, targetsLeases] = [compileMatcher(EVENTS), compileMatcher(LEASES)];
 /** Writes that every operator repeats all day. */
 const REPEATED_WRITES = [
-  matcherFor([...EVENTS, ...LEASES], ['create', 'update', 'patch']),
-  matcherFor([{ group: '*', resources: ['*/status'] }], ['update', 'patch']),
+  compileMatcher([...EVENTS, ...LEASES], ['create', 'update', 'patch']),
+  compileMatcher([{ group: '*', resources: ['*/status'] }], ['update', 'patch']),
 ];
 /** Questions about permissions. Their verb is `create`, but nothing is stored. */
-const isReview = matcherFor([{ group: 'authorization.k8s.io' }]);
-const isAboutCredentials = compileRule(secretAccess().rule);
-const CHANGES_OF_PERMISSIONS = [permissionChanges(), extensions()].map(({ rule }) => compileRule(rule));
+const isReview = compileMatcher([{ group: 'authorization.k8s.io' }]);
+const targetsCredentials = compileRule(secretAccess().rule);
+const PERMISSION_CHANGES = [permissionChanges(), extensions()].map(({ rule }) => compileRule(rule));
 const changesWorkload = compileRule(workloads().rule);
 /** No controller of Kubernetes creates these, so one that does is stolen. */
-const createsOwner = matcherFor(
+const createsOwner = compileMatcher(
   [
     { group: 'apps', resources: ['daemonsets', 'deployments', 'statefulsets'] },
     { group: 'batch', resources: ['cronjobs'] },
@@ -65,7 +65,7 @@ const createsOwner = matcherFor(
 
 /** Whether a request is about secrets, tokens, permissions, the API itself, or access to containers. */
 export function isSensitive(request: RequestAttributes): boolean {
-  return isOneOf(SENSITIVE, request) || SENSITIVE_NAME.test(resourceText(request));
+  return matchesAny(SENSITIVE, request) || SENSITIVE_NAME.test(resourceText(request));
 }
 
 /** Whether a request deletes objects. A drain deletes pods by evictions. */
@@ -96,41 +96,45 @@ export function isSuspicious({ status, impersonatedUser, person, request }: Even
 export type Significance = 'evidence' | 'routine' | 'noise';
 
 /** Classifies a kind of request. See `isSuspicious` for single events. */
-export function significanceOf(
+export function classifyRequest(
   request: RequestAttributes,
   requester: Requester,
   isDryRun = false,
 ): Significance {
   if (request.isResourceRequest && requester === 'person') return 'evidence';
-  if (isOneOf(KNOWN_NOISE, request)) return 'noise';
+  if (matchesAny(KNOWN_NOISE, request)) return 'noise';
   if (!request.isResourceRequest && reachesHost(request)) return 'evidence';
   if (!request.isResourceRequest) return isScrape(request, requester) ? 'noise' : 'routine';
   if (requester === 'unauthenticated' || isSensitive(request)) return 'evidence';
-  if (isRead(request) || isOneOf(REPEATED_WRITES, request)) return 'noise';
-  return !isDryRun && isChange(request) && isChangeOfInterest(request, requester) ? 'evidence' : 'routine';
+  if (isRead(request) || matchesAny(REPEATED_WRITES, request)) return 'noise';
+  return !isDryRun && isChange(request) && isRelevantChange(request, requester) ? 'evidence' : 'routine';
 }
 
-export function isEvidence(request: RequestAttributes, requester: Requester, isDryRun = false): boolean {
-  return significanceOf(request, requester, isDryRun) === 'evidence';
+export function isSecurityRelevant(
+  request: RequestAttributes,
+  requester: Requester,
+  isDryRun = false,
+): boolean {
+  return classifyRequest(request, requester, isDryRun) === 'evidence';
 }
 
 /** Whether an investigation asks for the bodies of a request, too. A log should hold no credentials. */
-export function isBodyEvidence(request: RequestAttributes, requester: Requester, isDryRun = false): boolean {
-  if (isDryRun || !request.isResourceRequest || isAboutCredentials(request)) return false;
-  if (requester === 'person' || isOneOf(CHANGES_OF_PERMISSIONS, request)) return true;
+export function hasRelevantBody(request: RequestAttributes, requester: Requester, isDryRun = false): boolean {
+  if (isDryRun || !request.isResourceRequest || targetsCredentials(request)) return false;
+  if (requester === 'person' || matchesAny(PERMISSION_CHANGES, request)) return true;
   // Only the body has the image and the privileges of a workload.
-  return changesWorkload(request) && !isDeletion(request) && !isPartOfKubernetes(request, requester);
+  return changesWorkload(request) && !isDeletion(request) && !isBuiltInComponent(request, requester);
 }
 
-function isChangeOfInterest(request: RequestAttributes, requester: Requester): boolean {
-  if (isAboutLeases(request)) return false;
+function isRelevantChange(request: RequestAttributes, requester: Requester): boolean {
+  if (targetsLeases(request)) return false;
   // Events expire automatically. Only the deletion of a namespace removes them earlier, or somebody who covers tracks.
-  if (isDeletion(request) && !isAboutEvents(request)) return true;
+  if (isDeletion(request) && !targetsEvents(request)) return true;
   // The controllers of Kubernetes carry out what another request has asked for.
-  return !isPartOfKubernetes(request, requester);
+  return !isBuiltInComponent(request, requester);
 }
 
-function isPartOfKubernetes(request: RequestAttributes, requester: Requester): boolean {
+function isBuiltInComponent(request: RequestAttributes, requester: Requester): boolean {
   const { user } = request;
   if (user === null || user.startsWith('system:bootstrap:') || createsOwner(request)) return false;
   return requester === 'control-plane' || BUILT_IN_CONTROLLERS.includes(user);

@@ -27,10 +27,10 @@ const WIDTHS = [
 const MAX_PERIODS = 240;
 
 /** Returns the narrowest width with which a time has at most 240 periods. They start at multiples of it since 1970. */
-export function periodWidthMs(fromMs: number, toMs: number, leastMs = 0): number {
+export function choosePeriodMs(fromMs: number, toMs: number, minMs = 0): number {
   const fits = (width: number): boolean =>
     Math.floor(toMs / width) - Math.floor(fromMs / width) < MAX_PERIODS;
-  return WIDTHS.find((width) => width >= leastMs && fits(width)) ?? Math.max(...WIDTHS);
+  return WIDTHS.find((width) => width >= minMs && fits(width)) ?? Math.max(...WIDTHS);
 }
 
 /** The common buckets of all series of a result. */
@@ -41,25 +41,25 @@ export interface TimeAxis {
 }
 
 /** A result has a series for each rule, so they have fewer buckets if there are thousands of rules. */
-export function timeAxisOf(fromMs: number, toMs: number, periodMs: number, rules: number): TimeAxis {
+export function buildTimeAxis(fromMs: number, toMs: number, periodMs: number, rules: number): TimeAxis {
   if (!(toMs >= fromMs)) return { startMs: 0, bucketMs: periodMs, buckets: 0 };
   const maxBuckets = Math.max(24, 100_000 / rules);
-  const bucketMs = periodWidthMs(fromMs, toMs, Math.max(periodMs, (toMs - fromMs) / maxBuckets));
+  const bucketMs = choosePeriodMs(fromMs, toMs, Math.max(periodMs, (toMs - fromMs) / maxBuckets));
   const startMs = Math.floor(fromMs / bucketMs) * bucketMs;
   return { startMs, bucketMs, buckets: Math.floor((toMs - startMs) / bucketMs) + 1 };
 }
 
 /** Adds up a value of the periods of rows, by bucket. */
-export function seriesOf<Item extends { row: Row }>(
+export function buildSeries<Item extends { row: Row }>(
   items: readonly Item[],
   { startMs, bucketMs, buckets }: TimeAxis,
-  valueOf: (period: Period, item: Item) => number,
+  getValue: (period: Period, item: Item) => number,
 ): number[] {
   const values = Array.from({ length: buckets }, () => 0);
   for (const item of items)
     for (const period of item.row.periods) {
       const index = Math.floor((period.startMs - startMs) / bucketMs);
-      values[index] = (values[index] ?? 0) + valueOf(period, item);
+      values[index] = (values[index] ?? 0) + getValue(period, item);
     }
   return values;
 }

@@ -3,30 +3,30 @@ import { policyOf } from '../../../analysis/presets/preset.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import type { RecordedLog } from '../count/log-reader.ts';
-import { type ResultContext, resultOf } from '../evaluate/compute-result.ts';
+import { type ResultContext, computeSimulation } from '../evaluate/compute-result.ts';
 import type { Change, Comparison, PolicyResult, Simulation } from '../model/result.ts';
 import {
   suggestRules,
-  trialPolicy,
-  type TriedSuggestion,
-  triedSuggestions,
+  buildTrialPolicy,
+  type VerifiedSuggestion,
+  verifySuggestions,
   withSuggestions,
 } from './suggestions.ts';
 
 /** Computes the result of other policies for a log that has been read. */
 export type Simulate = (plan: { policies: readonly AuditPolicy[]; isCollector?: boolean }) => Simulation;
 
-export function simulatorOf(log: RecordedLog, context: Partial<ResultContext> = {}): Simulate {
-  return (plan) => resultOf(log, { ...context, titles: [], ruleLines: [], ...plan });
+export function createSimulator(log: RecordedLog, context: Partial<ResultContext> = {}): Simulate {
+  return (plan) => computeSimulation(log, { ...context, titles: [], ruleLines: [], ...plan });
 }
 
 /** In a collector, this policy passes each event on as it is. */
-const EVERYTHING: AuditPolicy = { rules: [{ level: 'RequestResponse' }] };
-const EVERYTHING_ONCE: AuditPolicy = { ...EVERYTHING, omitStages: ['RequestReceived'] };
+const RECORD_ALL: AuditPolicy = { rules: [{ level: 'RequestResponse' }] };
+const RECORD_ALL_ONCE: AuditPolicy = { ...RECORD_ALL, omitStages: ['RequestReceived'] };
 
 /** Compares a policy with the log as it is. The log is all that a collector gets, so the saving is exact. */
 export function compareWithLog(simulate: Simulate, policy: AuditPolicy): Comparison {
-  const { policies, comparisons } = simulate({ policies: [EVERYTHING, policy], isCollector: true });
+  const { policies, comparisons } = simulate({ policies: [RECORD_ALL, policy], isCollector: true });
   const [[before, after], [comparison]] = [policies, comparisons];
   if (!before || !after || !comparison) throw new Error('two policies have no comparison');
   const { saving, changes } = comparison;
@@ -49,7 +49,7 @@ export function compareWithLog(simulate: Simulate, policy: AuditPolicy): Compari
 export interface NoisePolicy {
   policy: AuditPolicy;
   /** The rules against noise, which come before the last rule. `saved` is the part of the log that each drops. */
-  rules: readonly TriedSuggestion[];
+  rules: readonly VerifiedSuggestion[];
   /** The part of the log that is left after each step. Each step includes the ones before it. */
   left: Record<'atFirst' | 'withRules' | 'withOneEvent' | 'withoutBodies', PolicyResult>;
   /** Requests that stay and lose their bodies. Losses to an investigation come first. */
@@ -60,19 +60,19 @@ export interface NoisePolicy {
  * Returns a policy against the noise of a log whose own policy is unknown. All figures are parts of this log.
  * @param version for lint: a rule that adds an error or a warning is left out
  */
-export function policyAgainstNoise(simulate: Simulate, version?: KubernetesVersion): NoisePolicy {
-  const leftBy = (policy: AuditPolicy): PolicyResult => {
+export function suggestNoisePolicy(simulate: Simulate, version?: KubernetesVersion): NoisePolicy {
+  const simulateCollector = (policy: AuditPolicy): PolicyResult => {
     const [result] = simulate({ policies: [policy], isCollector: true }).policies;
     if (result === undefined) throw new Error('a policy has no result');
     return result;
   };
   const base = policyOf({ rules: [everythingElse()] });
-  const atFirst = leftBy(EVERYTHING);
+  const atFirst = simulateCollector(RECORD_ALL);
   const found = suggestRules(base, atFirst, version);
-  const rules = triedSuggestions(found, leftBy(trialPolicy(EVERYTHING, found)));
+  const rules = verifySuggestions(found, simulateCollector(buildTrialPolicy(RECORD_ALL, found)));
   const suggestions = rules.map(({ suggestion }) => suggestion);
   const policy = withSuggestions(base, suggestions);
-  const once = withSuggestions(EVERYTHING_ONCE, suggestions);
+  const once = withSuggestions(RECORD_ALL_ONCE, suggestions);
   const { policies, comparisons } = simulate({ policies: [once, policy], isCollector: true });
   const [withOneEvent = atFirst, withoutBodies = atFirst] = policies;
   return {
@@ -80,7 +80,7 @@ export function policyAgainstNoise(simulate: Simulate, version?: KubernetesVersi
     rules,
     left: {
       atFirst,
-      withRules: leftBy(withSuggestions(EVERYTHING, suggestions)),
+      withRules: simulateCollector(withSuggestions(RECORD_ALL, suggestions)),
       withOneEvent,
       withoutBodies,
     },

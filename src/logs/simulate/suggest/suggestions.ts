@@ -7,10 +7,10 @@ import { listDecisions } from '../../../policy/evaluate.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
 import { count, formatNumber } from '../../../text/format.ts';
-import { nameOf, requestOf } from '../evaluate/activities.ts';
+import { formatActivityKey, toSampleRequest } from '../evaluate/activities.ts';
 import { OTHER } from '../model/actors.ts';
-import { isChange, isSensitive, significanceOf } from '../model/security-relevant.ts';
-import { groupOf } from '../evaluate/groups.ts';
+import { isChange, isSensitive, classifyRequest } from '../model/security-relevant.ts';
+import { toActivityGroup } from '../evaluate/groups.ts';
 import type { Activity, PolicyResult, RuleResult } from '../model/result.ts';
 import { MANY_ACTIVITIES, MIN_SPREAD_ACTIVITIES, selectTopRows, type TopRow } from '../evaluate/spread.ts';
 
@@ -23,44 +23,44 @@ export interface Suggestion {
 }
 
 /** A rule cannot tell refused requests from others. A robot that is refused more often is of interest. */
-const MAX_REFUSED_SHARE = 0.05;
+const MAX_DENIED_SHARE = 0.05;
 
-const CHANGES = {
+const WRITE_REASONS = {
   evidence: 'it changes objects, so an investigation asks for it',
   routine: 'it is routine, but it changes objects',
 };
 
 /** Returns a function that says why an activity is kept; undefined if machines repeat it and no investigation asks for it. */
-function reasonsIn(activities: readonly Activity[]): (activity: Activity) => string | undefined {
+function createKeepCheck(activities: readonly Activity[]): (activity: Activity) => string | undefined {
   // A rule sees only the account.
-  const forOthers = new Set(
-    activities.filter(({ impersonatedUser }) => impersonatedUser !== undefined).map(nameOf),
+  const impersonating = new Set(
+    activities.filter(({ impersonatedUser }) => impersonatedUser !== undefined).map(formatActivityKey),
   );
   const byAccount = Map.groupBy(activities, ({ who }) => who);
-  const reasonOf = (activity: Activity): string | undefined => {
+  const findReason = (activity: Activity): string | undefined => {
     const { who, requester, resource, evidence, seen } = activity;
-    const request = requestOf(activity);
+    const request = toSampleRequest(activity);
     if ([who, resource].some((name) => name.includes(OTHER)))
       return 'there are too many names to tell them apart';
-    if (forOthers.has(nameOf(activity))) return 'the account acts for others';
+    if (impersonating.has(formatActivityKey(activity))) return 'the account acts for others';
     if (requester === 'person')
       return (
-        reasonOf({ ...activity, requester: 'workload' }) ??
-        `this may be a human user. If it is a program, add - ${JSON.stringify(ruleFor([activity]))}`
+        findReason({ ...activity, requester: 'workload' }) ??
+        `this may be a human user. If it is a program, add - ${JSON.stringify(buildDropRule([activity]))}`
       );
     if (request.user === null) return 'these are failed logins';
     // A denial among many kinds shows where the permissions of the account end.
     const isSpread = (byAccount.get(who)?.length ?? 0) >= MANY_ACTIVITIES;
-    if (evidence > (isSpread ? 0 : seen.events * MAX_REFUSED_SHARE))
+    if (evidence > (isSpread ? 0 : seen.events * MAX_DENIED_SHARE))
       return `${count(evidence, 'request was', 'requests were')} denied`;
-    const significance = significanceOf(request, requester);
+    const significance = classifyRequest(request, requester);
     if (significance === 'noise') return undefined;
     if (significance === 'evidence' && (!isChange(request) || isSensitive(request)))
       return 'an investigation asks for it';
     if (!isChange(request)) return 'it shows who explores the API';
-    return significance === 'evidence' ? CHANGES.evidence : CHANGES.routine;
+    return significance === 'evidence' ? WRITE_REASONS.evidence : WRITE_REASONS.routine;
   };
-  return reasonOf;
+  return findReason;
 }
 
 /** Smaller activities are rare enough to be of interest. */
@@ -113,38 +113,40 @@ export function suggestRules(
   version?: KubernetesVersion,
 ): Suggestion[] {
   const minBytes = result.written.bytes * MIN_ACTIVITY_SHARE;
-  const reasonToKeep = reasonsIn(result.activities);
+  const findKeepReason = createKeepCheck(result.activities);
   const harmless = result.activities.filter(
-    (one) => one.written.bytes > 0 && one.rules.length === 1 && reasonToKeep(one) === undefined,
+    (one) => one.written.bytes > 0 && one.rules.length === 1 && findKeepReason(one) === undefined,
   );
-  const isLarge = (some: readonly Activity[]): boolean => isWorthALine(some, result);
-  const frequent = groupsOf(harmless.filter(({ written }) => written.bytes >= minBytes)).filter(isLarge);
+  const isLarge = (some: readonly Activity[]): boolean => isWorthListing(some, result);
+  const frequent = mergeActivities(harmless.filter(({ written }) => written.bytes >= minBytes)).filter(
+    isLarge,
+  );
   const taken = new Set(frequent.flat());
-  const small = harmless.filter((one) => !taken.has(one) && isPlain(one));
+  const small = harmless.filter((one) => !taken.has(one) && isSafeToMerge(one));
   const spread = [...Map.groupBy(small, ({ who }) => who).values()]
     .filter((some) => some.length >= MIN_SPREAD_ACTIVITIES && isLarge(some))
-    .flatMap((some) => groupsOf(removeLinted(some, version)));
+    .flatMap((some) => mergeActivities(removeFlagged(some, version)));
   const candidates = mergeGroups([...frequent, ...spread], ['who', 'verb'])
     .filter(isLarge)
-    .map(groupOf)
+    .map(toActivityGroup)
     .sort((a, b) => b.written.bytes - a.written.bytes)
     .map(({ activities }) => ({
       activities,
-      rule: ruleFor(activities),
-      recordedBy: recordingRule(activities),
+      rule: buildDropRule(activities),
+      recordedBy: getRecordingRule(activities),
     }));
-  const before = warningsOf(policy, version);
+  const before = countLintWarnings(policy, version);
   const accepted: Suggestion[] = [];
   for (const one of candidates) {
     if (accepted.length === MAX_RULES) break;
-    const after = warningsOf(withSuggestions(policy, [...accepted, one]), version);
+    const after = countLintWarnings(withSuggestions(policy, [...accepted, one]), version);
     if (after && [...after].every(([id, count]) => count <= (before?.get(id) ?? 0))) accepted.push(one);
   }
   return accepted.toSorted((a, b) => a.recordedBy - b.recordedBy);
 }
 
-function isWorthALine(activities: readonly Activity[], whole: Pick<PolicyResult, 'written'>): boolean {
-  const { events, bytes } = groupOf(activities).written;
+function isWorthListing(activities: readonly Activity[], whole: Pick<PolicyResult, 'written'>): boolean {
+  const { events, bytes } = toActivityGroup(activities).written;
   return events >= MIN_RULE_EVENTS && bytes >= whole.written.bytes * MIN_RULE_SHARE;
 }
 
@@ -152,31 +154,31 @@ function isWorthALine(activities: readonly Activity[], whole: Pick<PolicyResult,
  * Whether a rare activity may join the rule for its account. A single request must not put a wildcard into that rule, or
  * a subresource such as the console of a virtual machine.
  */
-function isPlain(activity: Activity): boolean {
-  const { subresource } = requestOf(activity);
+function isSafeToMerge(activity: Activity): boolean {
+  const { subresource } = toSampleRequest(activity);
   return activity.evidence === 0 && !activity.resource.includes('*') && ['', 'status'].includes(subresource);
 }
 
 /** Removes the API groups and resources that lint objects to, so that one odd name does not cost the rule for all others. */
-function removeLinted(activities: readonly Activity[], version?: KubernetesVersion): Activity[] {
-  const about = activities.filter(({ resource }) => !resource.startsWith('/'));
-  if (about.length === 0) return [...activities];
-  const rule = ruleFor(about);
+function removeFlagged(activities: readonly Activity[], version?: KubernetesVersion): Activity[] {
+  const resourceActivities = activities.filter(({ resource }) => !resource.startsWith('/'));
+  if (resourceActivities.length === 0) return [...activities];
+  const rule = buildDropRule(resourceActivities);
   const content = readPolicySpec({ policy: { rules: [rule, { level: 'Metadata' }] } });
   const { findings } = lintPolicy(content, { isQuick: true, ...(version && { version }) });
-  const odd = findings.flatMap(({ path, severity }) => {
+  const flagged = findings.flatMap(({ path, severity }) => {
     const [, entry, name] = /rules\[0\]\.resources\[(\d+)\](?:\.resources\[(\d+)\])?/.exec(path) ?? [];
     const { group, resources } = rule.resources?.[Number(entry)] ?? {};
     return severity === 'info' || group === undefined ? [] : [{ group, name: resources?.[Number(name)] }];
   });
   return activities.filter((one) => {
-    const request = requestOf(one);
+    const request = toSampleRequest(one);
     const own = joinResource(request);
-    return !odd.some(({ group, name = own }) => group === request.apiGroup && name === own);
+    return !flagged.some(({ group, name = own }) => group === request.apiGroup && name === own);
   });
 }
 
-function recordingRule([first]: readonly Activity[]): number {
+function getRecordingRule([first]: readonly Activity[]): number {
   return first?.rules[0]?.rule ?? 0;
 }
 
@@ -190,7 +192,7 @@ const MERGES = [
  * Merges activities into groups in which every user does everything. A rule for the users, verbs and resources of a group
  * then matches no other activity.
  */
-function groupsOf(activities: readonly Activity[]): Activity[][] {
+function mergeActivities(activities: readonly Activity[]): Activity[][] {
   return MERGES.reduce(
     (groups, parts) => mergeGroups(groups, parts),
     activities.map((one) => [one]),
@@ -199,24 +201,24 @@ function groupsOf(activities: readonly Activity[]): Activity[][] {
 
 /** Merges the groups that agree in two of user, verb and resource. */
 function mergeGroups(groups: readonly Activity[][], parts: (typeof MERGES)[number]): Activity[][] {
-  const keyOf = (some: readonly Activity[]) =>
-    JSON.stringify([kindOf(some), parts.map((part) => distinct(some.map((one) => one[part])))]);
-  return [...Map.groupBy(groups, keyOf).values()].map((equal) => equal.flat());
+  const toKey = (some: readonly Activity[]) =>
+    JSON.stringify([getRuleShape(some), parts.map((part) => distinct(some.map((one) => one[part])))]);
+  return [...Map.groupBy(groups, toKey).values()].map((equal) => equal.flat());
 }
 
 /** A suggestion relieves one rule, and is for nodes or users, and for URLs or resources. */
-function kindOf(some: readonly Activity[]): unknown {
+function getRuleShape(some: readonly Activity[]): unknown {
   const [first] = some;
-  return [recordingRule(some), first?.requester === 'node', first?.resource.startsWith('/')];
+  return [getRecordingRule(some), first?.requester === 'node', first?.resource.startsWith('/')];
 }
 
 function distinct(names: readonly string[]): string[] {
   return [...new Set(names)].sort();
 }
 
-function ruleFor(activities: readonly Activity[]): PolicyRule {
+function buildDropRule(activities: readonly Activity[]): PolicyRule {
   const users = distinct(activities.map(({ who }) => who));
-  const requests = activities.map(requestOf);
+  const requests = activities.map(toSampleRequest);
   const urls = distinct(requests.flatMap(({ path }) => (path === '' ? [] : [path, `${path}/*`])));
   const byGroup = Map.groupBy(requests, ({ apiGroup }) => apiGroup);
   const resources = [...byGroup].map(([group, some]) => ({
@@ -242,7 +244,10 @@ export function withSuggestions(policy: AuditPolicy, suggestions: readonly Sugge
 }
 
 /** Returns how many errors and warnings lint has by id; undefined if kube-apiserver refuses the policy. */
-function warningsOf(policy: AuditPolicy, version?: KubernetesVersion): Map<string, number> | undefined {
+function countLintWarnings(
+  policy: AuditPolicy,
+  version?: KubernetesVersion,
+): Map<string, number> | undefined {
   const content = readPolicySpec({ policy });
   if (content.accepted === undefined) return undefined;
   const { findings } = lintPolicy(content, { isQuick: true, ...(version && { version }) });
@@ -254,7 +259,7 @@ function warningsOf(policy: AuditPolicy, version?: KubernetesVersion): Map<strin
  * Returns the policy with the suggested rules in place, but each records as the rule that it relieves. Simulated, each writes
  * exactly what it would save.
  */
-export function trialPolicy(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
+export function buildTrialPolicy(policy: AuditPolicy, suggestions: readonly Suggestion[]): AuditPolicy {
   return withSuggestions(
     policy,
     suggestions.map((one) => {
@@ -268,7 +273,7 @@ export function trialPolicy(policy: AuditPolicy, suggestions: readonly Suggestio
   );
 }
 
-export interface TriedSuggestion {
+export interface VerifiedSuggestion {
   suggestion: Suggestion;
   /** The output of its rule in `trialPolicy`. */
   saved: RuleResult;
@@ -278,49 +283,49 @@ export interface TriedSuggestion {
  * Keeps the suggestions that take only their own activities, each with the rule that tells what it saves.
  * @param suggestions in the order of the rules that they relieve
  */
-export function triedSuggestions(
+export function verifySuggestions(
   suggestions: readonly Suggestion[],
   { rules, activities }: PolicyResult,
-): TriedSuggestion[] {
+): VerifiedSuggestion[] {
   return suggestions.flatMap((suggestion, index) => {
     const place = suggestion.recordedBy + index;
     const saved = rules.find(({ rule }) => rule === place);
-    const names = new Set(suggestion.activities.map(nameOf));
+    const names = new Set(suggestion.activities.map(formatActivityKey));
     const own = activities
-      .filter((one) => names.has(nameOf(one)))
+      .filter((one) => names.has(formatActivityKey(one)))
       .flatMap((one) => one.rules.filter(({ rule }) => rule === place))
       .reduce((sum, { events }) => sum + events, 0);
     return saved !== undefined && own > 0 && own === saved.seen.events ? [{ suggestion, saved }] : [];
   });
 }
 
-const MAX_KEPT = 10;
+const MAX_RETAINED = 10;
 
 /** Returns the largest activities that a policy still writes with the suggestions, and the reason for each. */
-export function keptActivities(
+export function listRetainedActivities(
   { activities, written }: PolicyResult,
   suggestions: readonly Suggestion[],
 ): (TopRow<Activity> & { reason: string })[] {
-  const dropped = new Set(suggestions.flatMap((one) => one.activities.map(nameOf)));
-  const kept = activities.filter((one) => one.written.events > 0 && !dropped.has(nameOf(one)));
-  const reasonToKeep = reasonsIn(activities);
-  const reasonOf = (one: Activity): string =>
-    reasonToKeep(one) ??
+  const dropped = new Set(suggestions.flatMap((one) => one.activities.map(formatActivityKey)));
+  const retained = activities.filter((one) => one.written.events > 0 && !dropped.has(formatActivityKey(one)));
+  const findKeepReason = createKeepCheck(activities);
+  const findReason = (one: Activity): string =>
+    findKeepReason(one) ??
     (one.rules.length > 1
       ? 'several rules decide about it'
       : suggestions.length >= MAX_RULES
         ? 'the rules above save more'
         : 'a rule would save too little, be invalid, or drop more');
-  const alike = Map.groupBy(kept, (one) => JSON.stringify([reasonOf(one), one.verb, one.resource]));
-  const measure = (some: readonly Activity[]): number => groupOf(some).written.bytes;
-  const rows = [...alike.values()].sort((a, b) => measure(b) - measure(a));
-  return selectTopRows(rows, MAX_KEPT, measure)
-    .shown.filter(({ items }) => isWorthALine(items, { written }))
+  const similar = Map.groupBy(retained, (one) => JSON.stringify([findReason(one), one.verb, one.resource]));
+  const measure = (some: readonly Activity[]): number => toActivityGroup(some).written.bytes;
+  const rows = [...similar.values()].sort((a, b) => measure(b) - measure(a));
+  return selectTopRows(rows, MAX_RETAINED, measure)
+    .shown.filter(({ items }) => isWorthListing(items, { written }))
     .flatMap((row) => {
       const [first] = row.items;
       if (first === undefined) return [];
-      if (row.account === undefined) return [{ ...row, reason: withDryRuns(row.items, reasonOf(first)) }];
-      return [{ ...row, reason: `for ${first.verb} ${first.resource}, the largest, ${reasonOf(first)}` }];
+      if (row.account === undefined) return [{ ...row, reason: withDryRuns(row.items, findReason(first)) }];
+      return [{ ...row, reason: `for ${first.verb} ${first.resource}, the largest, ${findReason(first)}` }];
     });
 }
 
@@ -328,9 +333,9 @@ export function keptActivities(
 function withDryRuns(activities: readonly Activity[], reason: string): string {
   const dryRuns = activities.reduce((sum, one) => sum + (one.dryRuns ?? 0), 0);
   if (dryRuns === 0) return reason;
-  const { events } = groupOf(activities).seen;
+  const { events } = toActivityGroup(activities).seen;
   const part = `${formatNumber(dryRuns)} of ${count(events, 'event')} ${dryRuns === 1 ? 'is a dry run' : 'are dry runs'}`;
-  return Object.values(CHANGES).includes(reason)
+  return Object.values(WRITE_REASONS).includes(reason)
     ? `${part}. Dry runs change nothing, but a rule would also drop real changes`
     : `${reason} (${part})`;
 }

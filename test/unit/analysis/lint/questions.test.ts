@@ -1,6 +1,6 @@
 import { answersOf } from '../../../../src/analysis/lint/questions.ts';
 import type { PolicyRule } from '../../../../src/policy/types.ts';
-import { questionsPart } from '../../../../src/logs/report/questions.ts';
+import { renderQuestions } from '../../../../src/logs/report/questions.ts';
 
 const REST = { level: 'Metadata' };
 
@@ -32,7 +32,7 @@ test.each<[string, PolicyRule[], string[]]>([
 
 test('a line names the rule, and for a part an example that stays text', () => {
   const answers = answersOf({ rules: [{ level: 'None', users: ['a&b'], verbs: ['get'] }, REST] });
-  const text = questionsPart(answers, (rule) => `rule ${rule + 1}`).toString();
+  const text = renderQuestions(answers, (rule) => `rule ${rule + 1}`).toString();
   expect(text).toMatch(
     /who read a secret: <b>only in part<\/b>, because rule 1 drops user=.*a&(?:amp|#38);b.* verb=get secrets/,
   );

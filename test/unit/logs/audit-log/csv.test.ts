@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { csvCells } from '../../../../src/logs/audit-log/json-text.ts';
+import { splitCsvRow } from '../../../../src/logs/audit-log/json-text.ts';
 import { csv } from '../../../corpus/logs/text.ts';
 
 const text = fc.string({ unit: fc.constantFrom('a', ',', '"', ' ', '{'), maxLength: 8 });
@@ -7,7 +7,7 @@ const text = fc.string({ unit: fc.constantFrom('a', ',', '"', ' ', '{'), maxLeng
 test('a row of CSV is decoded into the cells that it was written from', () => {
   fc.assert(
     fc.property(fc.array(text, { minLength: 1 }), (cells) => {
-      expect(csvCells(csv(cells, []).slice(0, -1), ',')).toEqual(cells);
+      expect(splitCsvRow(csv(cells, []).slice(0, -1), ',')).toEqual(cells);
     }),
   );
 });
@@ -15,7 +15,7 @@ test('a row of CSV is decoded into the cells that it was written from', () => {
 test('a row with unbalanced quotation marks has at most one more cell than commas', () => {
   fc.assert(
     fc.property(text, (row) => {
-      expect(csvCells(row, ',').length).toBeLessThanOrEqual(row.split(',').length);
+      expect(splitCsvRow(row, ',').length).toBeLessThanOrEqual(row.split(',').length);
     }),
   );
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { requestOfEvent } from '../../../../src/analysis/request-parsing/audit-event.ts';
 import { type EventLine, FIELDS } from '../../../../src/logs/audit-log/event-line.ts';
-import { managedFieldsIn } from '../../../../src/logs/simulate/model/managed-fields.ts';
+import { measureManagedFields } from '../../../../src/logs/simulate/model/managed-fields.ts';
 import { event, type Json } from '../simulate/events.ts';
 import { find } from './collect.ts';
 
@@ -19,7 +19,7 @@ interface Expected {
 const expected = JSON.parse(readFileSync(join(FOLDER, 'expected.json'), 'utf8')) as Record<string, Expected>;
 
 /** Returns the request of an event with the fields of expected.json. */
-function decoded({ event: found }: EventLine): object {
+function decodeEvent({ event: found }: EventLine): object {
   const { request, isAmbiguous } = requestOfEvent(found);
   const { user, verb, apiGroup, resource, subresource, namespace, name, path, isResourceRequest } = request;
   return {
@@ -42,7 +42,7 @@ test('every fixture has a row in README.md and an entry in expected.json', () =>
 test.each(Object.entries(expected))('%s: the requests, and what is malformed', (file, one) => {
   const { requests, malformed = [], wrapper } = one;
   const found = find(readFileSync(join(FOLDER, file)));
-  expect(found.events.map(decoded)).toEqual(requests);
+  expect(found.events.map(decodeEvent)).toEqual(requests);
   expect(found.damaged.map(([line]) => line)).toEqual(malformed.map(({ line }) => line));
   expect(found.wrappers).toEqual(requests.map(() => wrapper));
 });
@@ -85,13 +85,13 @@ test('an unfinished event over several lines does not hide later events', () => 
 });
 
 /** Breaks a text at a width, as a terminal does. */
-const broken = (text: string, width: number): string => text.replace(RegExp(`.{${width}}`, 'g'), '$&\n');
+const wrapLines = (text: string, width: number): string => text.replace(RegExp(`.{${width}}`, 'g'), '$&\n');
 
 test('events that a terminal has wrapped are joined, even between prompts', () => {
   const quoted = event({ userAgent: 'a "} {" \\' });
   const prompt = 'root@cp-0:~# ';
   for (let width = 40; width < 140; width++) {
-    const log = `${broken(prompt + LINE, width)}${prompt}\n${broken(JSON.stringify(quoted), width)}\n${LINE}\n`;
+    const log = `${wrapLines(prompt + LINE, width)}${prompt}\n${wrapLines(JSON.stringify(quoted), width)}\n${LINE}\n`;
     const { events, lines, damaged } = find(log);
     expect(events.map((one) => one.event)).toEqual([EVENT, quoted, EVENT]);
     expect(events[0]?.bytes).toBe(SIZE);
@@ -102,7 +102,7 @@ test('events that a terminal has wrapped are joined, even between prompts', () =
 
 test('events that a terminal has wrapped are joined in a quotation', () => {
   for (const prefix of ['  ', '> ']) {
-    const log = broken(LINE, 80).replace(/^/gm, prefix);
+    const log = wrapLines(LINE, 80).replace(/^/gm, prefix);
     expect(find(log)).toMatchObject({ events: [{ event: EVENT, bytes: SIZE }], damaged: [] });
   }
 });
@@ -370,7 +370,7 @@ test('nesting of 100,000 levels throws no error', () => {
   const body = `{"metadata":{"managedFields":${'{"a":'.repeat(9000)}1${'}'.repeat(9000)}}}`;
   const outer = JSON.stringify(event({ level: 'Request', requestObject: 0 })).replace('t":0', `t":${body}`);
   expect(find(`{"event": ${outer}}`).events).toMatchObject([{ isBodySkipped: true }]);
-  expect(managedFieldsIn(body)).toBe(0);
+  expect(measureManagedFields(body)).toBe(0);
 });
 
 test('a line that is cut off among whole ones is reported', () => {
@@ -380,17 +380,17 @@ test('a line that is cut off among whole ones is reported', () => {
   expect([events.length, damaged]).toEqual([1, [[1, 'the audit event is damaged or cut off']]]);
 });
 
-const printed = (value: unknown, unit: string): string => JSON.stringify(value, undefined, unit);
+const prettyPrint = (value: unknown, unit: string): string => JSON.stringify(value, undefined, unit);
 const compact = (records: readonly unknown[]): string[] => records.map((one) => JSON.stringify(one));
 
 /** Ways to print several records, given the indentation of one level. */
 const LAYOUTS: readonly ((records: readonly unknown[], unit: string) => string)[] = [
-  (records, unit) => printed(records, unit),
-  (records, unit) => printed({ items: records }, unit),
-  (records, unit) => records.map((one) => printed(one, unit)).join('\n'),
-  (records, unit) => records.map((one) => `${printed(one, unit)},`).join('\n'),
-  (records, unit) => `[\n${records.map((one) => printed(one, unit)).join(',\n')}\n]`,
-  (records, unit) => `[ ${records.map((one) => printed(one, unit)).join(', ')} ]`,
+  (records, unit) => prettyPrint(records, unit),
+  (records, unit) => prettyPrint({ items: records }, unit),
+  (records, unit) => records.map((one) => prettyPrint(one, unit)).join('\n'),
+  (records, unit) => records.map((one) => `${prettyPrint(one, unit)},`).join('\n'),
+  (records, unit) => `[\n${records.map((one) => prettyPrint(one, unit)).join(',\n')}\n]`,
+  (records, unit) => `[ ${records.map((one) => prettyPrint(one, unit)).join(', ')} ]`,
   (records, unit) => `[\n${unit}${compact(records).join(`,\n${unit}`)},\n]`,
   (records) => `[\n${compact(records).join(',\n')}\n]`,
   (records) => `[${compact(records).join(',\n')}]`,
@@ -430,13 +430,13 @@ test('events are read in any layout, with any indentation and either line ending
 });
 
 test.each([',\n', '\n'])('indented events are read if the first line has lost its indentation: %j', (gap) => {
-  const log = [EVENT, EVENT].map((one) => printed(one, '  ').replace(/^/gm, '    ')).join(gap);
+  const log = [EVENT, EVENT].map((one) => prettyPrint(one, '  ').replace(/^/gm, '    ')).join(gap);
   expect(find(log.trimStart())).toMatchObject({ events: [{ event: EVENT }, { event: EVENT }], damaged: [] });
 });
 
 test('an indented event that is cut off after any line is reported, and the next event is read', () => {
   const inner = event({ user: { username: 'mallory' } });
-  const indent = (one: Json): string[] => printed(one, '\t').replace(/^/gm, '  ').split('\n');
+  const indent = (one: Json): string[] => prettyPrint(one, '\t').replace(/^/gm, '  ').split('\n');
   const lines = indent(event({ level: 'Request', requestObject: { spec: [inner, inner] } }));
   for (let end = lines.findIndex((line) => line.includes('auditID')) + 1; end < lines.length; end++)
     expect(find([...lines.slice(0, end), ...indent(EVENT)].join('\n'))).toMatchObject({

@@ -1,4 +1,4 @@
-import { testsOf, type Condition } from '../../../../src/logs/collectors/tests.ts';
+import { toFilterRules, type Condition } from '../../../../src/logs/collectors/tests.ts';
 import { compilePolicy, type RequestAttributes } from '../../../../src/policy/evaluate.ts';
 import { policyFromJson } from '../../../../tools/vectors/policy.ts';
 import { readLines } from '../../../../tools/vectors/read.ts';
@@ -12,14 +12,14 @@ const relations = {
 };
 
 /** Whether a request fulfils a condition, evaluated like in a collector. */
-function holds(condition: Condition, request: Record<string, unknown>): boolean {
-  if ('all' in condition) return condition.all.every((one) => holds(one, request));
-  if ('any' in condition) return condition.any.some((one) => holds(one, request));
+function matchesCondition(condition: Condition, request: Record<string, unknown>): boolean {
+  if ('all' in condition) return condition.all.every((one) => matchesCondition(one, request));
+  if ('any' in condition) return condition.any.some((one) => matchesCondition(one, request));
   return relations[condition.relation](request[condition.field], condition.text);
 }
 
 /** Returns the fields of an event that collectors see. */
-function fieldsOf({ user, isResourceRequest, path, ...request }: RequestAttributes): Record<string, unknown> {
+function toFields({ user, isResourceRequest, path, ...request }: RequestAttributes): Record<string, unknown> {
   const { verb, groups, resource, subresource } = request;
   const common = { verb, groups: user === null ? [] : groups, username: user ?? undefined };
   if (!isResourceRequest) return { ...common, path };
@@ -32,10 +32,10 @@ test('the tests decide about each vector like the policy', () => {
     return { policy: policyFromJson(policy), request };
   });
   const decisions = vectors.map(({ policy, request }) => {
-    const fields = fieldsOf(request);
+    const fields = toFields(request);
     return (
-      testsOf(policy).find(({ conditions }) => conditions.every((one) => holds(one, fields)))?.decision
-        .rule ?? -1
+      toFilterRules(policy).find(({ conditions }) => conditions.every((one) => matchesCondition(one, fields)))
+        ?.decision.rule ?? -1
     );
   });
   expect(decisions).toEqual(vectors.map(({ policy, request }) => compilePolicy(policy)(request).rule));

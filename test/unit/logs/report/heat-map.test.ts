@@ -1,4 +1,4 @@
-import { heatLevel, heatOf } from '../../../../src/logs/report/heat-map.ts';
+import { computeHeatLevel, buildHeatMap } from '../../../../src/logs/report/heat-map.ts';
 import type { Cell } from '../../../../src/logs/simulate/model/result.ts';
 
 function cell(verb: string, resource: string, bytes: number): Cell {
@@ -7,7 +7,7 @@ function cell(verb: string, resource: string, bytes: number): Cell {
 }
 
 test('the largest resources and verbs come first, and equal ones are added up', () => {
-  const { verbs, rows, left } = heatOf([
+  const { verbs, rows, left } = buildHeatMap([
     cell('get', 'pods', 5),
     cell('create', 'pods', 50),
     cell('create', 'secrets', 400),
@@ -24,7 +24,7 @@ test('the largest resources and verbs come first, and equal ones are added up', 
 
 test('cells that do not fit are summed up', () => {
   const cells = Array.from({ length: 40 }, (_, index) => cell('get', `kind-${index}`, 100 - index));
-  const { rows, left } = heatOf(cells);
+  const { rows, left } = buildHeatMap(cells);
   expect(rows).toHaveLength(30);
   expect(left).toEqual({ events: 100, bytes: 70 + 69 + 68 + 67 + 66 + 65 + 64 + 63 + 62 + 61 });
 });
@@ -37,5 +37,5 @@ test.each([
   [1e-9, 1],
   [0, 0],
 ])('%d of 1000 bytes has the colour %d', (bytes, level) => {
-  expect(heatLevel(bytes, 1000)).toBe(level);
+  expect(computeHeatLevel(bytes, 1000)).toBe(level);
 });

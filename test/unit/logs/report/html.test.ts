@@ -1,4 +1,4 @@
-import { html, lines } from '../../../../src/logs/report/html.ts';
+import { html, escapeLines } from '../../../../src/logs/report/html.ts';
 
 test('values are escaped in elements and attributes', () => {
   const hostile = `<b>&"'\``;
@@ -15,5 +15,5 @@ test('HTML parts are not escaped again; undefined and false print nothing', () =
 
 test('invisible characters and direction marks become visible', () => {
   expect(html`${'a\u202eb\u2028c\u0000\n\ud800'}`.toString()).toBe('a\\u{202e}b\\u{2028}c\\u{0}\\n\\u{d800}');
-  expect(lines(['<a>', 'b\u202e']).toString()).toBe('&#60;a&#62;\nb\\u{202e}');
+  expect(escapeLines(['<a>', 'b\u202e']).toString()).toBe('&#60;a&#62;\nb\\u{202e}');
 });

@@ -1,4 +1,4 @@
-import { ruleSources } from '../../../../src/logs/report/rule-source.ts';
+import { extractRuleSources } from '../../../../src/logs/report/rule-source.ts';
 import { policyTexts } from '../../../support/simulation.ts';
 
 test('the source of a rule is its lines and the comments directly above, without indentation', () => {
@@ -13,7 +13,7 @@ test('the source of a rule is its lines and the comments directly above, without
     '  - level: Metadata',
     'omitStages: [RequestReceived]',
   ].join('\n');
-  expect(ruleSources(text, [3, 8])).toEqual([
+  expect(extractRuleSources(text, [3, 8])).toEqual([
     ['# first', '- level: None', '  verbs: [get]'],
     ['# second,', '# in two lines', '- level: Metadata'],
   ]);
@@ -21,12 +21,12 @@ test('the source of a rule is its lines and the comments directly above, without
 
 test('the last rule ends with the list of rules, even if its dash is not indented', () => {
   const text = 'rules:\n- level: None\n  users: [a]\nomitStages: []\n---\nother: document\n';
-  expect(ruleSources(text, [2])).toEqual([['- level: None', '  users: [a]']]);
+  expect(extractRuleSources(text, [2])).toEqual([['- level: None', '  users: [a]']]);
 });
 
 test('the last rule of a JSON file ends with its closing bracket', () => {
   const rules = [{ level: 'None' }, { level: 'Metadata' }];
-  expect(ruleSources(JSON.stringify({ rules }, null, 2), [3, 6])).toEqual([
+  expect(extractRuleSources(JSON.stringify({ rules }, null, 2), [3, 6])).toEqual([
     ['{', '  "level": "None"', '},'],
     ['{', '  "level": "Metadata"', '}'],
   ]);
@@ -34,7 +34,7 @@ test('the last rule of a JSON file ends with its closing bracket', () => {
 
 test('rules on one line get that line, shortened; a rule without a line gets no source', () => {
   const line = `{"rules": [{"level": "None"}, {"level": "Metadata", "users": ["${'u'.repeat(500)}"]}]}`;
-  const [first, second, third] = ruleSources(line, [1, 1, undefined]);
+  const [first, second, third] = extractRuleSources(line, [1, 1, undefined]);
   expect(first).toEqual([line.slice(0, 120), '… lines are cut after 120 characters']);
   expect(second).toEqual(first);
   expect(third).toEqual([]);
@@ -42,7 +42,7 @@ test('rules on one line get that line, shortened; a rule without a line gets no 
 
 test('a long rule is cut, with the number of missing lines', () => {
   const users = Array.from({ length: 40 }, (_, index) => `    - user-${index}`);
-  const [source] = ruleSources(['- level: None', '  users:', ...users].join('\n'), [1]);
+  const [source] = extractRuleSources(['- level: None', '  users:', ...users].join('\n'), [1]);
   expect(source).toHaveLength(21);
   expect(source?.at(-1)).toBe('… 22 more lines');
 });
@@ -50,7 +50,7 @@ test('a long rule is cut, with the number of missing lines', () => {
 test('a rule with many comments: only the lines that are shown are measured', () => {
   const comments = Array.from({ length: 200_000 }, () => '    #');
   const text = ['- level: None', ...comments, `  users: [${'u'.repeat(200)}]`].join('\n');
-  expect(ruleSources(text, [1])[0]).toEqual([
+  expect(extractRuleSources(text, [1])[0]).toEqual([
     '- level: None',
     ...comments.slice(0, 19),
     '… 199982 more lines',
@@ -59,7 +59,7 @@ test('a rule with many comments: only the lines that are shown are measured', ()
 
 test('in real policies the source of each rule begins with its level', () => {
   for (const { text, ruleLines } of policyTexts()) {
-    const sources = ruleSources(text, ruleLines).map((lines) =>
+    const sources = extractRuleSources(text, ruleLines).map((lines) =>
       lines.filter((line) => !line.startsWith('#')),
     );
     expect(sources.length).toBeGreaterThan(5);

@@ -1,9 +1,12 @@
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
-import { recordedEventOf } from '../../../../src/logs/simulate/count/read-event.ts';
+import { toRecordedEvent } from '../../../../src/logs/simulate/count/read-event.ts';
 import type { RecordedEvent } from '../../../../src/logs/simulate/model/recorded-event.ts';
 import { find } from '../audit-log/collect.ts';
 import { LogReader, type RecordedLog } from '../../../../src/logs/simulate/count/log-reader.ts';
-import { resultOf, type ResultContext } from '../../../../src/logs/simulate/evaluate/compute-result.ts';
+import {
+  computeSimulation,
+  type ResultContext,
+} from '../../../../src/logs/simulate/evaluate/compute-result.ts';
 import type { Simulation } from '../../../../src/logs/simulate/model/result.ts';
 
 export type Json = Record<string, unknown>;
@@ -41,17 +44,17 @@ export function without(object: Json, ...fields: string[]): Json {
   return Object.fromEntries(Object.entries(object).filter(([field]) => !fields.includes(field)));
 }
 
-export function policyOf(...rules: PolicyRule[]): AuditPolicy {
+export function policyWithRules(...rules: PolicyRule[]): AuditPolicy {
   return { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules } as AuditPolicy;
 }
 
-export const CATCH_ALL = policyOf({ level: 'Metadata' });
+export const CATCH_ALL = policyWithRules({ level: 'Metadata' });
 
 export type Plan = Pick<ResultContext, 'policies' | 'recordedWith'>;
 type Lines = readonly (Json | string)[];
 
 /** Reads events or texts, one on each line: those of one file, or of several by their names. */
-export function simulated(
+export function readTestLog(
   files: Lines | Record<string, Lines>,
   { policies, recordedWith = {} }: Plan = { policies: [CATCH_ALL] },
   maxRows?: number,
@@ -61,18 +64,18 @@ export function simulated(
     Array.isArray(files) ? { log: files } : (files as Record<string, Lines>),
   )) {
     const file = reader.open(name);
-    file.lines(Buffer.from(textOf(lines)));
+    file.lines(Buffer.from(toJsonLines(lines)));
     file.end();
   }
   return reader.log;
 }
 
-export function textOf(lines: readonly (Json | string)[]): string {
+export function toJsonLines(lines: readonly (Json | string)[]): string {
   return lines.map((line) => `${typeof line === 'string' ? line : JSON.stringify(line)}\n`).join('');
 }
 
-export function resultFor(log: RecordedLog, plan: Plan, context: Partial<ResultContext> = {}): Simulation {
-  return resultOf(log, {
+export function simulatePlan(log: RecordedLog, plan: Plan, context: Partial<ResultContext> = {}): Simulation {
+  return computeSimulation(log, {
     ...plan,
     titles: plan.policies.map((_, index) => `policy ${index}`),
     ruleLines: plan.policies.map(() => []),
@@ -82,14 +85,14 @@ export function resultFor(log: RecordedLog, plan: Plan, context: Partial<ResultC
 }
 
 export function simulate(
-  lines: Parameters<typeof simulated>[0],
+  lines: Parameters<typeof readTestLog>[0],
   plan: Plan = { policies: [CATCH_ALL] },
 ): Simulation {
-  return resultFor(simulated(lines, plan), plan);
+  return simulatePlan(readTestLog(lines, plan), plan);
 }
 
 /** Reads the event in a text; undefined if there is none. */
 export function read(text: string): RecordedEvent | undefined {
   const [event] = find(text).events;
-  return event && recordedEventOf(event);
+  return event && toRecordedEvent(event);
 }

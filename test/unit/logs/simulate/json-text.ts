@@ -4,13 +4,13 @@ import { anyCharacter } from '../../../support/any-character.ts';
 const TOKEN = /"(?:[^"\\]|\\.)*"|[[\]{}:,]|[^\s[\]{}:,"]+/g;
 
 /** Returns the same JSON with white space between its tokens, taken from `spaces` in turn. */
-export function spaced(json: string, spaces: readonly string[]): string {
+export function insertSpaces(json: string, spaces: readonly string[]): string {
   let next = 0;
   return json.replace(TOKEN, (token) => token + (spaces[next++ % spaces.length] ?? ''));
 }
 
 /** Returns the same JSON with a space after each of these tokens, like the output of a printer. */
-export function spacedAfter(json: string, tokens: string): string {
+export function insertSpacesAfter(json: string, tokens: string): string {
   return json.replace(TOKEN, (token) => (tokens.includes(token) ? `${token} ` : token));
 }
 
@@ -45,6 +45,6 @@ export const anyText = fc.oneof(
  * Example: `JSON.parse('{"x\\\\":1}')`, then `JSON.parse('{"x\\"":1}')`, which returns `{ 'x\\': 1 }`.
  */
 export const anyName = anyText.filter((text) => !text.endsWith('\\'));
-export function bytesOf(text: string): number {
+export function countBytes(text: string): number {
   return Buffer.byteLength(text);
 }

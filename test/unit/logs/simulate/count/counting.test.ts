@@ -1,17 +1,17 @@
-import { usualSizeOf } from '../../../../../src/logs/simulate/evaluate/usual-sizes.ts';
+import { getTypicalSize } from '../../../../../src/logs/simulate/evaluate/usual-sizes.ts';
 import { estimateRule, sumEstimates } from '../../../../../src/logs/simulate/evaluate/estimate.ts';
 import {
   addMoment,
   createMoments,
-  margin,
+  computeMargin,
   mergeSamples,
-  project,
-  sampleOf,
+  projectSum,
+  ensureSample,
   type Samples,
 } from '../../../../../src/logs/simulate/count/body-samples.ts';
 import { evaluateRows } from '../../../../../src/logs/simulate/model/outcome.ts';
 import { randomFrom } from '../../../../support/random.ts';
-import { event, policyOf, simulated } from '../events.ts';
+import { event, policyWithRules, readTestLog } from '../events.ts';
 
 test.each([
   ['alike', (draw: () => number) => 1000 + draw() * 100, 0.9, 1],
@@ -28,8 +28,8 @@ test.each([
       let truth = 0;
       const missing = 100;
       for (let n = 0; n < missing; n++) truth += size(draw);
-      const { sum, variance } = project(known, missing) ?? { sum: NaN, variance: NaN };
-      if (Math.abs(truth - sum) <= margin(variance)) held++;
+      const { sum, variance } = projectSum(known, missing) ?? { sum: NaN, variance: NaN };
+      if (Math.abs(truth - sum) <= computeMargin(variance)) held++;
     }
     expect(held / draws).toBeGreaterThan(least);
     expect(held / draws).toBeLessThan(max);
@@ -39,14 +39,14 @@ test.each([
 test('fewer than five bodies give no estimate', () => {
   const known = createMoments();
   for (let n = 0; n < 4; n++) addMoment(known, 100);
-  expect(project(known, 10)).toBeUndefined();
+  expect(projectSum(known, 10)).toBeUndefined();
   addMoment(known, 100);
-  expect(project(known, 10)).toEqual({ sum: 1000, variance: 0 });
+  expect(projectSum(known, 10)).toEqual({ sum: 1000, variance: 0 });
 });
 
 test('merged samples add up, and a kind beyond the limit replaces no other kind', () => {
   const add = (samples: Samples, kind: string) => {
-    const sample = sampleOf(samples, kind);
+    const sample = ensureSample(samples, kind);
     if (sample) addMoment(sample.request, 10);
   };
   const into: Samples = new Map();
@@ -68,16 +68,16 @@ test('a rule names the kinds of bodies that have no similar body in the log', ()
       ...more,
     });
   const cut = create('secrets', { annotations: { 'audit.k8s.io/truncated': 'true' } });
-  const { rows } = simulated([
+  const { rows } = readTestLog([
     ...['pods', 'pods', 'secrets', 'secrets'].map((one) => create(one)),
     cut,
   ]).table;
-  const rule = evaluateRows(rows, policyOf({ level: 'Request' }));
+  const rule = evaluateRows(rows, policyWithRules({ level: 'Request' }));
   const samples: Samples = new Map();
-  const sample = sampleOf(samples, 'create pods');
+  const sample = ensureSample(samples, 'create pods');
   for (const size of [90, 110, 90, 110, 100]) addMoment(sample?.request ?? createMoments(), size);
   const { estimate: whole, ...bodies } = estimateRule(rule, samples, () => false);
-  const usual = 2 * usualSizeOf('create secrets').request;
+  const usual = 2 * getTypicalSize('create secrets').request;
   expect(whole.bytes).toBe(200 + usual);
   const kinds = ['create secrets'];
   expect(bodies).toEqual({ usual: 2, usualKinds: kinds, cut: 1, cutKinds: kinds });

@@ -1,27 +1,27 @@
 import { auditLog } from '../../../../../bench/simulate/cluster/audit-log.ts';
 import { OTHER } from '../../../../../src/logs/simulate/model/actors.ts';
-import { namesIn } from '../../../../../src/logs/simulate/evaluate/groups.ts';
-import { limited } from '../../../../../src/logs/simulate/evaluate/limits.ts';
-import { sumOf } from '../../../../../src/logs/simulate/model/outcome.ts';
+import { createActivityLabels } from '../../../../../src/logs/simulate/evaluate/groups.ts';
+import { limitSimulation } from '../../../../../src/logs/simulate/evaluate/limits.ts';
+import { sumVolumes } from '../../../../../src/logs/simulate/model/outcome.ts';
 import { randomFrom } from '../../../../support/random.ts';
-import { event, policyOf, resultFor, simulate, simulated } from '../events.ts';
+import { event, policyWithRules, simulatePlan, simulate, readTestLog } from '../events.ts';
 
 const at = (minutes: number) => ({ requestReceivedTimestamp: new Date(minutes * 60_000).toISOString() });
 
 test('known lines give the same result as parsed ones, whatever byte is changed', () => {
   const draw = randomFrom(1);
-  const below = (limit: number): number => Math.floor(draw() * limit);
+  const drawBelow = (limit: number): number => Math.floor(draw() * limit);
   const originals = [...auditLog(0.5, true)]
     .filter((line) => line.length < 3000)
     .filter((_, index) => index % 150 === 0);
-  const changed = (line: string, place: number): string =>
-    line.slice(0, place) + '0179af"\\x-:,'.charAt(below(12)) + line.slice(place + 1);
+  const mutateLine = (line: string, place: number): string =>
+    line.slice(0, place) + '0179af"\\x-:,'.charAt(drawBelow(12)) + line.slice(place + 1);
   const lines = originals.flatMap((line) => [
     // A line is learnt when it comes for the fourth time.
     ...Array<string>(4).fill(line),
-    ...Array.from({ length: 40 }, () => changed(line, below(line.length))),
+    ...Array.from({ length: 40 }, () => mutateLine(line, drawBelow(line.length))),
   ]);
-  const plan = { policies: [{ ...policyOf({ level: 'RequestResponse' }), omitManagedFields: true }] };
+  const plan = { policies: [{ ...policyWithRules({ level: 'RequestResponse' }), omitManagedFields: true }] };
   const known = simulate(lines, plan);
   expect(known.log.recorded.events).toBeGreaterThan(originals.length);
   // A line between spaces is read as the same event, but never learnt.
@@ -47,19 +47,25 @@ test.each([10, 700])(
       ),
     ).flat();
     lines.splice(size, 0, event({ verb: 'delete', user: { username: 'system:serviceaccount:a:thief' } }));
-    const plan = { policies: [policyOf({ level: 'None', namespaces: ['pr-7'] }, { level: 'Metadata' })] };
-    const log = simulated(lines, plan, 1000);
+    const plan = {
+      policies: [policyWithRules({ level: 'None', namespaces: ['pr-7'] }, { level: 'Metadata' })],
+    };
+    const log = readTestLog(lines, plan, 1000);
     expect(log.table.rows.length).toBeLessThanOrEqual(1000);
-    expect(log.table.knows(policyOf({ level: 'None', namespaces: ['pr-8'] }))).toBe(lines.length < 1000);
-    const result = resultFor(log, plan);
-    expect(sumOf(result.log.activities.map(({ seen }) => seen))).toEqual(result.log.recorded);
+    expect(log.table.isExact(policyWithRules({ level: 'None', namespaces: ['pr-8'] }))).toBe(
+      lines.length < 1000,
+    );
+    const result = simulatePlan(log, plan);
+    expect(sumVolumes(result.log.activities.map(({ seen }) => seen))).toEqual(result.log.recorded);
     expect(result.policies[0]?.rules.map(({ seen }) => seen.events)).toEqual([2, lines.length - 2, 0]);
-    expect(limited(result).log.activities.map(({ who }) => who)).toContain('system:serviceaccount:a:thief');
+    expect(limitSimulation(result).log.activities.map(({ who }) => who)).toContain(
+      'system:serviceaccount:a:thief',
+    );
   },
 );
 
 test('folded accounts are counted as a lower bound, and never named first', () => {
-  const { who } = namesIn({ activities: [] });
+  const { who } = createActivityLabels({ activities: [] });
   const named = (...names: string[]) =>
     who(names.map((name) => ({ who: name, verb: 'get', resource: 'pods' })));
   expect(named(OTHER, 'a', 'b')).toBe('a and at least 2 more');
@@ -70,8 +76,8 @@ test('folded accounts are counted as a lower bound, and never named first', () =
 test('each API server is measured over its own time, and the busiest decides how long files last', () => {
   const over = (from: number) =>
     Array.from({ length: 100 }, (_, n) => event(at(from + (n * (1440 - from)) / 99)));
-  const log = simulated({ 'cp-0/audit.log': over(1380), 'cp-1/audit.log': over(0) });
-  const { perDay, retentionDays = 0 } = resultFor(
+  const log = readTestLog({ 'cp-0/audit.log': over(1380), 'cp-1/audit.log': over(0) });
+  const { perDay, retentionDays = 0 } = simulatePlan(
     log,
     { policies: [] },
     { limits: { maxSize: 1, maxBackup: 1 } },

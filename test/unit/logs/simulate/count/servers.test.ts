@@ -1,16 +1,16 @@
-import { growthOf } from '../../../../../src/logs/simulate/evaluate/growth.ts';
-import { dayNotes } from '../../../../../src/logs/simulate/evaluate/log-notes.ts';
-import { sourceOf } from '../../../../../src/logs/simulate/count/servers.ts';
+import { computeGrowth } from '../../../../../src/logs/simulate/evaluate/growth.ts';
+import { listDailyCaveats } from '../../../../../src/logs/simulate/evaluate/log-notes.ts';
+import { toLogSource } from '../../../../../src/logs/simulate/count/servers.ts';
 import { event, type Json, simulate } from '../events.ts';
 
 /** Returns events at a constant rate. The times are hours. */
-function during(from: number, to: number, perHour = 20): Json[] {
+function generateEvents(from: number, to: number, perHour = 20): Json[] {
   return Array.from({ length: (to - from) * perHour + 1 }, (_, n) =>
     event({ requestReceivedTimestamp: new Date((from + n / perHour) * 3_600_000).toISOString() }),
   );
 }
 
-function measured(files: Record<string, Json[]>): { servers: number; perHour: number } {
+function measureServers(files: Record<string, Json[]>): { servers: number; perHour: number } {
   const { apiServers, perDay } = simulate(files).log;
   return { servers: apiServers, perHour: Math.round((perDay?.events ?? 0) / 24 / 10) * 10 };
 }
@@ -20,7 +20,7 @@ test.each([
   [['cp-0/kube-apiserver.log', 'cp-0/kube-apiserver-2026-11-24T10-00-00.000.log']],
   [['2026-11-23/audit.log', '2026-11-24/audit.log', '2026/11/25/audit.log']],
   [['stream/000000.gz', 'stream/000001.gz']],
-])('%j are parts of one log', (files) => expect(new Set(files.map(sourceOf)).size).toBe(1));
+])('%j are parts of one log', (files) => expect(new Set(files.map(toLogSource)).size).toBe(1));
 
 test.each([
   'cp-N-audit.log',
@@ -32,17 +32,25 @@ test.each([
   'node-1000000N-audit.log',
   'kube-apiserver-audit-abcN/000000.gz',
 ])('three servers with the files %s are each measured over their own time', (name) => {
-  const logs = [during(23, 24, 200), during(0, 24), during(0, 24)];
+  const logs = [generateEvents(23, 24, 200), generateEvents(0, 24), generateEvents(0, 24)];
   const files = Object.fromEntries(logs.map((events, n) => [name.replace('N', String(n)), events]));
-  expect(measured(files)).toEqual({ servers: 3, perHour: 240 });
-  expect(measured({ ...files, 'extra.log': during(1, 2, 1) })).toEqual({ servers: 3, perHour: 240 });
+  expect(measureServers(files)).toEqual({ servers: 3, perHour: 240 });
+  expect(measureServers({ ...files, 'extra.log': generateEvents(1, 2, 1) })).toEqual({
+    servers: 3,
+    perHour: 240,
+  });
 });
 
-const [A, B] = [during(0, 12), during(0, 12)];
+const [A, B] = [generateEvents(0, 12), generateEvents(0, 12)];
 
 test.each<[string, Record<string, Json[]>, number, number]>([
-  ['parts of an export', { 'part1.json': during(0, 2), 'part2.json': during(2, 4) }, 1, 20],
-  ['a server and its replacement', { a: during(0, 12), b: during(12, 24), c: during(0, 24) }, 2, 40],
+  ['parts of an export', { 'part1.json': generateEvents(0, 2), 'part2.json': generateEvents(2, 4) }, 1, 20],
+  [
+    'a server and its replacement',
+    { a: generateEvents(0, 12), b: generateEvents(12, 24), c: generateEvents(0, 24) },
+    2,
+    40,
+  ],
   ['an excerpt beside its log', { excerpt: A.slice(50, 100), whole: A }, 1, 20],
   [
     'two downloads that overlap',
@@ -50,28 +58,33 @@ test.each<[string, Record<string, Json[]>, number, number]>([
     2,
     40,
   ],
-  ['a clock that is ahead', { a: during(0, 2), b: during(0, 2), c: during(2, 4) }, 3, 60],
+  [
+    'a clock that is ahead',
+    { a: generateEvents(0, 2), b: generateEvents(0, 2), c: generateEvents(2, 4) },
+    3,
+    60,
+  ],
   [
     'more files than sources',
-    Object.fromEntries(Array.from({ length: 40 }, (_, n) => [`part${n}`, during(n, n + 1, 100)])),
+    Object.fromEntries(Array.from({ length: 40 }, (_, n) => [`part${n}`, generateEvents(n, n + 1, 100)])),
     1,
     100,
   ],
-])('%s', (_, files, servers, perHour) => expect(measured(files)).toEqual({ servers, perHour }));
+])('%s', (_, files, servers, perHour) => expect(measureServers(files)).toEqual({ servers, perHour }));
 
 test('servers that only touch in time get a note if they cannot be joined', () => {
-  const { log } = simulate({ a: during(0, 3), b: during(3, 6), c: during(0, 5) });
-  expect(dayNotes(log)).toContainEqual(expect.stringContaining('If one server replaced another'));
+  const { log } = simulate({ a: generateEvents(0, 3), b: generateEvents(3, 6), c: generateEvents(0, 5) });
+  expect(listDailyCaveats(log)).toContainEqual(expect.stringContaining('If one server replaced another'));
 });
 
 test('the growth of a pipeline is one row, although each run has another session', () => {
-  const logOf = (month: string, perHour: number) =>
+  const simulateMonth = (month: string, perHour: number) =>
     simulate(
-      during(0, 1, perHour).map((one, run) => ({
+      generateEvents(0, 1, perHour).map((one, run) => ({
         ...one,
         user: { username: 'ci', extra: { sessionName: [`${month}-${run}`] } },
       })),
     ).log;
-  const { rows } = growthOf(logOf('october', 20), logOf('november', 60));
+  const { rows } = computeGrowth(simulateMonth('october', 20), simulateMonth('november', 60));
   expect(rows.map(({ who, person }) => [who, person])).toEqual([['ci', undefined]]);
 });

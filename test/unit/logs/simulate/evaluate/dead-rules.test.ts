@@ -1,5 +1,5 @@
 import type { PolicyRule } from '../../../../../src/policy/types.ts';
-import { event, policyOf, simulate, urlEvent } from '../events.ts';
+import { event, policyWithRules, simulate, urlEvent } from '../events.ts';
 
 const BOT = 'system:serviceaccount:ci:bot';
 const LOG = [
@@ -48,13 +48,13 @@ test.each<[string, Omit<PolicyRule, 'level'>, string]>([
     `no event about deployments.apps in db; the log has ${BOT} get deployments.apps`,
   ],
 ])('a rule without events misses %s', (_, rule, why) => {
-  const policy = policyOf({ level: 'None', ...rule }, { level: 'Metadata' });
+  const policy = policyWithRules({ level: 'None', ...rule }, { level: 'Metadata' });
   const [result] = simulate(LOG, { policies: [policy] }).policies;
   expect(result?.rules.map(({ whyDead }) => whyDead)).toEqual([why, undefined, undefined]);
 });
 
 test('a rule without events names the earlier rule that takes its requests', () => {
-  const policy = policyOf(
+  const policy = policyWithRules(
     { level: 'None', userGroups: ['system:nodes'], verbs: ['get'] },
     { level: 'None', userGroups: ['system:nodes'], resources: [{ resources: ['nodes'] }] },
     { level: 'None', users: ['system:node:a'] },

@@ -7,25 +7,25 @@ import { decodePolicyManifestSpec } from '../../../../../src/policy/decode/manif
 import { readPolicyFile } from '../../../../../src/policy/content.ts';
 import { compilePolicy } from '../../../../../src/policy/evaluate.ts';
 import type { AuditPolicy } from '../../../../../src/policy/types.ts';
-import { outcomeOf } from '../../../../../src/logs/simulate/model/outcome.ts';
+import { computeOutcome } from '../../../../../src/logs/simulate/model/outcome.ts';
 import type { RecordedEvent } from '../../../../../src/logs/simulate/model/recorded-event.ts';
-import { savingText } from '../../../../../src/logs/simulate/evaluate/saving-text.ts';
+import { describeSaving } from '../../../../../src/logs/simulate/evaluate/saving-text.ts';
 import { read, simulate } from '../events.ts';
 
 /** The number of random logs. `AUDIT_POLICY_TEST_SEEDS=100` takes some minutes. */
 const SEEDS = Number(process.env.AUDIT_POLICY_TEST_SEEDS ?? 2);
 const MINUTES = 1;
 
-const recorder = (name: string): AuditPolicy => {
+const loadRecordingPolicy = (name: string): AuditPolicy => {
   const { accepted } = readPolicyFile(readFileSync(`examples/recording/${name}.yaml`, 'utf8'));
   if (accepted === undefined) throw new Error(`${name} is refused`);
   return accepted.policy;
 };
-const METADATA = recorder('metadata');
+const METADATA = loadRecordingPolicy('metadata');
 
 const POLICIES: readonly (readonly [name: string, policy: AuditPolicy])[] = [
   ['metadata', METADATA],
-  ['bodies', recorder('bodies')],
+  ['bodies', loadRecordingPolicy('bodies')],
   ...PRESETS.map((preset) => {
     const built = preset.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] });
     return [preset.name, policyOf(built)] as const;
@@ -38,9 +38,9 @@ const POLICIES: readonly (readonly [name: string, policy: AuditPolicy])[] = [
   }),
 ];
 
-function bytesOf(policy: AuditPolicy, events: readonly RecordedEvent[]): number {
+function measureOutput(policy: AuditPolicy, events: readonly RecordedEvent[]): number {
   const decide = compilePolicy(policy);
-  return events.reduce((sum, event) => sum + (outcomeOf(event, decide(event.request))?.bytes ?? 0), 0);
+  return events.reduce((sum, event) => sum + (computeOutcome(event, decide(event.request))?.bytes ?? 0), 0);
 }
 
 test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
@@ -51,10 +51,10 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
     const names = compared.map(([name]) => name);
     const policies = compared.map(([, policy]) => policy);
     const events = [...auditLog(MINUTES, true, seed)].flatMap((line) => read(line) ?? []);
-    const truth = policies.map((policy) => bytesOf(policy, events));
+    const truth = policies.map((policy) => measureOutput(policy, events));
     const said = simulate([...auditLog(MINUTES, false, seed)], { policies, recordedWith: METADATA });
     const claims = said.comparisons.map((comparison) => {
-      const { before, amount, after } = savingText(comparison, said.policies, names);
+      const { before, amount, after } = describeSaving(comparison, said.policies, names);
       return { text: before + amount + after, saved: (truth[0] ?? 0) - (truth[comparison.to] ?? 0) };
     });
     expect(claims).toHaveLength(POLICIES.length - 1);

@@ -4,10 +4,10 @@ import type { Unknown } from '../../../../../src/logs/simulate/model/result.ts';
 import {
   CATCH_ALL,
   event,
-  policyOf,
-  resultFor,
+  policyWithRules,
+  simulatePlan,
   simulate,
-  simulated,
+  readTestLog,
   urlEvent,
   type Json,
 } from '../events.ts';
@@ -59,17 +59,17 @@ describe('time', () => {
 
   test('the retention of the log directory is that of one API server of several', () => {
     const plan = { policies: [CATCH_ALL] };
-    const simulator = simulated([event(at(DAY_1)), event(at(DAY_2))], plan);
+    const simulator = readTestLog([event(at(DAY_1)), event(at(DAY_2))], plan);
     const limits = { maxSize: 1, maxBackup: 3 };
-    const [policy] = resultFor(simulator, plan, { limits, servers: 2 }).policies;
+    const [policy] = simulatePlan(simulator, plan, { limits, servers: 2 }).policies;
     expect(policy?.retentionDays).toBeCloseTo((4 * 1024 * 1024) / ((policy?.perDay?.bytes ?? 0) / 2), 6);
-    expect(resultFor(simulator, plan).policies[0]).not.toHaveProperty('retentionDays');
+    expect(simulatePlan(simulator, plan).policies[0]).not.toHaveProperty('retentionDays');
   });
 });
 
 describe('a rule', () => {
   test('counts each request once, and names users and resources', () => {
-    const policy = policyOf(
+    const policy = policyWithRules(
       { level: 'None', users: ['joe'] },
       { level: 'Metadata', omitStages: ['RequestReceived'] },
       { level: 'Request' },
@@ -130,7 +130,7 @@ describe('a rule', () => {
       event({ ...update, ...body(size), user: { username: 'joe' } }),
     );
     const lines = [...known, event({ verb: 'update' }), event({ verb: 'update' }), event({ verb: 'patch' })];
-    const { policies } = simulate(lines, { policies: [policyOf({ level: 'Request' })] });
+    const { policies } = simulate(lines, { policies: [policyWithRules({ level: 'Request' })] });
     const [rule] = policies[0]?.rules ?? [];
     const each = JSON.stringify(body(120)).length - 1;
     const received = rule ? rule.estimated.bytes - 2 * each : 0;
@@ -165,15 +165,15 @@ describe('missing information in the log', () => {
     ],
   ])('recorded with a policy that writes %s', (_, rules, expected) => {
     const { policies, log } = simulate([event({ level: 'RequestResponse' })], {
-      policies: [policyOf(WIDE)],
-      recordedWith: policyOf(...rules),
+      policies: [policyWithRules(WIDE)],
+      recordedWith: policyWithRules(...rules),
     });
     expect(reasons(policies[0]?.rules[0]?.unknown)).toEqual(expected);
     expect(log.recordedWith).toEqual({ title: 'recorder', disagreeing: 0 });
   });
 
   test('the named example is a request that the policy writes and the recording policy does not', () => {
-    const recordedWith = policyOf(
+    const recordedWith = policyWithRules(
       {
         level: 'None',
         users: ['joe'],
@@ -202,13 +202,13 @@ describe('missing information in the log', () => {
   });
 
   test('without a recording policy, bodies and recorder are unknown', () => {
-    const { policies, log } = simulate([event()], { policies: [policyOf(WIDE)] });
+    const { policies, log } = simulate([event()], { policies: [policyWithRules(WIDE)] });
     expect(reasons(policies[0]?.rules[0]?.unknown)).toEqual(['bodies', 'recorder']);
     expect(log).not.toHaveProperty('recordedWith');
   });
 
   test('events that contradict the recording policy are counted, and the first is named', () => {
-    const recordedWith = policyOf(
+    const recordedWith = policyWithRules(
       { level: 'None', users: ['joe'] },
       { level: 'Metadata', omitStages: ['RequestReceived'] },
     );
@@ -230,12 +230,12 @@ describe('missing information in the log', () => {
 
 describe('a comparison', () => {
   test('counts requests that are lost, gained, or have other bodies, with the first of each as example', () => {
-    const before = policyOf(
+    const before = policyWithRules(
       { level: 'None', verbs: ['watch'] },
       { level: 'Request', verbs: ['create'] },
       { level: 'Metadata' },
     );
-    const after = policyOf(
+    const after = policyWithRules(
       { level: 'None', verbs: ['get'] },
       { level: 'RequestResponse', verbs: ['update'] },
       { level: 'Metadata' },

@@ -1,5 +1,5 @@
-import { coveredShare } from '../../../../../src/logs/simulate/evaluate/reliability.ts';
-import { keepFor, retentionOf } from '../../../../../src/logs/simulate/evaluate/retention.ts';
+import { computeCoveredShare } from '../../../../../src/logs/simulate/evaluate/reliability.ts';
+import { planLogRotation, computeRetention } from '../../../../../src/logs/simulate/evaluate/retention.ts';
 
 const MB = 1024 * 1024;
 
@@ -10,15 +10,19 @@ test.each([
   ['age', { maxAge: 7 }, { retentionDays: 7, retentionLimit: 'age' }],
   ['nothing', { maxSize: 100 }, {}],
 ] as const)('%s limits the log of 100 MB per day that has %j', (_, limits, expected) => {
-  expect(retentionOf(100 * MB, limits)).toEqual(expected);
+  expect(computeRetention(100 * MB, limits)).toEqual(expected);
 });
 
 test.each([1000, 10 * MB, 5000 * MB])(
   'flags for %d bytes a day keep 30 days, even if the days are busier',
   (perDay) => {
-    const { maxSize, maxBackup, maxAge, diskBytes } = keepFor(30, perDay);
+    const { maxSize, maxBackup, maxAge, diskBytes } = planLogRotation(30, perDay);
     // Just after a rotation the current file is empty.
-    const { retentionDays = 0 } = retentionOf(perDay * 1.5, { maxSize, maxBackup: maxBackup - 1, maxAge });
+    const { retentionDays = 0 } = computeRetention(perDay * 1.5, {
+      maxSize,
+      maxBackup: maxBackup - 1,
+      maxAge,
+    });
     expect(retentionDays).toBe(30);
     expect(maxBackup).toBeLessThanOrEqual(50);
     expect(diskBytes).toBe((maxBackup + 1) * maxSize * MB);
@@ -26,7 +30,7 @@ test.each([1000, 10 * MB, 5000 * MB])(
 );
 
 test('flags can use a given size', () => {
-  expect(keepFor(10, 100 * MB, 500)).toMatchObject({ maxSize: 500, maxBackup: 3 });
+  expect(planLogRotation(10, 100 * MB, 500)).toMatchObject({ maxSize: 500, maxBackup: 3 });
 });
 
 const times = (number: number, events: number): number[] => Array.from({ length: number }, () => events);
@@ -39,5 +43,5 @@ test.each([
   ['two events a day', [1, ...times(98, 0), 1], 1],
   ['no time', [], 0],
 ])('%s: the share of time without gaps', (_, events, expected) => {
-  expect(coveredShare(events)).toBeCloseTo(expected, 9);
+  expect(computeCoveredShare(events)).toBeCloseTo(expected, 9);
 });

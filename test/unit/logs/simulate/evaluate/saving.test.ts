@@ -1,7 +1,7 @@
 import type { PolicyRule } from '../../../../../src/policy/types.ts';
 import type { Comparison } from '../../../../../src/logs/simulate/model/result.ts';
-import { usualSizeOf } from '../../../../../src/logs/simulate/evaluate/usual-sizes.ts';
-import { CATCH_ALL, event, policyOf, simulate, type Json } from '../events.ts';
+import { getTypicalSize } from '../../../../../src/logs/simulate/evaluate/usual-sizes.ts';
+import { CATCH_ALL, event, policyWithRules, simulate, type Json } from '../events.ts';
 
 const LEASES: PolicyRule = {
   level: 'None',
@@ -10,17 +10,17 @@ const LEASES: PolicyRule = {
 const ONCE = { omitStages: ['RequestReceived'] };
 const WRITES: PolicyRule = { level: 'Request', verbs: ['update'], ...ONCE };
 const REST: PolicyRule = { level: 'Metadata', ...ONCE };
-const RECORDER = policyOf(REST);
+const RECORDER = policyWithRules(REST);
 
 const lease = (fields: Json = {}): Json =>
   event({ requestURI: '/apis/coordination.k8s.io/v1/namespaces/ops/leases/agent', verb: 'patch', ...fields });
 const times = (number: number, make: () => Json): Json[] => Array.from({ length: number }, make);
-const sizeOf = (lines: readonly Json[]): number =>
+const measureLines = (lines: readonly Json[]): number =>
   lines.reduce((sum, line) => sum + Buffer.byteLength(JSON.stringify(line)) + 1, 0);
 
 function compare(lines: Json[], from: PolicyRule[], to: PolicyRule[], recordedWith = RECORDER): Comparison {
   const [comparison] = simulate(lines, {
-    policies: [policyOf(...from), policyOf(...to)],
+    policies: [policyWithRules(...from), policyWithRules(...to)],
     recordedWith,
   }).comparisons;
   if (comparison === undefined) throw new Error('nothing compared');
@@ -36,7 +36,7 @@ describe('a saving', () => {
       [LEASES, WRITES, REST],
     );
     expect(saving).toMatchObject({
-      bytes: sizeOf(leases),
+      bytes: measureLines(leases),
       isExact: true,
       isEstimated: false,
       unknownBodies: { from: 0, to: 0 },
@@ -46,7 +46,7 @@ describe('a saving', () => {
   test('counts unknown bodies that only one policy writes with usual sizes, and reports their number', () => {
     const lines = [...times(2, () => event({ verb: 'update' })), lease()];
     const { saving } = compare(lines, [REST], [WRITES, REST]);
-    const { request } = usualSizeOf('update configmaps');
+    const { request } = getTypicalSize('update configmaps');
     const bytes = 2 * ('Metadata'.length - 'Request'.length - request);
     expect(saving).toMatchObject({
       ...{ bytes, lowBytes: bytes - 2 * request, highBytes: bytes + request },
@@ -67,7 +67,7 @@ describe('a saving', () => {
   });
 
   test('is not exact if the policies differ on requests that the recording policy left out', () => {
-    const recorder = policyOf(LEASES, REST);
+    const recorder = policyWithRules(LEASES, REST);
     const gets: PolicyRule = { level: 'None', verbs: ['get'] };
     const isExact = (from: PolicyRule[], to: PolicyRule[]) =>
       compare([event(), event({ verb: 'list' })], from, to, recorder).saving.isExact;
@@ -81,14 +81,14 @@ describe('a saving', () => {
 
   test('is exact if the recording policy omits the managed fields of bodies that it does not record', () => {
     const recorder = { ...RECORDER, omitManagedFields: true };
-    const plan = { policies: [recorder, policyOf(LEASES, REST)], recordedWith: recorder };
+    const plan = { policies: [recorder, policyWithRules(LEASES, REST)], recordedWith: recorder };
     const { comparisons, policies } = simulate([event(), lease()], plan);
     expect(comparisons[0]?.saving.isExact).toBe(true);
     expect(policies.flatMap(({ rules }) => rules.flatMap(({ unknown }) => unknown))).toEqual([]);
   });
 
   test('is not exact if the recording policy is unknown', () => {
-    const plan = { policies: [RECORDER, policyOf(LEASES, REST)] };
+    const plan = { policies: [RECORDER, policyWithRules(LEASES, REST)] };
     const [comparison] = simulate([event(), lease()], plan).comparisons;
     expect(comparison?.saving).toMatchObject({ isExact: false, isEstimated: false });
   });
@@ -132,7 +132,12 @@ describe('changes', () => {
 
   test('that no longer record the content of secrets are no loss', () => {
     const update = { verb: 'update', level: 'Request', requestObject: {} };
-    const { changes } = compare([secret(update), pod(update)], [WRITES, REST], [REST], policyOf(WRITES));
+    const { changes } = compare(
+      [secret(update), pod(update)],
+      [WRITES, REST],
+      [REST],
+      policyWithRules(WRITES),
+    );
     expect(changes.map(({ kind, resource, isRoutine }) => [kind, resource, isRoutine])).toEqual([
       ['less-body', 'pods', false],
       ['less-body', 'secrets', true],
@@ -145,8 +150,8 @@ test('truncated bodies are unknown, even if the log has similar bodies', () => {
   const bodies = { verb: 'update', level: 'Request', requestObject: body };
   const cut = event({ verb: 'update', level: 'Request', annotations: { 'audit.k8s.io/truncated': 'true' } });
   const { log, policies } = simulate([...times(5, () => event(bodies)), cut], {
-    policies: [policyOf(WRITES)],
-    recordedWith: policyOf(WRITES),
+    policies: [policyWithRules(WRITES)],
+    recordedWith: policyWithRules(WRITES),
   });
   expect(log.truncated).toBe(1);
   expect(policies[0]).toMatchObject({ unknownBodies: 1, estimated: { bytes: 0 } });

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import {
-  managedFieldsIn,
+  measureManagedFields,
   withoutManagedFields as cut,
 } from '../../../../../src/logs/simulate/model/managed-fields.ts';
-import { goJson } from '../../../../../src/logs/audit-log/json-text.ts';
-import { anyName, anyText, bytesOf } from '../json-text.ts';
+import { toGoJson } from '../../../../../src/logs/audit-log/json-text.ts';
+import { anyName, anyText, countBytes } from '../json-text.ts';
 
 type Json = Record<string, unknown>;
 
@@ -12,26 +12,26 @@ type Json = Record<string, unknown>;
 function withoutManagedFields(object: Json): Json {
   const { items, rows } = object;
   return {
-    ...bare(object),
-    ...(Array.isArray(items) ? { items: items.map((item: Json) => bare(item)) } : {}),
+    ...stripMetadata(object),
+    ...(Array.isArray(items) ? { items: items.map((item: Json) => stripMetadata(item)) } : {}),
     ...(Array.isArray(rows)
       ? {
           rows: rows.map((row: Json) =>
-            'object' in row ? { ...row, object: bare(row.object as Json) } : row,
+            'object' in row ? { ...row, object: stripMetadata(row.object as Json) } : row,
           ),
         }
       : {}),
   };
 }
 
-function bare(object: Json): Json {
+function stripMetadata(object: Json): Json {
   if (!('metadata' in object)) return object;
   const metadata = { ...(object.metadata as Json) };
   delete metadata.managedFields;
   return { ...object, metadata };
 }
 
-function shuffled<T>(items: readonly T[], order: readonly number[]): T[] {
+function shuffle<T>(items: readonly T[], order: readonly number[]): T[] {
   return items
     .map((item, index) => [order[index % order.length] ?? 0, item] as const)
     .toSorted(([a], [b]) => a - b)
@@ -55,7 +55,7 @@ const metadata = fc
     ),
     order,
   )
-  .map(([fields, by]) => Object.fromEntries(shuffled(Object.entries(fields), by)));
+  .map(([fields, by]) => Object.fromEntries(shuffle(Object.entries(fields), by)));
 // A body can have `managedFields` anywhere. Only those in the metadata of the object itself are removed.
 const elsewhere = fc.record(
   { managedFields: fc.constant([1]), metadata: fc.constant({ managedFields: [2] }), template: metadata },
@@ -69,7 +69,7 @@ const object = fc
     ),
     order,
   )
-  .map(([fields, by]) => Object.fromEntries(shuffled(Object.entries(fields), by)) as Json);
+  .map(([fields, by]) => Object.fromEntries(shuffle(Object.entries(fields), by)) as Json);
 const list = fc.record({ kind: fc.constant('PodList'), metadata: fc.constant({}), items: fc.array(object) });
 const table = fc.record({
   kind: fc.constant('Table'),
@@ -80,10 +80,10 @@ const table = fc.record({
 test('the size of managed fields is exact for an object, a list and a Table', () => {
   fc.assert(
     fc.property(fc.oneof(object, list, table), (body) => {
-      const size = bytesOf(goJson(body));
-      const rest = goJson(withoutManagedFields(body));
-      expect(cut(goJson(body))).toBe(rest);
-      expect(managedFieldsIn(goJson(body))).toBe(size - bytesOf(rest));
+      const size = countBytes(toGoJson(body));
+      const rest = toGoJson(withoutManagedFields(body));
+      expect(cut(toGoJson(body))).toBe(rest);
+      expect(measureManagedFields(toGoJson(body))).toBe(size - countBytes(rest));
     }),
     { numRuns: 500 },
   );
@@ -107,5 +107,5 @@ test.each([
   ],
 ])('%s without managed fields has the size of %s', (body, left) => {
   expect(cut(body)).toBe(left);
-  expect(managedFieldsIn(body)).toBe(body.length - left.length);
+  expect(measureManagedFields(body)).toBe(body.length - left.length);
 });

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import type { Decision } from '../../../../../src/policy/evaluate.ts';
 import { LEVELS } from '../../../../../src/policy/types.ts';
-import { outcomeOf } from '../../../../../src/logs/simulate/model/outcome.ts';
+import { computeOutcome } from '../../../../../src/logs/simulate/model/outcome.ts';
 import type { RecordedEvent } from '../../../../../src/logs/simulate/model/recorded-event.ts';
-import { goJson } from '../../../../../src/logs/audit-log/json-text.ts';
+import { toGoJson } from '../../../../../src/logs/audit-log/json-text.ts';
 import { event, read as find, without, type Json } from '../events.ts';
-import { anyName, anyText, bytesOf, spacedAfter } from '../json-text.ts';
+import { anyName, anyText, countBytes, insertSpacesAfter } from '../json-text.ts';
 
 const METADATA_EVENT = event({ verb: 'update' });
 
@@ -53,7 +53,7 @@ const recorded = fc
   .map((fields): Json => ({ ...METADATA_EVENT, ...fields }));
 
 /** Returns the event that kube-apiserver would have written after this decision. */
-function written(event: Json, { level, omitManagedFields }: Decision): Json {
+function applyDecision(event: Json, { level, omitManagedFields }: Decision): Json {
   const { requestObject, responseObject, annotations, ...rest } = event;
   const depth = LEVELS.indexOf(level as 'None');
   const strip = (object: unknown): unknown => {
@@ -87,8 +87,8 @@ test('the size of an event is exact at the recorded level and below', () => {
       (event, level, omitManagedFields, tokens) => {
         fc.pre(LEVELS.indexOf(level) <= LEVELS.indexOf(event.level as 'None'));
         const decided = decision(level, { omitManagedFields });
-        const expected = bytesOf(goJson(written(event, decided))) + 1;
-        const dense = outcomeOf(read(goJson(event)), decided);
+        const expected = countBytes(toGoJson(applyDecision(event, decided))) + 1;
+        const dense = computeOutcome(read(toGoJson(event)), decided);
         expect(dense).toMatchObject({
           level,
           bytes: expected,
@@ -96,7 +96,7 @@ test('the size of an event is exact at the recorded level and below', () => {
           lacksResponseBody: false,
         });
         // The layout of the log does not matter: the size is that of the line that kube-apiserver writes.
-        expect(outcomeOf(read(spacedAfter(goJson(event), tokens)), decided)).toEqual(dense);
+        expect(computeOutcome(read(insertSpacesAfter(toGoJson(event), tokens)), decided)).toEqual(dense);
       },
     ),
     { numRuns: 1000 },
@@ -110,19 +110,19 @@ test('the request body and the response body have their own sizes', () => {
     requestObject: { a: 1 },
     responseObject: { b: 'é' },
   };
-  const outcome = outcomeOf(read(JSON.stringify(event)), decision('RequestResponse'));
+  const outcome = computeOutcome(read(JSON.stringify(event)), decision('RequestResponse'));
   expect(outcome).toMatchObject({
-    requestBody: bytesOf('"requestObject":{"a":1},'),
-    responseBody: bytesOf('"responseObject":{"b":"é"},'),
-    bytes: bytesOf(JSON.stringify(event)) + 1,
+    requestBody: countBytes('"requestObject":{"a":1},'),
+    responseBody: countBytes('"responseObject":{"b":"é"},'),
+    bytes: countBytes(JSON.stringify(event)) + 1,
   });
 });
 
 test('a stage that is left out, and level None, write nothing', () => {
   const event = read(JSON.stringify(METADATA_EVENT));
-  expect(outcomeOf(event, decision('None'))).toBeUndefined();
-  expect(outcomeOf(event, decision('Metadata', { omitStages: ['ResponseComplete'] }))).toBeUndefined();
-  expect(outcomeOf(event, decision('Metadata', { omitStages: ['RequestReceived'] }))).toBeDefined();
+  expect(computeOutcome(event, decision('None'))).toBeUndefined();
+  expect(computeOutcome(event, decision('Metadata', { omitStages: ['ResponseComplete'] }))).toBeUndefined();
+  expect(computeOutcome(event, decision('Metadata', { omitStages: ['RequestReceived'] }))).toBeDefined();
 });
 
 test.each<[string, object, boolean, boolean]>([
@@ -155,11 +155,11 @@ test.each<[string, object, boolean, boolean]>([
   '%s recorded at Metadata: the bodies that a higher level would add are marked as missing',
   (_, fields, request, response) => {
     const event = read(JSON.stringify({ ...METADATA_EVENT, ...fields }));
-    expect(outcomeOf(event, decision('RequestResponse'))).toMatchObject({
+    expect(computeOutcome(event, decision('RequestResponse'))).toMatchObject({
       lacksRequestBody: request,
       lacksResponseBody: response,
     });
-    expect(outcomeOf(event, decision('Metadata'))).toMatchObject({
+    expect(computeOutcome(event, decision('Metadata'))).toMatchObject({
       lacksRequestBody: false,
       lacksResponseBody: false,
     });

@@ -1,5 +1,5 @@
-import { lossesOf } from '../../../../../src/logs/simulate/evaluate/reliability.ts';
-import { CATCH_ALL, event, policyOf, simulate, urlEvent, type Json } from '../events.ts';
+import { selectLosses } from '../../../../../src/logs/simulate/evaluate/reliability.ts';
+import { CATCH_ALL, event, policyWithRules, simulate, urlEvent, type Json } from '../events.ts';
 
 const machine = (name: string) => ({
   username: `system:serviceaccount:ci:${name}`,
@@ -9,14 +9,14 @@ const node = { username: 'system:node:a', groups: ['system:nodes', 'system:authe
 const scheduler = { username: 'system:kube-scheduler', groups: ['system:authenticated'] };
 const inKubeSystem = (name: string) => ({ username: `system:serviceaccount:kube-system:${name}` });
 const DAEMON_SETS = '/apis/apps/v1/namespaces/kube-system/daemonsets';
-const DROP_ALL = policyOf({ level: 'None' });
+const DROP_ALL = policyWithRules({ level: 'None' });
 const api = (path: string) => `/api/v1/namespaces/a/${path}`;
-const refused = { responseStatus: { metadata: {}, code: 403 } };
+const denied = { responseStatus: { metadata: {}, code: 403 } };
 
 /** Returns the requests that an investigation misses if policy `after` replaces a policy that records everything. */
-function missed(log: readonly Json[], after = DROP_ALL) {
+function listMissed(log: readonly Json[], after = DROP_ALL) {
   const [comparison] = simulate(log, { policies: [CATCH_ALL, after] }).comparisons;
-  return lossesOf(comparison!).changes;
+  return selectLosses(comparison!).changes;
 }
 
 test.each<[string, Json]>([
@@ -26,8 +26,8 @@ test.each<[string, Json]>([
   ],
   ['a robot deletes all pods', { user: machine('bot'), verb: 'deletecollection', requestURI: api('pods') }],
   ['a controller deletes a pod', { user: scheduler, verb: 'delete', requestURI: api('pods/b') }],
-  ['a robot is refused', { user: machine('bot'), requestURI: api('pods'), ...refused }],
-  ['a node is refused', { user: node, requestURI: api('pods'), ...refused }],
+  ['a robot is refused', { user: machine('bot'), requestURI: api('pods'), ...denied }],
+  ['a node is refused', { user: node, requestURI: api('pods'), ...denied }],
   ['a node reads a secret', { user: node, requestURI: api('secrets/b') }],
   ['a robot reads a secret', { user: machine('bot'), requestURI: api('secrets/b') }],
   ['a robot opens a shell', { user: machine('bot'), requestURI: api('pods/b/exec') }],
@@ -61,10 +61,10 @@ test.each<[string, Json]>([
     },
   ],
   ['a person lists pods', { requestURI: api('pods') }],
-  ['a URL is refused', { requestURI: '/metrics', ...refused }],
+  ['a URL is refused', { requestURI: '/metrics', ...denied }],
 ])('evidence: %s', (_, fields) => {
   const one = String(fields.requestURI).startsWith('/api') ? event(fields) : urlEvent('/', fields);
-  expect(missed([one])).toMatchObject([{ kind: 'lost', requests: 1, isRoutine: false }]);
+  expect(listMissed([one])).toMatchObject([{ kind: 'lost', requests: 1, isRoutine: false }]);
 });
 
 test.each<[string, Json]>([
@@ -99,27 +99,27 @@ test.each<[string, Json]>([
     { user: node, verb: 'create', requestURI: '/apis/authentication.k8s.io/v1/tokenreviews' },
   ],
 ])('routine: %s', (_, fields) => {
-  expect(missed([event(fields)])).toEqual([]);
+  expect(listMissed([event(fields)])).toEqual([]);
 });
 
 test('one refused request among many similar requests is listed separately', () => {
   const poll = { user: machine('bot'), requestURI: api('pods') };
-  const log = [...Array.from({ length: 50 }, () => event(poll)), event({ ...poll, ...refused })];
-  expect(missed(log)).toMatchObject([{ requests: 1 }]);
+  const log = [...Array.from({ length: 50 }, () => event(poll)), event({ ...poll, ...denied })];
+  expect(listMissed(log)).toMatchObject([{ requests: 1 }]);
 });
 
 test('a pod of an ordinary account is not hidden among those of a controller', () => {
   const log = [inKubeSystem('replicaset-controller'), machine('bot')].map((user) =>
     event({ user, verb: 'create', requestURI: api('pods') }),
   );
-  expect(missed(log)).toMatchObject([{ requests: 1, example: { user: machine('bot').username } }]);
+  expect(listMissed(log)).toMatchObject([{ requests: 1, example: { user: machine('bot').username } }]);
 });
 
 test('each account that deleted something is named', () => {
   const log = ['a', 'b'].map((name) =>
     event({ user: machine(name), verb: 'delete', requestURI: '/api/v1/namespaces/a' }),
   );
-  expect(missed(log).map(({ example }) => example.user)).toEqual([
+  expect(listMissed(log).map(({ example }) => example.user)).toEqual([
     machine('a').username,
     machine('b').username,
   ]);
@@ -129,16 +129,16 @@ test('each person who deleted something through a proxy is named', () => {
   const log = ['jane', 'joe'].map((username) =>
     event({ user: machine('proxy'), impersonatedUser: { username }, verb: 'delete' }),
   );
-  expect(missed(log).map(({ example }) => example.impersonatedUser)).toEqual(['jane', 'joe']);
+  expect(listMissed(log).map(({ example }) => example.impersonatedUser)).toEqual(['jane', 'joe']);
 });
 
 test('a shell that is still open at the end of the log is missed, and a closed one is missed once', () => {
   const shell = { requestURI: api('pods/b/exec'), auditID: 'shell' };
   const [start, end] = ['ResponseStarted', 'ResponseComplete'].map((stage) => event({ ...shell, stage }));
   for (const log of [[start!], [start!, end!], [end!]])
-    expect(missed(log)).toMatchObject([{ resource: 'pods/exec', requests: 1 }]);
-  expect(missed([start!, end!], { ...CATCH_ALL, omitStages: ['ResponseStarted'] })).toEqual([]);
-  expect(missed([start!], { ...CATCH_ALL, omitStages: ['ResponseStarted'] })).toMatchObject([
+    expect(listMissed(log)).toMatchObject([{ resource: 'pods/exec', requests: 1 }]);
+  expect(listMissed([start!, end!], { ...CATCH_ALL, omitStages: ['ResponseStarted'] })).toEqual([]);
+  expect(listMissed([start!], { ...CATCH_ALL, omitStages: ['ResponseStarted'] })).toMatchObject([
     { requests: 1 },
   ]);
 });
@@ -146,8 +146,8 @@ test('a shell that is still open at the end of the log is missed, and a closed o
 test('a request that was never answered is missed, and a refused one is missed once', () => {
   const deletion = { verb: 'deletecollection', requestURI: api('secrets') };
   const received = event({ ...deletion, stage: 'RequestReceived', responseStatus: undefined });
-  expect(missed([received])).toMatchObject([{ resource: 'secrets', requests: 1 }]);
-  expect(missed([received, event({ ...deletion, ...refused })])).toMatchObject([{ requests: 1 }]);
+  expect(listMissed([received])).toMatchObject([{ resource: 'secrets', requests: 1 }]);
+  expect(listMissed([received, event({ ...deletion, ...denied })])).toMatchObject([{ requests: 1 }]);
 });
 
 test("the files of an API server's node and its debug flags are missed", () => {
@@ -156,13 +156,13 @@ test("the files of an API server's node and its debug flags are missed", () => {
     urlEvent('/debug/flags/v', { verb: 'put' }),
     urlEvent('/debug/pprof/heap', { user: machine('profiler') }),
   ];
-  expect(missed(log).map(({ example }) => example.path)).toEqual(['/debug/flags/v', '/logs/auth.log']);
+  expect(listMissed(log).map(({ example }) => example.path)).toEqual(['/debug/flags/v', '/logs/auth.log']);
 });
 
 test('a new workload comes before frequent changes by machines', () => {
   const patch = () => event({ user: machine('bot'), verb: 'patch', requestURI: api('services/b') });
   const log = [patch(), patch(), event({ user: machine('bot'), verb: 'create', requestURI: DAEMON_SETS })];
-  expect(missed(log).map(({ resource }) => resource)).toEqual(['daemonsets.apps', 'services']);
+  expect(listMissed(log).map(({ resource }) => resource)).toEqual(['daemonsets.apps', 'services']);
 });
 
 test('changes by people come first, then the rarest deletion', () => {
@@ -174,7 +174,7 @@ test('changes by people come first, then the rarest deletion', () => {
     ...times(1, { user: machine('bot'), verb: 'delete', requestURI: '/api/v1/namespaces/a' }),
     ...times(1, { verb: 'update', requestURI: api('pods/b') }),
   ];
-  expect(missed(log).map(({ verb, resource }) => `${verb} ${resource}`)).toEqual([
+  expect(listMissed(log).map(({ verb, resource }) => `${verb} ${resource}`)).toEqual([
     'update pods',
     'delete namespaces',
     'delete pods',
@@ -188,5 +188,7 @@ test('a deletion keeps its name among thousands of kinds of changes', () => {
     event({ user: machine('bot'), requestURI: `/apis/example.com/v1/things${i}` }),
   );
   const deletion = event({ user: machine('bot'), verb: 'delete', requestURI: '/api/v1/namespaces/a' });
-  expect(missed([...log, deletion])).toMatchObject([{ verb: 'delete', resource: 'namespaces', requests: 1 }]);
+  expect(listMissed([...log, deletion])).toMatchObject([
+    { verb: 'delete', resource: 'namespaces', requests: 1 },
+  ]);
 });

@@ -3,15 +3,15 @@ import type { AuditPolicy } from '../../../../../src/policy/types.ts';
 import { totalBytes } from '../../../../../src/logs/simulate/evaluate/reliability.ts';
 import type { Activity, PolicyResult } from '../../../../../src/logs/simulate/model/result.ts';
 import {
-  keptActivities,
+  listRetainedActivities,
   suggestRules,
-  trialPolicy,
-  triedSuggestions,
+  buildTrialPolicy,
+  verifySuggestions,
   withoutReceived,
   withSuggestions,
   type Suggestion,
 } from '../../../../../src/logs/simulate/suggest/suggestions.ts';
-import { CATCH_ALL, event, policyOf, simulate, urlEvent, type Json } from '../events.ts';
+import { CATCH_ALL, event, policyWithRules, simulate, urlEvent, type Json } from '../events.ts';
 
 const serviceAccount = (namespace: string, name: string) => ({
   username: `system:serviceaccount:${namespace}:${name}`,
@@ -31,8 +31,8 @@ const LEASE = '/apis/coordination.k8s.io/v1/namespaces/a/leases/b';
 function suggest(log: readonly Json[], policy: AuditPolicy = CATCH_ALL) {
   const [result] = simulate(log, { policies: [policy] }).policies;
   const suggestions = suggestRules(policy, result!);
-  const [trial] = simulate(log, { policies: [trialPolicy(policy, suggestions)] }).policies;
-  return triedSuggestions(suggestions, trial!);
+  const [trial] = simulate(log, { policies: [buildTrialPolicy(policy, suggestions)] }).policies;
+  return verifySuggestions(suggestions, trial!);
 }
 
 const rules = (tried: readonly { suggestion: Suggestion }[]) =>
@@ -114,9 +114,9 @@ test('a few refused requests do not prevent a suggestion, but many do', () => {
 });
 
 /** Returns the reason for each activity that makes up much of the log, but is not dropped. */
-function kept(log: readonly Json[], policy: AuditPolicy = CATCH_ALL): string[] {
+function listRetained(log: readonly Json[], policy: AuditPolicy = CATCH_ALL): string[] {
   const [result] = simulate(log, { policies: [policy] }).policies;
-  return keptActivities(result!, suggestRules(policy, result!)).map(({ reason }) => reason);
+  return listRetainedActivities(result!, suggestRules(policy, result!)).map(({ reason }) => reason);
 }
 
 test.each<[string, Json, string]>([
@@ -132,27 +132,29 @@ test.each<[string, Json, string]>([
   ['refusals', { user: bot, responseStatus: { code: 403 } }, '30 requests were denied'],
   ['a proxy', { user: bot, impersonatedUser: { username: 'jane' } }, 'the account acts for others'],
 ])('%s: no rule drops these requests, and the reason is given', (_, fields, reason) => {
-  expect(kept(times(30, { requestURI: api('pods'), ...fields }))).toEqual([expect.stringContaining(reason)]);
+  expect(listRetained(times(30, { requestURI: api('pods'), ...fields }))).toEqual([
+    expect.stringContaining(reason),
+  ]);
 });
 
 test('no rule drops the requests of an account that also acts for a person', () => {
   const poll = { user: bot, requestURI: api('pods') };
   const log = [...times(100, poll), event({ ...poll, impersonatedUser: { username: 'jane' } })];
   expect(suggest(log)).toEqual([]);
-  expect(kept(log)).toEqual(['the account acts for others']);
+  expect(listRetained(log)).toEqual(['the account acts for others']);
 });
 
 test.each<[string, AuditPolicy, AuditPolicy['omitStages']]>([
   ['two events', CATCH_ALL, ['RequestReceived']],
   [
     'two events of some',
-    policyOf({ level: 'Metadata', omitStages: ['RequestReceived'] }, { level: 'Request' }),
+    policyWithRules({ level: 'Metadata', omitStages: ['RequestReceived'] }, { level: 'Request' }),
     ['RequestReceived'],
   ],
   ['one event', { ...CATCH_ALL, omitStages: ['RequestReceived'] }, undefined],
   [
     'one event by each rule',
-    policyOf({ level: 'None' }, { level: 'Metadata', omitStages: ['RequestReceived'] }),
+    policyWithRules({ level: 'None' }, { level: 'Metadata', omitStages: ['RequestReceived'] }),
     undefined,
   ],
   ['only the first event', { ...CATCH_ALL, omitStages: ['ResponseComplete'] }, undefined],
@@ -164,7 +166,7 @@ test.each<[string, AuditPolicy, AuditPolicy['omitStages']]>([
 );
 
 test('a suggested rule comes before the rule that records its requests, and earlier rules stay effective', () => {
-  const policy = policyOf(
+  const policy = policyWithRules(
     { level: 'Request', namespaces: ['a'] },
     { level: 'None', users: ['jane'] },
     { level: 'Metadata' },
@@ -227,11 +229,11 @@ const URIS = [
 ];
 const POLICIES = [
   CATCH_ALL,
-  policyOf(
+  policyWithRules(
     { level: 'None', verbs: ['get'], namespaces: ['a'] },
     { level: 'Request', omitManagedFields: true },
   ),
-  policyOf(
+  policyWithRules(
     { level: 'Metadata', users: [bot.username] },
     { level: 'None', userGroups: ['system:nodes'] },
     { level: 'Request' },
