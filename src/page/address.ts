@@ -1,9 +1,9 @@
-import { shareable } from './asked-event.ts';
-import { element } from './elements.ts';
-import { LINK_PREFIX, pack, type PageState, stateOf, unpack } from './link.ts';
+import { redactForLink } from './asked-event.ts';
+import { getElement } from './elements.ts';
+import { LINK_PREFIX, encodeLink, type PageState, parsePageState, decodeLink } from './link.ts';
 
 /** Browsers limit how often a page may write its history. */
-const SAVE_PAUSE_MS = 200;
+const SAVE_DELAY_MS = 200;
 
 /** The page, as far as its address and history need it. */
 interface Page {
@@ -18,26 +18,26 @@ interface Page {
  * @returns the function to call after each change
  */
 export function connectAddress({ read, restore, showExample }: Page): () => void {
-  const button = element('copy-link', HTMLButtonElement);
-  const status = element('link-status', HTMLElement);
+  const button = getElement('copy-link', HTMLButtonElement);
+  const status = getElement('link-status', HTMLElement);
   /** The state that the address stands for, as JSON. */
-  let addressed = '';
-  let pause: ReturnType<typeof setTimeout> | undefined;
+  let linkedState = '';
+  let saveTimer: ReturnType<typeof setTimeout> | undefined;
 
-  const open = async (otherwise?: () => void): Promise<void> => {
-    const saved = stateOf(history.state);
+  const open = async (fallback?: () => void): Promise<void> => {
+    const saved = parsePageState(history.state);
     const isLink = saved === undefined && location.hash.startsWith(LINK_PREFIX);
-    const state = isLink ? await unpack(location.hash) : saved;
-    if (state === undefined) otherwise?.();
+    const state = isLink ? await decodeLink(location.hash) : saved;
+    if (state === undefined) fallback?.();
     else restore(state, isLink ? 'the policy of the link' : 'the policy as this page reopened it');
-    addressed = JSON.stringify(read());
+    linkedState = JSON.stringify(read());
     if (isLink && state === undefined)
       status.textContent = 'This link is incomplete or too large, so its policy is not shown.';
   };
   const save = (): void => {
     const state = read();
     // After an edit, the link in the address bar would show another policy.
-    const isCurrent = JSON.stringify(state) === addressed;
+    const isCurrent = JSON.stringify(state) === linkedState;
     history.replaceState(state, '', isCurrent ? undefined : location.href.split('#')[0]);
   };
 
@@ -45,12 +45,12 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
   button.hidden = !['http:', 'https:'].includes(location.protocol);
   button.onclick = async () => {
     const state = read();
-    const fragment = await pack({ ...state, request: shareable(state.request) });
+    const fragment = await encodeLink({ ...state, request: redactForLink(state.request) });
     if (fragment === undefined) {
       status.textContent = 'The policy is too long for a link. Send it as a file.';
       return;
     }
-    addressed = JSON.stringify(state);
+    linkedState = JSON.stringify(state);
     history.replaceState(state, '', fragment);
     try {
       await navigator.clipboard.writeText(location.href);
@@ -65,7 +65,7 @@ export function connectAddress({ read, restore, showExample }: Page): () => void
   queueMicrotask(() => void open(showExample));
   return () => {
     status.textContent = '';
-    clearTimeout(pause);
-    pause = setTimeout(save, SAVE_PAUSE_MS);
+    clearTimeout(saveTimer);
+    saveTimer = setTimeout(save, SAVE_DELAY_MS);
   };
 }

@@ -7,7 +7,7 @@ export function isEvent(request: string): boolean {
 }
 
 /** Returns the first audit event in a text, whatever wraps it. */
-export function firstEventIn(text: string): JsonObject | undefined {
+export function findFirstEvent(text: string): JsonObject | undefined {
   const found: JsonObject[] = [];
   const finder = new EventFinder<number>({
     event: ({ event }) => void found.push(event),
@@ -20,9 +20,9 @@ export function firstEventIn(text: string): JsonObject | undefined {
 }
 
 /** Returns a question for a link. Of an event it keeps only what rules look at: bodies can hold secrets. */
-export function shareable(request: string): string {
+export function redactForLink(request: string): string {
   if (!isEvent(request)) return request;
-  const event = firstEventIn(request);
+  const event = findFirstEvent(request);
   if (event === undefined) return '';
   const { level, stage, verb, requestURI, objectRef } = event;
   const user = { username: at(event, 'user', 'username'), groups: at(event, 'user', 'groups') };

@@ -10,11 +10,11 @@ import type { RequestAttributes } from '../policy/evaluate.ts';
 import { html, type Html } from '../logs/report/html.ts';
 import { renderOmitted, renderHtmlTable } from '../logs/report/parts.ts';
 import { renderQuestions } from '../logs/report/questions.ts';
-import { firstEventIn, isEvent } from './asked-event.ts';
-import { lineLink, sentence } from './findings.ts';
+import { findFirstEvent, isEvent } from './asked-event.ts';
+import { renderLineLink, toDisplaySentence } from './findings.ts';
 
 /** A request in the words of a visitor. */
-export interface Asked {
+export interface RequestForm {
   /** A kubectl command, or an audit event in any wrapping. */
   request: string;
   user: string;
@@ -22,7 +22,7 @@ export interface Asked {
   groups: string;
 }
 
-export interface Decided {
+export interface DecisionView {
   decision: string;
   /** The decision in a few words, for screen readers. */
   verdict: string;
@@ -32,7 +32,7 @@ export interface Decided {
   rule: number;
 }
 
-interface Sent {
+interface SentRequest {
   request: RequestAttributes;
   /** The case in which kubectl sends this request: `older kubectl`. */
   when?: string | undefined;
@@ -50,8 +50,8 @@ const HINTS = {
 };
 
 /** Explains which rule decides a request, and why the earlier ones do not. */
-export function decide(content: PolicyContent, asked: Asked): Decided {
-  const nothing = (text: string): Decided => ({
+export function renderDecisionView(content: PolicyContent, form: RequestForm): DecisionView {
+  const toNotice = (text: string): DecisionView => ({
     decision: html`<p>${text}</p>`.toString(),
     verdict: '',
     command: 'lint policy.yaml',
@@ -59,40 +59,40 @@ export function decide(content: PolicyContent, asked: Asked): Decided {
   });
   const policy = content.accepted?.policy ?? content.running;
   if (policy === undefined)
-    return nothing('No rule yet: this policy cannot be loaded. Fix its errors first.');
+    return toNotice('No rule yet: this policy cannot be loaded. Fix its errors first.');
   try {
-    const { requests, notes, args } = requestsOf(asked);
+    const { requests, notes, args } = parseRequestForm(form);
     const explained = requests.map((one) => ({ ...one, explanation: explain(policy, one.request) }));
-    const answers = explained.map((one) => answer(one, (rule) => ruleLink(content, rule)));
+    const answers = explained.map((one) => renderExplanation(one, (rule) => renderRuleLink(content, rule)));
     return {
       decision:
         html`${!content.accepted && html`<p class="note">As kube-apiserver would run this policy, with its errors:</p>`}
-        ${answers} ${notes.map((note) => html`<p class="note">${sentence(note)}</p>`)}`.toString(),
-      verdict: explained.map(({ explanation }) => verdictOf(explanation)).join('. '),
-      command: html`explain -f policy.yaml ${args.map(shellWord).join(' ')}`.toString(),
+        ${answers} ${notes.map((note) => html`<p class="note">${toDisplaySentence(note)}</p>`)}`.toString(),
+      verdict: explained.map(({ explanation }) => formatVerdict(explanation)).join('. '),
+      command: html`explain -f policy.yaml ${args.map(quoteShellWord).join(' ')}`.toString(),
       rule: explained[0]?.explanation.decision.rule ?? -1,
     };
   } catch (error) {
     if (!(error instanceof UnclearRequest)) throw error;
-    return nothing(sentence(error.message));
+    return toNotice(toDisplaySentence(error.message));
   }
 }
 
 /** Returns the answers to the first questions of an investigation; nothing for a policy that cannot be loaded. */
-export function questionsOf(content: PolicyContent): string {
+export function renderPolicyQuestions(content: PolicyContent): string {
   const policy = content.accepted?.policy ?? content.running;
   const subject = content.accepted ? 'This policy' : 'With its errors, this policy';
   return policy
-    ? renderQuestions(answersOf(policy), (rule) => ruleLink(content, rule), subject).toString()
+    ? renderQuestions(answersOf(policy), (rule) => renderRuleLink(content, rule), subject).toString()
     : '';
 }
 
 /** Returns a link that selects the first line of a rule. */
-function ruleLink({ locate }: PolicyContent, rule: number): Html {
-  return lineLink(locate?.(['rules', rule], 'value')?.line ?? 1, `rule ${rule + 1}`);
+function renderRuleLink({ locate }: PolicyContent, rule: number): Html {
+  return renderLineLink(locate?.(['rules', rule], 'value')?.line ?? 1, `rule ${rule + 1}`);
 }
 
-function shellWord(word: string): string {
+function quoteShellWord(word: string): string {
   return /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
@@ -100,12 +100,12 @@ function shellWord(word: string): string {
  * Returns the requests that a visitor asks about, and the arguments of `explain` for the same question.
  * @throws UnclearRequest
  */
-function requestsOf(asked: Asked): { requests: Sent[]; notes: string[]; args: string[] } {
-  const { request } = asked;
-  const user = asked.user.trim();
-  const groups = asked.groups.split(/[\s,]+/).filter(Boolean);
+function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: string[]; args: string[] } {
+  const { request } = form;
+  const user = form.user.trim();
+  const groups = form.groups.split(/[\s,]+/).filter(Boolean);
   if (isEvent(request)) {
-    const event = firstEventIn(request);
+    const event = findFirstEvent(request);
     if (event === undefined)
       throw new UnclearRequest('this is not a complete audit event. Paste one line of the log');
     const isNamed = user !== '' || groups.length > 0;
@@ -141,23 +141,23 @@ function isRecorded({ decision, stages }: Explanation): boolean {
   return decision.level !== 'None' && stages.length > 0;
 }
 
-function verdictOf(explanation: Explanation): string {
+function formatVerdict(explanation: Explanation): string {
   return isRecorded(explanation) ? `Recorded at level ${explanation.decision.level}` : 'Not recorded';
 }
 
-function answer(
-  { request, when, explanation }: Sent & { explanation: Explanation },
+function renderExplanation(
+  { request, when, explanation }: SentRequest & { explanation: Explanation },
   link: (rule: number) => Html,
 ): Html {
   const { decision, rules, whyNoBody } = explanation;
   // The deciding rule comes first: the rules before it can fill the box.
-  const asked =
+  const form =
     decision.rule < 0
       ? rules
       : [...rules.slice(decision.rule, decision.rule + 1), ...rules.slice(0, decision.rule)];
   return html`${when !== undefined && html`<h3>${when}</h3>`}
     <p class="lead">
-      <b>${verdictOf(explanation)}</b>:
+      <b>${formatVerdict(explanation)}</b>:
       ${decision.rule < 0 ? 'no rule matches' : html`${link(decision.rule)} decides`}
     </p>
     <p class="note">
@@ -168,7 +168,7 @@ function answer(
           : 'The log will not say that this happened.'
       }
     </p>
-    ${renderHtmlTable('Why', asked, [
+    ${renderHtmlTable('Why', form, [
       { title: 'Rule', cell: ({ rule, level }) => html`${link(rule)} ${level}` },
       {
         title: 'Why',
@@ -176,5 +176,5 @@ function answer(
           mismatch ? mismatch.text : html`<b>decides: it is the first that matches</b>`,
       },
     ])}
-    ${renderOmitted(rules.length - asked.length, 'rule that is not asked', 'rules that are not asked')}`;
+    ${renderOmitted(rules.length - form.length, 'rule that is not asked', 'rules that are not asked')}`;
 }

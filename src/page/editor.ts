@@ -1,5 +1,5 @@
-import { element } from './elements.ts';
-import { type Note, SEVERITY_WORDS } from './findings.ts';
+import { getElement } from './elements.ts';
+import { type Note, SEVERITY_LABELS } from './findings.ts';
 import type { Edit } from '../analysis/edit/edit-text.ts';
 
 /**
@@ -7,17 +7,17 @@ import type { Edit } from '../analysis/edit/edit-text.ts';
  * of the line keeps the advice behind it, whatever the width of its characters.
  */
 export class Editor {
-  readonly #text = element('text', HTMLTextAreaElement);
-  readonly #lines = element('lines', HTMLOListElement);
+  readonly #text = getElement('text', HTMLTextAreaElement);
+  readonly #lines = getElement('lines', HTMLOListElement);
   /** The text before the latest change. */
   #before = '';
 
-  constructor(changed: () => void) {
+  constructor(onChange: () => void) {
     this.#text.addEventListener('input', () => {
       moveEdits(this.#before, this.text);
       this.#before = this.text;
       this.#layOut();
-      changed();
+      onChange();
     });
   }
 
@@ -73,7 +73,7 @@ export class Editor {
       const note = worst.get(index + 1);
       const isDeciding = index + 1 >= first && index < last;
       item.className = [note?.severity, isDeciding && 'deciding'].filter(Boolean).join(' ');
-      item.replaceChildren(...item.querySelectorAll('code'), ...(note ? [noteElement(note)] : []));
+      item.replaceChildren(...item.querySelectorAll('code'), ...(note ? [createNoteElement(note)] : []));
     }
   }
 
@@ -91,9 +91,9 @@ export class Editor {
 }
 
 /** The list of findings has the same, so the keyboard and screen readers pass over it. */
-function noteElement({ severity, advice, edit }: Note): HTMLElement {
+function createNoteElement({ severity, advice, edit }: Note): HTMLElement {
   const note = document.createElement(edit ? 'button' : 'span');
-  note.textContent = `← ${SEVERITY_WORDS[severity]}: ${advice}`;
+  note.textContent = `← ${SEVERITY_LABELS[severity]}: ${advice}`;
   note.ariaHidden = 'true';
   note.tabIndex = -1;
   if (edit) Object.assign(note.dataset, { ...edit, text: encodeURIComponent(edit.text) });

@@ -7,7 +7,7 @@ import { renderOmitted, renderHtmlTable } from '../logs/report/parts.ts';
 import { readPolicy } from './read-policy.ts';
 
 /** Two texts of policies. */
-export interface Versions {
+export interface PolicyVersions {
   before: string;
   after: string;
 }
@@ -15,7 +15,7 @@ export interface Versions {
 const MAX_CHANGES = 50;
 
 /** Returns the requests that two policies record differently, leaks and losses first, as a part of the page. */
-export function editsOf({ before, after }: Versions): string {
+export function renderPolicyDiff({ before, after }: PolicyVersions): string {
   if (before === after)
     return html`<p>Nothing yet. Change a line, and see which requests the log loses.</p>`.toString();
   const { accepted, running, problems } = readPolicy(before);
@@ -29,16 +29,16 @@ export function editsOf({ before, after }: Versions): string {
       }
     </p>`.toString();
   const { changes, undecided } = diffPolicies(old, now).requests;
-  const mistake =
+  const errorNote =
     running !== undefined &&
     html`<p class="note">
       The policy that yours is compared with counts as kube-apiserver would run it, with its errors:
       ${formatErrors(problems)}
     </p>`;
   if (changes.length + undecided.length === 0)
-    return html`${mistake}
+    return html`${errorNote}
       <p><b>Nothing</b>: every request is recorded as before.</p>`.toString();
-  return html`${mistake}${renderHtmlTable('Changes', changes.slice(0, MAX_CHANGES), [
+  return html`${errorNote}${renderHtmlTable('Changes', changes.slice(0, MAX_CHANGES), [
     {
       title: 'For example',
       cell: ({ kind, leaked, request }) =>
@@ -46,8 +46,8 @@ export function editsOf({ before, after }: Versions): string {
           ? html`<b class="${kind}">${kind}</b> ${describeRequest(request)}`
           : html`<b class="leak">leak of ${leaked}</b> ${describeRequest(request)}`,
     },
-    { title: 'Before', cell: (change) => sideText(change.before) },
-    { title: 'Now', cell: (change) => sideText(change.after) },
+    { title: 'Before', cell: (change) => formatSide(change.before) },
+    { title: 'Now', cell: (change) => formatSide(change.after) },
   ])}
   ${renderOmitted(changes.length - MAX_CHANGES, 'change')}
   ${
@@ -56,6 +56,6 @@ export function editsOf({ before, after }: Versions): string {
   }`.toString();
 }
 
-function sideText({ level, ruleLevel, rule }: Side): string {
+function formatSide({ level, ruleLevel, rule }: Side): string {
   return `${level === 'None' ? 'not recorded' : ruleLevel}, ${rule < 0 ? 'no rule' : `rule\u00a0${rule + 1}`}`;
 }

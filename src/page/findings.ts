@@ -10,7 +10,7 @@ import type { PolicyContent } from '../policy/content.ts';
 import { trimReportedField, formatErrors } from '../policy/problem.ts';
 import { html, type Html } from '../logs/report/html.ts';
 import { count, formatList } from '../text/format.ts';
-import { editOf, readPolicy } from './read-policy.ts';
+import { computeEdit, readPolicy } from './read-policy.ts';
 
 /** The advice of a finding, for the end of its line. */
 export interface Note {
@@ -22,7 +22,7 @@ export interface Note {
   sideEffect?: string;
 }
 
-export const SEVERITY_WORDS: Readonly<Record<Severity, string>> = {
+export const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
   error: 'error',
   warning: 'warning',
   info: 'hint',
@@ -33,93 +33,97 @@ const MAX_EDITS = 20;
 const MAX_BUTTON_LENGTH = 70;
 
 /** Returns what lint says of a policy, as a part of the page and as notes beside its lines. */
-export function findingsOf(
+export function renderLintResult(
   text: string,
   content: PolicyContent,
-  minimumText?: string,
+  minimumSource?: string,
   hasLog = false,
 ): { findings: string; count: string; notes: Note[]; minimum: string } {
-  const { minimums = [], problems = [] } = minimumText === undefined ? {} : readMinimumFile(minimumText);
+  const { minimums = [], problems = [] } = minimumSource === undefined ? {} : readMinimumFile(minimumSource);
   const hasMinimum = minimums.length > 0;
   const { findings, checked } = lintPolicy(content, { minimums });
-  const left = applySuppressions(text, findings, checked)
+  const visible = applySuppressions(text, findings, checked)
     .findings.filter((finding) => !hasLog || !findRule(finding)?.assumesTraffic)
     .sort(byWeight);
   // Lint has tried its fixes for leaks, but not against a minimum.
-  const errorsOf = (policy: PolicyContent): number => {
+  const countErrors = (policy: PolicyContent): number => {
     const all =
       hasMinimum && content.accepted
         ? lintPolicy(policy, { minimums, isQuick: true }).findings
         : policy.problems;
     return all.filter(({ severity }) => severity === 'error').length;
   };
-  const errors = errorsOf(content);
+  const errors = countErrors(content);
   let triesLeft = MAX_EDITS;
   const before = content.accepted?.policy ?? content.running;
-  const notes = left.map(({ severity, hint, position, fix, exemption }): Note => {
+  const notes = visible.map(({ severity, hint, position, fix, exemption }): Note => {
     const note = { line: position?.line ?? 1, severity, advice: hint };
-    const edit = fix && triesLeft-- > 0 ? editOf(text, content, fix.changes) : undefined;
+    const edit = fix && triesLeft-- > 0 ? computeEdit(text, content, fix.changes) : undefined;
     const result = edit && readPolicy(edited(text, edit));
-    if (edit === undefined || result === undefined || errorsOf(result) > errors) return note;
+    if (edit === undefined || result === undefined || countErrors(result) > errors) return note;
     const after = result.accepted?.policy ?? result.running;
     const sideEffect = before && after && findSideEffect(before, after, exemption);
     return { ...note, advice: fix?.summary ?? hint, edit, ...(sideEffect && { sideEffect }) };
   });
   const found = SEVERITIES.flatMap((severity) => {
-    const { length } = left.filter((finding) => finding.severity === severity);
-    return length === 0 ? [] : [count(length, SEVERITY_WORDS[severity])];
+    const { length } = visible.filter((finding) => finding.severity === severity);
+    return length === 0 ? [] : [count(length, SEVERITY_LABELS[severity])];
   });
   return {
     findings: html`<h2>What is wrong? ${found.length === 0 ? 'Nothing' : formatList(found)}</h2>
-      ${left.length === 0 && html`<p>kube-apiserver accepts this policy, and lint has nothing to add.</p>`}
+      ${visible.length === 0 && html`<p>kube-apiserver accepts this policy, and lint has nothing to add.</p>`}
       <ul class="findings">
-        ${left.map((finding, index) => findingItem(finding, notes[index]))}
+        ${visible.map((finding, index) => renderFinding(finding, notes[index]))}
       </ul>`.toString(),
     count: found.length === 0 ? 'No findings' : formatList(found),
     notes,
     minimum: html`${hasMinimum && 'The findings include it.'}${
-      minimumText !== undefined &&
+      minimumSource !== undefined &&
       !hasMinimum &&
       `That file is not a valid minimum: ${formatErrors(problems)}`
     }`.toString(),
   };
 }
 
-function findingItem(finding: Finding, { edit, sideEffect }: Partial<Note> = {}): Html {
+function renderFinding(finding: Finding, { edit, sideEffect }: Partial<Note> = {}): Html {
   const { severity, message, isFieldNamed, hint, witness, position, ignoreLines, fix } = finding;
   const path = trimReportedField(finding.path, message);
   // The link names the line already, so the number of the rule can go. Lint names the level, but speaks of the whole rule.
   const place = path.replace(/^(?:spec\.policy\.)?rules\[\d+\]\.?/, '');
   const field = place === 'level' && ignoreLines.length > 0 ? '' : place;
-  const text = field === '' ? sentence(message) : ended(isFieldNamed ? message : `${field}: ${message}`);
-  const advice = sentence(hint);
+  const text =
+    field === '' ? toDisplaySentence(message) : withFullStop(isFieldNamed ? message : `${field}: ${message}`);
+  const advice = toDisplaySentence(hint);
   const isOnButton = edit !== undefined && !fix?.summary && hint.length <= MAX_BUTTON_LENGTH;
-  const title = (isOnButton ? advice : sentence(fix?.summary ?? 'apply this advice')).replace(/\.$/, '');
+  const title = (isOnButton ? advice : toDisplaySentence(fix?.summary ?? 'apply this advice')).replace(
+    /\.$/,
+    '',
+  );
   return html`<li class="${severity}">
-    <span class="severity">${SEVERITY_WORDS[severity]}</span> ${lineLink(position?.line ?? 1)}: ${text}
-    ${!isOnButton && html`<b>${advice}</b>`}${edit && editButton(edit, title)}
+    <span class="severity">${SEVERITY_LABELS[severity]}</span> ${renderLineLink(position?.line ?? 1)}: ${text}
+    ${!isOnButton && html`<b>${advice}</b>`}${edit && renderEditButton(edit, title)}
     ${sideEffect && html`<p class="note">This change ${sideEffect}.</p>`}
     ${witness && html`<p class="note">For example: ${describeWitness(witness)}</p>`}
   </li>`;
 }
 
 /** Returns a link that selects a line of the policy. */
-export function lineLink(line: number, name = `Line ${line}`): Html {
+export function renderLineLink(line: number, name = `Line ${line}`): Html {
   return html`<a href="#text" data-line="${line}">${name}</a>`;
 }
 
 /** Returns a button that changes the policy. `html` would escape the line breaks of the new text. */
-export function editButton({ start, end, text }: Edit, title: string): Html {
+export function renderEditButton({ start, end, text }: Edit, title: string): Html {
   return html`<button data-start="${start}" data-end="${end}" data-text="${encodeURIComponent(text)}">
     ${title}
   </button>`;
 }
 
 /** Capitalizes a plain first word. Names such as kube-apiserver and omitStages keep their spelling. */
-export function sentence(text: string): string {
-  return ended(text.replace(/^[a-z](?=[a-z]*(?![\w-]))/, (letter) => letter.toUpperCase()));
+export function toDisplaySentence(text: string): string {
+  return withFullStop(text.replace(/^[a-z](?=[a-z]*(?![\w-]))/, (letter) => letter.toUpperCase()));
 }
 
-function ended(text: string): string {
+function withFullStop(text: string): string {
   return /[.?!]$/.test(text) ? text : `${text}.`;
 }

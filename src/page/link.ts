@@ -1,7 +1,7 @@
-import type { Asked } from './decision.ts';
+import type { RequestForm } from './decision.ts';
 
 /** The part of the page that a link and the browser's history keep. */
-export interface PageState extends Asked {
+export interface PageState extends RequestForm {
   text: string;
 }
 
@@ -13,16 +13,16 @@ const MAX_UNPACKED_BYTES = 256 * 1024;
 const MAX_LINES = 10_000;
 
 /** Returns the fragment of a link, with its `#`; undefined if `unpack` would reject it. */
-export async function pack({ text, request, user, groups }: PageState): Promise<string | undefined> {
+export async function encodeLink({ text, request, user, groups }: PageState): Promise<string | undefined> {
   const json = new Blob([JSON.stringify({ text, request, user, groups })]);
   const packed = new Response(json.stream().pipeThrough(new CompressionStream('deflate')));
   const base64 = Buffer.from(new Uint8Array(await packed.arrayBuffer())).toString('base64');
   const fragment = LINK_PREFIX + base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-  return (await unpack(fragment)) === undefined ? undefined : fragment;
+  return (await decodeLink(fragment)) === undefined ? undefined : fragment;
 }
 
 /** Reads the fragment of a link, which anybody may have written. Returns undefined if it is damaged or too large. */
-export async function unpack(fragment: string): Promise<PageState | undefined> {
+export async function decodeLink(fragment: string): Promise<PageState | undefined> {
   if (fragment.length > MAX_LINK_LENGTH) return undefined;
   const base64 = fragment.slice(LINK_PREFIX.length).replaceAll('-', '+').replaceAll('_', '/');
   let bytes = 0;
@@ -37,12 +37,12 @@ export async function unpack(fragment: string): Promise<PageState | undefined> {
     .stream()
     .pipeThrough(new DecompressionStream('deflate'))
     .pipeThrough(limit);
-  const state = stateOf(await new Response(unpacked).json().catch(() => undefined));
+  const state = parsePageState(await new Response(unpacked).json().catch(() => undefined));
   return state && state.text.split(/\r\n?|\n/).length <= MAX_LINES ? state : undefined;
 }
 
 /** Returns the state in a value of unknown origin. */
-export function stateOf(value: unknown): PageState | undefined {
+export function parsePageState(value: unknown): PageState | undefined {
   const { text, request, user, groups } = (value ?? {}) as Record<string, unknown>;
   const state = { text, request, user, groups };
   return Object.values(state).every((one) => typeof one === 'string') ? (state as PageState) : undefined;

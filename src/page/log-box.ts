@@ -1,22 +1,22 @@
-import type { Versions } from './edits.ts';
-import { element, onFiles, show } from './elements.ts';
-import type { LogAnswer } from './log.ts';
+import type { PolicyVersions } from './edits.ts';
+import { getElement, onFiles, showParts } from './elements.ts';
+import type { LogTaskOutput } from './log.ts';
 import { TaskWorker } from './task-worker.ts';
 
 /** The first minute of a log, in gzip and base64. The build fills it in. */
 declare const __EXAMPLE_LOG__: string;
 
 /** The text of the editor, and the text that it is compared with. */
-export interface EditedPolicy extends Versions {
+export interface EditedPolicy extends PolicyVersions {
   /** The editor has an untouched example, so the user has no policy yet. */
   isExample: boolean;
 }
 
 /** The part of the page that takes an audit log and shows its figures. */
 export class LogBox {
-  readonly #box = element('log-box', HTMLElement);
-  readonly #stop = element('stop', HTMLButtonElement);
-  readonly #price = element('price', HTMLInputElement);
+  readonly #box = getElement('log-box', HTMLElement);
+  readonly #stop = getElement('stop', HTMLButtonElement);
+  readonly #price = getElement('price', HTMLInputElement);
   readonly #worker: TaskWorker<'log'>;
   readonly #onLog: () => void;
   #files: readonly File[] = [];
@@ -31,9 +31,9 @@ export class LogBox {
     this.#onLog = onLog;
     this.#worker = new TaskWorker('log', (answer) => this.#show(answer), onBusy);
     this.#stop.onclick = () => this.#reset([], 'Stopped. Open the log again for new figures.');
-    this.#price.oninput = () => this.#ask();
+    this.#price.oninput = () => this.#requestAnalysis();
     onFiles('open-log', (files) => this.open(files));
-    element('try-log', HTMLButtonElement).onclick = () =>
+    getElement('try-log', HTMLButtonElement).onclick = () =>
       this.open([new File([Buffer.from(__EXAMPLE_LOG__, 'base64')], 'example.log.gz')]);
     this.#box.addEventListener('click', scrollToTarget);
     this.#box.addEventListener('drop', (event) => {
@@ -61,7 +61,7 @@ export class LogBox {
   setPolicy(policy: EditedPolicy): void {
     this.#policy = policy;
     if (policy.isExample) this.#example = policy.after;
-    this.#ask();
+    this.#requestAnalysis();
   }
 
   #reset(files: readonly File[], status: string): void {
@@ -70,14 +70,14 @@ export class LogBox {
     this.#stop.hidden = files.length === 0;
     this.#files = files;
     this.#logId++;
-    this.#ask();
+    this.#requestAnalysis();
   }
 
-  #ask(): void {
+  #requestAnalysis(): void {
     if (this.#files.length === 0) return;
     const { before, after, isExample } = this.#policy;
     const price = this.#price.valueAsNumber;
-    this.#worker.ask({
+    this.#worker.submit({
       logId: this.#logId,
       files: this.#files,
       text: after,
@@ -87,8 +87,8 @@ export class LogBox {
     });
   }
 
-  #show(answer: LogAnswer): void {
-    show({ ...answer });
+  #show(answer: LogTaskOutput): void {
+    showParts({ ...answer });
     const isReading = answer.headline === undefined;
     this.#stop.hidden = !isReading;
     if (isReading) return;
@@ -96,7 +96,7 @@ export class LogBox {
     if (!hasLog) this.#files = [];
     if (hasLog === this.#hasLog) return;
     this.#hasLog = hasLog;
-    element('pricing', HTMLElement).hidden = !hasLog;
+    getElement('pricing', HTMLElement).hidden = !hasLog;
     this.#onLog();
   }
 }

@@ -6,11 +6,11 @@ import type { RecordedLog } from '../logs/simulate/count/log-reader.ts';
 import { computeSimulation } from '../logs/simulate/evaluate/compute-result.ts';
 import type { Simulation } from '../logs/simulate/model/result.ts';
 import { describeSaving } from '../logs/simulate/evaluate/saving-text.ts';
-import { LoadedLog, UselessLog } from './read-log.ts';
+import { LoadedLog, UnusableLog } from './read-log.ts';
 import { readPolicy } from './read-policy.ts';
-import { noiseHeadline, noiseOffer, suggestionsFor } from './suggestions.ts';
+import { renderNoiseHeadline, renderNoiseOffer, renderSuggestions } from './suggestions.ts';
 
-export interface LogQuestion {
+export interface LogTaskInput {
   /** Changes with the files. A worker receives copies of them, which it cannot recognize. */
   logId: number;
   files: readonly File[];
@@ -24,7 +24,7 @@ export interface LogQuestion {
 }
 
 /** Parts of the page. A part that is not there stays. */
-export interface LogAnswer {
+export interface LogTaskOutput {
   /** How far the files are read, or why they are of no use. */
   status: string;
   /** Empty if the files are of no use. */
@@ -34,14 +34,14 @@ export interface LogAnswer {
 }
 
 /** Titles lose what is before their last space, so this one has a no-break space. */
-const YOURS = 'Your\u00a0policy';
+const USER_POLICY_TITLE = 'Your\u00a0policy';
 
 /** Stays in the worker between questions, so that an edit reads no file. */
 let loaded: { id: number; log: LoadedLog } | undefined;
 
 /** Tells how large a log is, what the policy of the editor writes of it, and which rules would save. */
-export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer) => void): Promise<void> {
-  const { logId, files, text, isExample, before, pricePerGb } = question;
+export async function analyzeLog(input: LogTaskInput, emit: (answer: LogTaskOutput) => void): Promise<void> {
+  const { logId, files, text, isExample, before, pricePerGb } = input;
   if (loaded?.id !== logId) loaded = { id: logId, log: new LoadedLog(files) };
   const content = readPolicy(text);
   const policy = isExample ? undefined : content.accepted?.policy;
@@ -50,65 +50,68 @@ export async function answerLog(question: LogQuestion, tell: (answer: LogAnswer)
   try {
     log = await loaded.log.read(
       [old, policy].filter((one) => one !== undefined),
-      (part) => tell({ status: `Reading the log: ${Math.floor(part * 100)} %` }),
+      (part) => emit({ status: `Reading the log: ${Math.floor(part * 100)} %` }),
     );
   } catch (error) {
-    if (!(error instanceof UselessLog)) throw error;
+    if (!(error instanceof UnusableLog)) throw error;
     const status = html`<b class="error">${error.message}</b>`.toString();
-    tell({ status, headline: '', report: '', suggestions: '' });
+    emit({ status, headline: '', report: '', suggestions: '' });
     return;
   }
   const simulate = createSimulator(log, { pricePerGb });
   if (isExample) {
     const [alone, noise] = [simulate({ policies: [] }), suggestNoisePolicy(simulate)];
-    tell(answerOf(alone, [], noiseOffer(noise, alone.log, text), noiseHeadline(noise)));
+    emit(renderOutput(alone, [], renderNoiseOffer(noise, alone.log, text), renderNoiseHeadline(noise)));
     return;
   }
   if (policy === undefined) {
-    const wrong = html`<p>Your policy has errors. Fix them to see what it writes.</p>`;
-    tell(answerOf(simulate({ policies: [] }), [], wrong));
+    const notice = html`<p>Your policy has errors. Fix them to see what it writes.</p>`;
+    emit(renderOutput(simulate({ policies: [] }), [], notice));
     return;
   }
   const ruleLines = locateRules(content);
   const result = computeSimulation(log, {
     policies: [policy],
-    titles: [YOURS],
+    titles: [USER_POLICY_TITLE],
     ruleLines: [ruleLines],
     pricePerGb,
   });
   // Losses count against the log: the policy before the edits may have dropped the same requests.
   const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };
   // The saving comes first, because the suggestions take as long again.
-  const { headline, report } = answerOf(simulation, [{ text, ruleLines, findings: [] }], html``);
-  tell({ status: '', headline, report });
-  const suggestions = html`${old && editsText(simulate({ policies: [old, policy] }))}
-  ${suggestionsFor(policy, content, text, simulate)}`;
-  tell({ status: '', headline, suggestions: suggestions.toString() });
+  const { headline, report } = renderOutput(simulation, [{ text, ruleLines, findings: [] }], html``);
+  emit({ status: '', headline, report });
+  const suggestions = html`${old && renderEditSaving(simulate({ policies: [old, policy] }))}
+  ${renderSuggestions(policy, content, text, simulate)}`;
+  emit({ status: '', headline, suggestions: suggestions.toString() });
 }
 
 /** Says what the second policy saves against the first. */
-function editsText({ policies, comparisons: [comparison] }: Simulation): Html | undefined {
+function renderEditSaving({ policies, comparisons: [comparison] }: Simulation): Html | undefined {
   if (comparison === undefined) return undefined;
-  const { before, amount, after } = describeSaving(comparison, policies, ['the loaded policy', YOURS]);
+  const { before, amount, after } = describeSaving(comparison, policies, [
+    'the loaded policy',
+    USER_POLICY_TITLE,
+  ]);
   return html`<p id="edits-save">${before}<b>${amount}</b>${after}.</p>`;
 }
 
 /** Returns the report with lower headings, since the page has its own. */
-function answerOf(
+function renderOutput(
   simulation: Simulation,
   texts: PolicyText[],
   suggestions: Html,
   lead?: Html,
-): Required<LogAnswer> {
+): Required<LogTaskOutput> {
   const { header, sections } = renderReportParts(simulation, texts, { hasOptions: false, lead });
-  const lower = (part: Html): string =>
+  const demoteHeadings = (part: Html): string =>
     part
       .toString()
       .replace(/(<\/?h)([1-3])(?=>)/g, (_, tag: string, level: string) => tag + String(+level + 1));
   return {
     status: '',
-    headline: lower(header),
-    report: lower(sections),
+    headline: demoteHeadings(header),
+    report: demoteHeadings(sections),
     suggestions: suggestions.toString(),
   };
 }

@@ -5,7 +5,7 @@ if ('document' in globalThis) startPage();
 else {
   const task = TASKS[self.name as TaskName] as (
     question: unknown,
-    tell: (answer: unknown) => void,
+    emit: (answer: unknown) => void,
   ) => unknown;
   self.onmessage = async ({ data }: MessageEvent<unknown>) => {
     try {

@@ -1,8 +1,8 @@
 import { edited } from '../analysis/edit/edit-text.ts';
 import { connectAddress } from './address.ts';
-import type { Asked } from './decision.ts';
+import type { RequestForm } from './decision.ts';
 import { Editor } from './editor.ts';
-import { element, onFiles, show } from './elements.ts';
+import { getElement, onFiles, showParts } from './elements.ts';
 import { LogBox } from './log-box.ts';
 import { TaskWorker } from './task-worker.ts';
 
@@ -14,20 +14,20 @@ const EXAMPLES = __EXAMPLES__;
 const HEAD_BYTES = 64 * 1024;
 const MAX_POLICY_BYTES = 1024 * 1024;
 /** Only audit events and packed files have these. */
-const EVENT = /auditID|\0/;
+const LOG_MARKER = /auditID|\0/;
 /** The field of an event as JSON writes it, also inside the string of a wrapping. */
 const EVENT_IDS = /auditID\\*"\s*:/g;
-const HEAD = /^[ \t{]*["']?(?:apiVersion|kind)["']? *:/m;
+const MANIFEST_HEADER = /^[ \t{]*["']?(?:apiVersion|kind)["']? *:/m;
 
 export function startPage(): void {
-  const main = element('main', HTMLElement);
-  const example = element('example', HTMLSelectElement);
-  const copy = element('copy', HTMLButtonElement);
-  const compared = element('compared', HTMLElement);
-  const request = element('request', HTMLInputElement);
-  const user = element('user', HTMLInputElement);
-  const groups = element('groups', HTMLInputElement);
-  const asked = (): Asked => ({ request: request.value, user: user.value, groups: groups.value });
+  const main = getElement('main', HTMLElement);
+  const example = getElement('example', HTMLSelectElement);
+  const copy = getElement('copy', HTMLButtonElement);
+  const compared = getElement('compared', HTMLElement);
+  const request = getElement('request', HTMLInputElement);
+  const user = getElement('user', HTMLInputElement);
+  const groups = getElement('groups', HTMLInputElement);
+  const readForm = (): RequestForm => ({ request: request.value, user: user.value, groups: groups.value });
   const busy = new Set<string>();
   /** The text to compare with. */
   let before = '';
@@ -41,21 +41,21 @@ export function startPage(): void {
   const checker = new TaskWorker(
     'check',
     ({ parts, notes, deciding }) => {
-      show(parts);
+      showParts(parts);
       editor.mark(notes, deciding);
     },
     onBusy,
   );
-  const comparer = new TaskWorker('compare', (changes) => show({ changes }), onBusy);
+  const comparer = new TaskWorker('compare', (changes) => showParts({ changes }), onBusy);
   const logBox = new LogBox(onBusy, () => check());
 
   const check = (): void => {
-    remember();
-    checker.ask({ text: editor.text, asked: asked(), minimum: minimumText, hasLog: logBox.hasLog });
+    saveState();
+    checker.submit({ text: editor.text, asked: readForm(), minimum: minimumText, hasLog: logBox.hasLog });
   };
   const compare = (): void => {
     const after = editor.text;
-    comparer.ask({ before, after });
+    comparer.submit({ before, after });
     logBox.setPolicy({ before, after, isExample: Object.values(EXAMPLES).includes(after) });
   };
   const editor = new Editor(() => {
@@ -80,8 +80,8 @@ export function startPage(): void {
     compared.textContent = name;
     editor.reset(text);
   };
-  const remember = connectAddress({
-    read: () => ({ text: editor.text, ...asked() }),
+  const saveState = connectAddress({
+    read: () => ({ text: editor.text, ...readForm() }),
     restore: (state, name) => {
       [request.value, user.value, groups.value] = [state.request, state.user, state.groups];
       start(state.text, name);
@@ -89,7 +89,7 @@ export function startPage(): void {
     showExample: () => start(Object.values(EXAMPLES)[0] ?? '', 'the first example'),
   });
   /** Moves one audit event into the question, and several into the box for logs. */
-  const takeEvents = (text: string, events: number): void => {
+  const routeEvents = (text: string, events: number): void => {
     if (events > 1) {
       logBox.open([new File([text], 'the pasted log')]);
       return;
@@ -99,15 +99,15 @@ export function startPage(): void {
     check();
   };
   /** Takes the policies out of the files, and reads the others as a log. */
-  const open = async (files: readonly File[], takePolicy = load): Promise<void> => {
+  const open = async (files: readonly File[], onPolicy = load): Promise<void> => {
     const arePolicies = await Promise.all(files.map((file) => isPolicy(file, files.length === 1)));
     const [policy, other] = files.filter((_, index) => arePolicies[index]);
     const logs = files.filter((_, index) => !arePolicies[index]);
     if (policy) {
-      takePolicy(await textOf(policy), policy.name);
+      onPolicy(await readTextFile(policy), policy.name);
       main.firstElementChild?.scrollIntoView({ block: 'nearest' });
     }
-    if (other) compareWith(await textOf(other), other.name);
+    if (other) compareWith(await readTextFile(other), other.name);
     if (logs.length > 0) logBox.open(logs);
   };
 
@@ -116,11 +116,11 @@ export function startPage(): void {
   for (const input of [request, user, groups]) input.oninput = check;
   onFiles('open', open);
   onFiles('open-minimum', async ([file]) => {
-    minimumText = file && (await textOf(file));
+    minimumText = file && (await readTextFile(file));
     check();
   });
   onFiles('compare-file', (files) => open(files, compareWith));
-  element('compare-now', HTMLButtonElement).onclick = () =>
+  getElement('compare-now', HTMLButtonElement).onclick = () =>
     compareWith(editor.text, 'the text of a moment ago');
   copy.onclick = async () => {
     await navigator.clipboard.writeText(editor.text);
@@ -134,13 +134,13 @@ export function startPage(): void {
     const events = text.match(EVENT_IDS)?.length ?? 0;
     if (events > 0 && !(event.target instanceof HTMLInputElement)) {
       event.preventDefault();
-      takeEvents(text, events);
+      routeEvents(text, events);
       return;
     }
     const isPart =
       event.target instanceof HTMLInputElement ||
       (event.target instanceof HTMLTextAreaElement && !editor.isSelected && editor.text !== before);
-    if (isPart || !HEAD.test(text)) return;
+    if (isPart || !MANIFEST_HEADER.test(text)) return;
     event.preventDefault();
     load(text, 'the pasted policy');
   });
@@ -194,10 +194,10 @@ async function isPolicy(file: File, isAlone: boolean): Promise<boolean> {
     .slice(0, HEAD_BYTES)
     .text()
     .catch(() => '\0');
-  return file.size <= MAX_POLICY_BYTES && !EVENT.test(head) && (isAlone || HEAD.test(head));
+  return file.size <= MAX_POLICY_BYTES && !LOG_MARKER.test(head) && (isAlone || MANIFEST_HEADER.test(head));
 }
 
 /** A textarea has no carriage returns, either. */
-async function textOf(file: File): Promise<string> {
+async function readTextFile(file: File): Promise<string> {
   return (await file.text()).replace(/\r\n?/g, '\n');
 }

@@ -10,7 +10,7 @@ import { findLastRuleLine } from '../logs/report/rule-source.ts';
 /** Reads the text of the editor: a policy file, the first ClusterAuditPolicy, or the first policy in another object. */
 export function readPolicy(text: string): PolicyContent {
   if (text.trim() === '')
-    return { problems: [isNoPolicy('there is no policy yet', 'paste one, or choose an example')] };
+    return { problems: [createWrongKind('there is no policy yet', 'paste one, or choose an example')] };
   const objects = readObjects(text);
   const [manifest, nextManifest] = objects.filter(
     ({ value }) => getString(value, 'kind') === 'ClusterAuditPolicy',
@@ -19,7 +19,7 @@ export function readPolicy(text: string): PolicyContent {
     const content = readPolicySpec(at(manifest.value, 'spec'), (path, part) =>
       manifest.findPosition(['spec', ...path], part),
     );
-    return firstOf(content, nextManifest?.startLine);
+    return warnAboutNext(content, nextManifest?.startLine);
   }
   const lines = text.split('\n');
   const isFile = objects.some(({ value }) => value === undefined || isAuditPolicy(value));
@@ -27,16 +27,16 @@ export function readPolicy(text: string): PolicyContent {
     ? []
     : objects.flatMap((object) => embeddedPolicies(object, lines)).filter(({ path }) => path !== '');
   if (embedded !== undefined)
-    return firstOf(embedded.content, next && (next.content.locate?.([], 'value')?.line ?? 1));
-  const other = objects.length === 1 ? otherKind(objects[0]?.value) : undefined;
+    return warnAboutNext(embedded.content, next && (next.content.locate?.([], 'value')?.line ?? 1));
+  const other = objects.length === 1 ? readOtherKind(objects[0]?.value) : undefined;
   if (other === undefined) return readPolicyFile(text);
   return {
-    problems: [isNoPolicy(`this is a ${other}, and no audit policy is in it`, 'paste an audit policy')],
+    problems: [createWrongKind(`this is a ${other}, and no audit policy is in it`, 'paste an audit policy')],
   };
 }
 
 /** @param nextLine where another policy begins */
-function firstOf(content: PolicyContent, nextLine: number | undefined): PolicyContent {
+function warnAboutNext(content: PolicyContent, nextLine: number | undefined): PolicyContent {
   if (nextLine === undefined) return content;
   const more = documentProblem(nextLine, {
     code: 'MultipleDocuments',
@@ -48,19 +48,19 @@ function firstOf(content: PolicyContent, nextLine: number | undefined): PolicyCo
 }
 
 /** Returns the kind of an object that is no policy. */
-function otherKind(value: unknown): string | undefined {
+function readOtherKind(value: unknown): string | undefined {
   const isPolicy =
     (getString(value, 'apiVersion') ?? '').startsWith('audit.k8s.io') || at(value, 'rules') !== undefined;
   const kind = getString(value, 'kind');
   return isPolicy || kind === 'Policy' ? undefined : kind;
 }
 
-function isNoPolicy(message: string, advice: string): Problem {
+function createWrongKind(message: string, advice: string): Problem {
   return documentProblem(1, { code: 'WrongKind', message, advice });
 }
 
 /** Returns the lines of a rule, from 1 and without the comments that follow it; undefined for a rule that is not there. */
-export function linesOfRule(
+export function findRuleLines(
   content: PolicyContent,
   text: string,
   rule: number,
@@ -73,7 +73,11 @@ export function linesOfRule(
 }
 
 /** Returns the edit that writes changes into the policy of the editor; undefined if its text does not allow it. */
-export function editOf(text: string, content: PolicyContent, changes: readonly Change[]): Edit | undefined {
+export function computeEdit(
+  text: string,
+  content: PolicyContent,
+  changes: readonly Change[],
+): Edit | undefined {
   const after = editText(text, content, changes);
   return after === undefined ? undefined : editBetween(text, after);
 }

@@ -22,8 +22,8 @@ import {
 import type { VerifiedSuggestion } from '../logs/simulate/suggest/suggestions.ts';
 import { printableLine } from '../text/escape.ts';
 import { formatBytes, count, formatList, formatRule, formatShare } from '../text/format.ts';
-import { editButton } from './findings.ts';
-import { editOf, readPolicy } from './read-policy.ts';
+import { renderEditButton } from './findings.ts';
+import { computeEdit, readPolicy } from './read-policy.ts';
 
 /** A change that makes the log smaller. Without an edit, the user has to write it. */
 interface Row {
@@ -33,7 +33,7 @@ interface Row {
 }
 
 /** `Your log: 1.36 GB per day. 71 % of it is noise`. */
-export function noiseHeadline({ left: { atFirst, withRules }, rules }: NoisePolicy): Html {
+export function renderNoiseHeadline({ left: { atFirst, withRules }, rules }: NoisePolicy): Html {
   const whole = totalBytes(atFirst);
   const size = atFirst.perDay ? `${formatBytes(atFirst.perDay.bytes)} per day` : formatBytes(whole);
   const share = formatShare(whole - totalBytes(withRules), whole);
@@ -50,27 +50,31 @@ export function noiseHeadline({ left: { atFirst, withRules }, rules }: NoisePoli
 }
 
 /** Offers a whole policy against the noise of a log, in place of the text of the editor. */
-export function noiseOffer({ policy, rules, left }: NoisePolicy, log: LogSummary, replaced: string): Html {
+export function renderNoiseOffer(
+  { policy, rules, left }: NoisePolicy,
+  log: LogSummary,
+  replaced: string,
+): Html {
   const saved = formatPolicySaving(left.atFirst, left.withoutBodies);
   if (rules.length === 0 || saved === undefined)
     return html`<p class="note">
       No harmless activity makes 1 % of this log. Paste a policy to see what it writes.
     </p>`;
-  const rows = rules.map((rule) => ruleRow(rule, left.atFirst, log));
+  const rows = rules.map((rule) => buildRuleRow(rule, left.atFirst, log));
   const head = { apiVersion: POLICY_API_VERSION, kind: POLICY_KIND };
   const base = `# Records every request, except the noise of one audit log.
 ${stringify({ ...head, ...policy, rules: policy.rules?.slice(rules.length) })}`;
   const changes = rules.map(({ suggestion }, i) => insertAt(['rules', i], suggestion.rule, rows[i]?.comment));
   const text = editText(base, readPolicy(base), changes);
   return html`<p>
-      ${text !== undefined && editButton({ start: 0, end: replaced.length, text }, 'Write a policy against this noise')}
+      ${text !== undefined && renderEditButton({ start: 0, end: replaced.length, text }, 'Write a policy against this noise')}
     </p>
     <p>It records all other requests once, without bodies, and saves ${saved}. ${SUGGESTION_RISK}</p>
-    ${rowTable(rows)}`;
+    ${renderRows(rows)}`;
 }
 
 /** Offers the changes to the policy of the editor that make its log smaller. */
-export function suggestionsFor(
+export function renderSuggestions(
   given: AuditPolicy,
   content: PolicyContent,
   text: string,
@@ -81,15 +85,25 @@ export function suggestionsFor(
   if (written === undefined) throw new Error('a policy has no result');
   const { once, rules } = suggestPolicyChanges(given, written, simulate);
   const rows: Row[] = rules.map((tried) => {
-    const row = ruleRow(tried, written, log);
+    const row = buildRuleRow(tried, written, log);
     const { rule, recordedBy } = tried.suggestion;
-    return { ...row, edit: newLines(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]) };
+    return {
+      ...row,
+      edit: computeInsertion(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]),
+    };
   });
-  return suggestionList(once ? [onceRow(content, text, once.saves, once.rules), ...rows] : rows);
+  return renderSuggestionList(
+    once ? [buildOmitStageRow(content, text, once.saves, once.rules), ...rows] : rows,
+  );
 }
 
 /** Offers to record each request once: many policies record it when it arrives, and again when it is answered. */
-export function onceRow(content: PolicyContent, text: string, saves: string, rules?: readonly number[]): Row {
+export function buildOmitStageRow(
+  content: PolicyContent,
+  text: string,
+  saves: string,
+  rules?: readonly number[],
+): Row {
   const { policy } = content.accepted ?? {};
   const changes =
     rules?.flatMap((i) =>
@@ -99,11 +113,11 @@ export function onceRow(content: PolicyContent, text: string, saves: string, rul
   return {
     drops: `the second event of each request, by omitStages: [RequestReceived]${place}`,
     saves,
-    edit: newLines(text, content, changes),
+    edit: computeInsertion(text, content, changes),
   };
 }
 
-function ruleRow({ suggestion, saved }: VerifiedSuggestion, whole: PolicyResult, log: LogSummary) {
+function buildRuleRow({ suggestion, saved }: VerifiedSuggestion, whole: PolicyResult, log: LogSummary) {
   const drops =
     describeActivities(createActivityLabels(log), suggestion.activities) +
     describeAccountTotal(suggestion.activities, whole);
@@ -112,7 +126,7 @@ function ruleRow({ suggestion, saved }: VerifiedSuggestion, whole: PolicyResult,
   return { drops: drops + describeDroppedDenials(suggestion).replace(/^ /, '. '), saves, comment };
 }
 
-function suggestionList(rows: readonly Row[]): Html {
+function renderSuggestionList(rows: readonly Row[]): Html {
   if (rows.length === 0)
     return html`<p class="note">
       Nothing to leave out: no harmless activity makes 1 % of what your policy writes.
@@ -129,23 +143,27 @@ function suggestionList(rows: readonly Row[]): Html {
           : 'This page can write them only into a policy in YAML whose rules have lines of their own.'
       }
     </p>
-    ${rowTable(rows)}`;
+    ${renderRows(rows)}`;
 }
 
-function rowTable(rows: readonly Row[]): Html {
+function renderRows(rows: readonly Row[]): Html {
   return renderHtmlTable('What to leave out', rows, [
     { title: 'Drops', cell: ({ drops }) => drops },
     { title: 'Saves', isNumber: true, cell: ({ saves }) => saves },
     rows.some(({ edit }) => edit) && {
       title: 'Policy',
       isNumber: true,
-      cell: ({ edit }) => edit && editButton(edit, 'Add'),
+      cell: ({ edit }) => edit && renderEditButton(edit, 'Add'),
     },
   ]);
 }
 
 /** "Add all" writes the edits one after the other, so none may replace a line. */
-function newLines(text: string, content: PolicyContent, changes: readonly Change[]): Edit | undefined {
-  const edit = editOf(text, content, changes);
+function computeInsertion(
+  text: string,
+  content: PolicyContent,
+  changes: readonly Change[],
+): Edit | undefined {
+  const edit = computeEdit(text, content, changes);
   return edit?.start === edit?.end ? edit : undefined;
 }

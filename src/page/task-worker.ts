@@ -1,7 +1,7 @@
 import type { TASKS, TaskName } from './tasks.ts';
 
-type Question<Name extends TaskName> = Parameters<(typeof TASKS)[Name]>[0];
-type Answer<Name extends TaskName> = Parameters<Parameters<(typeof TASKS)[Name]>[1]>[0];
+type TaskInput<Name extends TaskName> = Parameters<(typeof TASKS)[Name]>[0];
+type TaskOutput<Name extends TaskName> = Parameters<Parameters<(typeof TASKS)[Name]>[1]>[0];
 
 /** The page's only script, for the workers too: a page that is opened from a disk cannot load another one. */
 const script =
@@ -10,26 +10,26 @@ const script =
 /** Runs a task beside the page. While it is busy, later questions replace each other, so only the latest gets an answer. */
 export class TaskWorker<Name extends TaskName> {
   readonly #name: Name;
-  readonly #answered: (answer: Answer<Name>) => void;
+  readonly #onOutput: (output: TaskOutput<Name>) => void;
   readonly #onBusy: (name: Name, isBusy: boolean) => void;
   #worker: Worker;
   #isBusy = false;
-  #next: Question<Name> | undefined;
+  #next: TaskInput<Name> | undefined;
 
   constructor(
     name: Name,
-    answered: (answer: Answer<Name>) => void,
+    onOutput: (output: TaskOutput<Name>) => void,
     onBusy: (name: Name, isBusy: boolean) => void,
   ) {
     this.#name = name;
-    this.#answered = answered;
+    this.#onOutput = onOutput;
     this.#onBusy = onBusy;
     this.#worker = this.#start();
   }
 
-  ask(question: Question<Name>): void {
-    if (this.#isBusy) this.#next = question;
-    else this.#worker.postMessage(question);
+  submit(input: TaskInput<Name>): void {
+    if (this.#isBusy) this.#next = input;
+    else this.#worker.postMessage(input);
     this.#isBusy = true;
     this.#onBusy(this.#name, true);
   }
@@ -45,9 +45,9 @@ export class TaskWorker<Name extends TaskName> {
 
   #start(): Worker {
     const worker = new Worker(script, { name: this.#name });
-    worker.onmessage = ({ data }: MessageEvent<Answer<Name> | undefined>) => {
+    worker.onmessage = ({ data }: MessageEvent<TaskOutput<Name> | undefined>) => {
       if (data === undefined) this.#end();
-      else this.#answered(data);
+      else this.#onOutput(data);
     };
     return worker;
   }
@@ -57,6 +57,6 @@ export class TaskWorker<Name extends TaskName> {
     this.#isBusy = false;
     this.#next = undefined;
     if (next === undefined) this.#onBusy(this.#name, false);
-    else this.ask(next);
+    else this.submit(next);
   }
 }

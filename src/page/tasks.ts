@@ -1,10 +1,10 @@
-import { type Asked, decide, questionsOf } from './decision.ts';
-import { editsOf, type Versions } from './edits.ts';
-import { findingsOf, type Note } from './findings.ts';
-import { answerLog } from './log.ts';
-import { linesOfRule, readPolicy } from './read-policy.ts';
+import { type RequestForm, renderDecisionView, renderPolicyQuestions } from './decision.ts';
+import { renderPolicyDiff, type PolicyVersions } from './edits.ts';
+import { renderLintResult, type Note } from './findings.ts';
+import { analyzeLog } from './log.ts';
+import { findRuleLines, readPolicy } from './read-policy.ts';
 
-export interface Checked {
+export interface CheckOutput {
   /** Finished HTML, by the ids of its elements. */
   parts: Record<string, string>;
   notes: Note[];
@@ -20,20 +20,21 @@ export const TASKS = {
       asked,
       minimum,
       hasLog,
-    }: { text: string; asked: Asked; minimum?: string | undefined; hasLog: boolean },
-    tell: (answer: Checked) => void,
+    }: { text: string; asked: RequestForm; minimum?: string | undefined; hasLog: boolean },
+    emit: (output: CheckOutput) => void,
   ): void => {
     const content = readPolicy(text);
-    const { rule, ...decided } = decide(content, asked);
-    const { notes, ...found } = findingsOf(text, content, minimum, hasLog);
-    const deciding = linesOfRule(content, text, rule);
-    tell({
-      parts: { ...found, ...decided, questions: questionsOf(content) },
+    const { rule, ...decided } = renderDecisionView(content, asked);
+    const { notes, ...found } = renderLintResult(text, content, minimum, hasLog);
+    const deciding = findRuleLines(content, text, rule);
+    emit({
+      parts: { ...found, ...decided, questions: renderPolicyQuestions(content) },
       notes,
       ...(deciding && { deciding }),
     });
   },
-  compare: (versions: Versions, tell: (changes: string) => void): void => tell(editsOf(versions)),
-  log: answerLog,
+  compare: (versions: PolicyVersions, emit: (changes: string) => void): void =>
+    emit(renderPolicyDiff(versions)),
+  log: analyzeLog,
 };
 export type TaskName = keyof typeof TASKS;

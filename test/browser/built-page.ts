@@ -21,17 +21,17 @@ afterAll(() => {
   return browser.stop();
 });
 
-export const answered = (page: Page) => page.waitForSelector('#main[aria-busy=false]');
+export const waitUntilIdle = (page: Page) => page.waitForSelector('#main[aria-busy=false]');
 
-export async function open(options?: Parameters<ReportBrowser['open']>[1]): Promise<OpenPage> {
+export async function openBuiltPage(options?: Parameters<ReportBrowser['open']>[1]): Promise<OpenPage> {
   const opened = await browser.open(html, options);
-  await answered(opened.page);
+  await waitUntilIdle(opened.page);
   return opened;
 }
 
-export async function write(page: Page, text: string): Promise<void> {
+export async function typePolicy(page: Page, text: string): Promise<void> {
   await page.fill('#text', text);
-  await answered(page);
+  await waitUntilIdle(page);
 }
 
 export const TYPO = `apiVersion: audit.k8s.io/v1

@@ -2,7 +2,7 @@ import { deflateSync } from 'node:zlib';
 import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { startServer, type TestServer } from '../support/http-server.ts';
-import { answered, browser, html, open, TYPO, write } from './built-page.ts';
+import { waitUntilIdle, browser, html, openBuiltPage, TYPO, typePolicy } from './built-page.ts';
 
 jest.setTimeout(120_000);
 
@@ -15,14 +15,14 @@ afterAll(() => server.close());
 async function visit(address = server.url.href): Promise<Page> {
   const { page } = await browser.open('', { permissions: ['clipboard-read', 'clipboard-write'] });
   await page.goto(address);
-  await answered(page);
+  await waitUntilIdle(page);
   return page;
 }
 
-const statusOf = (page: Page) => page.innerText('#link-status:not(:empty)');
-const saved = (page: Page, text: string) =>
-  page.waitForFunction((wanted) => (history.state as { text: string } | null)?.text === wanted, text);
-const linkTo = (value: unknown) =>
+const readLinkStatus = (page: Page) => page.innerText('#link-status:not(:empty)');
+const waitUntilSaved = (page: Page, text: string) =>
+  page.waitForFunction((expected) => (history.state as { text: string } | null)?.text === expected, text);
+const buildLink = (value: unknown) =>
   `${server.url.href}#policy=${deflateSync(JSON.stringify(value)).toString('base64url')}`;
 const QUESTION = { request: 'kubectl get pods', user: '', groups: '' };
 
@@ -32,7 +32,7 @@ test('a link carries policy and question as text, and the server sees neither', 
   const markup = '<img src=x> Zoë';
   await page.fill('#user', markup);
   await page.click('#copy-link');
-  expect(await statusOf(page)).toMatch(/^Link copied/);
+  expect(await readLinkStatus(page)).toMatch(/^Link copied/);
   const link = await page.evaluate(() => navigator.clipboard.readText());
   expect(link.length).toBeLessThan(3000);
 
@@ -59,9 +59,9 @@ test('a link has the request of a pasted event, without its bodies and addresses
     requestObject: { data: { password: 'private' } },
   };
   await page.fill('#request', JSON.stringify(event));
-  await answered(page);
+  await waitUntilIdle(page);
   await page.click('#copy-link');
-  expect(await statusOf(page)).toMatch(/^Link copied/);
+  expect(await readLinkStatus(page)).toMatch(/^Link copied/);
 
   const other = await visit(await page.evaluate(() => navigator.clipboard.readText()));
   expect(await other.inputValue('#request')).not.toContain('private');
@@ -70,21 +70,21 @@ test('a link has the request of a pasted event, without its bodies and addresses
 });
 
 test('an edit outlives a reload and Back, without storage, and takes the old link out of the address', async () => {
-  const page = await visit(linkTo({ ...QUESTION, text: '# sent' }));
-  await write(page, TYPO);
-  await saved(page, TYPO);
+  const page = await visit(buildLink({ ...QUESTION, text: '# sent' }));
+  await typePolicy(page, TYPO);
+  await waitUntilSaved(page, TYPO);
   expect(page.url()).toBe(server.url.href);
   for (const leave of [() => page.reload(), () => page.goto('about:blank').then(() => page.goBack())]) {
     await leave();
-    await answered(page);
+    await waitUntilIdle(page);
     expect(await page.inputValue('#text')).toBe(TYPO);
     expect(await page.inputValue('#request')).toBe(QUESTION.request);
   }
   expect(await page.evaluate(() => localStorage.length + sessionStorage.length)).toBe(0);
 
   // A second link in the same tab loads no new document.
-  await page.goto(linkTo({ ...QUESTION, text: '# second' }));
-  await saved(page, '# second');
+  await page.goto(buildLink({ ...QUESTION, text: '# second' }));
+  await waitUntilSaved(page, '# second');
   await page.goBack();
   await page.waitForFunction((text) => document.querySelector('textarea')?.value === text, TYPO);
 });
@@ -93,27 +93,27 @@ test('a link that is cut, has other data or unpacks to too much is refused, and 
   const page = await visit();
   const example = await page.inputValue('#text');
   for (const link of [
-    linkTo({ ...QUESTION, text: TYPO }).slice(0, -20),
-    linkTo({ ...QUESTION, text: { length: 1 } }),
-    linkTo({ ...QUESTION, text: '#'.repeat(10_000_000) }),
-    linkTo({ ...QUESTION, text: '\n'.repeat(20_000) }),
+    buildLink({ ...QUESTION, text: TYPO }).slice(0, -20),
+    buildLink({ ...QUESTION, text: { length: 1 } }),
+    buildLink({ ...QUESTION, text: '#'.repeat(10_000_000) }),
+    buildLink({ ...QUESTION, text: '\n'.repeat(20_000) }),
   ]) {
     await page.goto('about:blank');
     await page.goto(link);
-    expect(await statusOf(page)).toMatch(/^This link is incomplete or too large/);
+    expect(await readLinkStatus(page)).toMatch(/^This link is incomplete or too large/);
     expect(await page.inputValue('#text')).toBe(example);
   }
-  await write(page, `# ${Array.from({ length: 5000 }, (_, at) => Math.sin(at)).join()}`);
+  await typePolicy(page, `# ${Array.from({ length: 5000 }, (_, at) => Math.sin(at)).join()}`);
   await page.click('#copy-link');
-  expect(await statusOf(page)).toBe('The policy is too long for a link. Send it as a file.');
+  expect(await readLinkStatus(page)).toBe('The policy is too long for a link. Send it as a file.');
 });
 
 test('a page from a file offers no link, and keeps its policy over a reload', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   expect(await page.isVisible('#copy-link')).toBe(false);
-  await write(page, TYPO);
-  await saved(page, TYPO);
+  await typePolicy(page, TYPO);
+  await waitUntilSaved(page, TYPO);
   await page.reload();
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.inputValue('#text')).toBe(TYPO);
 });

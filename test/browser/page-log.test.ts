@@ -8,35 +8,35 @@ import { auditLog } from '../../bench/simulate/cluster/audit-log.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
 import type { Simulation } from '../../src/logs/simulate/model/result.ts';
 import { formatBytes } from '../../src/text/format.ts';
-import { answered, folder, open, TYPO, write } from './built-page.ts';
-import { lowContrasts, structuralFaults } from './probes.ts';
+import { waitUntilIdle, folder, openBuiltPage, TYPO, typePolicy } from './built-page.ts';
+import { findLowContrasts, findStructuralFaults } from './probes.ts';
 
 jest.setTimeout(120_000);
 
 const LOG = [...auditLog(1)].slice(0, 800).map((line) => `${line}\n`);
 
-const OWN = `apiVersion: audit.k8s.io/v1
+const USER_POLICY = `apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [RequestReceived]
 rules:
   - level: Metadata
 `;
 
-const fileOf = (name: string, text: string) => ({ name, mimeType: '', buffer: Buffer.from(text) });
+const createFile = (name: string, text: string) => ({ name, mimeType: '', buffer: Buffer.from(text) });
 
 async function openPolicy(page: Page, text: string): Promise<void> {
-  await page.setInputFiles('#open', fileOf('policy.yaml', text));
+  await page.setInputFiles('#open', createFile('policy.yaml', text));
   await page.waitForFunction((opened) => document.querySelector('textarea')?.value === opened, text);
-  await answered(page);
+  await waitUntilIdle(page);
 }
 
-async function openLog(page: Page, ...files: ReturnType<typeof fileOf>[]): Promise<void> {
-  await page.setInputFiles('#open-log', [fileOf('audit.log', LOG.join('')), ...files]);
-  await answered(page);
+async function openLog(page: Page, ...files: ReturnType<typeof createFile>[]): Promise<void> {
+  await page.setInputFiles('#open-log', [createFile('audit.log', LOG.join('')), ...files]);
+  await waitUntilIdle(page);
 }
 
 test('a log alone: its size, noise and price, and a button that writes the policy of "simulate --suggest"', async () => {
-  const { page, complaints } = await open();
+  const { page, consoleMessages: complaints } = await openBuiltPage();
   await openLog(page);
   expect(await page.innerText('#headline h2')).toMatch(
     /^Your log: [\d.]+ GB per day. \d+\s% of it is noise$/,
@@ -44,20 +44,20 @@ test('a log alone: its size, noise and price, and a button that writes the polic
   expect(await page.innerText('#log-box')).not.toMatch(/Your\spolicy|would miss/);
   const gigabytes = Number.parseFloat(await page.innerText('#headline strong'));
   await page.fill('#price', '100');
-  await answered(page);
+  await waitUntilIdle(page);
   const [, cost] = /It costs ([\d.]+) per day/.exec(await page.innerText('#headline')) ?? [];
   expect(Number(cost) / 100).toBeCloseTo(gigabytes, 1);
-  expect(await page.evaluate(structuralFaults)).toEqual([]);
+  expect(await page.evaluate(findStructuralFaults)).toEqual([]);
 
   // The locator is strict: it fails if there is a second button.
   await page.locator('#suggestions button').click();
-  await answered(page);
+  await waitUntilIdle(page);
   const suggested = execFileSync(process.execPath, ['src/main.ts', 'simulate', '--suggest', '-'], {
     input: LOG.join(''),
     encoding: 'utf8',
   });
-  const rulesOf = (text: string) => readPolicyFile(text).accepted?.yaml.replaceAll(/group: ""\s+/g, '');
-  expect(rulesOf(await page.inputValue('#text'))).toBe(rulesOf(suggested) ?? 'no valid policy');
+  const renderRules = (text: string) => readPolicyFile(text).accepted?.yaml.replaceAll(/group: ""\s+/g, '');
+  expect(renderRules(await page.inputValue('#text'))).toBe(renderRules(suggested) ?? 'no valid policy');
   expect(await page.innerText('#headline')).toMatch(
     /Your\spolicy saves .* of this log[^]*Saves about [\d.]+ a month at [\d.]+ per GB/,
   );
@@ -65,37 +65,40 @@ test('a log alone: its size, noise and price, and a button that writes the polic
 });
 
 test('losses count against the log, also those that the policy had before the edit', async () => {
-  const { page } = await open();
-  const blind = OWN.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [get, list, watch]\n');
+  const { page } = await openBuiltPage();
+  const blind = USER_POLICY.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [get, list, watch]\n');
   await openPolicy(page, blind);
   await openLog(page);
-  await write(page, `${blind}# edited\n`);
+  await typePolicy(page, `${blind}# edited\n`);
   expect(await page.innerText('#headline')).toMatch(/would miss \d+ requests/);
   expect(await page.innerText('#lost')).toContain('get secrets');
 
-  await write(page, OWN.replace('Metadata', 'RequestResponse'));
+  await typePolicy(page, USER_POLICY.replace('Metadata', 'RequestResponse'));
   expect(await page.innerText('#headline')).toContain('would miss nothing');
 });
 
 test('an edit reads no file, and another log does', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const file = join(folder, 'deleted.log');
   writeFileSync(file, LOG.join(''));
   await page.setInputFiles('#open-log', file);
   await page.waitForSelector('#headline h2');
-  await answered(page);
+  await waitUntilIdle(page);
   rmSync(file);
-  await write(page, OWN.replace('rules:\n', 'rules:\n  - level: None\n    users: [somebody-new]\n'));
+  await typePolicy(
+    page,
+    USER_POLICY.replace('rules:\n', 'rules:\n  - level: None\n    users: [somebody-new]\n'),
+  );
   expect(await page.innerText('#status')).toBe('');
   expect(await page.innerText('#headline')).toMatch(/800 events[^]*Your\spolicy saves/);
 
-  await page.setInputFiles('#open-log', fileOf('short.log', LOG.slice(0, 100).join('')));
-  await answered(page);
+  await page.setInputFiles('#open-log', createFile('short.log', LOG.slice(0, 100).join('')));
+  await waitUntilIdle(page);
   expect(await page.innerText('#headline')).toContain('100 events');
 });
 
 test('the links of the report scroll, and leave the address as it is', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   await openLog(page);
   const address = page.url();
   await page.click('#headline a[href="#log"]');
@@ -105,26 +108,26 @@ test('the links of the report scroll, and leave the address as it is', async () 
 });
 
 test('a small file without events that is dropped on the box for logs does not replace the policy', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const policy = await page.inputValue('#text');
   await page.locator('.drop').evaluate((box) => {
     const dataTransfer = new DataTransfer();
     dataTransfer.items.add(new File(['hello\n'], 'audit.log'));
     box.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }));
   });
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.innerText('#status')).toMatch(/^No audit event found/);
   expect(await page.inputValue('#text')).toBe(policy);
 });
 
 test('with a log, lint does not guess the noise, and no note names an option of the command line', async () => {
-  const { page } = await open();
-  await write(page, OWN);
+  const { page } = await openBuiltPage();
+  await typePolicy(page, USER_POLICY);
   expect(await page.innerText('#findings')).toMatch(/logs routine traffic/i);
   const later = LOG.slice(0, 50)
     .join('')
     .replaceAll(/(?<=Timestamp":")\d{4}/g, '2099');
-  await openLog(page, fileOf('later.log', later), fileOf('policy.yaml', OWN));
+  await openLog(page, createFile('later.log', later), createFile('policy.yaml', USER_POLICY));
   expect(await page.innerText('#findings')).not.toMatch(/logs routine traffic/i);
   const text = await page.textContent('#log-box');
   expect(text).toContain('These are separate times: simulate each alone.');
@@ -133,11 +136,11 @@ test('with a log, lint does not guess the noise, and no note names an option of 
 });
 
 test('a log of several gzip members: figures match "simulate", and "Add all" applies every suggestion', async () => {
-  const { page, complaints, requests } = await open();
-  await openPolicy(page, OWN.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [watch]\n'));
+  const { page, consoleMessages: complaints, requests } = await openBuiltPage();
+  await openPolicy(page, USER_POLICY.replace('rules:\n', 'rules:\n  - level: None\n    verbs: [watch]\n'));
   const log = Buffer.concat([LOG.slice(0, 300), LOG.slice(300)].map((part) => gzipSync(part.join(''))));
   await page.setInputFiles('#open-log', { name: 'audit.log.gz', mimeType: '', buffer: log });
-  await answered(page);
+  await waitUntilIdle(page);
   const [policy, file] = [join(folder, 'policy.yaml'), join(folder, 'audit.log')];
   writeFileSync(policy, await page.inputValue('#text'));
   writeFileSync(file, LOG.join(''));
@@ -154,12 +157,12 @@ test('a log of several gzip members: figures match "simulate", and "Add all" app
   expect(rows).toEqual(Array.from(printed, ([, drops, saves]) => `${drops}\t${saves}\tAdd`));
 
   await page.click('#add-all');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.innerText('#headline')).toMatch(/saves .* per day of this log/);
   expect(await page.innerText('#edits-save')).toMatch(/saves .* per day against the loaded policy/);
   expect(await page.locator('#changes .lost').count()).toBe(rows.length);
-  expect((await page.evaluate(lowContrasts)).low).toEqual([]);
-  expect(await page.evaluate(structuralFaults)).toEqual([]);
+  expect((await page.evaluate(findLowContrasts)).low).toEqual([]);
+  expect(await page.evaluate(findStructuralFaults)).toEqual([]);
   await page.focus('#text');
   await page.keyboard.press('Control+z');
   expect(await page.inputValue('#text')).toBe(readFileSync(policy, 'utf8'));
@@ -167,7 +170,7 @@ test('a log of several gzip members: figures match "simulate", and "Add all" app
 });
 
 test('files that are dropped together: the policies are compared, and the log is read', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const files = [
     ['audit.log', LOG.join('')],
     ['new.yaml', TYPO.replace('user', 'users')],
@@ -179,42 +182,45 @@ test('files that are dropped together: the policies are compared, and the log is
     document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }));
   }, files);
   await page.waitForSelector('#headline h2');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.inputValue('#text')).toBe(files[1]?.[1]);
   expect(await page.innerText('#compared')).toBe('old.yaml');
   expect(await page.innerText('#changes')).toMatch(/lost user=jane/);
 });
 
 test('reading a log can be stopped, and edits do not start it again', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   await page.evaluate(() => {
     document.getElementById('try-log')?.click();
     document.getElementById('stop')?.click();
   });
-  await write(page, TYPO);
+  await typePolicy(page, TYPO);
   expect(await page.innerText('#status')).toMatch(/^Stopped/);
   expect(await page.innerText('#headline')).toBe('');
 });
 
 test('a log with a policy in one line: savings without buttons; with an error: only the size of the log', async () => {
-  const { page } = await open();
-  await write(page, '{"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "Metadata"}]}');
+  const { page } = await openBuiltPage();
+  await typePolicy(
+    page,
+    '{"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "Metadata"}]}',
+  );
   await page.click('#try-log');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.locator('#suggestions tbody tr').count()).toBeGreaterThan(0);
   expect(await page.locator('#suggestions button').count()).toBe(0);
 
-  await write(page, TYPO);
+  await typePolicy(page, TYPO);
   expect(await page.innerText('#headline')).toContain('The log grows by');
   expect(await page.innerText('#suggestions')).toMatch(/^Your policy has errors/);
 });
 
 test('HTML in the names of a log is shown as text, and a file that is not a log is reported', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const name = '<img src=x onerror=window.hurt=1>';
   const log = LOG.join('').replaceAll('system:serviceaccount:ci:deployer', name);
   await page.setInputFiles('#open-log', { name: `${name}.log`, mimeType: '', buffer: Buffer.from(log) });
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.innerText('#report')).toContain('<img src=x');
   expect(await page.locator('main img').count()).toBe(0);
 
@@ -229,13 +235,13 @@ test('HTML in the names of a log is shown as text, and a file that is not a log 
     ['\x28\xb5\x2f\xfd', `${name} is compressed by zstd. Unpack it first, for example by: zstd -dc FILE`],
   ] as const) {
     await page.setInputFiles('#open-log', { name, mimeType: '', buffer: Buffer.from(text, 'latin1') });
-    await answered(page);
+    await waitUntilIdle(page);
     expect(await page.innerText('#status')).toBe(message);
   }
 });
 
 test('a dropped folder is reported', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const session = await page.context().newCDPSession(page);
   const data = { items: [], files: [folder], dragOperationsMask: 1 };
   for (const type of ['dragEnter', 'dragOver', 'drop'] as const)

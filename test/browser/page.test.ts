@@ -2,32 +2,32 @@ import { readFileSync } from 'node:fs';
 import { jest } from '@jest/globals';
 import axe from 'axe-core';
 import { startServer } from '../support/http-server.ts';
-import { answered, browser, html, open, TYPO, write } from './built-page.ts';
-import { brokenWords, lowContrasts, overflowing, structuralFaults } from './probes.ts';
+import { waitUntilIdle, browser, html, openBuiltPage, TYPO, typePolicy } from './built-page.ts';
+import { findBrokenWords, findLowContrasts, findOverflowing, findStructuralFaults } from './probes.ts';
 
 jest.setTimeout(120_000);
 
 test('a ConfigMap: one click corrects the policy in it, and without a policy the finding names the ConfigMap', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const head = 'apiVersion: v1\nkind: ConfigMap\ndata:\n  policy: |\n';
   const text = head + TYPO.replaceAll(/^(?=.)/gm, '    ');
-  await write(page, text);
+  await typePolicy(page, text);
   await page.click('text=Write users');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.inputValue('#text')).toBe(text.replace('user:', 'users:'));
 
-  await write(page, `${head}    kind: Policy\n`);
+  await typePolicy(page, `${head}    kind: Policy\n`);
   expect(await page.locator('#findings').innerText()).toContain('This is a ConfigMap');
 });
 
 test('a misspelled field: one click corrects the field, and the deciding rule is marked', async () => {
-  const { page, complaints, requests } = await open();
-  await write(page, TYPO);
+  const { page, consoleMessages: complaints, requests } = await openBuiltPage();
+  await typePolicy(page, TYPO);
   expect(await page.locator('#findings').innerText()).toContain('1 error');
   expect(await page.locator('#lines .error').innerText()).toBe('← error: write users');
 
   await page.click('text=Write users');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.inputValue('#text')).toBe(TYPO.replace('user:', 'users:'));
   expect(await page.locator('#findings').innerText()).not.toContain('error');
   expect(await page.locator('#decision').innerText()).toMatch(/Recorded at level Metadata: rule 2 decides/);
@@ -42,23 +42,27 @@ test('a misspelled field: one click corrects the field, and the deciding rule is
 });
 
 test('the keyboard alone can reach and apply advice from lint', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const text = TYPO.replace('user: [jane]', 'users: [jane] # not a robot').replace(
     'Metadata',
     'RequestResponse',
   );
-  await write(page, text);
-  const focused = () => page.evaluate(() => document.activeElement?.textContent.trim());
+  await typePolicy(page, text);
+  const readFocusedText = () => page.evaluate(() => document.activeElement?.textContent.trim());
   await page.focus('#text');
-  for (let tabs = 0; (await focused()) !== 'Add omitManagedFields: true to the policy' && tabs < 20; tabs++)
+  for (
+    let tabs = 0;
+    (await readFocusedText()) !== 'Add omitManagedFields: true to the policy' && tabs < 20;
+    tabs++
+  )
     await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.inputValue('#text')).toBe(text.replace('rules:', 'omitManagedFields: true\nrules:'));
 });
 
 test('an audit event can be entered as the request', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const event = {
     kind: 'Event',
     apiVersion: 'audit.k8s.io/v1',
@@ -70,28 +74,28 @@ test('an audit event can be entered as the request', async () => {
     user: { username: 'jane' },
   };
   await page.fill('#request', JSON.stringify(event));
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.locator('#decision').innerText()).toMatch(/Recorded at level Metadata: rule 2 decides/);
   await page.fill('#user', 'bob');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.locator('#decision').innerText()).toMatch(
     /user=jane[^]*User and groups are those of the event/,
   );
 });
 
 test('a kubectl command with braces is no audit event', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   await page.fill('#request', `$ kubectl patch secret db -n prod -p '{"data":{}}'`);
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.innerText('#decision')).toMatch(/Recorded at level Metadata: rule 2 decides/);
 });
 
 test('a pasted policy replaces the example, and edits are compared with it', async () => {
-  const { page } = await open({ permissions: ['clipboard-read', 'clipboard-write'] });
+  const { page } = await openBuiltPage({ permissions: ['clipboard-read', 'clipboard-write'] });
   const paste = async (text: string) => {
     await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
     await page.keyboard.press('Control+v');
-    await answered(page);
+    await waitUntilIdle(page);
   };
   await page.click('#text');
   await paste(TYPO);
@@ -106,7 +110,7 @@ test('a pasted policy replaces the example, and edits are compared with it', asy
 });
 
 test('a policy of 1600 lines opens, undo brings the old text back, and a link leads to the start of its line', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const example = await page.inputValue('#text');
   const rule = `  - level: None\n    users: [jane]\n    resources:\n      - group: ''\n${'        # <b>&amp;\n'.repeat(4)}`;
   const text = `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n${rule.repeat(200)}  - level: Metadata\n`;
@@ -115,7 +119,7 @@ test('a policy of 1600 lines opens, undo brings the old text back, and a link le
     (length) => document.querySelector('textarea')?.value.length === length,
     text.length,
   );
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.inputValue('#text')).toBe(text);
 
   await page.click('#decision .lead a');
@@ -133,36 +137,39 @@ test('a policy of 1600 lines opens, undo brings the old text back, and a link le
 });
 
 test('advice stands behind its line, also behind tabs', async () => {
-  const { page } = await open();
-  const placeBehind = async (indent: string) => {
-    await write(
+  const { page } = await openBuiltPage();
+  const measureNotePosition = async (indent: string) => {
+    await typePolicy(
       page,
       `{"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "None",\n${indent}"user": ["jane"]}]}`,
     );
     return (await page.locator('#lines .error button').boundingBox())?.x;
   };
-  expect(await placeBehind('\t\t')).toBeCloseTo((await placeBehind(' '.repeat(16))) ?? 0, 0);
+  expect(await measureNotePosition('\t\t')).toBeCloseTo((await measureNotePosition(' '.repeat(16))) ?? 0, 0);
 });
 
 test('an edited policy: the page lists requests that the log loses and gains', async () => {
-  const { page } = await open();
-  await write(page, (await page.inputValue('#text')).replace('verbs: [get, list, watch]', 'verbs: [delete]'));
+  const { page } = await openBuiltPage();
+  await typePolicy(
+    page,
+    (await page.inputValue('#text')).replace('verbs: [get, list, watch]', 'verbs: [delete]'),
+  );
   const rows = await page.locator('#changes tbody tr').allInnerTexts();
   expect(rows[0]).toMatch(/^lost .*verb=delete/);
   expect(rows.at(-1)).toMatch(/^gained/);
 });
 
 test('HTML in the names of a policy is shown as text', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const name = '<img src=x onerror="window.hurt=1">';
-  await write(page, TYPO.replace('user: [jane]', `users: ['${name}']\n    '${name}': 1`));
-  await write(page, TYPO.replace('user: [jane]', `users: ['${name}']`));
+  await typePolicy(page, TYPO.replace('user: [jane]', `users: ['${name}']\n    '${name}': 1`));
+  await typePolicy(page, TYPO.replace('user: [jane]', `users: ['${name}']`));
   expect(await page.locator('#decision').innerText()).toContain('<img src=x');
   expect(await page.locator('main img').count()).toBe(0);
 });
 
 test('after a fault of the program, the page goes on', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   await page.evaluate(() => {
     const worker = Worker.prototype as { postMessage: (this: Worker, question: unknown) => void };
     const { postMessage } = worker;
@@ -172,9 +179,9 @@ test('after a fault of the program, the page goes on', async () => {
     };
   });
   await page.fill('#request', 'kubectl get pods');
-  await answered(page);
+  await waitUntilIdle(page);
   await page.fill('#request', 'kubectl delete pod web');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.locator('#decision').innerText()).toContain('verb=delete');
 });
 
@@ -187,7 +194,7 @@ test('the Content-Security-Policy stops network requests from the page and from 
     const isDone = new Promise((resolve) => (worker.onmessage = resolve));
     return Promise.all([isDone, fetch(address, { mode: 'no-cors' }).catch(() => undefined)]);
   };
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   await page.evaluate(connect, url);
   expect(server.received.length).toBe(0);
 
@@ -199,46 +206,46 @@ test('the Content-Security-Policy stops network requests from the page and from 
 });
 
 test.each(['light', 'dark'] as const)('%s: texts have enough contrast', async (colorScheme) => {
-  const { page } = await open({ colorScheme });
-  await write(page, TYPO);
-  expect((await page.evaluate(lowContrasts)).low).toEqual([]);
+  const { page } = await openBuiltPage({ colorScheme });
+  await typePolicy(page, TYPO);
+  expect((await page.evaluate(findLowContrasts)).low).toEqual([]);
   await page.selectOption('#example', { index: 0 });
-  await answered(page);
-  const { checked, low } = await page.evaluate(lowContrasts);
+  await waitUntilIdle(page);
+  const { checked, low } = await page.evaluate(findLowContrasts);
   expect(checked).toBeGreaterThan(40);
   expect(low).toEqual([]);
 });
 
 test('on a phone, nothing reaches beyond the page, and no line ends inside a word', async () => {
-  const { page } = await open({ viewport: { width: 390, height: 844 } });
+  const { page } = await openBuiltPage({ viewport: { width: 390, height: 844 } });
   await page.click('#try-log');
-  await answered(page);
-  expect(await page.evaluate(overflowing)).toEqual([]);
-  expect(await page.evaluate(brokenWords)).toEqual([]);
+  await waitUntilIdle(page);
+  expect(await page.evaluate(findOverflowing)).toEqual([]);
+  expect(await page.evaluate(findBrokenWords)).toEqual([]);
 });
 
 test('long names stay in their columns, and paper shows the whole policy', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const name = 'x'.repeat(300);
   await page.fill('#user', name);
-  await write(page, TYPO.replace('user: [jane]', `users: [${name}y]${'\n    # long'.repeat(50)}`));
-  const isCut = (selector: string, side: 'Width' | 'Height') =>
+  await typePolicy(page, TYPO.replace('user: [jane]', `users: [${name}y]${'\n    # long'.repeat(50)}`));
+  const isClipped = (selector: string, side: 'Width' | 'Height') =>
     page.locator(selector).evaluate((box, by) => box[`scroll${by}`] > box[`client${by}`], side);
-  expect(await isCut('#decision', 'Width')).toBe(false);
-  expect(await isCut('.editor', 'Height')).toBe(true);
+  expect(await isClipped('#decision', 'Width')).toBe(false);
+  expect(await isClipped('.editor', 'Height')).toBe(true);
   await page.emulateMedia({ media: 'print' });
-  expect(await isCut('.editor', 'Height')).toBe(false);
+  expect(await isClipped('.editor', 'Height')).toBe(false);
 });
 
 test('the page has no structural accessibility faults', async () => {
-  const { page } = await open();
-  expect(await page.evaluate(structuralFaults)).toEqual([]);
+  const { page } = await openBuiltPage();
+  expect(await page.evaluate(findStructuralFaults)).toEqual([]);
 });
 
 test.each(['light', 'dark'] as const)('%s: axe-core finds nothing', async (colorScheme) => {
-  const { page } = await open({ colorScheme });
+  const { page } = await openBuiltPage({ colorScheme });
   await page.evaluate(axe.source);
-  const violations = () =>
+  const findViolations = () =>
     page.evaluate(async () => {
       const results = await (window as unknown as { axe: typeof axe }).axe.run({
         resultTypes: ['violations'],
@@ -247,17 +254,17 @@ test.each(['light', 'dark'] as const)('%s: axe-core finds nothing', async (color
     });
   await page.selectOption('#example', 'Three typos');
   await page.fill('#request', 'kubectl exec web -- sh');
-  await answered(page);
-  expect(await violations()).toEqual([]);
+  await waitUntilIdle(page);
+  expect(await findViolations()).toEqual([]);
   await page.selectOption('#example', { index: 0 });
-  await write(page, (await page.inputValue('#text')).replace('get, list, watch', 'delete'));
+  await typePolicy(page, (await page.inputValue('#text')).replace('get, list, watch', 'delete'));
   await page.click('#try-log');
-  await answered(page);
-  expect(await violations()).toEqual([]);
+  await waitUntilIdle(page);
+  expect(await findViolations()).toEqual([]);
 });
 
 test('at the start: three answers with their rules, a short announcement, and the menu at the first Tab', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   expect(await page.locator('#questions li').allInnerTexts()).toEqual([
     'who read a secret: no, because rule 1 drops it',
     expect.stringMatching(/^who opened a shell: only in part, because rule 1 drops .*pods\/exec/),
@@ -277,30 +284,30 @@ test('at the start: three answers with their rules, a short announcement, and th
 });
 
 test('bare names of resources and long advice get buttons that write what they say', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   const text = TYPO.replace('user: [jane]', 'resources: ["secrets"]');
-  await write(page, text);
+  await typePolicy(page, text);
   await page.click('#findings button');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.inputValue('#text')).toMatch(/group: "",\s+resources: \["?secrets"?\]/);
   expect(await page.textContent('#count')).not.toContain('error');
 
-  await write(
+  await typePolicy(
     page,
     TYPO.replace(/ +- level: None\n.*\n/, '').replace('Metadata', 'Metadata\n    verbs: [create]'),
   );
   const advice = await page.locator('#findings li:has-text("Apply this advice") b').first().innerText();
   await page.click('text=Apply this advice');
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.innerText('#findings')).not.toContain(advice);
   expect(await page.textContent('#count')).not.toContain('error');
 });
 
 test('kubectl exec: each answer names its kubectl and begins with the deciding rule, and the footer has the command', async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   await page.fill('#request', 'kubectl exec web -- sh');
   await page.fill('#user', "o'brien");
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await page.locator('#decision h3').allInnerTexts()).toEqual([
     'kubectl 1.31 and newer, over WebSockets',
     'older kubectl',
@@ -317,14 +324,14 @@ test('kubectl exec: each answer names its kubectl and begins with the deciding r
 });
 
 test('an audit event that is pasted as a policy moves to the question, and several move to the log', async () => {
-  const { page } = await open({ permissions: ['clipboard-read', 'clipboard-write'] });
+  const { page } = await openBuiltPage({ permissions: ['clipboard-read', 'clipboard-write'] });
   const example = await page.inputValue('#text');
   const [first = '', second = ''] = readFileSync('examples/audit.jsonl', 'utf8').split('\n');
   for (const text of [first, `${first}\n${second}\n`]) {
     await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
     await page.click('#text');
     await page.keyboard.press('Control+v');
-    await answered(page);
+    await waitUntilIdle(page);
   }
   expect(await page.inputValue('#text')).toBe(example);
   expect(await page.inputValue('#request')).toBe(first);
@@ -332,12 +339,12 @@ test('an audit event that is pasted as a policy moves to the question, and sever
 });
 
 test("a platform's minimum adds its findings, and one click meets a demand", async () => {
-  const { page } = await open();
+  const { page } = await openBuiltPage();
   await page.setInputFiles('#open-minimum', 'examples/minimum.yaml');
   await page.waitForSelector('#minimum >> text=The findings include it');
   const demands = page.locator('#findings li', { hasText: 'The minimum requires' });
   const before = await demands.count();
   await demands.locator('button').first().click();
-  await answered(page);
+  await waitUntilIdle(page);
   expect(await demands.count()).toBeLessThan(before);
 });

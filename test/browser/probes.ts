@@ -9,14 +9,14 @@ export interface LowContrast {
  * Returns the visible texts with less contrast than level AA of WCAG asks for (4.5), parts of diagrams with less than
  * 3, and the number of checked elements.
  */
-export function lowContrasts(): { checked: number; low: LowContrast[] } {
+export function findLowContrasts(): { checked: number; low: LowContrast[] } {
   const canvas = document.createElement('canvas');
   canvas.width = canvas.height = 1;
   const context = canvas.getContext('2d', { willReadFrequently: true });
   if (!context) throw new Error('no canvas');
 
   /** Returns the luminance of colors painted on top of each other, in any notation and with any transparency. */
-  const luminance = (colors: readonly string[]): number => {
+  const computeLuminance = (colors: readonly string[]): number => {
     context.clearRect(0, 0, 1, 1);
     for (const color of ['#fff', ...colors]) {
       context.fillStyle = color;
@@ -28,8 +28,8 @@ export function lowContrasts(): { checked: number; low: LowContrast[] } {
     });
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
   };
-  const grounds = (element: Element | null): string[] =>
-    element ? [...grounds(element.parentElement), getComputedStyle(element).backgroundColor] : [];
+  const listBackgrounds = (element: Element | null): string[] =>
+    element ? [...listBackgrounds(element.parentElement), getComputedStyle(element).backgroundColor] : [];
 
   const low: LowContrast[] = [];
   let checked = 0;
@@ -41,8 +41,11 @@ export function lowContrasts(): { checked: number; low: LowContrast[] } {
     const style = getComputedStyle(element);
     if (!element.checkVisibility() || element.closest('.hidden, style')) continue;
     checked += 1;
-    const below = grounds(element);
-    const [ground, ink] = [luminance(below), luminance([...below, isDiagram ? style.fill : style.color])];
+    const below = listBackgrounds(element);
+    const [ground, ink] = [
+      computeLuminance(below),
+      computeLuminance([...below, isDiagram ? style.fill : style.color]),
+    ];
     const ratio = (Math.max(ground, ink) + 0.05) / (Math.min(ground, ink) + 0.05);
     if (ratio < (isDiagram ? 3 : 4.5))
       low.push({ text: text.slice(0, 40) || element.classList.value, ratio });
@@ -51,7 +54,7 @@ export function lowContrasts(): { checked: number; low: LowContrast[] } {
 }
 
 /** Returns elements that reach beyond the right edge of the page and are not in a scrolling part. */
-export function overflowing(): string[] {
+export function findOverflowing(): string[] {
   const width = document.documentElement.clientWidth;
   const isWide = document.documentElement.scrollWidth > width;
   return [...document.querySelectorAll('body *')]
@@ -62,7 +65,7 @@ export function overflowing(): string[] {
 }
 
 /** Returns words that a line break divides. */
-export function brokenWords(): string[] {
+export function findBrokenWords(): string[] {
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   const broken: string[] = [];
   while (texts.nextNode()) {
@@ -79,18 +82,18 @@ export function brokenWords(): string[] {
 }
 
 /** Returns parts of the content that cannot be seen. */
-export function unseen(): string[] {
+export function findHidden(): string[] {
   return [...document.querySelectorAll('main :is(tr, li, p, pre)')]
     .filter((element) => !element.checkVisibility() || element.getBoundingClientRect().height === 0)
     .map((element) => `${element.tagName} ${element.textContent.trim().slice(0, 40)}`);
 }
 
 /** Returns faults that matter to readers who do not see the page. */
-export function structuralFaults(): string[] {
+export function findStructuralFaults(): string[] {
   const headings = [...document.querySelectorAll('h1, h2, h3, h4')];
   const levels = headings.map(({ tagName }) => Number(tagName.slice(1)));
   const ids = Array.from(document.querySelectorAll('[id]'), ({ id }) => id);
-  const faulty = (selector: string, isFaulty: (element: Element) => boolean): string[] =>
+  const findFaulty = (selector: string, isFaulty: (element: Element) => boolean): string[] =>
     [...document.querySelectorAll(selector)]
       .filter(isFaulty)
       .map((element) => `${selector}: ${element.textContent.trim().slice(0, 40)}`);
@@ -100,9 +103,9 @@ export function structuralFaults(): string[] {
       .filter((_, index) => (levels[index] ?? 0) > (levels[index - 1] ?? 0) + 1)
       .map(({ textContent }) => `a level is missing above: ${textContent}`),
     ...(new Set(ids).size === ids.length ? [] : ['an id is there twice']),
-    ...faulty('a', (link) => document.getElementById(link.getAttribute('href')?.slice(1) ?? '') === null),
-    ...faulty('table', (table) => !table.querySelector('thead th[scope=col]')),
-    ...faulty('tbody > tr', (row) => !row.querySelector(':scope > th[scope=row]')),
-    ...faulty('summary', (summary) => summary.textContent.trim() === ''),
+    ...findFaulty('a', (link) => document.getElementById(link.getAttribute('href')?.slice(1) ?? '') === null),
+    ...findFaulty('table', (table) => !table.querySelector('thead th[scope=col]')),
+    ...findFaulty('tbody > tr', (row) => !row.querySelector(':scope > th[scope=row]')),
+    ...findFaulty('summary', (summary) => summary.textContent.trim() === ''),
   ];
 }

@@ -9,7 +9,7 @@ import { CHROMIUM_ARGUMENTS, ensureChromium } from '../support/chromium.ts';
 export interface OpenPage {
   page: Page;
   /** Script errors and all console messages. */
-  complaints: string[];
+  consoleMessages: string[];
   /** Requests, except those for the file itself and for blobs that its scripts made. */
   requests: string[];
 }
@@ -46,9 +46,9 @@ export class ReportBrowser {
     const url = pathToFileURL(file).href;
     const context = await this.#browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });
     const page = await context.newPage();
-    const opened: OpenPage = { page, complaints: [], requests: [] };
-    page.on('console', (message) => opened.complaints.push(message.text()));
-    page.on('pageerror', (error) => opened.complaints.push(error.message));
+    const opened: OpenPage = { page, consoleMessages: [], requests: [] };
+    page.on('console', (message) => opened.consoleMessages.push(message.text()));
+    page.on('pageerror', (error) => opened.consoleMessages.push(error.message));
     context.on('request', (request) => {
       if (request.url() !== url && !request.url().startsWith('blob:')) opened.requests.push(request.url());
     });

@@ -9,7 +9,13 @@ import { renderMinimum } from '../../src/logs/report/minimum.ts';
 import { renderReport } from '../../src/logs/report/report.ts';
 import { hostileSimulation, policyTexts, simulation } from '../support/simulation.ts';
 import { startServer } from '../support/http-server.ts';
-import { brokenWords, lowContrasts, overflowing, structuralFaults, unseen } from './probes.ts';
+import {
+  findBrokenWords,
+  findLowContrasts,
+  findOverflowing,
+  findStructuralFaults,
+  findHidden,
+} from './probes.ts';
 import { ReportBrowser } from './report-browser.ts';
 
 jest.setTimeout(120_000);
@@ -25,18 +31,18 @@ beforeAll(async () => {
 });
 afterAll(() => browser.stop());
 
-async function unfold(page: Page): Promise<void> {
+async function expandDetails(page: Page): Promise<void> {
   await page.evaluate(() => {
     for (const details of document.querySelectorAll('details')) details.open = true;
   });
 }
 
-const isHurt = (page: Page): Promise<boolean> => page.evaluate(() => 'hurt' in window);
+const hasRunScript = (page: Page): Promise<boolean> => page.evaluate(() => 'hurt' in window);
 
 test('hostile names are text: no script runs, and nothing is loaded', async () => {
-  const { page, complaints, requests } = await browser.open(HOSTILE);
-  await unfold(page);
-  expect({ complaints, requests, isHurt: await isHurt(page) }).toEqual({
+  const { page, consoleMessages: complaints, requests } = await browser.open(HOSTILE);
+  await expandDetails(page);
+  expect({ complaints, requests, isHurt: await hasRunScript(page) }).toEqual({
     ...{ complaints: [], requests: [] },
     isHurt: false,
   });
@@ -53,14 +59,14 @@ test('the Content-Security-Policy stops markup that got into the page', async ()
   const slipped = REPORT.replace('<main', () => `${slip}<main`);
 
   const { page } = await browser.open(slipped);
-  expect({ isHurt: await isHurt(page), requests: server.received.length }).toEqual({
+  expect({ isHurt: await hasRunScript(page), requests: server.received.length }).toEqual({
     isHurt: false,
     requests: 0,
   });
 
   // Without the Content-Security-Policy, the same markup does harm.
   const bare = await browser.open(slipped.replace(/<meta http-equiv="Content-Security-Policy"[^>]*>/, ''));
-  expect(await isHurt(bare.page)).toBe(true);
+  expect(await hasRunScript(bare.page)).toBe(true);
   expect(server.received.length).toBeGreaterThan(0);
   await server.close();
 });
@@ -76,8 +82,8 @@ test('every name can be searched while all details are closed', async () => {
 
 test.each(['light', 'dark'] as const)('%s: texts and diagrams have enough contrast', async (colorScheme) => {
   const { page } = await browser.open(REPORT, { colorScheme });
-  await unfold(page);
-  const { checked, low } = await page.evaluate(lowContrasts);
+  await expandDetails(page);
+  const { checked, low } = await page.evaluate(findLowContrasts);
   expect(checked).toBeGreaterThan(500);
   expect(low).toEqual([]);
 });
@@ -88,9 +94,9 @@ test.each([
   [1280, 'a hostile log', HOSTILE],
 ])('at %i px nothing reaches beyond the page of %s', async (width, _, html) => {
   const { page } = await browser.open(html, { viewport: { width, height: 844 } });
-  expect(await page.evaluate(overflowing)).toEqual([]);
-  await unfold(page);
-  expect(await page.evaluate(overflowing)).toEqual([]);
+  expect(await page.evaluate(findOverflowing)).toEqual([]);
+  await expandDetails(page);
+  expect(await page.evaluate(findOverflowing)).toEqual([]);
 });
 
 test('on a phone, no line ends inside a word', async () => {
@@ -101,8 +107,8 @@ test('on a phone, no line ends inside a word', async () => {
   const long = { ...log, activities: [{ ...first!, who: account, resource }, ...others] };
   const report = renderReport({ log: long, ...rest }, policyTexts(), ABOUT);
   const { page } = await browser.open(report, { viewport: { width: 390, height: 844 } });
-  await unfold(page);
-  expect(await page.evaluate(brokenWords)).toEqual([]);
+  await expandDetails(page);
+  expect(await page.evaluate(findBrokenWords)).toEqual([]);
 });
 
 test('the printed page shows all details, in light colours and within the paper width', async () => {
@@ -111,10 +117,10 @@ test('the printed page shows all details, in light colours and within the paper 
     colorScheme: 'dark',
     viewport: { width: 680, height: 1000 },
   });
-  expect(await page.evaluate(unseen)).not.toEqual([]);
+  expect(await page.evaluate(findHidden)).not.toEqual([]);
   await page.emulateMedia({ media: 'print' });
-  expect(await page.evaluate(unseen)).toEqual([]);
-  expect(await page.evaluate(overflowing)).toEqual([]);
+  expect(await page.evaluate(findHidden)).toEqual([]);
+  expect(await page.evaluate(findOverflowing)).toEqual([]);
   expect(await page.locator('body').evaluate((body) => getComputedStyle(body).backgroundColor)).toBe(
     'rgb(255, 255, 255)',
   );
@@ -136,7 +142,7 @@ test('diagrams of one row have the same place, however long the names are', asyn
 
 test('the page has no structural accessibility faults', async () => {
   const { page } = await browser.open(REPORT);
-  expect(await page.evaluate(structuralFaults)).toEqual([]);
+  expect(await page.evaluate(findStructuralFaults)).toEqual([]);
 });
 
 test.each([390, 1280])("at %i px the auditor's page is readable, and names stay text", async (width) => {
@@ -162,11 +168,13 @@ test.each([390, 1280])("at %i px the auditor's page is readable, and names stay 
     'minimum.yaml',
     ABOUT,
   );
-  const { page, complaints } = await browser.open(html, { viewport: { width, height: 844 } });
+  const { page, consoleMessages: complaints } = await browser.open(html, {
+    viewport: { width, height: 844 },
+  });
   expect(await page.locator('h1').innerText()).toMatch(/^FAIL: 1 of 3 clusters/);
   expect(await page.locator('body').innerText()).toContain('<img src=x');
-  expect({ complaints, isHurt: await isHurt(page) }).toEqual({ complaints: [], isHurt: false });
-  expect(await page.evaluate(overflowing)).toEqual([]);
-  expect(await page.evaluate(structuralFaults)).toEqual([]);
-  expect((await page.evaluate(lowContrasts)).low).toEqual([]);
+  expect({ complaints, isHurt: await hasRunScript(page) }).toEqual({ complaints: [], isHurt: false });
+  expect(await page.evaluate(findOverflowing)).toEqual([]);
+  expect(await page.evaluate(findStructuralFaults)).toEqual([]);
+  expect((await page.evaluate(findLowContrasts)).low).toEqual([]);
 });

@@ -11,7 +11,7 @@ const Bytes: new (content: ArrayLike<number> | number) => Uint8Array<ArrayBuffer
 /** The part of the Buffer of Node.js that the pure folders use. `build.mjs` puts it in the place of the global one. */
 class PageBuffer extends Bytes {
   static from(source: string | ArrayLike<number>, encoding: Encoding = 'utf8'): PageBuffer {
-    return new PageBuffer(typeof source === 'string' ? bytesOf(source, encoding) : source);
+    return new PageBuffer(typeof source === 'string' ? encodeString(source, encoding) : source);
   }
 
   static byteLength(text: string): number {
@@ -39,20 +39,20 @@ class PageBuffer extends Bytes {
   override toString(encoding: Encoding = 'utf8', start = 0, end = this.length): string {
     const bytes = this.subarray(start, end);
     if (encoding === 'utf8') return decoder.decode(bytes);
-    if (encoding === 'utf16le') return textOf(new Uint16Array(bytes.slice().buffer));
-    const text = textOf(bytes);
+    if (encoding === 'utf16le') return fromCharCodes(new Uint16Array(bytes.slice().buffer));
+    const text = fromCharCodes(bytes);
     return encoding === 'base64' ? btoa(text) : text;
   }
 }
 
-function textOf(units: Uint8Array | Uint16Array): string {
+function fromCharCodes(units: Uint8Array | Uint16Array): string {
   let text = '';
   for (let at = 0; at < units.length; at += MAX_ARGUMENTS)
     text += String.fromCharCode(...units.subarray(at, at + MAX_ARGUMENTS));
   return text;
 }
 
-function bytesOf(text: string, encoding: Encoding): ArrayLike<number> {
+function encodeString(text: string, encoding: Encoding): ArrayLike<number> {
   switch (encoding) {
     case 'utf8':
       return utf8.encode(text);
@@ -64,7 +64,7 @@ function bytesOf(text: string, encoding: Encoding): ArrayLike<number> {
       return Uint8Array.from({ length: text.length }, (_, at) => text.charCodeAt(at));
     case 'base64':
       try {
-        return bytesOf(atob(text), 'latin1');
+        return encodeString(atob(text), 'latin1');
       } catch {
         return [];
       }

@@ -1,4 +1,4 @@
-import { decide } from '../../../src/page/decision.ts';
+import { renderDecisionView } from '../../../src/page/decision.ts';
 import { readPolicy } from '../../../src/page/read-policy.ts';
 
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]\n';
@@ -6,6 +6,6 @@ const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metad
 // Browsers remove line breaks from a pasted text, or replace them by spaces.
 test.each(['', ' '])('a command of several lines, joined by %j', (joint) => {
   const request = ['kubectl get pods \\', '  -n prod \\', '-o yaml \\'].join(joint);
-  const { decision } = decide(readPolicy(POLICY), { request, user: '', groups: '' });
+  const { decision } = renderDecisionView(readPolicy(POLICY), { request, user: '', groups: '' });
   expect(decision).toContain('verb=list pods namespace=prod.');
 });

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { edited } from '../../../src/analysis/edit/edit-text.ts';
-import { findingsOf } from '../../../src/page/findings.ts';
+import { renderLintResult } from '../../../src/page/findings.ts';
 import { readPolicy } from '../../../src/page/read-policy.ts';
 
 const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n';
@@ -11,13 +11,13 @@ test.each([
   ['a missing level', `${HEAD}- users: [jane]\n`, 'level: Required value'],
   ['advice of lint about a level', `${HEAD}- level: Metadata\n`, 'Changes of RBAC are recorded'],
 ])('%s: the finding is a sentence, and names fields as they are written', (_, text, expected) => {
-  expect(findingsOf(text, readPolicy(text)).findings).toContain(`</a>: ${expected}`);
+  expect(renderLintResult(text, readPolicy(text)).findings).toContain(`</a>: ${expected}`);
 });
 
 test('no advice names a preset or an option of the command line', () => {
   const some = `${HEAD}- level: Metadata\n  resources: [{group: '', resources: [secrets]}]\n`;
   const advice = [`${HEAD}- level: Metadata\n`, some].flatMap((text) =>
-    findingsOf(text, readPolicy(text)).notes.map((note) => note.advice),
+    renderLintResult(text, readPolicy(text)).notes.map((note) => note.advice),
   );
   expect(advice).toContain('add rules with level: None above this rule');
   expect(advice).toContainEqual(expect.stringMatching(/^record them in rules at the end.*nonResourceURLs$/));
@@ -26,7 +26,7 @@ test('no advice names a preset or an option of the command line', () => {
 
 test('the findings include a minimum, and an invalid one is named', () => {
   const text = `${HEAD}- level: None\n  users: [robot]\n- level: Metadata\n`;
-  const withMinimum = (rules: string) => findingsOf(text, readPolicy(text), HEAD + rules);
+  const withMinimum = (rules: string) => renderLintResult(text, readPolicy(text), HEAD + rules);
   expect(withMinimum('# Everything.\n- level: Metadata\n').findings).toContain(
     'The minimum requires Metadata',
   );
@@ -43,7 +43,7 @@ test('the minimum can be the manifest of its ConfigMap', () => {
       metadata: { name: 'audit-policy-minimum' },
       data,
     };
-    return findingsOf(text, readPolicy(text), stringify(manifest));
+    return renderLintResult(text, readPolicy(text), stringify(manifest));
   };
   expect(withKey('refuse').findings).toMatch(/>error<.*The minimum requires Metadata/);
   expect(withKey('warn').findings).toMatch(/>warning<.*The minimum requires Metadata/);
@@ -52,7 +52,7 @@ test('the minimum can be the manifest of its ConfigMap', () => {
 
 test('one button corrects a field that is misspelt and no list', () => {
   const text = `${HEAD}- level: None\n  user: jane\n- level: Metadata\n`;
-  const [first] = findingsOf(text, readPolicy(text)).notes;
+  const [first] = renderLintResult(text, readPolicy(text)).notes;
   expect(edited(text, first!.edit!)).toBe(text.replace('user: jane', 'users: [jane]'));
 });
 
@@ -65,7 +65,7 @@ test.each([
   ],
 ])('the advice for %j says what to do', (field, advice, hasButton) => {
   const text = `${HEAD}- level: None\n  ${field}\n- level: Metadata\n`;
-  const { notes } = findingsOf(text, readPolicy(text));
+  const { notes } = renderLintResult(text, readPolicy(text));
   expect(notes.map((note) => [note.advice, note.edit !== undefined])).toEqual(
     advice.map((one) => [one, hasButton]),
   );
@@ -74,13 +74,15 @@ test.each([
 test('advice that would break the minimum gets no button', () => {
   const text = `${HEAD}- level: Metadata\n`;
   const dropsNoise = (minimum?: string) =>
-    findingsOf(text, readPolicy(text), minimum).notes.some(({ edit }) => edit?.text.includes('level: None'));
+    renderLintResult(text, readPolicy(text), minimum).notes.some(({ edit }) =>
+      edit?.text.includes('level: None'),
+    );
   expect([dropsNoise(), dropsNoise(`${HEAD}# Everything.\n- level: Metadata\n`)]).toEqual([true, false]);
 });
 
 test('a button that --fix would not press says what changes', () => {
   const text = `${HEAD}- level: Metadata\n`;
-  expect(findingsOf(text, readPolicy(text)).findings).toMatch(
+  expect(renderLintResult(text, readPolicy(text)).findings).toMatch(
     /<\/button>\s*<p class="note">This change omits the stage RequestReceived of user=/,
   );
 });
