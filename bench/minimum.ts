@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { correctText } from '../src/analysis/lint/correct-text.ts';
+import { fixText } from '../src/analysis/lint/correct-text.ts';
 import { readMinimumFile } from '../src/analysis/minimum/config-map.ts';
 import { STANDARD_MINIMUMS } from '../src/analysis/minimum/standards.ts';
 import { readPolicyFile } from '../src/policy/content.ts';
@@ -46,7 +46,7 @@ function measureRepair(): string {
   );
   const { minimums } = readMinimumFile(STANDARD_MINIMUMS.get('minimum-pci') ?? '');
   const started = process.cpuUsage();
-  const { corrections } = correctText(policy, readPolicyFile, { minimums });
+  const { fixes: corrections } = fixText(policy, readPolicyFile, { minimums });
   const { user, system } = process.cpuUsage(started);
   return `lint --fix with minimum-pci, 97 lines, ${corrections.length} fixes: ${Math.round((user + system) / 1000)} ms of CPU time\n`;
 }

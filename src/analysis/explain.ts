@@ -4,8 +4,8 @@ import type { AuditPolicy, GroupResources, PolicyRule } from '../policy/types.ts
 import { formatList } from '../text/format.ts';
 import { joinResource } from '../policy/kubernetes-api.ts';
 import { MAX_LISTED } from './diff/fields.ts';
-import { sendsObject, whyNoBody } from './recorded-bodies.ts';
-import { kindOfRequest, stagesOf } from './recorded-stages.ts';
+import { sendsObject, explainMissingBody } from './recorded-bodies.ts';
+import { getRequestKind, listRecordedStages } from './recorded-stages.ts';
 
 interface RuleVerdict {
   /** Index, from 0. */
@@ -29,20 +29,21 @@ export interface Explanation {
 export function explain(policy: AuditPolicy, request: RequestAttributes): Explanation {
   const decision = evaluate(policy, request);
   const rules = (policy.rules ?? []).map((rule, index): RuleVerdict => {
-    const mismatch = firstMismatch(rule, request);
+    const mismatch = findMismatch(rule, request);
     if (mismatch !== undefined) return { rule: index, level: rule.level, verdict: 'no', mismatch };
     return { rule: index, level: rule.level, verdict: index === decision.rule ? 'decides' : 'late' };
   });
-  const reason = whyNoBody(request) ?? (decision.level === 'Request' ? whyNoObject(request) : undefined);
+  const reason =
+    explainMissingBody(request) ?? (decision.level === 'Request' ? explainMissingObject(request) : undefined);
   return {
     decision,
-    stages: stagesOf(decision, kindOfRequest(request)),
+    stages: listRecordedStages(decision, getRequestKind(request)),
     ...(reason === undefined ? {} : { whyNoBody: reason }),
     rules,
   };
 }
 
-function whyNoObject(request: RequestAttributes): string | undefined {
+function explainMissingObject(request: RequestAttributes): string | undefined {
   if (sendsObject(request)) return undefined;
   return request.verb.startsWith('delete') ? 'a deletion sends at most its options' : 'a read sends none';
 }
@@ -62,7 +63,7 @@ const FIELDS = ['users', 'userGroups', 'verbs', 'namespaces', 'resources', 'nonR
  * Returns undefined if the rule matches. The evaluator checks each criterion as a rule of its own, so the semantics
  * exist only once.
  */
-export function firstMismatch(rule: PolicyRule, request: RequestAttributes): Mismatch | undefined {
+export function findMismatch(rule: PolicyRule, request: RequestAttributes): Mismatch | undefined {
   const isForResources = Boolean(rule.namespaces?.length) || Boolean(rule.resources?.length);
   for (const field of FIELDS) {
     // kube-apiserver ignores the URLs of a rule that also has resources or namespaces.
@@ -70,35 +71,35 @@ export function firstMismatch(rule: PolicyRule, request: RequestAttributes): Mis
     const list = rule[field];
     if (!list?.length) continue;
     if (compileRule({ level: rule.level, [field]: list })(request)) continue;
-    const reason = reasonFor(field, rule, request);
+    const reason = describeMismatch(field, rule, request);
     const isMissingGroup = field === 'userGroups' && request.user !== null;
-    const text = isMissingGroup ? `user is not in ${listed(rule.userGroups)}` : `${field}: ${reason}`;
+    const text = isMissingGroup ? `user is not in ${formatLiterals(rule.userGroups)}` : `${field}: ${reason}`;
     return { field, reason, text };
   }
   return undefined;
 }
 
-function reasonFor(field: Mismatch['field'], rule: PolicyRule, request: RequestAttributes): string {
+function describeMismatch(field: Mismatch['field'], rule: PolicyRule, request: RequestAttributes): string {
   switch (field) {
     case 'users':
       return request.user === null
         ? 'the request has no user'
-        : `${quote(request.user)} is not among ${listed(rule.users)}`;
+        : `${quote(request.user)} is not among ${formatLiterals(rule.users)}`;
     case 'userGroups':
       if (request.user === null) return 'the request has no user';
       return request.groups.length === 0
         ? 'the user is in no group'
-        : `none of ${listed(request.groups)} is among ${listed(rule.userGroups)}`;
+        : `none of ${formatLiterals(request.groups)} is among ${formatLiterals(rule.userGroups)}`;
     case 'verbs':
-      return `${quote(request.verb)} is not among ${listed(rule.verbs)}`;
+      return `${quote(request.verb)} is not among ${formatLiterals(rule.verbs)}`;
     case 'namespaces':
       if (!request.isResourceRequest) return 'the request is for a URL, but the rule is for resources';
       return request.namespace === ''
-        ? `cluster scope (""), which is not among ${listed(rule.namespaces)}`
-        : `${quote(request.namespace)} is not among ${listed(rule.namespaces)}`;
+        ? `cluster scope (""), which is not among ${formatLiterals(rule.namespaces)}`
+        : `${quote(request.namespace)} is not among ${formatLiterals(rule.namespaces)}`;
     case 'resources':
       return request.isResourceRequest
-        ? resourcesReason(rule.resources ?? [], request)
+        ? describeResourceMismatch(rule.resources ?? [], request)
         : 'the request is for a URL, but the rule is for resources';
     case 'nonResourceURLs':
       return request.isResourceRequest
@@ -108,35 +109,35 @@ function reasonFor(field: Mismatch['field'], rule: PolicyRule, request: RequestA
 }
 
 /** Explains the closest match: group but not resource, or resource but not name. */
-function resourcesReason(entries: readonly GroupResources[], request: RequestAttributes): string {
+function describeResourceMismatch(entries: readonly GroupResources[], request: RequestAttributes): string {
   const { apiGroup, resource, subresource, name } = request;
-  const ofGroup = entries.filter(({ group = '' }) => group === '*' || group === apiGroup);
-  if (ofGroup.length === 0) {
-    const groups = [...new Set(entries.map(({ group = '' }) => groupText(group)))];
-    return `the rule is for ${formatList(groups)}, not for ${groupText(apiGroup)}`;
+  const groupEntries = entries.filter(({ group = '' }) => group === '*' || group === apiGroup);
+  if (groupEntries.length === 0) {
+    const groups = [...new Set(entries.map(({ group = '' }) => formatGroup(group)))];
+    return `the rule is for ${formatList(groups)}, not for ${formatGroup(apiGroup)}`;
   }
-  const named = ofGroup.find(({ resources = [] }) =>
+  const entry = groupEntries.find(({ resources = [] }) =>
     compileRule({ level: 'None', resources: [{ group: apiGroup, resources }] })(request),
   );
-  if (named !== undefined)
+  if (entry !== undefined)
     return name === ''
-      ? `the request has no object name, but the entry requires ${listed(named.resourceNames)}`
-      : `the name ${quote(name)} is not among ${listed(named.resourceNames)}`;
-  const wanted = ofGroup.flatMap(({ resources = [] }) => resources);
-  const asked = joinResource({ resource, subresource });
+      ? `the request has no object name, but the entry requires ${formatLiterals(entry.resourceNames)}`
+      : `the name ${quote(name)} is not among ${formatLiterals(entry.resourceNames)}`;
+  const ruleResources = groupEntries.flatMap(({ resources = [] }) => resources);
+  const requested = joinResource({ resource, subresource });
   const hint =
-    subresource !== '' && wanted.includes(resource)
+    subresource !== '' && ruleResources.includes(resource)
       ? `; ${quote(resource)} does not include its subresources, "${resource}/*" does`
       : '';
-  return `${quote(asked)} is not among ${list(wanted)} of ${groupText(apiGroup)}${hint}`;
+  return `${quote(requested)} is not among ${list(ruleResources)} of ${formatGroup(apiGroup)}${hint}`;
 }
 
-function groupText(group: string): string {
+function formatGroup(group: string): string {
   return group === '' ? 'the core group' : `group ${quote(group)}`;
 }
 
 /** Formats a list in which `*` has no special meaning. */
-function listed(items: readonly string[] = []): string {
+function formatLiterals(items: readonly string[] = []): string {
   return list(items) + (items.includes('*') ? ' ("*" is not a wildcard here)' : '');
 }
 

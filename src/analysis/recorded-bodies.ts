@@ -30,7 +30,7 @@ export const SENDS_OBJECT: RequestPattern = {
 export const sendsObject = compileRule({ level: '', ...SENDS_OBJECT });
 
 /** Returns the reason why no level records a body of this request; undefined if one does. */
-export function whyNoBody(request: RequestAttributes): string | undefined {
+export function explainMissingBody(request: RequestAttributes): string | undefined {
   const { isResourceRequest, apiGroup, subresource, verb } = request;
   if (!isResourceRequest) return isDiscovery(request) ? undefined : 'only the URLs of discovery have one';
   if (AGGREGATED_GROUPS.includes(apiGroup)) return `another API server answers requests for ${apiGroup}`;

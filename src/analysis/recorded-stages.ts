@@ -16,16 +16,16 @@ export const STAGE_WITHOUT_USER = 'ResponseStarted' satisfies Stage;
 
 const STREAMED_SUBRESOURCES: readonly string[] = ['attach', 'exec', 'log', 'portforward', 'proxy'];
 const STREAMED_VERBS: readonly string[] = ['watch', 'proxy'];
-const PROFILES = '/debug/pprof/';
+const PPROF_PREFIX = '/debug/pprof/';
 
-export function kindOfRequest(request: RequestAttributes): RequestKind {
+export function getRequestKind(request: RequestAttributes): RequestKind {
   if (request.user === null) return 'unauthenticated';
   return isLongRunning(request) ? 'long' : 'plain';
 }
 
 /** Follows kube-apiserver's `BasicLongRunningRequestCheck`. */
 export function isLongRunning({ verb, subresource, isResourceRequest, path }: RequestAttributes): boolean {
-  if (!isResourceRequest) return path.startsWith(PROFILES);
+  if (!isResourceRequest) return path.startsWith(PPROF_PREFIX);
   return STREAMED_VERBS.includes(verb) || STREAMED_SUBRESOURCES.includes(subresource);
 }
 
@@ -33,16 +33,16 @@ export function isLongRunning({ verb, subresource, isResourceRequest, path }: Re
 export const LONG_RUNNING: readonly RequestPattern[] = [
   { verbs: [...STREAMED_VERBS], resources: [{ group: '*' }] },
   { resources: [{ group: '*', resources: STREAMED_SUBRESOURCES.map((name) => `*/${name}`) }] },
-  { nonResourceURLs: [`${PROFILES}*`] },
+  { nonResourceURLs: [`${PPROF_PREFIX}*`] },
 ];
 
 /** Returns the stages that are recorded, including Panic; empty for level None. */
-export function stagesOf({ level, omitStages }: Decision, kind: RequestKind): string[] {
+export function listRecordedStages({ level, omitStages }: Decision, kind: RequestKind): string[] {
   if (level === 'None') return [];
-  return STAGES.filter((stage) => !omitStages.includes(stage) && has(kind, stage));
+  return STAGES.filter((stage) => !omitStages.includes(stage) && hasStage(kind, stage));
 }
 
-function has(kind: RequestKind, stage: string): boolean {
+function hasStage(kind: RequestKind, stage: string): boolean {
   if (kind === 'unauthenticated') return stage === STAGE_WITHOUT_USER;
   return kind === 'long' || stage !== 'ResponseStarted';
 }

@@ -1,9 +1,9 @@
 import { explain, type Explanation } from '../analysis/explain.ts';
-import { answersOf } from '../analysis/lint/questions.ts';
-import { requestOfEvent } from '../analysis/request-parsing/audit-event.ts';
-import { filesOf, kubectlRequests } from '../analysis/request-parsing/kubectl.ts';
-import { shellWords } from '../analysis/request-parsing/kubectl-line.ts';
-import { noteText, UnclearRequest, userOf } from '../analysis/request-parsing/request-spec.ts';
+import { answerQuestions } from '../analysis/lint/questions.ts';
+import { toEventRequest } from '../analysis/request-parsing/audit-event.ts';
+import { listManifestFiles, predictRequests } from '../analysis/request-parsing/kubectl.ts';
+import { splitShellWords } from '../analysis/request-parsing/kubectl-line.ts';
+import { formatNote, UnclearRequest, toRequestUser } from '../analysis/request-parsing/request-spec.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
@@ -83,7 +83,7 @@ export function renderPolicyQuestions(content: PolicyContent): string {
   const policy = content.accepted?.policy ?? content.running;
   const subject = content.accepted ? 'This policy' : 'With its errors, this policy';
   return policy
-    ? renderQuestions(answersOf(policy), (rule) => renderRuleLink(content, rule), subject).toString()
+    ? renderQuestions(answerQuestions(policy), (rule) => renderRuleLink(content, rule), subject).toString()
     : '';
 }
 
@@ -110,24 +110,24 @@ function parseRequestForm(form: RequestForm): { requests: SentRequest[]; notes: 
       throw new UnclearRequest('this is not a complete audit event. Paste one line of the log');
     const isNamed = user !== '' || groups.length > 0;
     return {
-      requests: [{ request: requestOfEvent(event).request }],
+      requests: [{ request: toEventRequest(event).request }],
       notes: isNamed ? ['user and groups are those of the event, not those above'] : [],
       args: ['--event', 'event.json'],
     };
   }
-  const who = userOf({ ...(user === '' ? {} : { user }), groups });
+  const who = toRequestUser({ ...(user === '' ? {} : { user }), groups });
   // A document may show the prompt. A browser removes the line breaks of a pasted text, or makes spaces of them.
-  const words = shellWords(request.replaceAll(/^\s*\$ |\\(?=\s|$)/g, ''));
-  if (filesOf(words).length > 0)
+  const words = splitShellWords(request.replaceAll(/^\s*\$ |\\(?=\s|$)/g, ''));
+  if (listManifestFiles(words).length > 0)
     throw new UnclearRequest(
       'this page cannot read the file of -f. Write, for example: kubectl create deployment web',
     );
-  const { steps, notes } = kubectlRequests(words);
+  const { steps, notes } = predictRequests(words);
   return {
     requests: steps
       .filter(({ isMain }) => isMain)
       .map(({ target, note }) => ({ request: { ...who, ...target }, when: note })),
-    notes: notes.map((note) => noteText(note, HINTS)),
+    notes: notes.map((note) => formatNote(note, HINTS)),
     args: [
       ...(user === '' ? [] : ['--user', user]),
       ...groups.flatMap((one) => ['--group', one]),

@@ -1,4 +1,4 @@
-import type { Side } from '../analysis/diff/changes.ts';
+import type { RuleOutcome } from '../analysis/diff/changes.ts';
 import { diffPolicies } from '../analysis/diff/diff.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import { formatErrors } from '../policy/problem.ts';
@@ -56,6 +56,6 @@ export function renderPolicyDiff({ before, after }: PolicyVersions): string {
   }`.toString();
 }
 
-function formatSide({ level, ruleLevel, rule }: Side): string {
+function formatSide({ level, ruleLevel, rule }: RuleOutcome): string {
   return `${level === 'None' ? 'not recorded' : ruleLevel}, ${rule < 0 ? 'no rule' : `rule\u00a0${rule + 1}`}`;
 }

@@ -1,6 +1,6 @@
-import { type Edit, edited } from '../analysis/edit/edit-text.ts';
+import { type Edit, applyEdit } from '../analysis/edit/edit-text.ts';
 import { applySuppressions } from '../analysis/lint/ignore.ts';
-import { byWeight, type Finding, lintPolicy } from '../analysis/lint/lint.ts';
+import { compareFindings, type Finding, lintPolicy } from '../analysis/lint/lint.ts';
 import { findRule } from '../analysis/lint/registry.ts';
 import { SEVERITIES, type Severity } from '../analysis/lint/rule.ts';
 import { findSideEffect } from '../analysis/lint/safety.ts';
@@ -44,12 +44,12 @@ export function renderLintResult(
   const { findings, checked } = lintPolicy(content, { minimums });
   const visible = applySuppressions(text, findings, checked)
     .findings.filter((finding) => !hasLog || !findRule(finding)?.assumesTraffic)
-    .sort(byWeight);
+    .sort(compareFindings);
   // Lint has tried its fixes for leaks, but not against a minimum.
   const countErrors = (policy: PolicyContent): number => {
     const all =
       hasMinimum && content.accepted
-        ? lintPolicy(policy, { minimums, isQuick: true }).findings
+        ? lintPolicy(policy, { minimums, skipFixTrials: true }).findings
         : policy.problems;
     return all.filter(({ severity }) => severity === 'error').length;
   };
@@ -59,7 +59,7 @@ export function renderLintResult(
   const notes = visible.map(({ severity, hint, position, fix, exemption }): Note => {
     const note = { line: position?.line ?? 1, severity, advice: hint };
     const edit = fix && triesLeft-- > 0 ? computeEdit(text, content, fix.changes) : undefined;
-    const result = edit && readPolicy(edited(text, edit));
+    const result = edit && readPolicy(applyEdit(text, edit));
     if (edit === undefined || result === undefined || countErrors(result) > errors) return note;
     const after = result.accepted?.policy ?? result.running;
     const sideEffect = before && after && findSideEffect(before, after, exemption);

@@ -1,4 +1,4 @@
-import { edited } from '../analysis/edit/edit-text.ts';
+import { applyEdit } from '../analysis/edit/edit-text.ts';
 import { connectAddress } from './address.ts';
 import type { RequestForm } from './decision.ts';
 import { Editor } from './editor.ts';
@@ -164,7 +164,7 @@ function handleClicks(main: HTMLElement, editor: Editor): void {
     }));
     for (const { dataset } of buttons) delete dataset.start;
     // From the last one, since each lands before those at the same place.
-    const after = edits.reduceRight(edited, editor.text);
+    const after = edits.reduceRight(applyEdit, editor.text);
     const start = Math.min(...edits.map((edit) => edit.start));
     const end = Math.max(...edits.map((edit) => edit.end));
     editor.write({ start, end, text: after.slice(start, after.length - editor.text.length + end) });

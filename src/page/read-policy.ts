@@ -1,6 +1,6 @@
 import { type Edit, editBetween, editText } from '../analysis/edit/edit-text.ts';
 import { readObjects } from '../analysis/embedded/objects.ts';
-import { embeddedPolicies, isAuditPolicy } from '../analysis/embedded/policies.ts';
+import { findEmbeddedPolicies, isAuditPolicy } from '../analysis/embedded/policies.ts';
 import { at, getString } from '../api/json.ts';
 import type { Change } from '../policy/change.ts';
 import { readPolicyFile, readPolicySpec, locateRules, type PolicyContent } from '../policy/content.ts';
@@ -25,7 +25,7 @@ export function readPolicy(text: string): PolicyContent {
   const isFile = objects.some(({ value }) => value === undefined || isAuditPolicy(value));
   const [embedded, next] = isFile
     ? []
-    : objects.flatMap((object) => embeddedPolicies(object, lines)).filter(({ path }) => path !== '');
+    : objects.flatMap((object) => findEmbeddedPolicies(object, lines)).filter(({ path }) => path !== '');
   if (embedded !== undefined)
     return warnAboutNext(embedded.content, next && (next.content.locate?.([], 'value')?.line ?? 1));
   const other = objects.length === 1 ? readOtherKind(objects[0]?.value) : undefined;

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { type Edit, editText } from '../analysis/edit/edit-text.ts';
-import { addTo } from '../analysis/lint/fix.ts';
+import { appendItems } from '../analysis/lint/fix.ts';
 import { type Change, insertAt } from '../policy/change.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../policy/decode/policy.ts';
@@ -107,8 +107,8 @@ export function buildOmitStageRow(
   const { policy } = content.accepted ?? {};
   const changes =
     rules?.flatMap((i) =>
-      addTo(['rules', i, 'omitStages'], policy?.rules?.[i]?.omitStages, ['RequestReceived']),
-    ) ?? addTo(['omitStages'], policy?.omitStages, ['RequestReceived']);
+      appendItems(['rules', i, 'omitStages'], policy?.rules?.[i]?.omitStages, ['RequestReceived']),
+    ) ?? appendItems(['omitStages'], policy?.omitStages, ['RequestReceived']);
   const place = rules ? ` in ${formatList(rules.map((rule) => formatRule(rule)))}` : '';
   return {
     drops: `the second event of each request, by omitStages: [RequestReceived]${place}`,

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { shellWords } from '../../src/analysis/request-parsing/kubectl-line.ts';
+import { splitShellWords } from '../../src/analysis/request-parsing/kubectl-line.ts';
 import { sharedApi, sharedKubeconfig } from '../support/api.ts';
 import { template } from '../support/chart.ts';
 import { runOn } from '../support/cli.ts';
@@ -19,7 +19,7 @@ test('the plugin commands of docs/operations.md are valid', async () => {
   const own = commands.filter((command) => command.startsWith(PLUGIN));
   expect(own).toHaveLength(2);
   for (const command of own) {
-    const { code } = await runOn(sharedKubeconfig(), shellWords(command.slice(PLUGIN.length)));
+    const { code } = await runOn(sharedKubeconfig(), splitShellWords(command.slice(PLUGIN.length)));
     // Exit code 1 means that something is wrong, or that there is no cluster yet. Exit code 2 would mean wrong usage.
     expect([0, 1]).toContain(code);
   }

@@ -1,4 +1,4 @@
-import { parseKubectl, shellWords } from '../../src/analysis/request-parsing/kubectl-line.ts';
+import { parseKubectl, splitShellWords } from '../../src/analysis/request-parsing/kubectl-line.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
@@ -22,7 +22,7 @@ afterAll(() => s.stop());
 
 /** Does the same as this `kubectl annotate` command. */
 async function annotate(command: string): Promise<void> {
-  const { args, flags } = parseKubectl(shellWords(command));
+  const { args, flags } = parseKubectl(splitShellWords(command));
   const [kind = '', ...words] = args;
   const pathOf = { clusterauditpolicy: auditPolicies, clusterdeployment: clusterDeployments }[
     kind.replace(/s$/, '')

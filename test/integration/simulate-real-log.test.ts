@@ -1,4 +1,4 @@
-import { whyNoBody } from '../../src/analysis/recorded-bodies.ts';
+import { explainMissingBody } from '../../src/analysis/recorded-bodies.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
 import type { RuleResult, Simulation, Unknown } from '../../src/logs/simulate/model/result.ts';
 import { differences } from '../support/audit-log/differences.ts';
@@ -95,7 +95,7 @@ test('no level records a body of a stream or a URL, unless the request fails', (
     ({ event }) => Number(dig(event, 'responseStatus', 'code') ?? 0) < 400,
   );
   const [without = [], others = []] = [true, false].map((isExpected) =>
-    events.filter(({ request }) => (whyNoBody(request) !== undefined) === isExpected),
+    events.filter(({ request }) => (explainMissingBody(request) !== undefined) === isExpected),
   );
   const hasBody = ({ requestBody, responseBody }: WrittenEvent) => requestBody + responseBody > 0;
   expect(without.filter(hasBody).map(titleOf)).toEqual([]);

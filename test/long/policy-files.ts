@@ -10,7 +10,7 @@ import { compilePolicy } from '../../src/policy/evaluate.ts';
 import { parseKubernetesVersion, type KubernetesVersion } from '../../src/policy/kubernetes-version.ts';
 import { PRESETS } from '../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS } from '../../src/analysis/presets/preset.ts';
-import { loadRefusal } from '../oracle/load-refusal.ts';
+import { predictLoadError } from '../oracle/load-refusal.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { RELEASES } from '../control-plane/releases.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
@@ -183,7 +183,7 @@ async function checkAccepted(server: Server, { content }: Accepted): Promise<str
   const refusals = content.checkVersion(server.version);
   const { isUp, said } = await server.restart(content.yaml);
   if (refusals.length > 0) {
-    const words = loadRefusal(content.policy, server.version) ?? '(nothing)';
+    const words = predictLoadError(content.policy, server.version) ?? '(nothing)';
     return [...(isUp ? ['it starts'] : []), ...(said.includes(words) ? [] : [`it does not say: ${words}`])];
   }
   if (!isUp) return [`it ends: ${lastLine(said)}`];
@@ -211,7 +211,7 @@ async function checkRefused(server: Server, { file, says = '', readOtherwise }: 
   if (!readOtherwise) {
     if (isUp) return [`kube-apiserver starts, and audits the GET at ${await server.levelOfGet()}`];
     const { policy } = decodePolicyText(file);
-    const words = [says, policy ? (loadRefusal(policy, server.version) ?? '') : ''];
+    const words = [says, policy ? (predictLoadError(policy, server.version) ?? '') : ''];
     return words
       .filter((part) => !said.includes(part))
       .map((part) => `it ends, but does not say ${JSON.stringify(part)}: ${lastLine(said)}`);

@@ -26,10 +26,10 @@ export async function askOracle(questions: readonly object[], version?: OracleVe
   return answered
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => expectOf(JSON.parse(line)));
+    .map((line) => readExpectation(JSON.parse(line)));
 }
 
-function expectOf(answer: unknown): unknown {
+function readExpectation(answer: unknown): unknown {
   if (typeof answer === 'object' && answer !== null && 'expect' in answer) return answer.expect;
   throw new Error('the oracle answered without `expect`');
 }

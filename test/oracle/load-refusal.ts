@@ -8,7 +8,7 @@ import { NO_RULES, aggregate, validatePolicy } from '../../src/policy/validate.t
  * (`LoadPolicyFromBytes` of k8s.io/apiserver's pkg/audit/policy/reader.go). If the policy cannot be rendered, returns
  * the reason. Returns undefined if the API server would start.
  */
-export function loadRefusal(policy: AuditPolicy, version: KubernetesVersion): string | undefined {
+export function predictLoadError(policy: AuditPolicy, version: KubernetesVersion): string | undefined {
   const read = roundTripPolicy(policy);
   if (!read.ok) return read.error;
   const errors = validatePolicy(read.policy, version);

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import fc from 'fast-check';
-import { requestChanges } from '../../src/analysis/diff/changes.ts';
+import { diffRequests } from '../../src/analysis/diff/changes.ts';
 import { editText } from '../../src/analysis/edit/edit-text.ts';
-import { policyFacts } from '../../src/analysis/lint/decisions.ts';
+import { analyzePolicy } from '../../src/analysis/lint/decisions.ts';
 import { type Finding, lintPolicy, type LintOptions } from '../../src/analysis/lint/lint.ts';
-import { LOSSES } from '../../src/analysis/lint/losses.ts';
-import { matchable } from '../../src/analysis/lint/matchable.ts';
+import { SECURITY_RELEVANT } from '../../src/analysis/lint/losses.ts';
+import { toMatchable } from '../../src/analysis/lint/matchable.ts';
 import { LINT_RULES } from '../../src/analysis/lint/registry.ts';
 import type { Profile } from '../../src/analysis/lint/rule.ts';
 import { readMinimumFile } from '../../src/analysis/minimum/config-map.ts';
@@ -20,8 +20,8 @@ import { compileRule, evaluate } from '../../src/policy/evaluate.ts';
 import { READS, RESOURCE_VERBS, WRITES } from '../../src/policy/kubernetes-api.ts';
 import { NEWEST_TESTED } from '../../src/policy/kubernetes-version.ts';
 import { type AuditPolicy, LEVELS, type PolicyRule } from '../../src/policy/types.ts';
-import { corpus } from '../corpus/lint/golden.ts';
-import { exampleFile, exampleOptions } from '../unit/analysis/lint/example.ts';
+import { listCorpusFiles } from '../corpus/lint/golden.ts';
+import { toExampleFile, toExampleOptions } from '../unit/analysis/lint/example.ts';
 import { checkAutomaticFixes } from './fix-oracle.ts';
 
 /** Follows each correction of lint, and compares the policies before and after it. */
@@ -35,7 +35,7 @@ const LABELLED = join(import.meta.dirname, '../corpus/lint/labelled');
 
 /** Paths of the policies of the whole corpus. */
 export function corpusFiles(): string[] {
-  return [...corpus(), ...readdirSync(LABELLED).map((name) => join(LABELLED, name))];
+  return [...listCorpusFiles(), ...readdirSync(LABELLED).map((name) => join(LABELLED, name))];
 }
 
 /** The bad examples of the lint rules and the valid policies of the corpus, each under its own profile. */
@@ -47,7 +47,7 @@ export function writtenSamples(): Sample[] {
   return [
     // The example of AP042 is two hundred copies of one rule.
     ...LINT_RULES.filter(({ id }) => id !== 'AP042').flatMap((rule) =>
-      samplesOf(rule.id, exampleFile(rule.docs.bad), exampleOptions(rule)),
+      samplesOf(rule.id, toExampleFile(rule.docs.bad), toExampleOptions(rule)),
     ),
     ...corpusFiles().flatMap((file) => {
       const text = readFileSync(file, 'utf8');
@@ -130,7 +130,7 @@ const ABOUT: Record<string, (own: RequestPattern) => RequestPattern[]> = {
   AP046: () => [],
   AP047: (own) => [own],
   AP050: (own) =>
-    [RBAC, ...LOSSES.flatMap(({ parts }) => Object.values(parts))].map(({ resources = [] }) => ({
+    [RBAC, ...SECURITY_RELEVANT.flatMap(({ parts }) => Object.values(parts))].map(({ resources = [] }) => ({
       ...own,
       verbs: [],
       resources,
@@ -185,8 +185,8 @@ export function faultsOfAutomaticFixes({ policy, options }: Sample): { fixes: nu
 
 /** Counts the rules that decide no real request. */
 function idleRules(policy: AuditPolicy): number {
-  const { rules, space } = policyFacts(policy);
-  return rules.filter((_, index) => space.decidedBy(index, {}) === undefined).length;
+  const { rules, space } = analyzePolicy(policy);
+  return rules.filter((_, index) => space.findRequest(index, {}) === undefined).length;
 }
 
 /** @param findings all of the policy */
@@ -203,7 +203,7 @@ export function faultsOf(
   const after = withChanges(policy, fix.changes);
   // The only rule of a policy may match nothing, and `--fix` keeps it.
   if (after.rules?.length === 0) return [];
-  const now = lint(after, { ...options, isQuick: true });
+  const now = lint(after, { ...options, skipFixTrials: true });
   const recordOf = (one: AuditPolicy, { request }: Witness) => {
     const { level, omitStages } = evaluate(one, request);
     return JSON.stringify([level, omitStages]);
@@ -308,9 +308,9 @@ function strayChanges(
 function changesOf(before: AuditPolicy, after: AuditPolicy) {
   const possible = (policy: AuditPolicy) => ({
     ...policy,
-    rules: (policy.rules ?? []).flatMap((one) => matchable(one) ?? []),
+    rules: (policy.rules ?? []).flatMap((one) => toMatchable(one) ?? []),
   });
-  return requestChanges(possible(before), possible(after)).changes.filter(
+  return diffRequests(possible(before), possible(after)).changes.filter(
     ({ request, kind }) =>
       (kind !== 'less' || !STRANGERS.includes(request.user)) &&
       !(request.verb === 'deletecollection' && request.name !== ''),
@@ -333,7 +333,7 @@ const MAX_STEPS = 60;
 function circleOf(start: AuditPolicy, options: LintOptions): string[] {
   const steps: string[] = [];
   for (let policy = start; steps.length < MAX_STEPS;) {
-    const finding = lint(policy, { ...options, isQuick: true }).find(({ fix }) => fix);
+    const finding = lint(policy, { ...options, skipFixTrials: true }).find(({ fix }) => fix);
     if (finding?.fix === undefined) return [];
     steps.push(finding.id);
     policy = withChanges(policy, finding.fix.changes);

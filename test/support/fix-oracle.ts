@@ -1,6 +1,6 @@
-import { correctText } from '../../src/analysis/lint/correct-text.ts';
+import { fixText } from '../../src/analysis/lint/correct-text.ts';
 import type { LintOptions } from '../../src/analysis/lint/lint.ts';
-import { accountOf } from '../../src/analysis/request-space/accounts.ts';
+import { findAccount } from '../../src/analysis/request-space/accounts.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
 import { compilePolicy, type Decision, type RequestAttributes } from '../../src/policy/evaluate.ts';
 import { hasVerb, KNOWN_RESOURCES, RESOURCE_VERBS } from '../../src/policy/kubernetes-api.ts';
@@ -11,7 +11,7 @@ import type { AuditPolicy } from '../../src/policy/types.ts';
  * evaluates a grid of concrete requests, and compares the events that kube-apiserver would write.
  */
 export function checkAutomaticFixes(text: string, options: LintOptions): { fixes: number; faults: string[] } {
-  const { text: fixed, corrections } = correctText(text, (one) => readPolicyFile(one), options);
+  const { text: fixed, fixes: corrections } = fixText(text, (one) => readPolicyFile(one), options);
   if (fixed === text) return { fixes: 0, faults: [] };
   const { accepted, running } = readPolicyFile(text);
   const [before, after] = [accepted?.policy ?? running, readPolicyFile(fixed).accepted?.policy];
@@ -84,7 +84,7 @@ function listRequests(rules: NonNullable<AuditPolicy['rules']>): RequestAttribut
   const accounts = [
     { user: null, groups: [] },
     ...distinct([...USERS, ...rules.flatMap(({ users = [] }) => users)]).flatMap((user) => {
-      const account = accountOf(user);
+      const account = findAccount(user);
       return account ? [{ user, groups: account.groups }] : [];
     }),
     ...distinct(rules.flatMap(({ userGroups = [] }) => userGroups))

@@ -39,12 +39,12 @@ export interface TypoRow {
   caught: Record<Setting['id'], Readonly<Record<Writer, Caught>>>;
 }
 
-const both = (caught: Caught) => ({ kubectl: caught, client: caught });
+const forBothWriters = (caught: Caught) => ({ kubectl: caught, client: caught });
 
 /** No schema has this field. */
 const UNKNOWN_FIELD: TypoRow['caught'] = {
-  'ours, webhook up': both('webhook'),
-  'ours, webhook down': both('operator'),
+  'ours, webhook up': forBothWriters('webhook'),
+  'ours, webhook down': forBothWriters('operator'),
   'ours, strict, webhook off': { kubectl: 'API server', client: 'dropped' },
   "KCM's, webhook up": { kubectl: 'API server', client: 'dropped' },
   "KCM's, webhook down": { kubectl: 'API server', client: 'nobody asked' },
@@ -52,27 +52,27 @@ const UNKNOWN_FIELD: TypoRow['caught'] = {
 };
 
 /** Every schema with types refuses it. */
-const AGAINST_TYPES: TypoRow['caught'] = {
-  'ours, webhook up': both('webhook'),
-  'ours, webhook down': both('operator'),
-  'ours, strict, webhook off': both('API server'),
-  "KCM's, webhook up": both('API server'),
-  "KCM's, webhook down": both('API server'),
-  "KCM's, webhook off": both('API server'),
+const WRONG_TYPE: TypoRow['caught'] = {
+  'ours, webhook up': forBothWriters('webhook'),
+  'ours, webhook down': forBothWriters('operator'),
+  'ours, strict, webhook off': forBothWriters('API server'),
+  "KCM's, webhook up": forBothWriters('API server'),
+  "KCM's, webhook down": forBothWriters('API server'),
+  "KCM's, webhook off": forBothWriters('API server'),
 };
 
 /** Only our strict schema refuses it. */
-const AGAINST_VALUES: TypoRow['caught'] = {
-  ...AGAINST_TYPES,
-  "KCM's, webhook up": both('webhook'),
-  "KCM's, webhook down": both('nobody asked'),
-  "KCM's, webhook off": both('operator'),
+const INVALID_VALUE: TypoRow['caught'] = {
+  ...WRONG_TYPE,
+  "KCM's, webhook up": forBothWriters('webhook'),
+  "KCM's, webhook down": forBothWriters('nobody asked'),
+  "KCM's, webhook off": forBothWriters('operator'),
 };
 
 /** No schema can express the rule. */
-const BEYOND_SCHEMAS: TypoRow['caught'] = {
-  ...AGAINST_VALUES,
-  'ours, strict, webhook off': both('operator'),
+const PASSES_SCHEMA: TypoRow['caught'] = {
+  ...INVALID_VALUE,
+  'ours, strict, webhook off': forBothWriters('operator'),
 };
 
 export const TYPOS: readonly TypoRow[] = [
@@ -116,55 +116,55 @@ export const TYPOS: readonly TypoRow[] = [
     what: '`Rules:` for `rules:`',
     spec: '{"policy":{"Rules":[{"level":"None"}]}}',
     names: /policy(: unknown field "Rules"|\.rules: Required value)|unknown field "spec\.policy\.Rules"/,
-    caught: AGAINST_TYPES,
+    caught: WRONG_TYPE,
   },
   {
     id: 'misspelt-level',
     what: '`level: Metdata`',
     spec: '{"policy":{"rules":[{"level":"Metdata"}]}}',
     names: /level.*Unsupported value: "Metdata"/,
-    caught: AGAINST_VALUES,
+    caught: INVALID_VALUE,
   },
   {
     id: 'no-level',
     what: 'a rule without `level`',
     spec: '{"policy":{"rules":[{"users":["a"]}]}}',
     names: /rules\[0\]\.level|rule 1, level/,
-    caught: AGAINST_TYPES,
+    caught: WRONG_TYPE,
   },
   {
     id: 'text-for-list',
     what: '`users: admin` for `users: [admin]`',
     spec: '{"policy":{"rules":[{"level":"None","users":"admin"}]}}',
     names: /rules\[0\]\.users|rule 1, users/,
-    caught: AGAINST_TYPES,
+    caught: WRONG_TYPE,
   },
   {
     id: 'no-rules',
     what: '`rules: []`, with which kube-apiserver does not start',
     spec: '{"policy":{"rules":[]}}',
     names: /with 0 rules|policy\.rules: .*at least 1 items/,
-    caught: AGAINST_VALUES,
+    caught: INVALID_VALUE,
   },
   {
     id: 'misspelt-stage',
     what: '`omitStages: [requestReceived]`',
     spec: '{"policy":{"rules":[{"level":"None"}],"omitStages":["requestReceived"]}}',
     names: /omitStages\[0\].*requestReceived/,
-    caught: AGAINST_VALUES,
+    caught: INVALID_VALUE,
   },
   {
     id: 'url-without-slash',
     what: '`nonResourceURLs: [healthz]`',
     spec: '{"policy":{"rules":[{"level":"None","nonResourceURLs":["healthz"]}]}}',
     names: /nonResourceURLs\[0\].*healthz/,
-    caught: BEYOND_SCHEMAS,
+    caught: PASSES_SCHEMA,
   },
   {
     id: 'both-kinds-of-request',
     what: '`resources` and `nonResourceURLs` in one rule',
     spec: '{"policy":{"rules":[{"level":"None","resources":[{"group":"apps"}],"nonResourceURLs":["/x"]}]}}',
     names: /nonResourceURLs.*rules cannot apply to both/,
-    caught: BEYOND_SCHEMAS,
+    caught: PASSES_SCHEMA,
   },
 ];

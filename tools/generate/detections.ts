@@ -1,4 +1,4 @@
-import type { RequestFilter, Detection, TextSet } from '../../src/analysis/detections/detection.ts';
+import type { RequestFilter, Detection, StringSet } from '../../src/analysis/detections/detection.ts';
 import { FALCO_DETECTIONS } from '../../src/analysis/detections/falco.ts';
 import { code, page, table } from './markdown.ts';
 
@@ -63,7 +63,7 @@ function conditionsOf({ users, namespaces, names, exceptPaths }: RequestFilter):
 
 const MAX_LISTED = 5;
 
-function setOf({ only, startsWith, except = [], exceptStartsWith }: TextSet): string {
+function setOf({ only, startsWith, except = [], exceptStartsWith }: StringSet): string {
   const listed = except.length > MAX_LISTED ? [`${except.length} known ones`] : except.map(code);
   const without = [...(exceptStartsWith === undefined ? [] : [code(`${exceptStartsWith}*`)]), ...listed];
   const base =

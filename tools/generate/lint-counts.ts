@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { countVerdicts, score, labelledPolicies } from '../../test/corpus/lint/score.ts';
+import { countVerdicts, score, listLabelledPolicies } from '../../test/corpus/lint/score.ts';
 import { table } from './markdown.ts';
 
 const PAGE = join(import.meta.dirname, '../../test/corpus/lint/README.md');
@@ -8,7 +8,7 @@ const COUNTS = /(<!-- counted by npm run generate -->\n).*?(?=\n\n[^|])/s;
 
 /** Generates test/corpus/lint/README.md with the counts of the labelled corpus. The rest of the page is written by hand. */
 export function lintCorpusPage(): string {
-  const names = labelledPolicies();
+  const names = listLabelledPolicies();
   const counts = countVerdicts(names.flatMap(score));
   const text = table(
     ['Policies', 'Useful findings', 'Noise', 'False', 'Missed'],

@@ -1,5 +1,5 @@
 import { type LintRule, type Profile, PROFILES } from '../../src/analysis/lint/rule.ts';
-import { idsFor, LINT_RULES } from '../../src/analysis/lint/registry.ts';
+import { resolveRuleIds, LINT_RULES } from '../../src/analysis/lint/registry.ts';
 import { code, page, table } from './markdown.ts';
 
 /** Generates docs/reference/lint-rules.md. */
@@ -39,7 +39,7 @@ function formerIds(): string[][] {
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([former]) => [
       former,
-      idsFor(former)
+      resolveRuleIds(former)
         .map((id) => `[${id}](#${id.toLowerCase()})`)
         .join(', '),
     ]);

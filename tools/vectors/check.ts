@@ -5,7 +5,7 @@ import { sha256Hex } from '../../src/policy/hash.ts';
 import { NEWEST_TESTED } from '../../src/policy/kubernetes-version.ts';
 import { renderPolicy } from '../../src/policy/render/render.ts';
 import { aggregate, validatePolicy } from '../../src/policy/validate.ts';
-import { loadRefusal } from '../../test/oracle/load-refusal.ts';
+import { predictLoadError } from '../../test/oracle/load-refusal.ts';
 import { policyFromJson, withoutEmpty } from './policy.ts';
 import type { FileKind } from './read.ts';
 
@@ -49,7 +49,7 @@ function compareRender({ policy, expect }: Vector): Comparison {
 function comparePolicy({ policy: json, expect }: Vector): Comparison {
   const policy = policyFromJson(json);
   const errors = validatePolicy(policy, NEWEST_TESTED);
-  const refusal = loadRefusal(policy, NEWEST_TESTED);
+  const refusal = predictLoadError(policy, NEWEST_TESTED);
   const load = object(expect.load);
   const hasNoFile = 'renderError' in load;
   return {

@@ -1,5 +1,5 @@
-import { whyNoBody } from '../../../src/analysis/recorded-bodies.ts';
-import { kindOfRequest, stagesOf } from '../../../src/analysis/recorded-stages.ts';
+import { explainMissingBody } from '../../../src/analysis/recorded-bodies.ts';
+import { getRequestKind, listRecordedStages } from '../../../src/analysis/recorded-stages.ts';
 import { parseRequest } from '../../../src/policy/request-path.ts';
 import type { RequestAttributes } from '../../../src/policy/evaluate.ts';
 import { bodiesOf } from './bodies.ts';
@@ -35,9 +35,9 @@ export function linesOf(request: Request, hasBodies: boolean): Line[] {
   const attributes = { ...parseRequest(method, uri), user: username, groups };
   const level = hasBodies ? 'RequestResponse' : 'Metadata';
   const omitStages = hasBodies ? ['Panic'] : ['RequestReceived', 'Panic'];
-  const recorded = stagesOf(
+  const recorded = listRecordedStages(
     { rule: 0, level, omitStages, omitManagedFields: false },
-    kindOfRequest(attributes),
+    getRequestKind(attributes),
   );
   return recorded.map((stage) => {
     const isReceived = stage === 'RequestReceived';
@@ -92,7 +92,7 @@ function answerOf({ status }: Request, attributes: RequestAttributes, hasBodies:
   if (!hasBodies) return { responseStatus };
   if (status >= 400)
     return { responseStatus, responseObject: { kind: 'Status', apiVersion: 'v1', ...responseStatus } };
-  return { responseStatus, ...(whyNoBody(attributes) === undefined && bodiesOf(attributes)) };
+  return { responseStatus, ...(explainMissingBody(attributes) === undefined && bodiesOf(attributes)) };
 }
 
 function failureOf(

@@ -4,16 +4,16 @@ import { STAGE_WITHOUT_USER } from '../recorded-stages.ts';
 import { toRequestPath } from '../../policy/request-path.ts';
 import { ANONYMOUS } from '../request-space/accounts.ts';
 import { PolicyPair } from '../request-space/pair.ts';
-import { type Answer, firstFound } from '../request-space/solver.ts';
+import { type Answer, findFirst } from '../request-space/solver.ts';
 import { RequestSpace, type Witness } from '../request-space/space.ts';
 import { type Detection, compileDetection } from './detection.ts';
-import { FAMILIAR_WORDS, questionsOf, wordsOf } from './patterns.ts';
+import { EXAMPLE_NAMES, buildCoverageQueries, collectNames } from './patterns.ts';
 
 /** The share of a detection's requests that are recorded as it needs them: all, some or none. Part of `simulate -o json`. */
 export type Coverage = 'sees' | 'partly' | 'blind' | 'undecided';
 
 /** Returns a predicate: does a rule (-1: no rule) record enough for the detection? */
-export function coveringRules(
+export function compileCoverageCheck(
   policy: AuditPolicy,
   detection: Detection,
 ): (rule: number, isUnauthenticated?: boolean) => boolean {
@@ -23,14 +23,14 @@ export function coveringRules(
       ({ level, omitStages }) =>
         levelRank(level) >= levelRank(detection.level) && stages.some((stage) => !omitStages.includes(stage)),
     );
-  const ofUsers = checkRules(detection.stages);
-  const ofUnauthenticated = checkRules(detection.stages.filter((stage) => stage === STAGE_WITHOUT_USER));
+  const coversUsers = checkRules(detection.stages);
+  const coversFailedLogins = checkRules(detection.stages.filter((stage) => stage === STAGE_WITHOUT_USER));
   return (rule, isUnauthenticated = false) =>
-    (isUnauthenticated ? ofUnauthenticated : ofUsers)[rule] ?? false;
+    (isUnauthenticated ? coversFailedLogins : coversUsers)[rule] ?? false;
 }
 
 /** Derives the coverage from one covered and one uncovered request; undefined if there is no such request. */
-function coverageOf(seen: Answer<object>, unseen: Answer<object>): Coverage {
+function classifyCoverage(seen: Answer<object>, unseen: Answer<object>): Coverage {
   if (seen === 'undecided' || unseen === 'undecided') return 'undecided';
   if (unseen === undefined) return 'sees';
   return seen === undefined ? 'blind' : 'partly';
@@ -47,30 +47,31 @@ interface DetectionCoverage {
  * Checks how much each detection can see if a cluster uses this policy. The answer covers every possible request. A
  * policy that would take too long gets `undecided`.
  */
-export function detectionCoverage(
-  policy: AuditPolicy,
-  detections: readonly Detection[],
-): DetectionCoverage[] {
-  const words = wordsOf([policy]);
+export function checkCoverage(policy: AuditPolicy, detections: readonly Detection[]): DetectionCoverage[] {
+  const names = collectNames([policy]);
   const space = new RequestSpace(policy);
   const indices = [...(policy.rules ?? []).keys(), -1];
   const decide = compilePolicy(policy);
   return detections.map((detection) => {
-    const isCovered = coveringRules(policy, detection);
-    const questions = questionsOf(detection, words);
-    const find = (isWanted: typeof isCovered) =>
-      firstFound(questions, ({ pattern, isUnauthenticated, except }) =>
-        firstFound(
-          indices.filter((rule) => isWanted(rule, isUnauthenticated)),
-          (rule) => space.decidedBy(rule, pattern, except),
+    const isCovered = compileCoverageCheck(policy, detection);
+    const queries = buildCoverageQueries(detection, names);
+    const find = (selectsRule: typeof isCovered) =>
+      findFirst(queries, ({ pattern, isUnauthenticated, except }) =>
+        findFirst(
+          indices.filter((rule) => selectsRule(rule, isUnauthenticated)),
+          (rule) => space.findRequest(rule, pattern, except),
         ),
       );
     const unseen = find((rule, isUnauthenticated) => !isCovered(rule, isUnauthenticated));
     const seen = unseen === undefined ? undefined : find(isCovered);
-    const coverage = coverageOf(seen, unseen);
+    const coverage = classifyCoverage(seen, unseen);
     if (unseen === undefined || unseen === 'undecided' || coverage === 'undecided')
       return { detection, coverage };
-    const request = simplifyExample(detection, unseen.request, (one) => decide(one).rule === unseen.rule);
+    const request = simplifyExample(
+      detection,
+      unseen.request,
+      (candidate) => decide(candidate).rule === unseen.rule,
+    );
     return { detection, coverage, unseen: { ...unseen, request } };
   });
 }
@@ -101,17 +102,18 @@ export function compareDetections(
   after: AuditPolicy,
   detections: readonly Detection[],
 ): CoverageChange[] {
-  const words = wordsOf([before, after]);
+  const names = collectNames([before, after]);
   const pair = new PolicyPair(before, after);
-  const [coveredBefore, coveredAfter] = [before, after].map((policy) =>
-    detectionCoverage(policy, detections),
-  );
+  const [coveredBefore, coveredAfter] = [before, after].map((policy) => checkCoverage(policy, detections));
   const [decideBefore, decideAfter] = [compilePolicy(before), compilePolicy(after)];
   return detections.map((detection, i) => {
-    const [isSeenBefore, isSeenAfter] = [coveringRules(before, detection), coveringRules(after, detection)];
-    const questions = questionsOf(detection, words);
+    const [isSeenBefore, isSeenAfter] = [
+      compileCoverageCheck(before, detection),
+      compileCoverageCheck(after, detection),
+    ];
+    const queries = buildCoverageQueries(detection, names);
     const findChange = (wasSeen: boolean): Answer<ChangeWitness> => {
-      const found = firstFound(questions, ({ pattern, isUnauthenticated, except }) =>
+      const found = findFirst(queries, ({ pattern, isUnauthenticated, except }) =>
         pair.find(
           { any: [pattern], none: except },
           (a, b) =>
@@ -121,9 +123,9 @@ export function compareDetections(
       if (found === undefined || found === 'undecided') return found;
       const { request } = found;
       const [before, after] = [decideBefore(request), decideAfter(request)];
-      const isAlike = (one: RequestAttributes): boolean =>
-        decideBefore(one).rule === before.rule && decideAfter(one).rule === after.rule;
-      return { request: simplifyExample(detection, request, isAlike), before, after };
+      const isEquivalent = (candidate: RequestAttributes): boolean =>
+        decideBefore(candidate).rule === before.rule && decideAfter(candidate).rule === after.rule;
+      return { request: simplifyExample(detection, request, isEquivalent), before, after };
     };
     return {
       detection,
@@ -137,32 +139,35 @@ export function compareDetections(
 
 /**
  * Replaces incidental words in an example by familiar ones, if the example still proves the same.
- * @param isAlike whether the policy decides a request as it decides the original
+ * @param isEquivalent whether the policy decides a request as it decides the original
  */
 function simplifyExample(
   detection: Detection,
   request: RequestAttributes,
-  isAlike: (request: RequestAttributes) => boolean,
+  isEquivalent: (request: RequestAttributes) => boolean,
 ): RequestAttributes {
   const isRelevant = compileDetection(detection);
   let best = request;
-  for (const change of changesOf(request)) {
+  for (const change of listSimplifications(request)) {
     const changed = { ...best, ...change };
     const better = changed.isResourceRequest ? { ...changed, path: toRequestPath(changed) } : changed;
-    if (isRelevant(better) && isAlike(better)) best = better;
+    if (isRelevant(better) && isEquivalent(better)) best = better;
   }
   return best;
 }
 
 /** Lists changes of one word each. A later change wins over an earlier one. */
-function changesOf({ user, resource, name, namespace }: RequestAttributes): Partial<RequestAttributes>[] {
+function listSimplifications({
+  user,
+  resource,
+  name,
+  namespace,
+}: RequestAttributes): Partial<RequestAttributes>[] {
   const isNamespace = resource === 'namespaces' && name !== '';
   return [
-    ...(user === null || user === ANONYMOUS ? [] : [{ user: FAMILIAR_WORDS.users[0] }]),
-    ...(name === ''
-      ? []
-      : [{ name: `system:${FAMILIAR_WORDS.names[0]}` }, { name: FAMILIAR_WORDS.names[0] }]),
-    ...(namespace === '' ? [] : [{ namespace: FAMILIAR_WORDS.namespaces[0] }]),
+    ...(user === null || user === ANONYMOUS ? [] : [{ user: EXAMPLE_NAMES.users[0] }]),
+    ...(name === '' ? [] : [{ name: `system:${EXAMPLE_NAMES.names[0]}` }, { name: EXAMPLE_NAMES.names[0] }]),
+    ...(namespace === '' ? [] : [{ namespace: EXAMPLE_NAMES.namespaces[0] }]),
     // The URL of a namespace object is inside that namespace.
     ...(isNamespace
       ? [{ name: namespace }, { namespace: name }, { name: 'default', namespace: 'default' }]

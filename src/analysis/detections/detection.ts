@@ -37,10 +37,10 @@ export interface RequestFilter {
    * `pods`, `pods/exec` or `deployments.apps`, without further subresources. If missing, requests for URLs match too.
    */
   resource?: string;
-  users?: TextSet;
-  namespaces?: TextSet;
+  users?: StringSet;
+  namespaces?: StringSet;
   /** Object names in the URL. A create has its name in the body, where no audit rule sees it. */
-  names?: TextSet;
+  names?: StringSet;
   exceptPaths?: readonly string[];
 }
 
@@ -59,18 +59,18 @@ export function compileDetection({ requests, includesUnauthenticated = false }: 
 /** Puts the condition that rejects most requests first. */
 function compileFilter({ verbs, resource, users, namespaces, names, exceptPaths }: RequestFilter): Predicate {
   const conditions: Predicate[] = [];
-  if (resource !== undefined) conditions.push(matchesResource(resource, namespaces, names));
+  if (resource !== undefined) conditions.push(compileResourceFilter(resource, namespaces, names));
   if (verbs !== undefined) {
-    const wanted = new Set(verbs);
-    conditions.push(({ verb }) => wanted.has(verb));
+    const included = new Set(verbs);
+    conditions.push(({ verb }) => included.has(verb));
   }
   if (users !== undefined) {
-    const isWanted = compileTextSet(users);
-    conditions.push(({ user }) => user === null || isWanted(user));
+    const matchesUser = compileStringSet(users);
+    conditions.push(({ user }) => user === null || matchesUser(user));
   }
   if (exceptPaths !== undefined) {
-    const unwanted = new Set(exceptPaths);
-    conditions.push(({ isResourceRequest, path }) => isResourceRequest || !unwanted.has(path));
+    const excluded = new Set(exceptPaths);
+    conditions.push(({ isResourceRequest, path }) => isResourceRequest || !excluded.has(path));
   }
   return (request) => {
     for (const holds of conditions) if (!holds(request)) return false;
@@ -78,10 +78,10 @@ function compileFilter({ verbs, resource, users, namespaces, names, exceptPaths 
   };
 }
 
-function matchesResource(word: string, namespaces: TextSet = {}, names: TextSet = {}): Predicate {
+function compileResourceFilter(word: string, namespaces: StringSet = {}, names: StringSet = {}): Predicate {
   const { resource, subresource, group, isNamespaced } = findResource(word);
-  const isWantedName = compileTextSet(names);
-  const isWantedNamespace = compileTextSet(namespaces);
+  const matchesName = compileStringSet(names);
+  const matchesNamespace = compileStringSet(namespaces);
   const isNamespace = resource === 'namespaces' && group === '';
   return (request) => {
     if (
@@ -93,54 +93,54 @@ function matchesResource(word: string, namespaces: TextSet = {}, names: TextSet 
       return false;
     const { namespace, name } = request;
     const isNameless = isCollectionRequest(request.verb, subresource);
-    if (isNameless ? name !== '' : name === '' || !isWantedName(name)) return false;
+    if (isNameless ? name !== '' : name === '' || !matchesName(name)) return false;
     const isInNamespace = isNamespaced || (isNamespace && !isNameless);
-    return isInNamespace ? namespace !== '' && isWantedNamespace(namespace) : namespace === '';
+    return isInNamespace ? namespace !== '' && matchesNamespace(namespace) : namespace === '';
   };
 }
 
 /** A set of strings. A string must meet every condition that is present. */
-export interface TextSet {
+export interface StringSet {
   only?: readonly string[];
   startsWith?: string;
   except?: readonly string[];
   exceptStartsWith?: string;
 }
 
-export function compileTextSet({
+export function compileStringSet({
   only,
   startsWith = '',
   except,
   exceptStartsWith,
-}: TextSet): (text: string) => boolean {
-  const wanted = only === undefined ? undefined : new Set(only);
-  const unwanted = new Set(except);
+}: StringSet): (text: string) => boolean {
+  const included = only === undefined ? undefined : new Set(only);
+  const excluded = new Set(except);
   return (text) =>
-    (wanted === undefined || wanted.has(text)) &&
+    (included === undefined || included.has(text)) &&
     text.startsWith(startsWith) &&
-    !unwanted.has(text) &&
+    !excluded.has(text) &&
     (exceptStartsWith === undefined || !text.startsWith(exceptStartsWith));
 }
 
 /**
  * Returns members that represent the whole set for a policy that names only the strings in `named`. Such a policy
  * treats all other strings alike, so one of them is enough; it comes first.
- * @param likely familiar words to build that string from
+ * @param preferred familiar words to build that string from
  */
-export function representativesOf(
-  set: TextSet,
-  named: readonly string[],
-  likely: readonly string[],
+export function pickRepresentatives(
+  set: StringSet,
+  referenced: readonly string[],
+  preferred: readonly string[],
 ): string[] {
-  const isIn = compileTextSet(set);
-  if (set.only !== undefined) return set.only.filter(isIn);
-  const known = new Set(named);
-  const isNew = (text: string): boolean => isIn(text) && !known.has(text);
+  const isMember = compileStringSet(set);
+  if (set.only !== undefined) return set.only.filter(isMember);
+  const known = new Set(referenced);
+  const isNew = (text: string): boolean => isMember(text) && !known.has(text);
   const { startsWith = '' } = set;
-  let found = likely.map((word) => startsWith + word).find(isNew);
+  let found = preferred.map((word) => startsWith + word).find(isNew);
   for (let count = 1; found === undefined; count++) {
-    const made = `${startsWith}other-${count}`;
-    if (isNew(made)) found = made;
+    const generated = `${startsWith}other-${count}`;
+    if (isNew(generated)) found = generated;
   }
-  return [found, ...[...known].filter(isIn)];
+  return [found, ...[...known].filter(isMember)];
 }

@@ -1,4 +1,4 @@
-import type { RequestFilter, Detection, TextSet } from './detection.ts';
+import type { RequestFilter, Detection, StringSet } from './detection.ts';
 
 /*
  * Facts from falcosecurity/plugins at 0b3cbd8d84eba83877159cf3c9fdae1820084c26, in our own form. The conditions are in
@@ -11,15 +11,15 @@ import type { RequestFilter, Detection, TextSet } from './detection.ts';
  * counts: nobody misses services because Knative Services are not recorded. Verbs that no API serves are omitted.
  */
 
-const COMPLETE = ['ResponseComplete'] as const;
+const COMPLETE_STAGE = ['ResponseComplete'] as const;
 const isSuccess = (status: number): boolean => status >= 200 && status < 300;
 const isFailure = (status: number): boolean => !isSuccess(status);
 /** `ka.auth.decision="allow"` */
 const isAllowed = (status: number): boolean => status !== 403;
 /** The macros `kactivity` and `response_successful`. */
-const ON_SUCCESS = { level: 'Metadata', stages: COMPLETE, firesOn: isSuccess } as const;
-const NO_SYSTEM: TextSet = { exceptStartsWith: 'system:' };
-const SYSTEM_NAMESPACES: TextSet = { only: ['kube-system', 'kube-public'] };
+const ON_SUCCESS = { level: 'Metadata', stages: COMPLETE_STAGE, firesOn: isSuccess } as const;
+const NON_SYSTEM_USERS: StringSet = { exceptStartsWith: 'system:' };
+const SYSTEM_NAMESPACES: StringSet = { only: ['kube-system', 'kube-public'] };
 const ROLES = ['roles.rbac.authorization.k8s.io', 'clusterroles.rbac.authorization.k8s.io'];
 const BINDINGS = 'clusterrolebindings.rbac.authorization.k8s.io';
 
@@ -62,43 +62,48 @@ const ADMINS = [
   'minikube-user',
 ];
 
-const created = (resource: string, more: RequestFilter = {}): RequestFilter => ({
+const matchCreate = (resource: string, more: RequestFilter = {}): RequestFilter => ({
   verbs: ['create'],
   resource,
   ...more,
 });
-const deleted = (resource: string, more: RequestFilter = {}): RequestFilter => ({
+const matchDelete = (resource: string, more: RequestFilter = {}): RequestFilter => ({
   verbs: ['delete'],
   resource,
   ...more,
 });
 
 /** Builds a rule that checks the content of new pods. */
-function podRule(name: string): Detection {
+function buildPodRule(name: string): Detection {
   return {
     name,
-    requests: [created('pods')],
+    requests: [matchCreate('pods')],
     level: 'Request',
     alertLevel: 'RequestResponse',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
   };
 }
 
 /** Builds a rule that checks the permissions of new roles. */
-function roleRule(name: string): Detection {
-  return { name, requests: ROLES.map((resource) => created(resource)), level: 'Request', stages: COMPLETE };
+function buildRoleRule(name: string): Detection {
+  return {
+    name,
+    requests: ROLES.map((resource) => matchCreate(resource)),
+    level: 'Request',
+    stages: COMPLETE_STAGE,
+  };
 }
 
 /** Builds the two rules that report creation and deletion of a resource. */
-function createAndDelete(kind: string, resource: string, alertLevel?: 'Request'): Detection[] {
+function buildLifecycleRules(kind: string, resource: string, alertLevel?: 'Request'): Detection[] {
   return [
     {
       name: `K8s ${kind} Created`,
-      requests: [created(resource)],
+      requests: [matchCreate(resource)],
       ...ON_SUCCESS,
       ...(alertLevel === undefined ? {} : { alertLevel }),
     },
-    { name: `K8s ${kind} Deleted`, requests: [deleted(resource)], ...ON_SUCCESS },
+    { name: `K8s ${kind} Deleted`, requests: [matchDelete(resource)], ...ON_SUCCESS },
   ];
 }
 
@@ -110,32 +115,37 @@ export const FALCO_DETECTIONS: readonly Detection[] = [
     name: 'Disallowed K8s User',
     requests: [{ users: { except: ALLOWED_USERS, exceptStartsWith: 'system:' } }],
     level: 'Metadata',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     note: 'It needs every request of such a user, also for URLs.',
   },
   {
-    ...podRule('Create Disallowed Pod'),
+    ...buildPodRule('Create Disallowed Pod'),
     isDisabled: true,
     note: 'The level applies when the macro with the allowed images is filled in.',
   },
-  podRule('Create Privileged Pod'),
-  podRule('Create Sensitive Mount Pod'),
-  podRule('Create HostNetwork Pod'),
-  podRule('Create HostPid Pod'),
-  podRule('Create HostIPC Pod'),
-  { name: 'Create NodePort Service', requests: [created('services')], level: 'Request', stages: COMPLETE },
+  buildPodRule('Create Privileged Pod'),
+  buildPodRule('Create Sensitive Mount Pod'),
+  buildPodRule('Create HostNetwork Pod'),
+  buildPodRule('Create HostPid Pod'),
+  buildPodRule('Create HostIPC Pod'),
+  {
+    name: 'Create NodePort Service',
+    requests: [matchCreate('services')],
+    level: 'Request',
+    stages: COMPLETE_STAGE,
+  },
   {
     name: 'Create/Modify Configmap With Private Credentials',
     requests: [{ verbs: ['create', 'update', 'patch'], resource: 'configmaps' }],
     level: 'Request',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     note: 'The log must then have the content of ConfigMaps. The CIS Benchmark advises against that.',
   },
   {
     name: 'Anonymous Request Allowed',
     requests: [{ users: { only: ['system:anonymous'] }, exceptPaths: ['/healthz', '/livez', '/readyz'] }],
     level: 'Metadata',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     firesOn: isAllowed,
   },
   {
@@ -158,25 +168,25 @@ export const FALCO_DETECTIONS: readonly Detection[] = [
     requests: [{ verbs: ['update', 'patch'], resource: 'pods/ephemeralcontainers' }],
     level: 'Metadata',
     alertLevel: 'Request',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
   },
   {
     name: 'Create Disallowed Namespace',
-    requests: [created('namespaces')],
+    requests: [matchCreate('namespaces')],
     level: 'Metadata',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
   },
   {
     name: 'Pod Created in Kube Namespace',
-    requests: [created('pods', { namespaces: SYSTEM_NAMESPACES })],
+    requests: [matchCreate('pods', { namespaces: SYSTEM_NAMESPACES })],
     level: 'Request',
     alertLevel: 'RequestResponse',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     note: 'Without the body it sees no image, and reports every pod.',
   },
   {
     name: 'Service Account Created in Kube Namespace',
-    requests: [created('serviceaccounts', { namespaces: SYSTEM_NAMESPACES })],
+    requests: [matchCreate('serviceaccounts', { namespaces: SYSTEM_NAMESPACES })],
     ...ON_SUCCESS,
   },
   {
@@ -187,35 +197,40 @@ export const FALCO_DETECTIONS: readonly Detection[] = [
       names: { startsWith: 'system:', except: ['system:coredns', 'system:managed-certificate-controller'] },
     })),
     level: 'Metadata',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     note: 'A create has the name of the role only in its body, so every create must be recorded.',
   },
-  { name: 'Attach to cluster-admin Role', requests: [created(BINDINGS)], level: 'Request', stages: COMPLETE },
-  roleRule('ClusterRole With Wildcard Created'),
-  roleRule('ClusterRole With Write Privileges Created'),
-  roleRule('ClusterRole With Pod Exec Created'),
-  ...createAndDelete('Deployment', 'deployments.apps'),
-  ...createAndDelete('Service', 'services'),
-  ...createAndDelete('ConfigMap', 'configmaps'),
-  { name: 'K8s Namespace Created', requests: [created('namespaces')], ...ON_SUCCESS },
+  {
+    name: 'Attach to cluster-admin Role',
+    requests: [matchCreate(BINDINGS)],
+    level: 'Request',
+    stages: COMPLETE_STAGE,
+  },
+  buildRoleRule('ClusterRole With Wildcard Created'),
+  buildRoleRule('ClusterRole With Write Privileges Created'),
+  buildRoleRule('ClusterRole With Pod Exec Created'),
+  ...buildLifecycleRules('Deployment', 'deployments.apps'),
+  ...buildLifecycleRules('Service', 'services'),
+  ...buildLifecycleRules('ConfigMap', 'configmaps'),
+  { name: 'K8s Namespace Created', requests: [matchCreate('namespaces')], ...ON_SUCCESS },
   {
     name: 'K8s Namespace Deleted',
-    requests: [deleted('namespaces', { users: NO_SYSTEM })],
+    requests: [matchDelete('namespaces', { users: NON_SYSTEM_USERS })],
     ...ON_SUCCESS,
   },
-  ...createAndDelete('Serviceaccount', 'serviceaccounts'),
-  ...createAndDelete('Role', 'roles.rbac.authorization.k8s.io', 'Request'),
-  ...createAndDelete('ClusterRole', 'clusterroles.rbac.authorization.k8s.io', 'Request'),
-  ...createAndDelete('RoleBinding', 'rolebindings.rbac.authorization.k8s.io', 'Request'),
-  ...createAndDelete('ClusterRoleBinding', BINDINGS, 'Request'),
+  ...buildLifecycleRules('Serviceaccount', 'serviceaccounts'),
+  ...buildLifecycleRules('Role', 'roles.rbac.authorization.k8s.io', 'Request'),
+  ...buildLifecycleRules('ClusterRole', 'clusterroles.rbac.authorization.k8s.io', 'Request'),
+  ...buildLifecycleRules('RoleBinding', 'rolebindings.rbac.authorization.k8s.io', 'Request'),
+  ...buildLifecycleRules('ClusterRoleBinding', BINDINGS, 'Request'),
   {
     name: 'K8s Secret Created',
-    requests: [created('secrets', { users: NO_SYSTEM, namespaces: { except: ['kube-system'] } })],
+    requests: [matchCreate('secrets', { users: NON_SYSTEM_USERS, namespaces: { except: ['kube-system'] } })],
     ...ON_SUCCESS,
   },
   {
     name: 'K8s Secret Deleted',
-    requests: [deleted('secrets', { users: NO_SYSTEM, namespaces: { except: ['kube-system'] } })],
+    requests: [matchDelete('secrets', { users: NON_SYSTEM_USERS, namespaces: { except: ['kube-system'] } })],
     ...ON_SUCCESS,
   },
   {
@@ -228,7 +243,7 @@ export const FALCO_DETECTIONS: readonly Detection[] = [
     name: 'K8s Secret Get Unsuccessfully Tried',
     requests: [{ verbs: ['get'], resource: 'secrets' }],
     level: 'Metadata',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     firesOn: isFailure,
     note: 'A failed login (401) has no event of the stage ResponseComplete, so this rule never sees it.',
   },
@@ -236,35 +251,35 @@ export const FALCO_DETECTIONS: readonly Detection[] = [
     name: 'All K8s Audit Events',
     requests: [{}],
     level: 'Metadata',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     isDisabled: true,
   },
   {
     name: 'Full K8s Administrative Access',
     requests: [{ users: { only: ADMINS } }],
     level: 'Metadata',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     isDisabled: true,
   },
   {
     name: 'Ingress Object without TLS Certificate Created',
-    requests: [created('ingresses.networking.k8s.io')],
+    requests: [matchCreate('ingresses.networking.k8s.io')],
     level: 'Request',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     firesOn: isSuccess,
     note: 'Without the body it sees no TLS, and reports every ingress.',
   },
   {
     name: 'Untrusted Node Successfully Joined the Cluster',
-    requests: [created('nodes')],
+    requests: [matchCreate('nodes')],
     ...ON_SUCCESS,
     isDisabled: true,
   },
   {
     name: 'Untrusted Node Unsuccessfully Tried to Join the Cluster',
-    requests: [created('nodes')],
+    requests: [matchCreate('nodes')],
     level: 'Metadata',
-    stages: COMPLETE,
+    stages: COMPLETE_STAGE,
     firesOn: isFailure,
     isDisabled: true,
   },

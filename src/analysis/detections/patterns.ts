@@ -4,22 +4,22 @@ import { findResource } from '../../policy/resource-name.ts';
 import { ANONYMOUS } from '../request-space/accounts.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import { type Detection, representativesOf, type RequestFilter, type TextSet } from './detection.ts';
+import { type Detection, pickRepresentatives, type RequestFilter, type StringSet } from './detection.ts';
 
 /** The strings that a policy names. It cannot tell any other strings apart. */
-export interface Words {
+export interface ReferencedNames {
   users: readonly string[];
   namespaces: readonly string[];
   names: readonly string[];
 }
 
-export const FAMILIAR_WORDS = {
+export const EXAMPLE_NAMES = {
   users: ['jane', 'john'],
   namespaces: ['default', 'team-a'],
   names: ['example', 'my-app'],
 } as const;
 
-export function wordsOf(policies: readonly AuditPolicy[]): Words {
+export function collectNames(policies: readonly AuditPolicy[]): ReferencedNames {
   const rules = policies.flatMap((policy) => policy.rules ?? []);
   const unique = (texts: string[]): string[] => [...new Set(texts)];
   return {
@@ -31,7 +31,7 @@ export function wordsOf(policies: readonly AuditPolicy[]): Words {
   };
 }
 
-export interface Question {
+export interface CoverageQuery {
   pattern: RequestPattern;
   /** If true, only requests without a user; otherwise only requests with one. */
   isUnauthenticated: boolean;
@@ -40,15 +40,15 @@ export interface Question {
 }
 
 /** Translates a detection into request patterns. They are exact for policies that name no other words than these. */
-export function questionsOf(
+export function buildCoverageQueries(
   { requests, includesUnauthenticated = false }: Detection,
-  words: Words,
-): Question[] {
-  return requests.flatMap((ask) => {
-    const { exceptPaths = [] } = ask;
+  referenced: ReferencedNames,
+): CoverageQuery[] {
+  return requests.flatMap((filter) => {
+    const { exceptPaths = [] } = filter;
     const except = exceptPaths.length === 0 ? [] : [{ nonResourceURLs: [...exceptPaths] }];
-    const users = representativesOf(ask.users ?? {}, words.users, FAMILIAR_WORDS.users);
-    return partsOf(ask, words).flatMap((part) => [
+    const users = pickRepresentatives(filter.users ?? {}, referenced.users, EXAMPLE_NAMES.users);
+    return splitFilter(filter, referenced).flatMap((part) => [
       { pattern: { ...part, users, hasUser: true }, isUnauthenticated: false, except },
       ...(includesUnauthenticated
         ? [{ pattern: { ...part, isUnauthenticated: true }, isUnauthenticated: true, except }]
@@ -58,17 +58,21 @@ export function questionsOf(
 }
 
 /** Splits a filter into requests with and without an object name, because their verbs differ. */
-function partsOf(
+function splitFilter(
   { verbs = [], resource, namespaces = {}, names = {} }: RequestFilter,
-  words: Words,
+  referenced: ReferencedNames,
 ): RequestPattern[] {
   if (resource === undefined) return [{ verbs: [...verbs] }];
-  const named = findResource(resource);
-  const entry = { group: named.group, resources: [joinResource(named)] };
-  const isNamespace = named.resource === 'namespaces' && named.group === '';
-  const ofCollection = verbs.filter((verb) => isCollectionRequest(verb, named.subresource));
-  const ofObject = verbs.filter((verb) => !isCollectionRequest(verb, named.subresource));
-  const inNamespaces = representativesOf(notEmpty(namespaces), words.namespaces, FAMILIAR_WORDS.namespaces);
+  const found = findResource(resource);
+  const entry = { group: found.group, resources: [joinResource(found)] };
+  const isNamespace = found.resource === 'namespaces' && found.group === '';
+  const collectionVerbs = verbs.filter((verb) => isCollectionRequest(verb, found.subresource));
+  const objectVerbs = verbs.filter((verb) => !isCollectionRequest(verb, found.subresource));
+  const inNamespaces = pickRepresentatives(
+    withoutEmptyString(namespaces),
+    referenced.namespaces,
+    EXAMPLE_NAMES.namespaces,
+  );
   const part = (of: string[], resourceNames: string[], isInNamespace: boolean): RequestPattern[] =>
     of.length === 0
       ? []
@@ -80,16 +84,16 @@ function partsOf(
           },
         ];
   return [
-    ...part(ofCollection, [''], named.isNamespaced),
+    ...part(collectionVerbs, [''], found.isNamespaced),
     // The URL of a namespace object is inside that namespace.
     ...part(
-      ofObject,
-      representativesOf(notEmpty(names), words.names, FAMILIAR_WORDS.names),
-      named.isNamespaced || isNamespace,
+      objectVerbs,
+      pickRepresentatives(withoutEmptyString(names), referenced.names, EXAMPLE_NAMES.names),
+      found.isNamespaced || isNamespace,
     ),
   ];
 }
 
-function notEmpty(set: TextSet): TextSet {
+function withoutEmptyString(set: StringSet): StringSet {
   return { ...set, except: [...(set.except ?? []), ''] };
 }

@@ -1,8 +1,8 @@
 import { fingerprint } from '../../policy/hash.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import { requestChanges, type RequestChanges } from './changes.ts';
-import { policyChanges, type FieldChange } from './fields.ts';
-import { ruleEdits, type RuleEdit } from './rules.ts';
+import { diffRequests, type RequestChanges } from './changes.ts';
+import { diffPolicyFields, type FieldChange } from './fields.ts';
+import { diffRules, type RuleEdit } from './rules.ts';
 
 export interface PolicyDiff {
   /** The policies mean the same and differ at most in spelling. All other fields are then empty. */
@@ -13,7 +13,7 @@ export interface PolicyDiff {
   requests: RequestChanges;
 }
 
-const NOTHING: PolicyDiff = {
+const EMPTY_DIFF: PolicyDiff = {
   isSame: true,
   fields: [],
   rules: [],
@@ -22,11 +22,11 @@ const NOTHING: PolicyDiff = {
 
 /** Compares the text and the effect of two policies. Never throws; the work is limited. */
 export function diffPolicies(before: AuditPolicy, after: AuditPolicy): PolicyDiff {
-  if (fingerprint(before) === fingerprint(after)) return NOTHING;
+  if (fingerprint(before) === fingerprint(after)) return EMPTY_DIFF;
   return {
     isSame: false,
-    fields: policyChanges(before, after),
-    rules: ruleEdits(before.rules ?? [], after.rules ?? []),
-    requests: requestChanges(before, after),
+    fields: diffPolicyFields(before, after),
+    rules: diffRules(before.rules ?? [], after.rules ?? []),
+    requests: diffRequests(before, after),
   };
 }

@@ -11,7 +11,7 @@ export interface FieldChange {
 }
 
 /** The fields that decide whether a rule matches. */
-export const CRITERIA = [
+export const MATCH_FIELDS = [
   'users',
   'userGroups',
   'verbs',
@@ -22,7 +22,7 @@ export const CRITERIA = [
 
 const FIELDS = [
   'level',
-  ...CRITERIA,
+  ...MATCH_FIELDS,
   'omitStages',
   'omitManagedFields',
 ] as const satisfies (keyof PolicyRule)[];
@@ -30,17 +30,17 @@ type Field = (typeof FIELDS)[number];
 type Value = PolicyRule[Field];
 
 /** Compares two rules field by field and ignores differences in spelling. */
-export function ruleChanges(before: PolicyRule, after: PolicyRule): FieldChange[] {
+export function diffRuleFields(before: PolicyRule, after: PolicyRule): FieldChange[] {
   const [a, b] = [normalizeRule(before), normalizeRule(after)];
-  return FIELDS.flatMap((field) => change(field, a[field], b[field]));
+  return FIELDS.flatMap((field) => diffField(field, a[field], b[field]));
 }
 
 /** Compares the fields of two policies outside their rules. */
-export function policyChanges(before: AuditPolicy, after: AuditPolicy): FieldChange[] {
+export function diffPolicyFields(before: AuditPolicy, after: AuditPolicy): FieldChange[] {
   const [a, b] = [normalizePolicy(before), normalizePolicy(after)];
   return [
-    ...change('omitStages', a.omitStages, b.omitStages),
-    ...change('omitManagedFields', a.omitManagedFields, b.omitManagedFields),
+    ...diffField('omitStages', a.omitStages, b.omitStages),
+    ...diffField('omitManagedFields', a.omitManagedFields, b.omitManagedFields),
   ];
 }
 
@@ -51,7 +51,7 @@ export const MAX_LISTED = 6;
 export function describeRule(rule: PolicyRule): string {
   const normal = normalizeRule(rule);
   return FIELDS.flatMap((field) => {
-    const values = valuesOf(normal[field]);
+    const values = listValues(normal[field]);
     if (values.length === 0) return [];
     const text = values.slice(0, MAX_LISTED).join(',');
     const more = values.length > MAX_LISTED ? `,… (${values.length})` : '';
@@ -60,24 +60,28 @@ export function describeRule(rule: PolicyRule): string {
 }
 
 /** Returns the distinct values of a field as text; empty if the field is missing. */
-export function valuesOf(value: Value): string[] {
+export function listValues(value: Value): string[] {
   if (value === undefined) return [];
-  if (!Array.isArray(value)) return [plain(String(value))];
-  return [...new Set(value.flatMap((item) => (typeof item === 'string' ? plain(item) : partsOf(item))))];
+  if (!Array.isArray(value)) return [quoteIfNeeded(String(value))];
+  return [
+    ...new Set(
+      value.flatMap((item) => (typeof item === 'string' ? quoteIfNeeded(item) : formatResources(item))),
+    ),
+  ];
 }
 
-function change(field: string, before: Value, after: Value): FieldChange[] {
+function diffField(field: string, before: Value, after: Value): FieldChange[] {
   if (isDeepStrictEqual(before, after)) return [];
-  const [a, b] = [valuesOf(before), valuesOf(after)];
+  const [a, b] = [listValues(before), listValues(after)];
   const removed = a.filter((value) => !b.includes(value));
   const added = b.filter((value) => !a.includes(value));
   // The same resources, grouped differently: print whole entries.
   return removed.length + added.length > 0
     ? [{ field, removed, added }]
-    : [{ field, removed: wholeOf(before), added: wholeOf(after) }];
+    : [{ field, removed: formatEntries(before), added: formatEntries(after) }];
 }
 
-function wholeOf(value: Value): string[] {
+function formatEntries(value: Value): string[] {
   return Array.isArray(value) ? value.map((item) => JSON.stringify(item)) : [];
 }
 
@@ -85,17 +89,17 @@ function wholeOf(value: Value): string[] {
  * Formats each resource of an entry: `secrets`, `deployments.apps/scale`, `secrets[db]`, or `all of apps` for a whole
  * group.
  */
-function partsOf({ group = '', resources = [], resourceNames = [] }: GroupResources): string[] {
-  const names = resourceNames.length === 0 ? '' : `[${resourceNames.map(plain).join(',')}]`;
-  if (resources.length === 0) return [`all of ${group === '' ? 'core' : plain(group)}${names}`];
+function formatResources({ group = '', resources = [], resourceNames = [] }: GroupResources): string[] {
+  const names = resourceNames.length === 0 ? '' : `[${resourceNames.map(quoteIfNeeded).join(',')}]`;
+  if (resources.length === 0) return [`all of ${group === '' ? 'core' : quoteIfNeeded(group)}${names}`];
   return resources.map((text) => {
     const [resource = '', ...rest] = text.split('/');
-    const ofGroup = group === '' ? resource : `${resource}.${group}`;
-    return `${plain([ofGroup, ...rest].join('/'))}${names}`;
+    const qualified = group === '' ? resource : `${resource}.${group}`;
+    return `${quoteIfNeeded([qualified, ...rest].join('/'))}${names}`;
   });
 }
 
 /** Adds quotes only if necessary. */
-function plain(text: string): string {
+function quoteIfNeeded(text: string): string {
   return /^[\w:./@*-]+$/.test(text) && text.length <= 80 ? text : quote(text);
 }

@@ -1,6 +1,6 @@
 import { normalizeRule } from '../../policy/render/normalize.ts';
 import type { PolicyRule } from '../../policy/types.ts';
-import { CRITERIA, ruleChanges, valuesOf, type FieldChange } from './fields.ts';
+import { MATCH_FIELDS, diffRuleFields, listValues, type FieldChange } from './fields.ts';
 
 /**
  * An edit of one rule. Indices start at 0 and refer to the old and the new list.
@@ -24,7 +24,7 @@ interface Pair {
  * similar.
  */
 const MIN_SIMILARITY = 1 / 3;
-const MIN_SIMILARITY_ELSEWHERE = 1 / 2;
+const MIN_SIMILARITY_IF_MOVED = 1 / 2;
 /** Beyond this number of pairs, remaining rules count as removed and added. */
 const MAX_COMPARED = 200_000;
 
@@ -35,28 +35,28 @@ const MAX_COMPARED = 200_000;
  * The edits follow the new order; a removed rule stays at its old place. The work is limited to n log n and
  * `MAX_COMPARED`.
  */
-export function ruleEdits(before: readonly PolicyRule[], after: readonly PolicyRule[]): RuleEdit[] {
-  const same = equalPairs(before, after);
-  const kept = longestIncreasing(same);
-  const isKept = new Set(kept);
-  const moved = same.filter((pair) => !isKept.has(pair));
-  const left = without({ before: [...before.keys()], after: [...after.keys()] }, same);
+export function diffRules(before: readonly PolicyRule[], after: readonly PolicyRule[]): RuleEdit[] {
+  const same = pairEqualRules(before, after);
+  const stable = findLongestIncreasing(same);
+  const stablePairs = new Set(stable);
+  const moved = same.filter((pair) => !stablePairs.has(pair));
+  const left = withoutPairs({ before: [...before.keys()], after: [...after.keys()] }, same);
   const work = { left: MAX_COMPARED };
-  const inPlace = gapsBetween(kept, left).flatMap((gap) => similarPairs(before, after, gap, work));
-  const elsewhere = similarPairs(before, after, without(left, inPlace), work, true);
-  const gone = without(left, [...inPlace, ...elsewhere]);
+  const inPlace = groupByGap(stable, left).flatMap((gap) => pairSimilarRules(before, after, gap, work));
+  const elsewhere = pairSimilarRules(before, after, withoutPairs(left, inPlace), work, true);
+  const unpaired = withoutPairs(left, [...inPlace, ...elsewhere]);
   const describeChange = (pair: Pair) => {
-    const fields = ruleChanges(before[pair.before] ?? { level: '' }, after[pair.after] ?? { level: '' });
+    const fields = diffRuleFields(before[pair.before] ?? { level: '' }, after[pair.after] ?? { level: '' });
     return { kind: 'changed' as const, ...pair, fields };
   };
   const edits: RuleEdit[] = [
-    ...gone.before.map((index): RuleEdit => ({ kind: 'removed', before: index })),
-    ...gone.after.map((index): RuleEdit => ({ kind: 'added', after: index })),
+    ...unpaired.before.map((index): RuleEdit => ({ kind: 'removed', before: index })),
+    ...unpaired.after.map((index): RuleEdit => ({ kind: 'added', after: index })),
     ...moved.map((pair): RuleEdit => ({ kind: 'moved', ...pair })),
     ...inPlace.map(describeChange),
     ...elsewhere.map((pair): RuleEdit => ({ ...describeChange(pair), isMoved: true })),
   ];
-  return inOrder(edits, [...kept, ...inPlace]);
+  return sortEdits(edits, [...stable, ...inPlace]);
 }
 
 interface Indices {
@@ -64,7 +64,7 @@ interface Indices {
   after: readonly number[];
 }
 
-function without({ before, after }: Indices, pairs: readonly Pair[]): Indices {
+function withoutPairs({ before, after }: Indices, pairs: readonly Pair[]): Indices {
   const taken = {
     before: new Set(pairs.map((pair) => pair.before)),
     after: new Set(pairs.map((pair) => pair.after)),
@@ -76,20 +76,20 @@ function without({ before, after }: Indices, pairs: readonly Pair[]): Indices {
 }
 
 /** Pairs equal rules in order: the first with the first, the second with the second. */
-function equalPairs(before: readonly PolicyRule[], after: readonly PolicyRule[]): Pair[] {
-  const places = Map.groupBy([...after.entries()].reverse(), ([, rule]) => keyOf(rule));
+function pairEqualRules(before: readonly PolicyRule[], after: readonly PolicyRule[]): Pair[] {
+  const places = Map.groupBy([...after.entries()].reverse(), ([, rule]) => serializeRule(rule));
   return before.flatMap((rule, index) => {
-    const [place] = places.get(keyOf(rule))?.pop() ?? [];
+    const [place] = places.get(serializeRule(rule))?.pop() ?? [];
     return place === undefined ? [] : [{ before: index, after: place }];
   });
 }
 
-function keyOf(rule: PolicyRule): string {
+function serializeRule(rule: PolicyRule): string {
   return JSON.stringify(normalizeRule(rule));
 }
 
 /** Returns the longest increasing subsequence: the largest set of pairs that have the same order in both lists. */
-function longestIncreasing(pairs: readonly Pair[]): Pair[] {
+function findLongestIncreasing(pairs: readonly Pair[]): Pair[] {
   /**
    * For each length, the last pair of the sequence with the lowest end. `previous` links each pair to the one before
    * it.
@@ -112,15 +112,15 @@ function longestIncreasing(pairs: readonly Pair[]): Pair[] {
 }
 
 /** Groups unmatched rules by their place between the rules that stay. */
-function gapsBetween(kept: readonly Pair[], left: Indices): { before: number[]; after: number[] }[] {
-  const gaps = Array.from({ length: kept.length + 1 }, () => ({
+function groupByGap(stable: readonly Pair[], left: Indices): { before: number[]; after: number[] }[] {
+  const gaps = Array.from({ length: stable.length + 1 }, () => ({
     before: [] as number[],
     after: [] as number[],
   }));
   for (const side of ['before', 'after'] as const) {
     let gap = 0;
     for (const index of left[side]) {
-      while ((kept[gap]?.[side] ?? Infinity) < index) gap++;
+      while ((stable[gap]?.[side] ?? Infinity) < index) gap++;
       gaps[gap]?.[side].push(index);
     }
   }
@@ -130,7 +130,7 @@ function gapsBetween(kept: readonly Pair[], left: Indices): { before: number[]; 
 /**
  * Pairs rules that are probably edits of each other, the most similar first. Within one gap, pairs must not cross.
  */
-function similarPairs(
+function pairSimilarRules(
   before: readonly PolicyRule[],
   after: readonly PolicyRule[],
   gap: Indices,
@@ -140,22 +140,22 @@ function similarPairs(
   const pairs = gap.before.length * gap.after.length;
   if (pairs > work.left) return [];
   work.left -= pairs;
-  const others = gap.after.map((index) => ({ index, conditions: conditionsOf(after[index]) }));
+  const others = gap.after.map((index) => ({ index, conditions: listConditions(after[index]) }));
   const candidates = gap.before.flatMap((one, i) => {
-    const own = conditionsOf(before[one]);
+    const own = listConditions(before[one]);
     return others.map(({ index, conditions }, j) => ({
       before: one,
       after: index,
-      similarity: similarityOf(own, conditions),
+      similarity: computeSimilarity(own, conditions),
       distance: Math.abs(i - j),
     }));
   });
-  const least = isElsewhere ? MIN_SIMILARITY_ELSEWHERE : MIN_SIMILARITY;
+  const threshold = isElsewhere ? MIN_SIMILARITY_IF_MOVED : MIN_SIMILARITY;
   const found: Pair[] = [];
   for (const { before: one, after: other, similarity } of candidates.sort(
     (a, b) => b.similarity - a.similarity || a.distance - b.distance,
   )) {
-    if (similarity < least) break;
+    if (similarity < threshold) break;
     const isFree = found.every((pair) =>
       isElsewhere
         ? pair.before !== one && pair.after !== other
@@ -167,21 +167,23 @@ function similarPairs(
 }
 
 /** Returns the share of common conditions, 0 to 1. The level is not a condition. */
-function similarityOf(one: ReadonlySet<string>, other: ReadonlySet<string>): number {
+function computeSimilarity(one: ReadonlySet<string>, other: ReadonlySet<string>): number {
   const common = [...one].filter((condition) => other.has(condition)).length;
   const all = one.size + other.size - common;
   return all === 0 ? 1 : common / all;
 }
 
-function conditionsOf(rule: PolicyRule = { level: '' }): Set<string> {
-  return new Set(CRITERIA.flatMap((field) => valuesOf(rule[field]).map((value) => `${field}=${value}`)));
+function listConditions(rule: PolicyRule = { level: '' }): Set<string> {
+  return new Set(
+    MATCH_FIELDS.flatMap((field) => listValues(rule[field]).map((value) => `${field}=${value}`)),
+  );
 }
 
 /**
  * Sorts edits by their new place. A removed rule follows the rule that it used to follow.
  * @param anchors rules that keep their order, edited or not
  */
-function inOrder(edits: readonly RuleEdit[], anchors: readonly Pair[]): RuleEdit[] {
+function sortEdits(edits: readonly RuleEdit[], anchors: readonly Pair[]): RuleEdit[] {
   const sorted = [...anchors].sort((a, b) => a.before - b.before);
   let next = 0;
   const placed = edits.map((edit) => {

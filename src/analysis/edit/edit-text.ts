@@ -6,20 +6,20 @@ import type { PolicyContent } from '../../policy/content.ts';
 import type { Position } from '../../policy/problem.ts';
 import {
   type Collection,
-  commentsIn,
-  entriesOf,
+  extractComments,
+  listEntries,
   type Entry,
-  indentAt,
+  getIndent,
   isBlock,
   isCollection,
   isFirstInLine,
-  lineEnd,
-  linesOf,
-  lineStart,
-  parseAt,
+  findLineEnd,
+  findEntryLines,
+  findLineStart,
+  parseFromOffset,
   type Span,
 } from './layout.ts';
-import { fieldLines, inlineText, itemLines, keyText, type Style } from './write-value.ts';
+import { formatField, formatInline, formatItem, formatKey, type Style } from './write-value.ts';
 
 /** A replacement of a part of a text. */
 export interface Edit extends Span {
@@ -34,8 +34,8 @@ interface Target {
   style: Style;
 }
 
-export function edited(text: string, { start, end, text: written }: Edit): string {
-  return text.slice(0, start) + written + text.slice(end);
+export function applyEdit(text: string, { start, end, text: content }: Edit): string {
+  return text.slice(0, start) + content + text.slice(end);
 }
 
 /** Returns an edit of as few whole lines as possible that turns one text into the other. */
@@ -67,31 +67,31 @@ export function editText(
   // Changes know only the last value of a repeated field, and would remove the others.
   if (position === undefined || problems.some(({ code }) => code === 'DuplicateField')) return undefined;
   const lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
-  const offset = offsetOf(text, position);
-  let [current, parsed] = [text, parseAt(text, offset)];
-  for (const step of changes.flatMap(singleSteps)) {
+  const offset = toOffset(text, position);
+  let [current, parsed] = [text, parseFromOffset(text, offset)];
+  for (const step of changes.flatMap(splitChange)) {
     // Some installers take only the list of rules.
     const isList = isSeq(parsed?.root);
     if (parsed === undefined || (isList && (step.at[0] !== 'rules' || step.at.length < 2))) return undefined;
     const change = isList ? { ...step, at: step.at.slice(1) } : step;
-    const edit = editFor(current, parsed.root, change);
+    const edit = toEdit(current, parsed.root, change);
     if (edit === undefined) return undefined;
     const expected = withChanges(parsed.value, [change]);
-    current = edited(current, { ...edit, text: edit.text.replaceAll(/\r?\n/g, lineBreak) });
-    parsed = parseAt(current, offset);
+    current = applyEdit(current, { ...edit, text: edit.text.replaceAll(/\r?\n/g, lineBreak) });
+    parsed = parseFromOffset(current, offset);
     if (!isDeepStrictEqual(parsed?.value, expected)) return undefined;
   }
   return current;
 }
 
-function offsetOf(text: string, { line, column }: Position): number {
+function toOffset(text: string, { line, column }: Position): number {
   const lines = text.split('\n', line);
   const start = Array.from(lines.pop() ?? '').slice(0, column - 1);
   return [...lines, start.join('')].join('\n').length;
 }
 
 /** Splits the replacement of an item by several into one replacement and insertions. */
-function singleSteps(change: Change): Change[] {
+function splitChange(change: Change): Change[] {
   const index = change.at.at(-1);
   if (change.kind !== 'replace' || change.values.length < 2 || typeof index !== 'number') return [change];
   return change.values.map((value, i) =>
@@ -99,16 +99,17 @@ function singleSteps(change: Change): Change[] {
   );
 }
 
-function editFor(text: string, root: Collection, change: Change): Edit | undefined {
+function toEdit(text: string, root: Collection, change: Change): Edit | undefined {
   const owner = change.at.length < 2 ? root : root.getIn(change.at.slice(0, -1), true);
   if (!isCollection(owner)) return undefined;
-  const entries = entriesOf(owner);
+  const entries = listEntries(owner);
   const last = change.at.at(-1) ?? '';
   const index = isSeq(owner) ? Number(last) : entries.findIndex(({ key }) => String(key) === last);
   const entry = entries[index];
   const neighbour = (entry ?? (isSeq(owner) ? entries.at(-1) : undefined))?.value;
-  const quote = isScalar(neighbour) && typeof neighbour.value === 'string' ? quoteAt(text, neighbour) : '';
-  const target = { text, owner, entries, style: { ...styleOf(text, root), quote } };
+  const quote =
+    isScalar(neighbour) && typeof neighbour.value === 'string' ? detectQuote(text, neighbour) : '';
+  const target = { text, owner, entries, style: { ...detectStyle(text, root), quote } };
   // JSON has no comments, and a policy in brackets may have no line above it.
   const comment = 'comment' in change && isBlock(root) ? change.comment : undefined;
   const comments = comment ? comment.split('\n').map((line) => `# ${line}`) : [];
@@ -116,7 +117,7 @@ function editFor(text: string, root: Collection, change: Change): Edit | undefin
   if (change.kind === 'move') return move(target, index, change.to);
   if (change.kind === 'rename') {
     if (entry?.key === undefined) return undefined;
-    const mark = quoteAt(text, entry.key);
+    const mark = detectQuote(text, entry.key);
     return { start: entry.start, end: entry.key.range[1], text: `${mark}${change.name}${mark}` };
   }
   const [value] = change.values;
@@ -124,18 +125,19 @@ function editFor(text: string, root: Collection, change: Change): Edit | undefin
   const edit = value === undefined ? remove(target, entry) : replace(target, entry, value);
   // The comments that the edit would remove stay, too.
   return (
-    edit && withComments(text, entry, edit, [...commentsIn(text.slice(edit.start, edit.end)), ...comments])
+    edit &&
+    withComments(text, entry, edit, [...extractComments(text.slice(edit.start, edit.end)), ...comments])
   );
 }
 
-function quoteAt(text: string, { range }: { range: readonly number[] }): string {
+function detectQuote(text: string, { range }: { range: readonly number[] }): string {
   return /["']/.exec(text.charAt(range[0] ?? 0))?.[0] ?? '';
 }
 
-function styleOf(text: string, root: Collection): Omit<Style, 'quote'> {
-  const rules = entriesOf(root).find(({ key }) => String(key) === 'rules');
-  const dash = rules && isBlock(rules.value) ? entriesOf(rules.value)[0] : undefined;
-  const width = rules && dash ? indentAt(text, dash.start).length - indentAt(text, rules.start).length : 2;
+function detectStyle(text: string, root: Collection): Omit<Style, 'quote'> {
+  const rules = listEntries(root).find(({ key }) => String(key) === 'rules');
+  const dash = rules && isBlock(rules.value) ? listEntries(rules.value)[0] : undefined;
+  const width = rules && dash ? getIndent(text, dash.start).length - getIndent(text, rules.start).length : 2;
   return {
     isJson: /^[\s[]*\{\s*"/.test(text.slice(root.range[0], root.range[1])),
     listIndent: ' '.repeat(Math.max(0, width)),
@@ -146,9 +148,9 @@ function replace({ text, owner, style }: Target, entry: Entry, value: unknown): 
   const { key, value: old, end } = entry;
   if (old === null) return undefined;
   const isInline = !isBlock(owner) || (!isBlock(old) && (isCollection(old) || !isNested(value)));
-  if (isInline && old.range[0] < end) return { start: old.range[0], end, text: inlineText(value, style) };
-  const lines = key ? fieldLines(String(key), value, style) : itemLines(value, style);
-  return { start: entry.start, end, text: lines.join(`\n${indentAt(text, entry.start)}`) };
+  if (isInline && old.range[0] < end) return { start: old.range[0], end, text: formatInline(value, style) };
+  const lines = key ? formatField(String(key), value, style) : formatItem(value, style);
+  return { start: entry.start, end, text: lines.join(`\n${getIndent(text, entry.start)}`) };
 }
 
 function isNested(value: unknown): boolean {
@@ -159,12 +161,12 @@ function remove({ text, owner, entries }: Target, entry: Entry): Edit | undefine
   const index = entries.indexOf(entry);
   const [previous, next] = [entries[index - 1], entries[index + 1]];
   if (isBlock(owner) && isFirstInLine(text, entry.start)) {
-    const lines = linesOf(text, entry);
+    const lines = findEntryLines(text, entry);
     // The comments of a rule would seem to describe the next one.
-    if (isSeq(owner) && isMap(entry.value) && commentsIn(text.slice(lines.start, lines.end)).length > 0)
+    if (isSeq(owner) && isMap(entry.value) && extractComments(text.slice(lines.start, lines.end)).length > 0)
       return undefined;
     const end = text.indexOf('\n', entry.end) + 1 || text.length;
-    return { start: lineStart(text, entry.start), end, text: '' };
+    return { start: findLineStart(text, entry.start), end, text: '' };
   }
   if (next !== undefined) return { start: entry.start, end: next.start, text: '' };
   return { start: previous?.end ?? entry.start, end: entry.end, text: isBlock(owner) ? '{}' : '' };
@@ -173,7 +175,7 @@ function remove({ text, owner, entries }: Target, entry: Entry): Edit | undefine
 /** Writes comments on lines of their own, above an edit. */
 function withComments(text: string, entry: Span, edit: Edit, comments: readonly string[]): Edit {
   if (comments.length === 0) return edit;
-  const start = lineStart(text, Math.min(edit.start, entry.start));
+  const start = findLineStart(text, Math.min(edit.start, entry.start));
   const [indent = ''] = /^[ \t]*/.exec(text.slice(start, entry.start)) ?? [];
   const above = comments.map((comment) => `${indent}${comment}\n`).join('');
   return { start, end: edit.end, text: above + text.slice(start, edit.start) + edit.text };
@@ -182,23 +184,23 @@ function withComments(text: string, entry: Span, edit: Edit, comments: readonly 
 function insertItem(target: Target, index: number, value: unknown, comments: string[]): Edit | undefined {
   const { text, owner, entries, style } = target;
   if (!isBlock(owner)) {
-    const edit = insert(target, index, [inlineText(value, style)]);
+    const edit = insert(target, index, [formatInline(value, style)]);
     return edit && withComments(text, entries[index] ?? edit, edit, comments);
   }
   const isOneLine = isObject(value) && entries.every((one) => isMap(one.value) && !isBlock(one.value));
-  const lines = isOneLine ? [`- ${inlineText(value, style)}`] : itemLines(value, style);
+  const lines = isOneLine ? [`- ${formatInline(value, style)}`] : formatItem(value, style);
   return insert(target, index, [...comments, ...lines]);
 }
 
 /** The head of a policy comes first and its rules last, and a new field of a rule comes last. */
 function addField(target: Target, key: string, value: unknown): Edit | undefined {
   const { owner, entries, style } = target;
-  const indexOf = (name: string) => entries.findIndex((one) => String(one.key) === name);
-  const head = { apiVersion: 0, kind: indexOf('apiVersion') + 1 }[key];
-  const index = head ?? (indexOf('rules') < 0 ? entries.length : indexOf('rules'));
+  const findField = (name: string) => entries.findIndex((one) => String(one.key) === name);
+  const head = { apiVersion: 0, kind: findField('apiVersion') + 1 }[key];
+  const index = head ?? (findField('rules') < 0 ? entries.length : findField('rules'));
   const lines = isBlock(owner)
-    ? fieldLines(key, value, style)
-    : [`${keyText(key, style)}: ${inlineText(value, style)}`];
+    ? formatField(key, value, style)
+    : [`${formatKey(key, style)}: ${formatInline(value, style)}`];
   return insert(target, index, lines);
 }
 
@@ -206,22 +208,27 @@ function addField(target: Target, key: string, value: unknown): Edit | undefined
 function insert({ text, owner, entries }: Target, index: number, lines: string[]): Edit | undefined {
   const next = entries[index];
   const neighbour = next ?? entries.at(-1);
-  const at = (offset: number, written: string): Edit => ({ start: offset, end: offset, text: written });
-  if (neighbour === undefined) return at(owner.range[0] + 1, lines.join(''));
-  const indent = indentAt(text, neighbour.start);
-  const written = lines.join(`\n${indent}`);
+  const insertText = (offset: number, content: string): Edit => ({
+    start: offset,
+    end: offset,
+    text: content,
+  });
+  if (neighbour === undefined) return insertText(owner.range[0] + 1, lines.join(''));
+  const indent = getIndent(text, neighbour.start);
+  const content = lines.join(`\n${indent}`);
   const comma = isBlock(owner) ? '' : ',';
   if (comma !== '' && !isFirstInLine(text, neighbour.start))
-    return next ? at(next.start, `${written}, `) : at(neighbour.end, `, ${written}`);
+    return next ? insertText(next.start, `${content}, `) : insertText(neighbour.end, `, ${content}`);
   const gap = isSeq(owner) && hasEmptyLines(text, entries) ? '\n\n' : '\n';
   // The comments above the first field are about the whole object.
   if (next !== undefined && index === 0 && isMap(owner))
-    return at(next.start, `${written}${comma}\n${indent}`);
-  if (next !== undefined) return at(linesOf(text, next).start, `${indent}${written}${comma}${gap}`);
-  if (comma === '') return at(linesOf(text, neighbour).end, `${gap}${indent}${written}`);
-  const end = Math.min(lineEnd(text, neighbour.end), owner.range[1] - 1);
+    return insertText(next.start, `${content}${comma}\n${indent}`);
+  if (next !== undefined)
+    return insertText(findEntryLines(text, next).start, `${indent}${content}${comma}${gap}`);
+  if (comma === '') return insertText(findEntryLines(text, neighbour).end, `${gap}${indent}${content}`);
+  const end = Math.min(findLineEnd(text, neighbour.end), owner.range[1] - 1);
   const rest = text.slice(neighbour.end, end).replace(/^\s*,/, '');
-  return { start: neighbour.end, end, text: `,${rest}\n${indent}${written}` };
+  return { start: neighbour.end, end, text: `,${rest}\n${indent}${content}` };
 }
 
 /** Whether an empty line stands between the first two entries. */
@@ -231,11 +238,11 @@ function hasEmptyLines(text: string, [first, second]: readonly Entry[]): boolean
 
 /** Changes the order of the items. The commas and empty lines between them stay. */
 function move({ text, owner, entries }: Target, from: number, to: number): Edit | undefined {
-  const spans = entries.map((entry) => (isBlock(owner) ? linesOf(text, entry) : entry));
+  const spans = entries.map((entry) => (isBlock(owner) ? findEntryLines(text, entry) : entry));
   const texts = spans.map(({ start, end }) => text.slice(start, end));
   texts.splice(to, 0, ...texts.splice(from, 1));
   const gaps = spans.map(({ end }, i) => text.slice(end, spans[i + 1]?.start ?? end));
   const [first, last] = [spans[0], spans.at(-1)];
-  const written = texts.map((one, i) => one + (gaps[i] ?? '')).join('');
-  return first && last && { start: first.start, end: last.end, text: written };
+  const content = texts.map((one, i) => one + (gaps[i] ?? '')).join('');
+  return first && last && { start: first.start, end: last.end, text: content };
 }

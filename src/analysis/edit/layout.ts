@@ -27,21 +27,24 @@ export interface Entry extends Span {
 /** Twice the size of the largest policy. */
 const MAX_LENGTH = 2 * 1024 * 1024;
 /** A line that continues a policy in its first column. `EOF` and `---` do not. */
-const CONTINUES = /^(?:[#\]}]|-(?:\s|$)|\S.*:(?:\s|$))/;
+const CONTINUATION_LINE = /^(?:[#\]}]|-(?:\s|$)|\S.*:(?:\s|$))/;
 
 /**
  * Parses the policy that begins at an offset of a file, whatever is around it. The ranges of the nodes are offsets of the file.
  * @returns undefined if no object or list begins there
  */
-export function parseAt(text: string, offset: number): { root: Collection; value: object } | undefined {
-  const first = lineStart(text, offset);
+export function parseFromOffset(
+  text: string,
+  offset: number,
+): { root: Collection; value: object } | undefined {
+  const first = findLineStart(text, offset);
   const column = offset - first;
   const isFlow = /[[{]/.test(text.charAt(offset));
   const lines: string[] = [];
   for (const line of text.slice(first, first + MAX_LENGTH).split('\n')) {
     const indent = lines.length === 0 ? column : line.search(/\S/);
     const isOutside = indent >= 0 && indent < column && line[indent] !== '#';
-    if (!isFlow && (isOutside || (indent === column && !CONTINUES.test(line.slice(indent))))) break;
+    if (!isFlow && (isOutside || (indent === column && !CONTINUATION_LINE.test(line.slice(indent))))) break;
     // A here-document may be indented by tabs, which YAML forbids.
     const blanked = Math.min(column, Math.max(indent, 0));
     lines.push(' '.repeat(blanked) + line.slice(blanked));
@@ -62,8 +65,8 @@ export function isCollection(node: unknown): node is Collection {
   return isMap(node) || isSeq(node);
 }
 
-export function entriesOf(collection: Collection): Entry[] {
-  if (isMap(collection)) return collection.items.map(fieldOf);
+export function listEntries(collection: Collection): Entry[] {
+  if (isMap(collection)) return collection.items.map(toFieldEntry);
   const { srcToken } = collection;
   const dashes =
     srcToken?.type === 'block-seq'
@@ -71,18 +74,18 @@ export function entriesOf(collection: Collection): Entry[] {
       : [];
   return collection.items.map((value, i) => ({
     start: dashes[i]?.offset ?? value.range[0],
-    end: endOf(value),
+    end: findNodeEnd(value),
     value,
   }));
 }
 
-function fieldOf({ key, value }: Pair<ParsedNode, ParsedNode | null>): Entry {
-  return { start: key.range[0], end: endOf(value ?? key), key, value };
+function toFieldEntry({ key, value }: Pair<ParsedNode, ParsedNode | null>): Entry {
+  return { start: key.range[0], end: findNodeEnd(value ?? key), key, value };
 }
 
 /** The range of a block includes the comments and empty lines after it. */
-function endOf(node: ParsedNode): number {
-  return (isBlock(node) ? entriesOf(node).at(-1)?.end : undefined) ?? node.range[1];
+function findNodeEnd(node: ParsedNode): number {
+  return (isBlock(node) ? listEntries(node).at(-1)?.end : undefined) ?? node.range[1];
 }
 
 /** Whether a node is an object or a list without brackets. */
@@ -90,47 +93,47 @@ export function isBlock(node: Node | null): node is Collection {
   return isCollection(node) && node.flow !== true;
 }
 
-export function lineStart(text: string, offset: number): number {
+export function findLineStart(text: string, offset: number): number {
   return offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1;
 }
 
 /** Returns the offset of the line break after an offset. */
-export function lineEnd(text: string, offset: number): number {
+export function findLineEnd(text: string, offset: number): number {
   const found = text.indexOf('\n', offset);
   if (found < 0) return text.length;
   return text[found - 1] === '\r' ? found - 1 : found;
 }
 
 /** Returns the white space that puts a new line at the column of an offset. */
-export function indentAt(text: string, offset: number): string {
-  return text.slice(lineStart(text, offset), offset).replaceAll(/\S/g, ' ');
+export function getIndent(text: string, offset: number): string {
+  return text.slice(findLineStart(text, offset), offset).replaceAll(/\S/g, ' ');
 }
 
 export function isFirstInLine(text: string, offset: number): boolean {
-  return text.slice(lineStart(text, offset), offset).trim() === '';
+  return text.slice(findLineStart(text, offset), offset).trim() === '';
 }
 
 /** Returns the lines of an entry that begins a line, with the comments directly above it and those indented below it. */
-export function linesOf(text: string, { start, end }: Span): Span {
-  const { length: column } = indentAt(text, start);
-  const lines = { start: lineStart(text, start), end: lineEnd(text, end) };
-  const commentColumn = (from: number): number => {
-    const line = text.slice(from, lineEnd(text, from));
+export function findEntryLines(text: string, { start, end }: Span): Span {
+  const { length: column } = getIndent(text, start);
+  const lines = { start: findLineStart(text, start), end: findLineEnd(text, end) };
+  const findCommentColumn = (from: number): number => {
+    const line = text.slice(from, findLineEnd(text, from));
     return line.trimStart().startsWith('#') ? line.indexOf('#') : -1;
   };
   while (lines.start > 0) {
-    const above = lineStart(text, lines.start - 1);
-    if (commentColumn(above) < 0 || commentColumn(above) > column) break;
+    const above = findLineStart(text, lines.start - 1);
+    if (findCommentColumn(above) < 0 || findCommentColumn(above) > column) break;
     lines.start = above;
   }
   for (;;) {
     const below = text.indexOf('\n', lines.end) + 1;
-    if (below === 0 || commentColumn(below) <= column) return lines;
-    lines.end = lineEnd(text, below);
+    if (below === 0 || findCommentColumn(below) <= column) return lines;
+    lines.end = findLineEnd(text, below);
   }
 }
 
 /** Returns the comments in a piece of YAML, each with its `#`. */
-export function commentsIn(yaml: string): string[] {
+export function extractComments(yaml: string): string[] {
   return [...new Lexer().lex(yaml)].filter((token) => token.startsWith('#')).map((token) => token.trimEnd());
 }

@@ -14,40 +14,40 @@ export interface Style {
 const MAX_INLINE_LENGTH = 80;
 
 /** Returns a value on one line. */
-export function inlineText(value: unknown, style: Style): string {
-  if (typeof value === 'string') return wordText(value, style);
-  if (Array.isArray(value)) return `[${value.map((item) => inlineText(item, style)).join(', ')}]`;
+export function formatInline(value: unknown, style: Style): string {
+  if (typeof value === 'string') return formatString(value, style);
+  if (Array.isArray(value)) return `[${value.map((item) => formatInline(item, style)).join(', ')}]`;
   if (!isObject(value)) return JSON.stringify(value);
   const fields = Object.entries(value).map(
-    ([key, one]) => `${keyText(key, style)}: ${inlineText(one, style)}`,
+    ([key, one]) => `${formatKey(key, style)}: ${formatInline(one, style)}`,
   );
   return `{${fields.join(', ')}}`;
 }
 
-export function keyText(key: string, style: Style): string {
-  return wordText(key, { ...style, quote: '' });
+export function formatKey(key: string, style: Style): string {
+  return formatString(key, { ...style, quote: '' });
 }
 
-function wordText(word: string, { isJson, quote }: Style): string {
+function formatString(word: string, { isJson, quote }: Style): string {
   const isPlain = scalarStyle(word) === 'plain' && !/[,[\]{}?]/.test(word);
   if (!isJson && quote === '' && isPlain) return word;
   return quote === "'" && /^[ -&(-~]*$/.test(word) ? `'${word}'` : JSON.stringify(word);
 }
 
 /** Returns the lines of an item of a list without brackets, beginning with its dash. */
-export function itemLines(value: unknown, style: Style): string[] {
+export function formatItem(value: unknown, style: Style): string[] {
   const fields = isObject(value) ? Object.entries(value) : [];
-  if (fields.length === 0) return [`- ${inlineText(value, style)}`];
+  if (fields.length === 0) return [`- ${formatInline(value, style)}`];
   return fields
-    .flatMap(([key, one]) => fieldLines(key, one, style))
+    .flatMap(([key, one]) => formatField(key, one, style))
     .map((line, i) => `${i === 0 ? '-' : ' '} ${line}`);
 }
 
 /** Returns the lines of a field of an object without brackets. */
-export function fieldLines(key: string, value: unknown, style: Style): string[] {
-  const inline = inlineText(value, style);
+export function formatField(key: string, value: unknown, style: Style): string[] {
+  const inline = formatInline(value, style);
   if (!Array.isArray(value) || (inline.length <= MAX_INLINE_LENGTH && !value.some(isObject)))
-    return [`${keyText(key, style)}: ${inline}`];
-  const items = value.flatMap((item) => itemLines(item, style));
-  return [`${keyText(key, style)}:`, ...items.map((line) => style.listIndent + line)];
+    return [`${formatKey(key, style)}: ${inline}`];
+  const items = value.flatMap((item) => formatItem(item, style));
+  return [`${formatKey(key, style)}:`, ...items.map((line) => style.listIndent + line)];
 }

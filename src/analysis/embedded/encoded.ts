@@ -11,7 +11,7 @@ const MIN_ENCODED_LENGTH = 18;
  * Returns the text that a value holds as base64, as gzip in base64, or as a data URL; undefined for any other value. The value itself
  * decides, since each installer has its own field for the encoding, and a Secret has none.
  */
-export function decodedText(value: string, gunzip?: Gunzip): string | undefined {
+export function decodeText(value: string, gunzip?: Gunzip): string | undefined {
   const [head = '', mediaType] = DATA_URL.exec(value) ?? [];
   const data = value.slice(head.length);
   if (data.length < MIN_ENCODED_LENGTH || (mediaType === undefined && NOT_BASE64.test(data)))
@@ -19,7 +19,7 @@ export function decodedText(value: string, gunzip?: Gunzip): string | undefined 
   try {
     const unescaped = decodeURIComponent(data);
     if (mediaType?.endsWith(';base64') === false) return unescaped;
-    const bytes = bytesOf(atob(unescaped));
+    const bytes = toBytes(atob(unescaped));
     const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
     return new TextDecoder('utf-8', { fatal: true }).decode(isGzip && gunzip ? gunzip(bytes) : bytes);
   } catch {
@@ -28,6 +28,6 @@ export function decodedText(value: string, gunzip?: Gunzip): string | undefined 
   }
 }
 
-function bytesOf(binary: string): Uint8Array {
+function toBytes(binary: string): Uint8Array {
   return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
 }

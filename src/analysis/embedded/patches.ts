@@ -1,7 +1,7 @@
 import { at, isObject, getString } from '../../api/json.ts';
 import type { Position } from '../../policy/problem.ts';
 import type { Path } from '../../policy/yaml/tree.ts';
-import type { TextObject } from './objects.ts';
+import type { ParsedObject } from './objects.ts';
 
 /** A JSON value in which each part knows the file that wrote it last. */
 export interface Traced<Source> {
@@ -17,23 +17,29 @@ export class UnsupportedPatchError extends Error {}
 
 const DIRECTIVE = '$patch';
 
-export function trace<S>(source: S, object: TextObject, value = object.value, path: Path = []): Traced<S> {
+export function traceValue<S>(
+  source: S,
+  object: ParsedObject,
+  value = object.value,
+  path: Path = [],
+): Traced<S> {
   const origin = { source, locate: (part: 'key' | 'value') => object.findPosition(path, part) };
-  const inner = (key: string | number, one: unknown) => trace(source, object, one ?? null, [...path, key]);
+  const inner = (key: string | number, one: unknown) =>
+    traceValue(source, object, one ?? null, [...path, key]);
   if (Array.isArray(value)) return { ...origin, items: value.map((item, index) => inner(index, item)) };
   if (!isObject(value)) return { ...origin, scalar: value };
   return { ...origin, fields: new Map(Object.entries(value).map(([key, one]) => [key, inner(key, one)])) };
 }
 
-export function valueOf({ fields, items, scalar }: Traced<unknown>): unknown {
-  if (fields) return Object.fromEntries([...fields].map(([key, field]) => [key, valueOf(field)]));
-  return items ? items.map(valueOf) : scalar;
+export function toPlainValue({ fields, items, scalar }: Traced<unknown>): unknown {
+  if (fields) return Object.fromEntries([...fields].map(([key, field]) => [key, toPlainValue(field)]));
+  return items ? items.map(toPlainValue) : scalar;
 }
 
 /** Returns the part at a path, or the nearest part around it. */
-export function partAt<S>(node: Traced<S>, [key, ...rest]: Path): Traced<S> {
+export function findNode<S>(node: Traced<S>, [key, ...rest]: Path): Traced<S> {
   const inner = typeof key === 'number' ? node.items?.[key] : key && node.fields?.get(key);
-  return inner ? partAt(inner, rest) : node;
+  return inner ? findNode(inner, rest) : node;
 }
 
 /**
@@ -42,7 +48,7 @@ export function partAt<S>(node: Traced<S>, [key, ...rest]: Path): Traced<S> {
  * @returns undefined if the patch deletes the value
  * @throws UnsupportedPatchError
  */
-export function mergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>): Traced<S> | undefined {
+export function applyMergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>): Traced<S> | undefined {
   if (patch.items?.some(({ fields }) => fields?.has(DIRECTIVE)))
     throw new UnsupportedPatchError(`a list has ${DIRECTIVE}`);
   if (patch.fields === undefined) return patch.scalar === null ? undefined : patch;
@@ -50,7 +56,7 @@ export function mergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>): Tr
   if (directive === 'delete') return undefined;
   const fields = new Map(directive === 'replace' ? [] : base?.fields);
   for (const [key, field] of patch.fields) {
-    const merged = key === DIRECTIVE ? undefined : mergePatch(fields.get(key), field);
+    const merged = key === DIRECTIVE ? undefined : applyMergePatch(fields.get(key), field);
     if (merged === undefined) fields.delete(key);
     else fields.set(key, merged);
   }
@@ -61,15 +67,15 @@ export function mergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>): Tr
  * Applies the operations `add`, `replace` and `remove` of a JSON patch (RFC 6902).
  * @throws UnsupportedPatchError
  */
-export function jsonPatch<S>(base: Traced<S>, { items = [] }: Traced<S>): Traced<S> {
+export function applyJsonPatch<S>(base: Traced<S>, { items = [] }: Traced<S>): Traced<S> {
   return items.reduce((result, operation) => {
-    const written = valueOf(operation);
+    const written = toPlainValue(operation);
     const [op = '', pointer = ''] = [getString(written, 'op'), getString(written, 'path')];
     if (op !== 'remove' && !(['add', 'replace'].includes(op) && at(written, 'value') !== undefined))
       throw new UnsupportedPatchError('only add, replace and remove are evaluated');
     const value = op === 'remove' ? undefined : operation.fields?.get('value');
     const keys = pointer.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
-    return edit(result, keys.slice(1), { op, pointer, value, operation });
+    return applyOperation(result, keys.slice(1), { op, pointer, value, operation });
   }, base);
 }
 
@@ -80,7 +86,11 @@ interface Edit<S> {
   operation: Traced<S>;
 }
 
-function edit<S>({ fields, items }: Traced<S>, [key = '', ...rest]: string[], change: Edit<S>): Traced<S> {
+function applyOperation<S>(
+  { fields, items }: Traced<S>,
+  [key = '', ...rest]: string[],
+  change: Edit<S>,
+): Traced<S> {
   const { source, locate } = change.operation;
   const index = key === '-' ? (items?.length ?? 0) : /^\d+$/.test(key) ? Number(key) : Infinity;
   const old = fields ? fields.get(key) : items?.[index];
@@ -90,7 +100,7 @@ function edit<S>({ fields, items }: Traced<S>, [key = '', ...rest]: string[], ch
     ? rest.length === 0 && change.op !== 'remove'
     : isInsert && index === items?.length;
   if (old === undefined && !canCreate) throw new UnsupportedPatchError(`the base has no ${change.pointer}`);
-  const value = old !== undefined && rest.length > 0 ? edit(old, rest, change) : change.value;
+  const value = old !== undefined && rest.length > 0 ? applyOperation(old, rest, change) : change.value;
   if (items)
     return { source, locate, items: items.toSpliced(index, isInsert ? 0 : 1, ...(value ? [value] : [])) };
   const changed = new Map(fields);

@@ -6,21 +6,21 @@ import { type Finding, findFixSideEffect, lintPolicy, type LintOptions, selectFi
 import { findSideEffect } from './safety.ts';
 
 /** A finding whose hint was followed. */
-export interface Correction {
+export interface AppliedFix {
   finding: Finding;
   /** Its line in the text before all corrections. */
   line: number;
 }
 
 /** A finding whose fix is not automatic. */
-export interface SkippedFix extends Correction {
+export interface SkippedFix extends AppliedFix {
   /** Continues "the fix". */
   reason: string;
 }
 
-export interface CorrectedText {
+export interface FixResult {
   text: string;
-  corrections: readonly Correction[];
+  fixes: readonly AppliedFix[];
   skipped: readonly SkippedFix[];
   /** Whether the work stopped at a limit. */
   isPartial?: boolean;
@@ -33,9 +33,9 @@ export interface FixOptions extends LintOptions {
   maxLintedRules?: number;
 }
 
-type Read = (text: string) => PolicyContent | undefined;
+type PolicyReader = (text: string) => PolicyContent | undefined;
 
-interface State extends Omit<CorrectedText, 'skipped'> {
+interface FixState extends Omit<FixResult, 'skipped'> {
   content: PolicyContent;
   findings: readonly Finding[];
   /** For each line, its number in the text before all corrections. */
@@ -53,23 +53,23 @@ const MAX_FIXES = 200;
  * it. If kube-apiserver does not start with the policy, no request has a record to lose.
  * @param read returns the policy of a text; undefined if it is no longer there
  */
-export function correctText(text: string, read: Read, options: FixOptions): CorrectedText {
+export function fixText(text: string, read: PolicyReader, options: FixOptions): FixResult {
   const content = read(text);
-  if (content === undefined) return { text, corrections: [], skipped: [] };
-  const findings = findingsOf(text, content, options);
+  if (content === undefined) return { text, fixes: [], skipped: [] };
+  const findings = lintText(text, content, options);
   const origins = text.split('\n').map((_, index) => index + 1);
   const draft = content.accepted ? undefined : (content.draft ?? content.running);
-  const hidden = draft ? findingsOf(text, { ...content, draft, problems: [] }, options) : [];
+  const hidden = draft ? lintText(text, { ...content, draft, problems: [] }, options) : [];
   const seen = new Set([text]);
-  let state: State = { text, content, findings, corrections: [], origins };
+  let state: FixState = { text, content, findings, fixes: [], origins };
   let best = state;
-  const finish = (reason: string, skipped: SkippedFix[] = []): CorrectedText => {
-    const undone = state.corrections.slice(best.corrections.length).map((one) => ({ ...one, reason }));
-    return { text: best.text, corrections: best.corrections, skipped: undone.length > 0 ? undone : skipped };
+  const finish = (reason: string, skipped: SkippedFix[] = []): FixResult => {
+    const undone = state.fixes.slice(best.fixes.length).map((one) => ({ ...one, reason }));
+    return { text: best.text, fixes: best.fixes, skipped: undone.length > 0 ? undone : skipped };
   };
-  const countLintedRules = () => best.corrections.length * (best.content.accepted?.rules ?? 0);
-  while (state.corrections.length < MAX_FIXES && countLintedRules() < (options.maxLintedRules ?? Infinity)) {
-    const next = makeNextFix(state, read, options, seen);
+  const countLintedRules = () => best.fixes.length * (best.content.accepted?.rules ?? 0);
+  while (state.fixes.length < MAX_FIXES && countLintedRules() < (options.maxLintedRules ?? Infinity)) {
+    const next = applyNextFix(state, read, options, seen);
     if (Array.isArray(next))
       return finish(state.content.accepted ? 'reveals another error' : 'leaves the policy invalid', next);
     const repaired = state.content.accepted ? undefined : next.content.accepted?.policy;
@@ -82,12 +82,17 @@ export function correctText(text: string, read: Read, options: FixOptions): Corr
 }
 
 /** Returns the state after the first automatic fix, or else the reasons against each fix. */
-function makeNextFix(from: State, read: Read, options: FixOptions, seen: Set<string>): State | SkippedFix[] {
+function applyNextFix(
+  from: FixState,
+  read: PolicyReader,
+  options: FixOptions,
+  seen: Set<string>,
+): FixState | SkippedFix[] {
   const skipped: SkippedFix[] = [];
   for (const finding of selectFixable(from.findings, from.content, options)) {
-    const correction = { finding, line: from.origins[(finding.position?.line ?? 1) - 1] ?? 1 };
-    const result = findFixSideEffect(finding, from.content) ?? tryFix(from, correction, read, options);
-    if (typeof result === 'string') skipped.push({ ...correction, reason: result });
+    const applied = { finding, line: from.origins[(finding.position?.line ?? 1) - 1] ?? 1 };
+    const result = findFixSideEffect(finding, from.content) ?? tryFix(from, applied, read, options);
+    if (typeof result === 'string') skipped.push({ ...applied, reason: result });
     else if (!seen.has(result.text)) {
       seen.add(result.text);
       return result;
@@ -97,27 +102,32 @@ function makeNextFix(from: State, read: Read, options: FixOptions, seen: Set<str
 }
 
 /** Writes a fix into the text, and lints the result. Returns the reason if the fix does not work. */
-function tryFix(from: State, correction: Correction, read: Read, options: FixOptions): State | string {
-  const { finding } = correction;
+function tryFix(
+  from: FixState,
+  applied: AppliedFix,
+  read: PolicyReader,
+  options: FixOptions,
+): FixState | string {
+  const { finding } = applied;
   const changes = finding.fix?.changes ?? [];
   if (options.keepsIndices && changes.some(shiftsItems)) return 'renumbers items that a patch counts';
   const text = editText(from.text, from.content, changes);
   const content = text === undefined ? undefined : read(text);
   if (text === undefined || content === undefined) return 'cannot be written into this text';
   if (from.content.accepted && !content.accepted) return 'makes the policy invalid';
-  const findings = findingsOf(text, content, options);
+  const findings = lintText(text, content, options);
   // The fix for an invalid policy can reveal an error, which the next fix may remove.
   if (from.content.accepted && addsErrors(from.findings, findings)) return 'adds an error';
-  if (findings.some((other) => isSame(finding, other))) return 'does not remove the finding';
-  const corrections = [...from.corrections, correction];
-  return { text, content, findings, corrections, origins: moved(from, text) };
+  if (findings.some((other) => isSameFinding(finding, other))) return 'does not remove the finding';
+  const fixes = [...from.fixes, applied];
+  return { text, content, findings, fixes, origins: remapLines(from, text) };
 }
 
 function shiftsItems(change: Change): boolean {
   return typeof change.at.at(-1) === 'number' && (change.kind !== 'replace' || change.values.length !== 1);
 }
 
-function findingsOf(text: string, content: PolicyContent, options: LintOptions): Finding[] {
+function lintText(text: string, content: PolicyContent, options: LintOptions): Finding[] {
   const { findings } = lintPolicy(content, {
     ...options,
     triesOnlyMandatory: Boolean(options.minimums?.length),
@@ -125,7 +135,7 @@ function findingsOf(text: string, content: PolicyContent, options: LintOptions):
   return applySuppressions(text, findings, new Set()).findings;
 }
 
-function isSame({ id, message, witness }: Finding, other: Finding): boolean {
+function isSameFinding({ id, message, witness }: Finding, other: Finding): boolean {
   return (
     witness !== undefined &&
     id === other.id &&
@@ -135,13 +145,13 @@ function isSame({ id, message, witness }: Finding, other: Finding): boolean {
 }
 
 function addsErrors(before: readonly Finding[], after: readonly Finding[]): boolean {
-  const errors = (findings: readonly Finding[], id: string): number =>
+  const countErrors = (findings: readonly Finding[], id: string): number =>
     findings.filter((finding) => finding.id === id && finding.severity === 'error').length;
-  return after.some(({ id }) => errors(after, id) > errors(before, id));
+  return after.some(({ id }) => countErrors(after, id) > countErrors(before, id));
 }
 
 /** Returns the origins of the lines after an edit. New lines have that of the first line that changed. */
-function moved({ text, origins }: State, after: string): number[] {
+function remapLines({ text, origins }: FixState, after: string): number[] {
   const { start } = editBetween(text, after);
   const line = text.slice(0, start).split('\n').length - 1;
   const added = after.split('\n').length - origins.length;

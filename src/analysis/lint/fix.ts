@@ -2,9 +2,9 @@ import { type Change, insertAt, replaceAt } from '../../policy/change.ts';
 import type { PolicyRule } from '../../policy/types.ts';
 import type { Path } from '../../policy/yaml/tree.ts';
 import { formatList } from '../../text/format.ts';
-import { narrowed } from '../request-space/narrow.ts';
+import { narrowPattern } from '../request-space/narrow.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
-import { matchable } from './matchable.ts';
+import { toMatchable } from './matchable.ts';
 
 /** The changes that a hint describes. Each inserted rule has a comment that says why. */
 export interface Fix {
@@ -17,39 +17,39 @@ export interface Fix {
 export const MAX_TRIED_RULES = 100;
 
 /** Adds values to a list, which may be missing. */
-export function addTo(at: Path, list: readonly unknown[] = [], values: readonly unknown[]): Change[] {
+export function appendItems(at: Path, list: readonly unknown[] = [], values: readonly unknown[]): Change[] {
   if (list.length === 0) return [replaceAt(at, values)];
   return values.map((value, i) => insertAt([...at, list.length + i], value));
 }
 
 /** Removes items of a list, or the list if nothing is left. */
-export function removeFrom(at: Path, list: readonly unknown[], indices: readonly number[]): Change[] {
+export function removeItems(at: Path, list: readonly unknown[], indices: readonly number[]): Change[] {
   if (indices.length === list.length) return [replaceAt(at)];
   return indices.toSorted((a, b) => b - a).map((index) => replaceAt([...at, index]));
 }
 
 /**
  * Replaces wrong words of a list, and says so. It never writes a word that the list has already.
- * @param meant the right words, by the index of the wrong one
+ * @param intended the right words, by the index of the wrong one
  */
-export function correctWords(
+export function replaceValues(
   at: Path,
   list: readonly string[],
-  meant: ReadonlyMap<number, readonly string[]>,
+  intended: ReadonlyMap<number, readonly string[]>,
 ): { hint: string; changes: Change[] } {
   const present = new Set(list);
-  const replacements = [...meant].map(([index, words]) => {
+  const replacements = [...intended].map(([index, words]) => {
     const missing = [...new Set(words)].filter((word) => !present.has(word));
     for (const word of missing) present.add(word);
     return { index, missing };
   });
   const added = replacements.flatMap(({ missing }) => missing);
-  const repeated = formatList([...new Set([...meant.values()].flat())]);
+  const repeated = formatList([...new Set([...intended.values()].flat())]);
   return {
     hint:
       added.length > 0
         ? `write ${added.join(', ')}`
-        : `remove ${meant.size > 1 ? 'them' : 'it'}, because the list has ${repeated} already`,
+        : `remove ${intended.size > 1 ? 'them' : 'it'}, because the list has ${repeated} already`,
     changes: replacements
       .sort((a, b) => b.index - a.index)
       .map(({ index, missing }) => replaceAt([...at, index], ...missing)),
@@ -60,15 +60,15 @@ export function correctWords(
  * Inserts a rule before another one (-1: at the end). The new rule takes only those requests of the pattern that the other one
  * matches, so later rules keep theirs.
  */
-export function ruleBefore(
+export function insertRuleBefore(
   rules: readonly PolicyRule[],
   index: number,
   { level, omitManagedFields, omitStages, ...pattern }: RequestPattern & PolicyRule,
   comment: string,
 ): Change[] {
-  const both = narrowed(rules[index] ?? {}, pattern);
-  const possible = both && matchable({ level, ...both });
-  const conditions = possible && narrowed(possible, {});
+  const both = narrowPattern(rules[index] ?? {}, pattern);
+  const possible = both && toMatchable({ level, ...both });
+  const conditions = possible && narrowPattern(possible, {});
   if (conditions === undefined) return [];
   const rule = {
     level,

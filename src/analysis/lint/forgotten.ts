@@ -1,23 +1,23 @@
 import type { Change } from '../../policy/change.ts';
 import { levelRank, type PolicyRule } from '../../policy/types.ts';
-import { internalTraffic } from '../presets/parts.ts';
+import { dropInternalTraffic } from '../presets/parts.ts';
 import { ANONYMOUS } from '../request-space/accounts.ts';
-import { narrowed } from '../request-space/narrow.ts';
+import { narrowPattern } from '../request-space/narrow.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { Witness } from '../request-space/space.ts';
-import { hasTooManyRules, reachOf, witnessOf } from './decisions.ts';
-import { ruleBefore } from './fix.ts';
+import { hasTooManyRules, checkReach, findWitness } from './decisions.ts';
+import { insertRuleBefore } from './fix.ts';
 import type { LintContext, RawFinding } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /** Policies drop these on purpose, whatever their other rules name. */
 const NOISE: readonly RequestPattern[] = [
   { users: [ANONYMOUS] },
-  ...internalTraffic().map(({ rule }) => rule),
+  ...dropInternalTraffic().map(({ rule }) => rule),
 ];
 
 /** Requests that a rule would match, but for a verb or a subresource that it lacks. */
-export interface Forgotten {
+export interface Gap {
   /** The rule that lacks it. */
   rule: number;
   pattern: RequestPattern;
@@ -29,26 +29,27 @@ export interface Forgotten {
  * Asks what happens to the requests of a recording rule if they have other verbs or resources.
  * @param except requests to ignore
  */
-export function forgottenBy(
+export function findGap(
   context: LintContext,
   rule: number,
-  instead: Pick<RequestPattern, 'verbs' | 'resources'>,
+  overrides: Pick<RequestPattern, 'verbs' | 'resources'>,
   except: readonly RequestPattern[] = [],
-): Forgotten | undefined {
-  const one = context.rules[rule];
-  if (one === undefined || one.level === 'None' || one.nonResourceURLs?.length) return undefined;
-  if (hasTooManyRules(context) || reachOf(context, rule).state !== 'reachable') return undefined;
-  const pattern = narrowed({ ...one, ...instead }, {});
+): Gap | undefined {
+  const policyRule = context.rules[rule];
+  if (policyRule === undefined || policyRule.level === 'None' || policyRule.nonResourceURLs?.length)
+    return undefined;
+  if (hasTooManyRules(context) || checkReach(context, rule).state !== 'reachable') return undefined;
+  const pattern = narrowPattern({ ...policyRule, ...overrides }, {});
   if (pattern === undefined) return undefined;
-  const [wanted, ignored] = [{ ...pattern, hasUser: true }, [...NOISE, ...except]];
+  const [desired, ignored] = [{ ...pattern, hasUser: true }, [...NOISE, ...except]];
   const examples = [...context.rules.keys(), -1].flatMap(
-    (other) => witnessOf(context, other, wanted, ignored) ?? [],
+    (other) => findWitness(context, other, desired, ignored) ?? [],
   );
   return { rule, pattern, examples };
 }
 
 /** Returns the examples that the rule would decide if it matched them. */
-export function laterExamples({ rule, examples }: Forgotten): Witness[] {
+export function listLaterExamples({ rule, examples }: Gap): Witness[] {
   return examples.filter((example) => example.rule < 0 || example.rule > rule);
 }
 
@@ -57,21 +58,21 @@ export function laterExamples({ rule, examples }: Forgotten): Witness[] {
  * before the one that decides the example.
  * @param name of the requests, for the hint
  */
-export function extended(
-  { rules, nameOf }: LintContext,
-  forgotten: Forgotten,
+export function adviseOnGap(
+  { rules, formatRule }: LintContext,
+  gap: Gap,
   witness: Witness,
   { name, hint, changes }: { name: string; hint: string; changes: readonly Change[] },
 ): Pick<RawFinding, 'witness' | 'hint' | 'fix'> {
-  const { level = 'None', omitManagedFields } = rules[forgotten.rule] ?? {};
-  if (laterExamples(forgotten).every((example) => levelRank(example.level) <= levelRank(level)))
+  const { level = 'None', omitManagedFields } = rules[gap.rule] ?? {};
+  if (listLaterExamples(gap).every((example) => levelRank(example.level) <= levelRank(level)))
     return { witness, hint, fix: { changes } };
-  const rule = { level, ...forgotten.pattern, ...(omitManagedFields !== undefined && { omitManagedFields }) };
+  const rule = { level, ...gap.pattern, ...(omitManagedFields !== undefined && { omitManagedFields }) };
   return {
     witness,
-    hint: `record ${name} at ${level} in a rule ${witness.rule < 0 ? 'at the end' : `before ${nameOf(witness.rule)}`}`,
+    hint: `record ${name} at ${level} in a rule ${witness.rule < 0 ? 'at the end' : `before ${formatRule(witness.rule)}`}`,
     fix: {
-      changes: ruleBefore(
+      changes: insertRuleBefore(
         rules,
         witness.rule,
         rule,
@@ -85,21 +86,26 @@ export function extended(
  * Inserts a rule before another one. It does not inherit the verbs of that one, since half of the verbs is the next mistake, unless a
  * later rule names some of these requests or has a level with bodies.
  */
-export function recordBefore(
+export function insertRecordingRule(
   context: LintContext,
   index: number,
-  wanted: PolicyRule,
+  desired: PolicyRule,
   comment: string,
 ): Change[] {
   const { rules } = context;
-  const one = rules[index];
-  if (one === undefined) return ruleBefore(rules, index, wanted, comment);
-  const pattern = narrowed({ ...one, verbs: [] }, wanted) ?? {};
+  const policyRule = rules[index];
+  if (policyRule === undefined) return insertRuleBefore(rules, index, desired, comment);
+  const pattern = narrowPattern({ ...policyRule, verbs: [] }, desired) ?? {};
   const isOverruled = rules.some(
     ({ level, resources }, later) =>
       later > index &&
       (Boolean(resources?.length) || recordsBodies(level)) &&
-      witnessOf(context, later, pattern),
+      findWitness(context, later, pattern),
   );
-  return ruleBefore(isOverruled ? rules : rules.with(index, { ...one, verbs: [] }), index, wanted, comment);
+  return insertRuleBefore(
+    isOverruled ? rules : rules.with(index, { ...policyRule, verbs: [] }),
+    index,
+    desired,
+    comment,
+  );
 }

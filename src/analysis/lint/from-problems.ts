@@ -8,32 +8,32 @@ import type { LintContext, RawFinding, Severity } from './rule.ts';
  * @param severity replaces that of the problems
  */
 export function fromProblems(
-  isMine: (problem: Problem) => boolean,
+  isSelected: (problem: Problem) => boolean,
   severity?: Severity,
 ): (context: LintContext) => RawFinding[] {
   return ({ problems }) =>
-    problems.filter(isMine).map((problem) => ({
+    problems.filter(isSelected).map((problem) => ({
       at: [],
       // The detail has no leading field name, unless the sentence needs it.
       message: (problem.detail ?? problem.message).replace(/\.$/, ''),
       isFieldNamed: problem.predicate !== undefined,
-      hint: hintOf(problem),
+      hint: buildHint(problem),
       severity: severity ?? problem.severity,
       problem,
     }));
 }
 
 /** Empty if only the reference page of the lint rule has advice. */
-function hintOf({ suggestion, advice, changes = [] }: Problem): string {
+function buildHint({ suggestion, advice, changes = [] }: Problem): string {
   if (advice !== undefined) return advice;
   const isPlain = changes.every(
-    (one) => one.kind === 'rename' || (one.kind === 'replace' && one.values[0] === suggestion),
+    (change) => change.kind === 'rename' || (change.kind === 'replace' && change.values[0] === suggestion),
   );
   if (suggestion !== undefined && isPlain) return `write ${suggestion === '' ? '""' : suggestion}`;
-  return changes.map(changeText).join(', and ');
+  return changes.map(describeChange).join(', and ');
 }
 
-function changeText(change: Change): string {
+function describeChange(change: Change): string {
   const last = change.at.at(-1);
   if (change.kind === 'rename') return `rename ${String(last)} to ${change.name}`;
   if (change.kind !== 'replace') return 'move the entry';

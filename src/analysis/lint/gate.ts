@@ -3,8 +3,8 @@ import { replaceAt, withChanges } from '../../policy/change.ts';
 import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { formatList } from '../../text/format.ts';
-import { isReached, policyFacts, reachOf } from './decisions.ts';
-import { lostEvidence } from './lost-evidence.ts';
+import { isReachable, analyzePolicy, checkReach } from './decisions.ts';
+import { findNewlyDropped } from './lost-evidence.ts';
 import { LINT_RULES } from './registry.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { findSideEffect } from './safety.ts';
@@ -16,7 +16,7 @@ import { findSideEffect } from './safety.ts';
 export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFinding): boolean {
   const [field, index] = at;
   if (field !== 'rules' || typeof index !== 'number' || rule.explains === 'any') return true;
-  const { state } = reachOf(context, index);
+  const { state } = checkReach(context, index);
   if (state === 'empty') return rule.explains === 'empty';
   return state !== 'unreachable';
 }
@@ -26,13 +26,13 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
   const { fix, ...unfixed } = finding;
   const { hint, witness } = finding;
   if (fix === undefined) return finding;
-  const corrected = withChanges(context.policy, fix.changes);
-  const [guard] = LINT_RULES.flatMap(({ guardFix }) => guardFix?.(context, corrected) ?? []);
+  const fixed = withChanges(context.policy, fix.changes);
+  const [guard] = LINT_RULES.flatMap(({ guardFix }) => guardFix?.(context, fixed) ?? []);
   if (guard === undefined) return finding;
   const { names, guards } = guard;
-  const levelIn = (one: AuditPolicy) => witness && evaluate(one, witness.request).level;
+  const getWitnessLevel = (one: AuditPolicy) => witness && evaluate(one, witness.request).level;
   // The guards would break the minimum again.
-  if (rule.isMandatory && levelIn(withChanges(corrected, guards)) !== levelIn(corrected))
+  if (rule.isMandatory && getWitnessLevel(withChanges(fixed, guards)) !== getWitnessLevel(fixed))
     return {
       ...unfixed,
       hint: `this would write ${names} into the log. Let an earlier rule of the minimum require only Metadata for them`,
@@ -53,21 +53,23 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
     one.kind === 'insert' && one.at.length === 2 ? [one.value] : [],
   );
   if (!fix || !added?.length) return finding;
-  const after = policyFacts(withChanges(context.policy, fix.changes));
+  const after = analyzePolicy(withChanges(context.policy, fix.changes));
   const dead = after.rules.flatMap((rule, index) => {
     const isSame = (other: unknown) => isDeepStrictEqual(other, rule);
     const old = context.rules.findIndex(isSame);
     if (after.rules.filter(isSame).length > 1) return [];
-    const isUnreachable = reachOf(after, index).state === 'unreachable';
-    return isUnreachable && (old < 0 ? added.some(isSame) : isReached(context, old)) ? [{ index, old }] : [];
+    const isUnreachable = checkReach(after, index).state === 'unreachable';
+    return isUnreachable && (old < 0 ? added.some(isSame) : isReachable(context, old))
+      ? [{ index, old }]
+      : [];
   });
   const changes = [...fix.changes, ...dead.toReversed().map(({ index }) => replaceAt(['rules', index]))];
   // Anonymous requests can still reach a replaced rule. Only the author knows whether they need it.
-  const hasStrangers = dead.some(({ index, old }) => old >= 0 && reachOf(after, index).hasStrangers);
-  if (hasStrangers && findSideEffect(after.policy, withChanges(context.policy, changes)))
+  const anonymousOnly = dead.some(({ index, old }) => old >= 0 && checkReach(after, index).anonymousOnly);
+  if (anonymousOnly && findSideEffect(after.policy, withChanges(context.policy, changes)))
     // Only the fix would hand the example of another rule to this rule.
     return witness && witness.rule === finding.at[1] ? { ...unfixed, witness } : unfixed;
-  const replaced = formatList(dead.flatMap(({ old }) => (old < 0 ? [] : context.nameOf(old))));
+  const replaced = formatList(dead.flatMap(({ old }) => (old < 0 ? [] : context.formatRule(old))));
   const removal = replaced && `. Then remove ${replaced}, which no request reaches any more`;
   return { ...finding, hint: finding.hint + removal, fix: { ...fix, changes } };
 }
@@ -76,7 +78,7 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
 export function withLossWarning({ policy }: LintContext, finding: RawFinding): RawFinding {
   const { fix, hint } = finding;
   if (fix === undefined) return finding;
-  const [loss, ...more] = lostEvidence(policy, withChanges(policy, fix.changes));
+  const [loss, ...more] = findNewlyDropped(policy, withChanges(policy, fix.changes));
   if (loss === undefined) return finding;
   return { ...finding, hint: `${hint}. The policy then drops ${loss}${more.length > 0 ? ', and more' : ''}` };
 }

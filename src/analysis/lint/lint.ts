@@ -19,7 +19,7 @@ import {
   type Severity,
   WHOLE_CLUSTER_PROFILES,
 } from './rule.ts';
-import { policyFacts } from './decisions.ts';
+import { analyzePolicy } from './decisions.ts';
 import { type Fix, MAX_TRIED_RULES } from './fix.ts';
 import { isRelevant, withLossWarning, withoutDeadRules, withoutLeaks } from './gate.ts';
 import { findRule, LINT_RULES } from './registry.ts';
@@ -69,11 +69,11 @@ export interface LintOptions {
   /** The demands of the platform on every policy. */
   minimums?: readonly Minimum[];
   /** Reports only the problems of validation: a minimum is a policy that no cluster runs. */
-  isOnlyValidated?: boolean;
+  validateOnly?: boolean;
   /** Limits the work. */
   space?: Bounds;
   /** Saves the time of trying each correction, for callers that show no hints. */
-  isQuick?: boolean;
+  skipFixTrials?: boolean;
   /** Tries only the fixes of mandatory rules. With a minimum, `--fix` makes no others. */
   triesOnlyMandatory?: boolean;
 }
@@ -90,22 +90,22 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
   const rules = LINT_RULES.filter((rule) => rule.profiles.some((profile) => profiles.has(profile)));
   const undecided = new Set<string>();
   let current = '';
-  const context = contextOf(content, profiles, options, () => undecided.add(current));
+  const context = createContext(content, profiles, options, () => undecided.add(current));
   const errors = content.problems.filter(({ severity }) => severity === 'error');
   const isOld = content.running !== undefined && errors.every(({ code }) => code === 'WrongApiVersion');
-  const isRefused = (errors.length > 0 && !isOld) || options.isOnlyValidated === true;
-  const isToSay = (rule: LintRule, find: RawFinding): boolean =>
-    find.problem !== undefined ||
+  const isInvalid = (errors.length > 0 && !isOld) || options.validateOnly === true;
+  const shouldReport = (rule: LintRule, raw: RawFinding): boolean =>
+    raw.problem !== undefined ||
     rule.checksInvalidPolicy === true ||
-    (!isRefused && isRelevant(context, rule, find));
+    (!isInvalid && isRelevant(context, rule, raw));
   // Other findings must not use up the tries of the minimum.
-  let triesForMinimum = isRefused || options.isQuick === true ? 0 : MAX_TRIED_FIXES;
+  let triesForMinimum = isInvalid || options.skipFixTrials === true ? 0 : MAX_TRIED_FIXES;
   let triesLeft = options.triesOnlyMandatory ? 0 : triesForMinimum;
-  const withAdvice = (rule: LintRule, find: RawFinding): RawFinding => {
-    const { problem: { changes } = {} } = find;
+  const withAdvice = (rule: LintRule, raw: RawFinding): RawFinding => {
+    const { problem: { changes } = {} } = raw;
     const advised: RawFinding = {
-      ...find,
-      hint: find.hint || firstSentence(rule.docs.fix),
+      ...raw,
+      hint: raw.hint || extractHint(rule.docs.fix),
       ...(changes && { fix: { changes } }),
     };
     const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
@@ -116,63 +116,63 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
   };
   // Validation says more about an impossible name than a lint rule can. Lint rules report capital letters, unless the
   // caller reports the problems of validation itself.
-  const isCapitalMine = content.problems.some(({ code }) => code === 'CapitalLetter');
+  const reportsCapitals = content.problems.some(({ code }) => code === 'CapitalLetter');
   const impossible = new Set(
     checkNames(context.policy)
-      .filter(({ code }) => code !== 'CapitalLetter' || !isCapitalMine)
+      .filter(({ code }) => code !== 'CapitalLetter' || !reportsCapitals)
       .map(({ path }) => path),
   );
-  const isNamed = ({ at, alsoAt = [], problem }: RawFinding) =>
+  const hasImpossibleName = ({ at, alsoAt = [], problem }: RawFinding) =>
     problem === undefined && [at, ...alsoAt].every((place) => impossible.has(formatPath('', place)));
   const findings = rules.flatMap((rule) => {
     current = rule.id;
-    const exemption = rule.fixMay && { exemption: rule.fixMay(context) };
+    const exemption = rule.fixExemption && { exemption: rule.fixExemption(context) };
     return rule
       .check(context)
-      .filter((find) => isToSay(rule, find))
-      .filter((find) => rule.checksImpossibleNames === true || !isNamed(find))
-      .map((find) => ({ ...toFinding(rule, withAdvice(rule, find), content), ...exemption }));
+      .filter((raw) => shouldReport(rule, raw))
+      .filter((raw) => rule.checksImpossibleNames === true || !hasImpossibleName(raw))
+      .map((raw) => ({ ...toFinding(rule, withAdvice(rule, raw), content), ...exemption }));
   });
-  const checked = isRefused
+  const checked = isInvalid
     ? LINT_RULES.filter((rule) => rule.checksComments)
     : rules.filter(({ id }) => !undecided.has(id));
   return {
-    findings: findings.sort(byWeight),
+    findings: findings.sort(compareFindings),
     undecided: [...undecided],
     checked: new Set(checked.map(({ id }) => id)),
   };
 }
 
-function contextOf(
+function createContext(
   content: PolicyContent,
   profiles: ReadonlySet<Profile>,
-  { version: named, credentials = [], minimums = [], space }: LintOptions,
+  { version: requested, credentials = [], minimums = [], space }: LintOptions,
   undecided: () => void,
 ): LintContext {
   const policy = content.accepted?.policy ?? content.draft ?? content.running ?? {};
   return {
-    ...policyFacts(policy, space),
+    ...analyzePolicy(policy, space),
     problems: content.problems,
     profiles,
     isAllowList: !WHOLE_CLUSTER_PROFILES.some((profile) => profiles.has(profile)),
-    version: named ?? OLDEST_TESTED,
-    isVersionNamed: named !== undefined,
+    version: requested ?? OLDEST_TESTED,
+    hasExplicitVersion: requested !== undefined,
     credentials,
     minimums,
     renderedBytes: Buffer.byteLength(content.accepted?.yaml ?? ''),
-    nameOf: (rule) => formatRule(rule, lineOf(content, rule)),
+    formatRule: (rule) => formatRule(rule, findRuleLine(content, rule)),
     undecided,
   };
 }
 
-function lineOf({ locate }: PolicyContent, rule: number): number | undefined {
+function findRuleLine({ locate }: PolicyContent, rule: number): number | undefined {
   return rule < 0 ? undefined : locate?.(['rules', rule], 'value')?.line;
 }
 
-function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Finding {
+function toFinding(rule: LintRule, raw: RawFinding, content: PolicyContent): Finding {
   const {
     at,
-    part = partOf(at),
+    part = choosePart(at),
     alsoAt = [],
     message,
     hint,
@@ -181,27 +181,27 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
     witness,
     fix,
     problem,
-  } = find;
+  } = raw;
   const { locate } = content;
   const position = problem ? problem.position : locate?.([...at], part);
   const path = problem?.path ?? formatPath('', at);
-  const ruleIndex = ruleIndexOf(path);
-  const linesAt = (places: readonly RawFinding['at'][]): number[] =>
+  const ruleIndex = parseRuleIndex(path);
+  const findLines = (places: readonly RawFinding['at'][]): number[] =>
     places
       .flatMap((place) =>
         place.length === 2 && place[0] === 'rules' ? [place, [...place, 'level']] : [place],
       )
-      .flatMap((place) => locate?.([...place], partOf(place))?.line ?? []);
+      .flatMap((place) => locate?.([...place], choosePart(place))?.line ?? []);
   const owner = ruleIndex === undefined ? [] : [['rules', ruleIndex]];
-  const lines = [...(position ? [position.line] : []), ...linesAt([...owner, ...alsoAt])];
-  const line = witness && lineOf(content, witness.rule);
+  const lines = [...(position ? [position.line] : []), ...findLines([...owner, ...alsoAt])];
+  const line = witness && findRuleLine(content, witness.rule);
   return {
     id: rule.id,
     severity,
     ...(ruleIndex === undefined ? {} : { ruleIndex }),
     path,
     message,
-    ...(find.isFieldNamed && { isFieldNamed: true }),
+    ...(raw.isFieldNamed && { isFieldNamed: true }),
     hint,
     ...(commandHint === undefined ? {} : { commandHint }),
     ...(witness === undefined ? {} : { witness: { ...witness, ...(line !== undefined && { line }) } }),
@@ -211,28 +211,28 @@ function toFinding(rule: LintRule, find: RawFinding, content: PolicyContent): Fi
   };
 }
 
-function partOf(at: RawFinding['at']): 'key' | 'value' {
+function choosePart(at: RawFinding['at']): 'key' | 'value' {
   return at.length === 1 ? 'key' : 'value';
 }
 
 /** Extracts a short hint from a reference page, for the terminal. */
-function firstSentence(markdown: string): string {
+function extractHint(markdown: string): string {
   const [sentence = ''] = markdown.split(/[.;](?: |$)/);
   return `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`.replaceAll('`', '');
 }
 
-function ruleIndexOf(path: string): number | undefined {
+function parseRuleIndex(path: string): number | undefined {
   const [, index] = /(?:^|\.)rules\[(\d{1,9})\]/.exec(path) ?? [];
   return index === undefined ? undefined : Number(index);
 }
 
-const NOWHERE: Position = { line: 0, column: 0 };
+const NO_POSITION: Position = { line: 0, column: 0 };
 
 /** Sorts the worst findings first, then by position. */
-export function byWeight(a: Finding, b: Finding): number {
+export function compareFindings(a: Finding, b: Finding): number {
   const weight = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
   if (weight !== 0) return weight;
-  const [one, other] = [a.position ?? NOWHERE, b.position ?? NOWHERE];
+  const [one, other] = [a.position ?? NO_POSITION, b.position ?? NO_POSITION];
   const place = one.line - other.line || one.column - other.column;
   return place || (a.ruleIndex ?? -1) - (b.ruleIndex ?? -1) || (a.id < b.id ? -1 : Number(a.id > b.id));
 }

@@ -3,11 +3,11 @@ import type { RequestPattern } from '../request-space/request-condition.ts';
 import { RBAC_OBJECTS } from './sensitive.ts';
 
 /** Requests that an investigation needs. */
-export interface Loss {
+export interface RelevantRequests {
   /** CIS 3.2.2 and PCI DSS 10.2.1 name it. */
   isRequired?: boolean;
   /** The credentials of a node or of the controller manager are enough for it. */
-  isOfComponents?: boolean;
+  includesComponents?: boolean;
   /** The rule that records it: `access` is for all verbs, `changes` for those that write, and `rbac` has bodies, too. */
   recordedAs: 'access' | 'changes' | 'rbac';
   /** Its requests by name, the worst first. The first ones that are lost name the loss. */
@@ -15,10 +15,10 @@ export interface Loss {
 }
 
 /** Few policies name deletecollection, and nobody attacks by it alone. */
-const CHANGES = WRITES.filter((verb) => verb !== 'deletecollection');
+const CHANGE_VERBS = WRITES.filter((verb) => verb !== 'deletecollection');
 
 /** The worst comes first. */
-export const LOSSES: readonly Loss[] = [
+export const SECURITY_RELEVANT: readonly RelevantRequests[] = [
   {
     isRequired: true,
     recordedAs: 'access',
@@ -28,15 +28,15 @@ export const LOSSES: readonly Loss[] = [
       'kubectl port-forward': { verbs: ['get', 'create'], resources: [{ resources: ['pods/portforward'] }] },
     },
   },
-  { recordedAs: 'rbac', parts: { 'changes of RBAC': { verbs: CHANGES, resources: [...RBAC_OBJECTS] } } },
+  { recordedAs: 'rbac', parts: { 'changes of RBAC': { verbs: CHANGE_VERBS, resources: [...RBAC_OBJECTS] } } },
   {
     isRequired: true,
-    isOfComponents: true,
+    includesComponents: true,
     recordedAs: 'access',
     parts: { 'access to secrets': { verbs: RESOURCE_VERBS, resources: [{ resources: ['secrets'] }] } },
   },
   {
-    isOfComponents: true,
+    includesComponents: true,
     recordedAs: 'changes',
     parts: {
       'new ServiceAccount tokens': {
@@ -67,7 +67,7 @@ export const LOSSES: readonly Loss[] = [
     recordedAs: 'changes',
     parts: {
       'changes of webhooks or namespaces': {
-        verbs: CHANGES,
+        verbs: CHANGE_VERBS,
         resources: [
           { group: 'admissionregistration.k8s.io' },
           { group: 'apiextensions.k8s.io', resources: ['customresourcedefinitions'] },
@@ -84,7 +84,7 @@ export const LOSSES: readonly Loss[] = [
     recordedAs: 'changes',
     parts: {
       'changes of workloads': {
-        verbs: CHANGES,
+        verbs: CHANGE_VERBS,
         resources: [
           { resources: ['pods'] },
           { group: 'apps', resources: ['deployments', 'daemonsets', 'statefulsets'] },

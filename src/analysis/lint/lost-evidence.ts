@@ -2,37 +2,37 @@ import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { AUTHENTICATED } from '../request-space/accounts.ts';
 import { PolicyPair } from '../request-space/pair.ts';
-import { LOSSES } from './losses.ts';
-import { POWERLESS, WITHOUT_KUBECTL } from './sensitive.ts';
-import { INTRUDERS } from './strangers.ts';
+import { SECURITY_RELEVANT } from './losses.ts';
+import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
+import { UNAUTHENTICATED_REQUESTS } from './strangers.ts';
 
 /**
  * Names the requests of an investigation that a correction hands to a rule at level None, because that rule begins to match or moves
  * up. A recording rule that is corrected to match fewer requests does not count: the author never asked for the others.
  * A search that reaches its work limit counts as a loss.
  */
-export function lostEvidence(before: AuditPolicy, after: AuditPolicy): string[] {
-  const textsOf = ({ rules = [] }: AuditPolicy) => rules.map((rule) => JSON.stringify(rule));
-  const [old, now] = [textsOf(before), textsOf(after)];
+export function findNewlyDropped(before: AuditPolicy, after: AuditPolicy): string[] {
+  const serializeRules = ({ rules = [] }: AuditPolicy) => rules.map((rule) => JSON.stringify(rule));
+  const [old, now] = [serializeRules(before), serializeRules(after)];
   const records = (a: number): boolean => (before.rules?.[a]?.level ?? 'None') !== 'None';
   // The rule at level None is new or corrected, or it has passed the other one.
-  const takes = (b: number, a: number): boolean => {
+  const overtakes = (b: number, a: number): boolean => {
     const [oldPlace, newPlace] = [old.indexOf(now[b] ?? ''), now.indexOf(old[a] ?? '')];
     return after.rules?.[b]?.level === 'None' && (oldPlace < 0 || (oldPlace > a && newPlace > b));
   };
-  const isLoss = (a: number, b: number): boolean => records(a) && takes(b, a);
+  const isLoss = (a: number, b: number): boolean => records(a) && overtakes(b, a);
   if (!now.some((_, b) => after.rules?.[b]?.level === 'None' && old.some((_text, a) => isLoss(a, b))))
     return [];
   const pair = new PolicyPair(before, after);
-  const ofUsers = LOSSES.flatMap(({ parts, isOfComponents }) => {
-    const none = isOfComponents ? POWERLESS : WITHOUT_KUBECTL;
+  const lostForUsers = SECURITY_RELEVANT.flatMap(({ parts, includesComponents }) => {
+    const none = includesComponents ? UNPRIVILEGED_COMPONENTS : SYSTEM_COMPONENTS;
     const lost = Object.entries(parts).find(([, pattern]) =>
       pair.find({ any: [{ ...pattern, userGroups: [AUTHENTICATED] }], none }, isLoss),
     );
     return lost === undefined ? [] : [lost[0]];
   });
-  const ofIntruders = INTRUDERS.filter(({ request }) =>
+  const lostUnauthenticated = UNAUTHENTICATED_REQUESTS.filter(({ request }) =>
     isLoss(evaluate(before, request).rule, evaluate(after, request).rule),
   );
-  return [...ofUsers, ...ofIntruders.map(({ name }) => name)];
+  return [...lostForUsers, ...lostUnauthenticated.map(({ name }) => name)];
 }

@@ -24,15 +24,15 @@ const CLUSTER_WIDE_NAMES = new Set(
  * Removes the values of a rule that no request has, such as the verb `*` or `deployments` in the core group.
  * @returns undefined if the rule matches no request because of them
  */
-export function matchable(written: PolicyRule): PolicyRule | undefined {
-  const rule = dropInvalidNames(written);
+export function toMatchable(input: PolicyRule): PolicyRule | undefined {
+  const rule = dropInvalidNames(input);
   if (rule === undefined) return undefined;
   const { verbs = [], namespaces = [], nonResourceURLs = [], resources = [] } = rule;
   const left = {
     verbs: verbs.filter((verb) => getPossibleVerbs(rule).includes(verb)),
-    namespaces: namespaces.filter(hasNoStar),
-    nonResourceURLs: nonResourceURLs.filter((url) => isFine(checkUrls, { nonResourceURLs: [url] })),
-    resources: resources.flatMap((entry) => matchableEntry(entry, rule)),
+    namespaces: namespaces.filter(hasNoWildcard),
+    nonResourceURLs: nonResourceURLs.filter((url) => hasNoWarnings(checkUrls, { nonResourceURLs: [url] })),
+    resources: resources.flatMap((entry) => toMatchableEntry(entry, rule)),
   };
   const fields = Object.keys(left) as (keyof typeof left)[];
   return fields.some((field) => left[field].length === 0 && rule[field]?.length)
@@ -40,30 +40,30 @@ export function matchable(written: PolicyRule): PolicyRule | undefined {
     : { ...rule, ...left };
 }
 
-function matchableEntry(entry: GroupResources, rule: PolicyRule): GroupResources[] {
+function toMatchableEntry(entry: GroupResources, rule: PolicyRule): GroupResources[] {
   const { group = '', resources = [], resourceNames = [] } = entry;
   const { verbs = [] } = rule;
-  if (!isFine(checkGroups, { resources: [{ group }] })) return [];
+  if (!hasNoWarnings(checkGroups, { resources: [{ group }] })) return [];
   if (resources.length === 0) return [entry];
-  const names = resourceNames.filter(hasNoStar);
+  const names = resourceNames.filter(hasNoWildcard);
   const isNameless = verbs.length > 0 && verbs.every((verb) => NAMELESS_VERBS.includes(verb));
-  const lacksName = isNameless && names.length > 0 && !names.includes('');
+  const needsName = isNameless && names.length > 0 && !names.includes('');
   const left = resources.filter(
     (name) =>
-      isResourceOf(group, name) &&
+      isValidResource(group, name) &&
       !isOutsideNamespaces(rule, group, name) &&
-      !(lacksName && !/[/*]/.test(name)),
+      !(needsName && !/[/*]/.test(name)),
   );
   if (left.length === 0 || (names.length === 0 && resourceNames.length > 0)) return [];
   return [{ group, resources: left, resourceNames: names }];
 }
 
 /** Whether a name can be a resource of the group. The resources of other groups than those of Kubernetes are not known. */
-export function isResourceOf(group: string, written: string): boolean {
+export function isValidResource(group: string, input: string): boolean {
   const names = getGroupResources(group);
-  if (written === '*' || names?.has(written.replace(/\/\*$/, ''))) return true;
-  const isWellFormed = WELL_FORMED_RESOURCE.test(written) && written === written.toLowerCase();
-  return isWellFormed && (written.startsWith('*/') || names === undefined);
+  if (input === '*' || names?.has(input.replace(/\/\*$/, ''))) return true;
+  const isWellFormed = WELL_FORMED_RESOURCE.test(input) && input === input.toLowerCase();
+  return isWellFormed && (input.startsWith('*/') || names === undefined);
 }
 
 /** Whether a resource belongs to no namespace, while the rule asks for one. */
@@ -75,10 +75,10 @@ export function needsNamespace({ namespaces = [] }: RequestPattern = {}): boolea
   return namespaces.length > 0 && !namespaces.includes('');
 }
 
-function hasNoStar(word: string): boolean {
+function hasNoWildcard(word: string): boolean {
   return !word.includes('*');
 }
 
-function isFine(warnings: typeof checkUrls, conditions: Partial<PolicyRule>): boolean {
+function hasNoWarnings(warnings: typeof checkUrls, conditions: Partial<PolicyRule>): boolean {
   return warnings({ rules: [{ level: 'None', ...conditions }] }).length === 0;
 }

@@ -1,13 +1,13 @@
 import type { RawFinding } from './rule.ts';
 
 /** One thing that a finding says. */
-export interface Part {
+export interface FindingPart {
   /** The policy rules at which a `lint-ignore` comment silences the finding. */
   rules: readonly number[];
 }
 
 /** Builds one finding of several parts. A comment at a rule of any part silences the whole finding. */
-export function joined<T extends Part>(
+export function combineParts<T extends FindingPart>(
   parts: readonly T[],
   build: (parts: readonly [T, ...T[]]) => RawFinding,
 ): RawFinding[] {

@@ -4,10 +4,10 @@ import { READS } from '../../policy/kubernetes-api.ts';
 import { type AuditPolicy, levelRank } from '../../policy/types.ts';
 import { LONG_RUNNING } from '../recorded-stages.ts';
 import { describeRequest } from '../request-space/describe.ts';
-import { decidedBy, type RequestPattern } from '../request-space/request-condition.ts';
+import { selectConditions, type RequestPattern } from '../request-space/request-condition.ts';
 import { Solver } from '../request-space/solver.ts';
-import { NOTHING } from '../request-space/space.ts';
-import { matchable } from './matchable.ts';
+import { MATCH_NOTHING } from '../request-space/space.ts';
+import { toMatchable } from './matchable.ts';
 import type { Exemption } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
@@ -31,8 +31,8 @@ export function findSideEffect(
         if (a.end !== b.end || !isSameRule) continue;
       }
       for (const { describe, except = [] } of listViolations(a.decision, b.decision, exemption)) {
-        const unwanted = [...a.before, ...b.before, ...except.map((one) => solver.conditionOf(one))];
-        const request = solver.find([...a.own, ...b.own], unwanted);
+        const excluded = [...a.before, ...b.before, ...except.map((one) => solver.compile(one))];
+        const request = solver.find([...a.own, ...b.own], excluded);
         if (request === 'undecided') return 'has an unknown effect, because the policy is too large';
         if (request !== undefined) return describe(describeRequest(request));
       }
@@ -79,11 +79,11 @@ function listDeciders(policy: AuditPolicy, { rules: others = [] }: AuditPolicy, 
   while (head < shorter && isDeepStrictEqual(rules[head], others[head])) head++;
   while (head + tail < shorter && isDeepStrictEqual(rules.at(-1 - tail), others.at(-1 - tail))) tail++;
   // A misspelt name matches no request, so its fix loses none.
-  const conditions = rules.map((rule) => solver.conditionOf(matchable(rule) ?? NOTHING));
+  const conditions = rules.map((rule) => solver.compile(toMatchable(rule) ?? MATCH_NOTHING));
   const { byRule, noMatch } = listDecisions(policy);
   return [...byRule, noMatch].map((decision, index) => ({
     decision,
-    ...decidedBy(conditions, decision.rule),
+    ...selectConditions(conditions, decision.rule),
     end: index < head ? 'head' : index >= rules.length - tail ? 'tail' : undefined,
   }));
 }

@@ -13,14 +13,17 @@ export const RBAC_OBJECTS: readonly GroupResources[] = [
 ];
 
 /** The verbs whose requests have an object as their body. */
-export const WITH_REQUEST_BODY = ['create', 'update', 'patch'];
+export const VERBS_WITH_BODY = ['create', 'update', 'patch'];
 
 export function recordsBodies(level: string): boolean {
   return level === 'Request' || level === 'RequestResponse';
 }
 
 /** Selects requests with a user. */
-export function requestsFor(resources: readonly GroupResources[], verbs: readonly string[]): RequestPattern {
+export function matchRequests(
+  resources: readonly GroupResources[],
+  verbs: readonly string[],
+): RequestPattern {
   return { hasUser: true, verbs: [...verbs], resources: [...resources] };
 }
 
@@ -64,32 +67,32 @@ const OPENSHIFT_KINDS: readonly CredentialKind[] = [
 ];
 
 /** Returns the kinds of credentials that the clusters of a policy have. */
-export function credentialKindsOf({ rules = [] }: AuditPolicy): readonly CredentialKind[] {
+export function listCredentialKinds({ rules = [] }: AuditPolicy): readonly CredentialKind[] {
   const groups = rules.flatMap(({ resources = [] }) => resources.map(({ group = '' }) => group));
   const isOpenShift = groups.some((group) => group.endsWith('openshift.io'));
   return [...CREDENTIAL_KINDS, ...(isOpenShift ? OPENSHIFT_KINDS : [])];
 }
 
 /** Selects the requests of a kind whose credential a level records; undefined if there are none. */
-export function credentialsAt(level: string, kind: CredentialKind): RequestPattern | undefined {
-  if (level === 'RequestResponse' && kind.response) return requestsFor(kind.resources, RESOURCE_VERBS);
-  return recordsBodies(level) && kind.request ? requestsFor(kind.resources, WITH_REQUEST_BODY) : undefined;
+export function matchExposed(level: string, kind: CredentialKind): RequestPattern | undefined {
+  if (level === 'RequestResponse' && kind.response) return matchRequests(kind.resources, RESOURCE_VERBS);
+  return recordsBodies(level) && kind.request ? matchRequests(kind.resources, VERBS_WITH_BODY) : undefined;
 }
 
 /** Components that cannot read secrets or tokens. Nobody can log in as `system:apiserver`: its token exists only in memory. */
-export const POWERLESS: readonly RequestPattern[] = [
+export const UNPRIVILEGED_COMPONENTS: readonly RequestPattern[] = [
   { users: ['system:apiserver', 'system:kube-proxy', 'system:kube-scheduler'] },
 ];
 
 /** Components whose permissions allow no shell, and no change of workloads or RBAC. */
-export const WITHOUT_KUBECTL: readonly RequestPattern[] = [
-  ...POWERLESS,
+export const SYSTEM_COMPONENTS: readonly RequestPattern[] = [
+  ...UNPRIVILEGED_COMPONENTS,
   { users: ['system:kube-controller-manager'] },
   { userGroups: ['system:nodes'] },
 ];
 
 /** Returns a rule that records changes of RBAC with their content. */
-export function rbacRule({ omitManagedFields }: AuditPolicy): PolicyRule {
+export function buildRbacRule({ omitManagedFields }: AuditPolicy): PolicyRule {
   const resources = RBAC_OBJECTS.map(({ group = '' }) => ({ group }));
   return {
     level: 'Request',

@@ -1,5 +1,5 @@
 import { compileRule, type RequestAttributes } from '../../policy/evaluate.ts';
-import { health } from '../presets/parts.ts';
+import { dropHealthChecks } from '../presets/parts.ts';
 import { ANONYMOUS, AUTHENTICATED, NO_USER, UNAUTHENTICATED } from '../request-space/accounts.ts';
 import { parseRequest } from '../../policy/request-path.ts';
 import type { LintContext } from './rule.ts';
@@ -10,36 +10,38 @@ export const FAILED_LOGIN: RequestAttributes = {
   ...parseRequest('get', '/api/v1/namespaces/default/pods'),
 };
 /** The user of requests without credentials. */
-export const NO_CREDENTIALS = { user: ANONYMOUS, groups: [UNAUTHENTICATED] };
-export const INTRUDERS = [
+export const ANONYMOUS_USER = { user: ANONYMOUS, groups: [UNAUTHENTICATED] };
+export const UNAUTHENTICATED_REQUESTS = [
   { name: 'failed logins (401)', request: FAILED_LOGIN },
-  { name: 'anonymous requests', request: { ...FAILED_LOGIN, ...NO_CREDENTIALS } },
+  { name: 'anonymous requests', request: { ...FAILED_LOGIN, ...ANONYMOUS_USER } },
 ];
-const PROBE: RequestAttributes = { ...NO_CREDENTIALS, ...parseRequest('get', '/readyz') };
-const LIMIT = `userGroups: [${AUTHENTICATED}]`;
+const HEALTH_PROBE: RequestAttributes = { ...ANONYMOUS_USER, ...parseRequest('get', '/readyz') };
+const AUTHENTICATED_ONLY = `userGroups: [${AUTHENTICATED}]`;
 
 /**
  * Advises how to record failed logins that the policy drops. No rule can select them, since they have no user and no group. They are
  * left over if the rules that drop are limited to users who are logged in. Health checks have no user either, and stay dropped.
  * @param own the rule of the finding, which the hint calls "this rule"
  */
-export function adviseOnFailedLogins({ rules, ask, nameOf, space }: LintContext, own: number): string {
+export function adviseOnFailedLogins({ rules, decide, formatRule, space }: LintContext, own: number): string {
   const matching = [...rules.entries()].filter(([, rule]) => compileRule(rule)(FAILED_LOGIN));
-  const hasUsers = (index: number) => space.decidedBy(index, { userGroups: [AUTHENTICATED] }) !== undefined;
+  const hasUsers = (index: number) => space.findRequest(index, { userGroups: [AUTHENTICATED] }) !== undefined;
   // A rule that only requests without a login reach can record them itself.
   const recording = matching.findIndex(([index, { level }]) => level !== 'None' || !hasUsers(index));
   const raised = matching.flatMap(([index, { level }], i) =>
     i === recording && level === 'None' ? [index] : [],
   );
   const dropping = recording < 0 ? matching : matching.slice(0, recording);
-  const named = (index: number) => (index === own ? 'this rule' : nameOf(index));
-  const probe = ask(PROBE);
+  const formatName = (index: number) => (index === own ? 'this rule' : formatRule(index));
+  const probe = decide(HEALTH_PROBE);
   const losesProbes = probe.rule < 0 || [...dropping.map(([index]) => index), ...raised].includes(probe.rule);
   const steps = [
-    ...dropping.map(([index]) => `add ${LIMIT} to ${named(index)}`),
-    ...raised.map((index) => `write level: Metadata in ${named(index)}`),
+    ...dropping.map(([index]) => `add ${AUTHENTICATED_ONLY} to ${formatName(index)}`),
+    ...raised.map((index) => `write level: Metadata in ${formatName(index)}`),
     ...(recording < 0
-      ? [`end with ${hasUsers(-1) ? `a rule at level None for ${LIMIT}, and ` : ''}"- level: Metadata"`]
+      ? [
+          `end with ${hasUsers(-1) ? `a rule at level None for ${AUTHENTICATED_ONLY}, and ` : ''}"- level: Metadata"`,
+        ]
       : []),
   ];
   return `${steps.join(', and ')}${losesProbes ? '. Keep dropping health checks by their nonResourceURLs' : ''}`;
@@ -47,12 +49,12 @@ export function adviseOnFailedLogins({ rules, ask, nameOf, space }: LintContext,
 
 /** Advises how to record anonymous requests that a rule drops by name. Most such rules are meant for the health checks of load balancers and kubelets. */
 export function adviseOnAnonymous({ rules }: LintContext, index: number): string {
-  const one = rules[index] ?? { level: 'None' };
-  const field = one.users?.includes(ANONYMOUS) ? 'users' : 'userGroups';
-  const names = one[field] ?? [];
+  const policyRule = rules[index] ?? { level: 'None' };
+  const field = policyRule.users?.includes(ANONYMOUS) ? 'users' : 'userGroups';
+  const names = policyRule[field] ?? [];
   const name = field === 'users' ? ANONYMOUS : UNAUTHENTICATED;
-  const { nonResourceURLs = [] } = health().rule;
-  if (names.length > 1 || one.namespaces?.length)
+  const { nonResourceURLs = [] } = dropHealthChecks().rule;
+  if (names.length > 1 || policyRule.namespaces?.length)
     return `remove ${name}, and drop only its health checks in a rule with nonResourceURLs`;
-  return `drop only their health checks: add nonResourceURLs: [${nonResourceURLs.join(', ')}]${one.verbs?.length ? ', and keep only the verb get' : ''}`;
+  return `drop only their health checks: add nonResourceURLs: [${nonResourceURLs.join(', ')}]${policyRule.verbs?.length ? ', and keep only the verb get' : ''}`;
 }

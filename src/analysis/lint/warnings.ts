@@ -15,31 +15,31 @@ const BOUNDS = { maxPerQuestion: 100_000, maxTotal: 300_000 };
  * Returns at most five warnings for an admission webhook, one line each, errors first. The work limit keeps API
  * requests fast; the last warning names the checks that reached it.
  */
-export function lintWarnings(content: PolicyContent, options: LintOptions = {}): string[] {
-  const { findings, undecided } = lintPolicy(content, { space: BOUNDS, isQuick: true, ...options });
+export function buildLintWarnings(content: PolicyContent, options: LintOptions = {}): string[] {
+  const { findings, undecided } = lintPolicy(content, { space: BOUNDS, skipFixTrials: true, ...options });
   const worst = findings.filter(({ severity }) => severity !== 'info');
-  const unsaid = undecided.length > 0 ? [undecidedText(undecided)] : [];
-  const room = MAX_WARNINGS - unsaid.length;
+  const skipped = undecided.length > 0 ? [formatUndecided(undecided)] : [];
+  const room = MAX_WARNINGS - skipped.length;
   const shown = worst.length > room ? worst.slice(0, room - 1) : worst;
   const more = worst.length - shown.length;
   return [
-    ...shown.map(warningText),
+    ...shown.map(formatWarning),
     ...(more > 0 ? [`and ${more} more. Run kubectl audit-policy lint to see all`] : []),
-    ...unsaid,
+    ...skipped,
   ];
 }
 
-function warningText({ id, path, message, witness }: Finding): string {
+function formatWarning({ id, path, message, witness }: Finding): string {
   const where = path === '' ? '' : `${formatRulePath(path)}: `;
-  return short(`${id} ${where}${message}${witness === undefined ? '' : ` (${describeWitness(witness)})`}`);
+  return truncate(`${id} ${where}${message}${witness === undefined ? '' : ` (${describeWitness(witness)})`}`);
 }
 
-function undecidedText(ids: readonly string[]): string {
-  return short(
+function formatUndecided(ids: readonly string[]): string {
+  return truncate(
     `not checked, because it would delay the request: ${ids.join(', ')}. Run kubectl audit-policy lint`,
   );
 }
 
-function short(text: string): string {
+function truncate(text: string): string {
   return text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS - 1)}…`;
 }

@@ -3,8 +3,8 @@ import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
 import { type PolicyContent, readPolicyFile, markInvalid } from '../../policy/content.ts';
 import { formatPath } from '../../policy/decode/path.ts';
 import { documentProblem, type Problem } from '../../policy/problem.ts';
-import { readObjects, type TextObject } from '../embedded/objects.ts';
-import { type EmbeddedPolicy, placeOfText } from '../embedded/policies.ts';
+import { readObjects, type ParsedObject } from '../embedded/objects.ts';
+import { type EmbeddedPolicy, locateText } from '../embedded/policies.ts';
 import { type Minimum, MINIMUM_KEYS, readMinimum, readMinimumKey } from './minimum.ts';
 
 export function isMinimumObject(value: unknown): boolean {
@@ -20,25 +20,25 @@ type MinimumKey = EmbeddedPolicy & { minimum?: Minimum };
  * Reads each key in the manifest of the minimum's ConfigMap as a policy, and refuses those that the webhook would ignore.
  * @param lines of the file
  */
-export function minimumKeys(object: TextObject, lines: readonly string[]): MinimumKey[] {
+export function readMinimumKeys(object: ParsedObject, lines: readonly string[]): MinimumKey[] {
   return ['data', 'binaryData'].flatMap((field) => {
     const data = at(object.value, field);
     return Object.keys(isObject(data) ? data : {}).map((key) => {
-      const written = getString(data, key) ?? '';
+      const value = getString(data, key) ?? '';
       const isDerived = field === 'binaryData';
-      const text = isDerived ? Buffer.from(written, 'base64').toString() : written;
+      const text = isDerived ? Buffer.from(value, 'base64').toString() : value;
       const start = object.findPosition([field, key], 'value');
-      const content = readPolicyFile(text, placeOfText(text, isDerived ? [] : lines, start));
+      const content = readPolicyFile(text, locateText(text, isDerived ? [] : lines, start));
       const path = formatPath('', [field, key]);
       const result = readMinimumKey(key, text);
       return typeof result === 'string'
-        ? { path, text, isDerived, content: ignored(key, result, content, start?.line) }
+        ? { path, text, isDerived, content: rejectKey(key, result, content, start?.line) }
         : { path, text, isDerived, content, minimum: { ...result, isWarning: key === 'warn' } };
     });
   });
 }
 
-function ignored(key: string, why: string, content: PolicyContent, line = 1): PolicyContent {
+function rejectKey(key: string, why: string, content: PolicyContent, line = 1): PolicyContent {
   const isKnown = MINIMUM_KEYS.some((known) => known === key);
   // An invalid policy has problems of its own.
   if (isKnown && content.accepted === undefined) return content;
@@ -54,12 +54,12 @@ function ignored(key: string, why: string, content: PolicyContent, line = 1): Po
 export function readMinimumFile(text: string): { minimums: Minimum[]; problems: readonly Problem[] } {
   const keys = readObjects(text)
     .filter(({ value }) => isMinimumObject(value))
-    .flatMap((object) => minimumKeys(object, text.split('\n')));
+    .flatMap((object) => readMinimumKeys(object, text.split('\n')));
   if (keys.length === 0) {
     const { minimum, problems } = readMinimum(text);
     return { minimums: minimum ? [minimum] : [], problems };
   }
-  const refused = keys.find(({ content }) => content.accepted === undefined);
-  if (refused !== undefined) return { minimums: [], problems: refused.content.problems };
+  const invalid = keys.find(({ content }) => content.accepted === undefined);
+  if (invalid !== undefined) return { minimums: [], problems: invalid.content.problems };
   return { minimums: keys.flatMap(({ minimum }) => minimum ?? []), problems: [] };
 }

@@ -1,13 +1,13 @@
 import { levelRank } from '../../policy/types.ts';
 import { formatRule } from '../../text/format.ts';
-import { matchable } from '../lint/matchable.ts';
+import { toMatchable } from '../lint/matchable.ts';
 import { RequestSpace } from '../request-space/space.ts';
 import type { Minimum } from './minimum.ts';
 
 /** Describes the demands that every policy keeps by mistake: no request matches them, or an earlier rule demands less of all. */
-export function idleDemands({ policy, reasons }: Minimum): string[] {
+export function findIneffectiveRequirements({ policy, reasons }: Minimum): string[] {
   const { rules = [] } = policy;
-  const space = new RequestSpace(policy, undefined, matchable);
+  const space = new RequestSpace(policy, undefined, toMatchable);
   return rules.flatMap(({ level }, index) => {
     if (level === 'None') return [];
     const reach = space.reach(index);

@@ -7,7 +7,7 @@ import {
   WRITES,
 } from '../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../policy/types.ts';
-import { isResourceOf, matchable, NAMELESS_VERBS, WELL_FORMED_RESOURCE } from '../lint/matchable.ts';
+import { isValidResource, toMatchable, NAMELESS_VERBS, WELL_FORMED_RESOURCE } from '../lint/matchable.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 
 /** The list omits `/debug`, because `PUT /debug/flags/v` changes the verbosity of the API server. */
@@ -19,7 +19,7 @@ const WRITES_TO_READ_ONLY_URLS: RequestPattern = {
   ],
 };
 /** These verbs are also HTTP methods, but kube-apiserver serves them only for resources. */
-const CHANGES_OF_URLS: RequestPattern = { verbs: ['patch', 'delete'], nonResourceURLs: ['*'] };
+const URL_MUTATIONS: RequestPattern = { verbs: ['patch', 'delete'], nonResourceURLs: ['*'] };
 /** Only a list or a watch can span all namespaces. */
 const MISSING_NAMESPACE: RequestPattern = {
   verbs: ['get', ...WRITES],
@@ -35,15 +35,15 @@ const MISSING_NAMESPACE: RequestPattern = {
  * pattern can never make the webhook deny a policy.
  */
 export function findImpossibleRequests(
-  demand: RequestPattern = {},
+  requirement: RequestPattern = {},
   rule: RequestPattern = {},
 ): RequestPattern[] {
-  const entries = [demand, rule].flatMap(({ resources = [] }) => resources);
-  const namespaces = [demand, rule].flatMap((each) => each.namespaces ?? []);
+  const entries = [requirement, rule].flatMap(({ resources = [] }) => resources);
+  const namespaces = [requirement, rule].flatMap((each) => each.namespaces ?? []);
   const patterns: RequestPattern[] = [
     WRITES_TO_READ_ONLY_URLS,
     // A requirement that lists URLs may be about another server, whose methods are unknown.
-    ...(demand.nonResourceURLs?.some((url) => url !== '*') ? [] : [CHANGES_OF_URLS]),
+    ...(requirement.nonResourceURLs?.some((url) => url !== '*') ? [] : [URL_MUTATIONS]),
     ...(namespaces.includes('') ? [MISSING_NAMESPACE] : []),
     { namespaces: namespaces.filter((name) => name.includes('*')) },
     {
@@ -70,13 +70,13 @@ function selectNamedObjects({ group = '', resources = [], resourceNames = [] }: 
 
 /** Selects certain mistakes, such as `secret`, or `deployments` in the core group. Other unknown names may be new in Kubernetes. */
 function selectWrongResources({ group = '', resources = [] }: GroupResources): GroupResources[] {
-  if (matchable({ level: '', resources: [{ group }] }) === undefined) return [{ group }];
+  if (toMatchable({ level: '', resources: [{ group }] }) === undefined) return [{ group }];
   const wrong = resources.filter((written) => {
     const name = written.replace(/\/\*$/, '');
     const isKnown = [name, `${name}s`].some((one) => findGroups(one).length > 0);
     const isMistake =
       isKnown || findRemovalVersion(group, name) !== undefined || !WELL_FORMED_RESOURCE.test(written);
-    return isMistake && !isResourceOf(group, written);
+    return isMistake && !isValidResource(group, written);
   });
   return wrong.length > 0 ? [{ group, resources: wrong }] : [];
 }

@@ -20,12 +20,12 @@ const MAX_REASON_LENGTH = 200;
 /** Reads a policy file as a minimum. */
 export function readMinimum(text: string): { minimum?: Minimum; problems: readonly Problem[] } {
   const content = readPolicyFile(text);
-  const minimum = minimumOf(content, text);
+  const minimum = toMinimum(content, text);
   return { ...(minimum && { minimum }), problems: content.problems };
 }
 
 /** @param text in which `content` has its lines */
-export function minimumOf(content: PolicyContent, text: string): Minimum | undefined {
+export function toMinimum(content: PolicyContent, text: string): Minimum | undefined {
   if (content.accepted === undefined) return undefined;
   const lines = text.split(/\r\n|\r|\n/).map((line) => line.trim());
   const reasons = locateRules(content).map((line = 1, index) => {

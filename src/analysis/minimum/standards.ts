@@ -1,5 +1,5 @@
-const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:';
-const AID = '# An aid, not the opinion of an assessor. Read it, and adapt it to your platform.';
+const HEADER = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:';
+const DISCLAIMER = '# An aid, not the opinion of an assessor. Read it, and adapt it to your platform.';
 const WRITES = '[create, update, patch, delete, deletecollection]';
 
 /** Ready minimums, by the name that `generate` takes. The comment above each requirement begins with the number of its control. */
@@ -7,13 +7,13 @@ export const STANDARD_MINIMUMS: ReadonlyMap<string, string> = new Map([
   [
     'minimum-cis',
     `# A minimum after section 3.2 of the CIS Kubernetes Benchmark.
-${AID}
+${DISCLAIMER}
 #
 # It cannot prove:
 # - that a cluster has a policy (3.2.1), which status --minimum shows
 # - that secrets, ConfigMaps and token reviews have no bodies in the log (3.2.2), which lint --profile cis checks
 # - the flags of kube-apiserver for the path, age, number and size of log files
-${HEAD}
+${HEADER}
   # CIS 3.2.2: access to secrets.
   - level: Metadata
     resources: [{ group: "", resources: [secrets] }]
@@ -31,7 +31,7 @@ ${HEAD}
   [
     'minimum-pci',
     `# A minimum after requirement 10.2.1 of PCI DSS 4.
-${AID}
+${DISCLAIMER}
 #
 # A log of the API server cannot prove:
 # - access to cardholder data in applications and databases (10.2.1.1)
@@ -42,7 +42,7 @@ ${AID}
 #
 # 10.2.1.2 asks for all actions of administrators. The last rule requires only their changes, and not their reads.
 # To require reads too, remove its verbs, and add a rule at level None before it for the health checks that you drop.
-${HEAD}
+${HEADER}
   # PCI DSS 10.2.1.1: access to secrets, which may unlock cardholder data.
   - level: Metadata
     resources: [{ group: "", resources: [secrets] }]

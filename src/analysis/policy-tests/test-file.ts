@@ -76,13 +76,13 @@ const FILE = struct('a PolicyTest', {
 export function decodeTestFile(text: string): DecodedTest {
   const [document, ...others] = parseDocuments(text);
   if (document === undefined)
-    return { problems: [fileProblem(1, `the file is empty. Write a ${TEST_KIND}`)] };
+    return { problems: [toFileProblem(1, `the file is empty. Write a ${TEST_KIND}`)] };
   const problems = [
     ...document.problems,
     ...others
       .slice(0, 1)
       .map(({ startLine }) =>
-        fileProblem(startLine, `a second document begins here. Put each ${TEST_KIND} into a separate file`),
+        toFileProblem(startLine, `a second document begins here. Put each ${TEST_KIND} into a separate file`),
       ),
   ];
   if (document.value === undefined) return { problems };
@@ -98,7 +98,7 @@ export function decodeTestFile(text: string): DecodedTest {
   return { test, problems };
 }
 
-function fileProblem(line: number, message: string): Problem {
+function toFileProblem(line: number, message: string): Problem {
   return documentProblem(line, { code: 'WrongType', message });
 }
 
@@ -112,26 +112,26 @@ function readFile(context: DecodeContext, document: ParsedDocument): PolicyTest 
     return { name: '', policy: '', tests: [] };
   }
   const decoded = decodeStruct(context, value, FILE, []);
-  mustBe(context, 'apiVersion', decoded.apiVersion, TEST_API_VERSION);
-  mustBe(context, 'kind', decoded.kind, TEST_KIND);
-  required(context, ['policy'], decoded.policy);
-  const tests = objects(decoded.tests);
+  requireValue(context, 'apiVersion', decoded.apiVersion, TEST_API_VERSION);
+  requireValue(context, 'kind', decoded.kind, TEST_KIND);
+  requireField(context, ['policy'], decoded.policy);
+  const tests = toObjects(decoded.tests);
   if (tests.length === 0 && (value.tests === undefined || Array.isArray(value.tests)))
-    invalid(context, ['tests'], 'no tests. Add at least one');
+    reportInvalid(context, ['tests'], 'no tests. Add at least one');
   return {
     name: text(isObject(decoded.metadata) ? decoded.metadata.name : undefined) ?? '',
     policy: text(decoded.policy) ?? '',
-    ...version(context, decoded.kubernetesVersion),
+    ...readVersion(context, decoded.kubernetesVersion),
     tests: tests.map((one, i) => readCase(context, document, one, i)),
   };
 }
 
-function version(context: DecodeContext, found: unknown): { kubernetesVersion?: KubernetesVersion } {
+function readVersion(context: DecodeContext, found: unknown): { kubernetesVersion?: KubernetesVersion } {
   const written = text(found);
   if (written === undefined) return {};
   const kubernetesVersion = parseKubernetesVersion(written);
   if (kubernetesVersion !== undefined) return { kubernetesVersion };
-  invalid(
+  reportInvalid(
     context,
     ['kubernetesVersion'],
     `${quote(written)} is not a version. Write it like 1.34 or v1.34.2`,
@@ -146,14 +146,14 @@ function readCase(
   index: number,
 ): PolicyTestCase {
   const path = ['tests', index];
-  required(context, [...path, 'name'], one.name);
+  requireField(context, [...path, 'name'], one.name);
   const kubectl = text(one.kubectl);
   const request = isObject(one.request) ? one.request : undefined;
   const target = ['verb', 'resource', 'url'].find((field) => request?.[field] !== undefined);
   if (kubectl === undefined && request === undefined && !isMisspelt(context, path, ['kubectl', 'request']))
-    invalid(context, path, 'a test needs a request or a kubectl command line');
+    reportInvalid(context, path, 'a test needs a request or a kubectl command line');
   if (kubectl !== undefined && target !== undefined)
-    invalidField(
+    reportInvalidField(
       context,
       [...path, 'request', target],
       'contradicts kubectl, which already describes the request. Remove one of them',
@@ -173,20 +173,21 @@ function toSpec(request: Readonly<Record<string, unknown>>): RequestSpec {
 
 function readExpectation(context: DecodeContext, path: (string | number)[], found: unknown): Expectation {
   if (!isObject(found)) {
-    required(context, path, found === undefined ? undefined : '');
+    requireField(context, path, found === undefined ? undefined : '');
     return { level: '' };
   }
   const level = text(found.level);
-  required(context, [...path, 'level'], level);
-  if (level !== undefined) oneOf(context, [...path, 'level'], level, LEVELS);
+  requireField(context, [...path, 'level'], level);
+  if (level !== undefined) requireOneOf(context, [...path, 'level'], level, LEVELS);
   const stages = Array.isArray(found.stages)
     ? found.stages.filter((stage): stage is string => typeof stage === 'string')
     : undefined;
-  for (const [i, stage] of (stages ?? []).entries()) oneOf(context, [...path, 'stages', i], stage, STAGES);
+  for (const [i, stage] of (stages ?? []).entries())
+    requireOneOf(context, [...path, 'stages', i], stage, STAGES);
   const { rule } = found;
   const isRule = typeof rule === 'string' ? rule !== '' : Number.isInteger(rule) && Number(rule) >= 1;
   if (rule !== undefined && !isRule)
-    invalid(
+    reportInvalid(
       context,
       [...path, 'rule'],
       `expected the number of a rule (from 1), words of the comment above it, or "none", found ${describe(rule)}`,
@@ -198,7 +199,7 @@ function readExpectation(context: DecodeContext, path: (string | number)[], foun
   };
 }
 
-function mustBe(context: DecodeContext, field: string, found: unknown, expected: string): void {
+function requireValue(context: DecodeContext, field: string, found: unknown, expected: string): void {
   if (found === expected) return;
   const advice = `Write ${field}: ${expected}`;
   addProblem(context, [field], found === undefined ? 'key' : 'value', {
@@ -210,11 +211,12 @@ function mustBe(context: DecodeContext, field: string, found: unknown, expected:
   });
 }
 
-function required(context: DecodeContext, path: (string | number)[], found: unknown): void {
+function requireField(context: DecodeContext, path: (string | number)[], found: unknown): void {
   const isAlreadyReported =
     context.problems.some(({ path: known }) => known === formatPath('', path)) ||
     isMisspelt(context, path.slice(0, -1), [String(path.at(-1))]);
-  if ((found === undefined || found === '') && !isAlreadyReported) invalidField(context, path, 'is missing');
+  if ((found === undefined || found === '') && !isAlreadyReported)
+    reportInvalidField(context, path, 'is missing');
 }
 
 /** Checks whether a misspelled field was already reported, so that it is not also reported as missing. */
@@ -226,7 +228,7 @@ function isMisspelt(context: DecodeContext, path: (string | number)[], fields: r
   );
 }
 
-function oneOf(
+function requireOneOf(
   context: DecodeContext,
   path: (string | number)[],
   word: string,
@@ -241,11 +243,11 @@ function oneOf(
   });
 }
 
-function invalid(context: DecodeContext, path: (string | number)[], message: string): void {
+function reportInvalid(context: DecodeContext, path: (string | number)[], message: string): void {
   addProblem(context, path, 'value', { code: 'InvalidValue', message });
 }
 
-function invalidField(context: DecodeContext, path: (string | number)[], predicate: string): void {
+function reportInvalidField(context: DecodeContext, path: (string | number)[], predicate: string): void {
   addProblem(context, path, 'value', {
     code: 'InvalidValue',
     ...describeField(String(path.at(-1)), predicate),
@@ -256,6 +258,6 @@ function text(value: unknown): string | undefined {
   return typeof value === 'string' && value !== '' ? value : undefined;
 }
 
-function objects(value: unknown): readonly Readonly<Record<string, unknown>>[] {
+function toObjects(value: unknown): readonly Readonly<Record<string, unknown>>[] {
   return Array.isArray(value) ? value.filter(isObject) : [];
 }

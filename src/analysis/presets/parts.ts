@@ -21,11 +21,11 @@ const SERVICE_READERS = [
   'system:serviceaccount:kube-system:kube-proxy',
 ];
 const NODES = ['system:nodes'];
-const KEEP_ALIVE = ['get', 'list', 'watch', 'create', 'update', 'patch'];
+const ROUTINE_VERBS = ['get', 'list', 'watch', 'create', 'update', 'patch'];
 
 const leases = (): GroupResources => ({ group: 'coordination.k8s.io', resources: ['leases'] });
-const eventsOfCore = (): GroupResources => ({ resources: ['events'] });
-const eventsOfGroup = (): GroupResources => ({ group: 'events.k8s.io', resources: ['events'] });
+const coreEvents = (): GroupResources => ({ resources: ['events'] });
+const apiEvents = (): GroupResources => ({ group: 'events.k8s.io', resources: ['events'] });
 const reviews = (): GroupResources[] => [
   { group: 'authentication.k8s.io', resources: ['tokenreviews'] },
   { group: 'authorization.k8s.io', resources: ['subjectaccessreviews'] },
@@ -36,7 +36,7 @@ const endpointSlices = (): GroupResources => ({
 });
 
 /** Health checks, and discovery by every client. */
-export function health(): CommentedRule {
+export function dropHealthChecks(): CommentedRule {
   return {
     why: 'Health checks, the version and the schemas. Clients ask for them all the time. Only reads of these paths are\ndropped: a wider wildcard would hide an attacker who explores the API.',
     rule: {
@@ -48,7 +48,7 @@ export function health(): CommentedRule {
 }
 
 /** Internal traffic of the control plane and the nodes, limited to their own accounts. */
-export function internalTraffic(): CommentedRule[] {
+export function dropInternalTraffic(): CommentedRule[] {
   return [
     {
       why: 'Kubelets: heartbeats, their own status, events, and reviews of their callers. Everything else that a kubelet does is\nrecorded, such as creating or labelling a node.',
@@ -56,7 +56,7 @@ export function internalTraffic(): CommentedRule[] {
         level: 'None',
         userGroups: [...NODES],
         verbs: ['create', 'update', 'patch'],
-        resources: [{ resources: ['nodes/status', 'events'] }, eventsOfGroup(), leases(), ...reviews()],
+        resources: [{ resources: ['nodes/status', 'events'] }, apiEvents(), leases(), ...reviews()],
       },
     },
     {
@@ -73,12 +73,12 @@ export function internalTraffic(): CommentedRule[] {
       rule: {
         level: 'None',
         users: [...COMPONENTS, ...ENDPOINT_CONTROLLERS],
-        verbs: [...KEEP_ALIVE],
+        verbs: [...ROUTINE_VERBS],
         resources: [
           { resources: ['endpoints', 'events'] },
           leases(),
           endpointSlices(),
-          eventsOfGroup(),
+          apiEvents(),
           ...reviews(),
         ],
       },
@@ -88,8 +88,8 @@ export function internalTraffic(): CommentedRule[] {
       rule: {
         level: 'None',
         userGroups: ['system:serviceaccounts:kube-system'],
-        verbs: [...KEEP_ALIVE],
-        resources: [eventsOfCore(), leases(), eventsOfGroup()],
+        verbs: [...ROUTINE_VERBS],
+        resources: [coreEvents(), leases(), apiEvents()],
       },
     },
     {
@@ -105,12 +105,12 @@ export function internalTraffic(): CommentedRule[] {
 }
 
 /** The part of `internalTraffic` that is left when no reads are recorded. */
-export function internalWrites(): CommentedRule[] {
-  return internalTraffic().filter(({ rule }) => rule.verbs?.some((verb) => WRITES.includes(verb)));
+export function dropInternalWrites(): CommentedRule[] {
+  return dropInternalTraffic().filter(({ rule }) => rule.verbs?.some((verb) => WRITES.includes(verb)));
 }
 
 /** Reads by everybody who has logged in. */
-export function reads(): CommentedRule {
+export function dropReads(): CommentedRule {
   return {
     why: 'Reads, of resources and of URLs, by everybody who has logged in. Anonymous requests and failed authentications (401)\nare not in this group, so they reach the last rule.',
     rule: {
@@ -122,7 +122,7 @@ export function reads(): CommentedRule {
 }
 
 /** Secrets and tokens, for policies that do not record all reads. */
-export function secretAccess(): CommentedRule {
+export function recordSecretAccess(): CommentedRule {
   return {
     why: 'Secrets and tokens, for all users, never with their content.',
     rule: { level: 'Metadata', resources: [{ resources: ['secrets', 'serviceaccounts/token'] }] },
@@ -130,7 +130,7 @@ export function secretAccess(): CommentedRule {
 }
 
 /** Resources whose bodies can hold credentials. */
-export function credentials(): CommentedRule {
+export function recordCredentials(): CommentedRule {
   return {
     why: 'Secrets, tokens and certificates, never with their content. Keep this rule before all rules that record bodies.',
     rule: {
@@ -148,7 +148,7 @@ export function credentials(): CommentedRule {
 }
 
 /** Access to containers, nodes and services. */
-export function remoteAccess(): CommentedRule {
+export function recordRemoteAccess(): CommentedRule {
   return {
     why: 'Access to containers, nodes and services, for all verbs: kubectl exec is a get over WebSockets, and a create before.\nThe command is in the URL, so Metadata records it. These streams have no body.',
     rule: {
@@ -170,7 +170,7 @@ export function remoteAccess(): CommentedRule {
 }
 
 /** Changes of roles and their bindings. */
-export function permissionChanges(level: 'Request' | 'RequestResponse' = 'Request'): CommentedRule {
+export function recordRbacChanges(level: 'Request' | 'RequestResponse' = 'Request'): CommentedRule {
   return {
     why: 'Changes of roles and their bindings, with their content.\nRequestReceived is kept: up to Kubernetes 1.36 a server-side apply in YAML leaves no other event.',
     rule: { level, verbs: [...WRITES], resources: [{ group: 'rbac.authorization.k8s.io' }] },
@@ -179,7 +179,7 @@ export function permissionChanges(level: 'Request' | 'RequestResponse' = 'Reques
 }
 
 /** Changes of the objects that permissions are given to, or in. */
-export function identityChanges(): CommentedRule {
+export function recordIdentityChanges(): CommentedRule {
   return {
     why: 'Changes of namespaces and service accounts, with their content.',
     rule: {
@@ -191,7 +191,7 @@ export function identityChanges(): CommentedRule {
 }
 
 /** Changes to the behaviour of the API itself. */
-export function extensions(): CommentedRule {
+export function recordApiExtensions(): CommentedRule {
   return {
     why: 'Changes of the API itself: webhooks, admission policies, definitions and aggregated APIs. Also network policies.',
     rule: {
@@ -207,7 +207,7 @@ export function extensions(): CommentedRule {
   };
 }
 
-export function workloads(): CommentedRule {
+export function recordWorkloads(): CommentedRule {
   return {
     why: 'Changes of workloads, with their content. This includes values in "env", so keep passwords out of them.',
     rule: {
@@ -231,7 +231,7 @@ export function workloads(): CommentedRule {
 }
 
 /** The last rule of every preset, except of those that record only selected requests. */
-export function everythingElse(): CommentedRule {
+export function recordEverythingElse(): CommentedRule {
   return {
     why: 'Everything else: who, what, when, from where. This rule has no condition, because a failed login (401) has no user\nand no group: a condition on them would miss it.',
     rule: { level: 'Metadata' },

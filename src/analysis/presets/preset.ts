@@ -38,7 +38,7 @@ export interface Preset {
  * Drops the reasons. Each rule omits the stage RequestReceived, which repeats what ResponseComplete has. The policy does
  * not omit it, because a rule cannot bring back a stage that the policy omits.
  */
-export function policyOf({ rules }: PresetPolicy): AuditPolicy {
+export function toAuditPolicy({ rules }: PresetPolicy): AuditPolicy {
   return {
     omitManagedFields: true,
     rules: rules.map(({ rule, hasTwoEvents = false }) =>

@@ -20,61 +20,61 @@ export interface EventRequest {
  * A list or watch has no body. Its objectRef holds the name from a field selector, if all URL parameters are valid,
  * so that name is used.
  */
-export function requestOfEvent(event: JsonObject): EventRequest {
-  const verb = textOf(event, 'verb');
-  const uri = textOf(event, 'requestURI');
-  const { user, groups } = userOf(event.user);
-  const ofUri = parseEventUri(verb, uri);
+export function toEventRequest(event: JsonObject): EventRequest {
+  const verb = readString(event, 'verb');
+  const uri = readString(event, 'requestURI');
+  const { user, groups } = readUser(event.user);
+  const uriTarget = parseEventUri(verb, uri);
   const reference = event.objectRef;
-  if (!isObject(reference)) return { request: { user, groups, ...ofUri }, isAmbiguous: false };
-  if (!ofUri.isResourceRequest)
+  if (!isObject(reference)) return { request: { user, groups, ...uriTarget }, isAmbiguous: false };
+  if (!uriTarget.isResourceRequest)
     return {
-      request: { user, groups, ...targetOfReference(verb, ofUri.path, reference) },
+      request: { user, groups, ...readObjectRef(verb, uriTarget.path, reference) },
       isAmbiguous: uri !== '',
     };
-  if (verb === 'list' || verb === 'watch') ofUri.name = textOf(reference, 'name');
-  return { request: { user, groups, ...ofUri }, isAmbiguous: contradicts(ofUri, reference) };
+  if (verb === 'list' || verb === 'watch') uriTarget.name = readString(reference, 'name');
+  return { request: { user, groups, ...uriTarget }, isAmbiguous: contradicts(uriTarget, reference) };
 }
 
-function userOf(user: unknown): RequestUser {
+function readUser(user: unknown): RequestUser {
   const username = getString(user, 'username') ?? '';
-  return username === '' ? NO_USER : { user: username, groups: textsAt(user, 'groups') };
+  return username === '' ? NO_USER : { user: username, groups: readStrings(user, 'groups') };
 }
 
-function textsAt(value: unknown, ...path: string[]): string[] {
+function readStrings(value: unknown, ...path: string[]): string[] {
   return getList(value, ...path).filter((item) => typeof item === 'string');
 }
 
 /** Avoids generic helpers: this runs for every line of a log. */
-function textOf(reference: JsonObject, field: string): string {
+function readString(reference: JsonObject, field: string): string {
   const value = reference[field];
   return typeof value === 'string' ? value : '';
 }
 
-function targetOfReference(verb: string, path: string, reference: JsonObject): RequestTarget {
-  const subresource = textOf(reference, 'subresource');
-  const version = textOf(reference, 'apiVersion');
+function readObjectRef(verb: string, path: string, reference: JsonObject): RequestTarget {
+  const subresource = readString(reference, 'subresource');
+  const version = readString(reference, 'apiVersion');
   return {
     verb,
-    namespace: textOf(reference, 'namespace'),
-    apiGroup: groupOf(reference),
+    namespace: readString(reference, 'namespace'),
+    apiGroup: readGroup(reference),
     apiVersion: version.slice(version.indexOf('/') + 1),
-    resource: textOf(reference, 'resource'),
+    resource: readString(reference, 'resource'),
     subresource,
-    name: isNameOfBody(verb, subresource) ? '' : textOf(reference, 'name'),
+    name: hasNameInBody(verb, subresource) ? '' : readString(reference, 'name'),
     path,
     isResourceRequest: true,
   };
 }
 
 /** Also reads `audit.k8s.io/v1alpha1`, where apiVersion includes the group. */
-function groupOf(reference: JsonObject): string {
-  const version = textOf(reference, 'apiVersion');
+function readGroup(reference: JsonObject): string {
+  const version = readString(reference, 'apiVersion');
   const slash = version.indexOf('/');
-  return slash < 0 ? textOf(reference, 'apiGroup') : version.slice(0, slash);
+  return slash < 0 ? readString(reference, 'apiGroup') : version.slice(0, slash);
 }
 
-function isNameOfBody(verb: string, subresource: string): boolean {
+function hasNameInBody(verb: string, subresource: string): boolean {
   return verb === 'create' && subresource === '';
 }
 
@@ -84,11 +84,12 @@ function isNameOfBody(verb: string, subresource: string): boolean {
  */
 function contradicts(target: RequestTarget, reference: JsonObject): boolean {
   return (
-    areDifferent(target.resource, textOf(reference, 'resource')) ||
-    areDifferent(target.namespace, textOf(reference, 'namespace')) ||
-    areDifferent(target.apiGroup, groupOf(reference)) ||
-    areDifferent(target.subresource, textOf(reference, 'subresource')) ||
-    (!isNameOfBody(target.verb, target.subresource) && areDifferent(target.name, textOf(reference, 'name')))
+    areDifferent(target.resource, readString(reference, 'resource')) ||
+    areDifferent(target.namespace, readString(reference, 'namespace')) ||
+    areDifferent(target.apiGroup, readGroup(reference)) ||
+    areDifferent(target.subresource, readString(reference, 'subresource')) ||
+    (!hasNameInBody(target.verb, target.subresource) &&
+      areDifferent(target.name, readString(reference, 'name')))
   );
 }
 

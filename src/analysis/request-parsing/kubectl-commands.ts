@@ -1,16 +1,16 @@
 import {
-  EACH_NAME,
+  ANY_NAME,
   type KubectlCommand,
   type Step,
   type Target,
   prerequisite,
   collection,
-  forEach,
-  podOf,
+  forEachObject,
+  resolvePod,
   step,
-  stream,
-  targetsOf,
-  urlStep,
+  buildStreamSteps,
+  parseTargets,
+  toUrlStep,
 } from './kubectl-steps.ts';
 import { parseSelectedName } from '../../policy/request-path.ts';
 import { UnclearRequest } from './request-spec.ts';
@@ -28,7 +28,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
   create,
   apply,
   // Its requests change nothing (dryRun=All).
-  diff: (line) => targets(line).flatMap((one) => getAndApply(line, one)),
+  diff: (line) => listTargets(line).flatMap((one) => getAndApply(line, one)),
   replace,
   delete: deleteObjects,
   edit: (line) => forEachTarget(line, (one) => getAndPatch(line, one)),
@@ -46,20 +46,20 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
       step(line, 'create', collection('services')),
     ]),
   run,
-  events: (line) => [step(line, isOn(line, 'watch') ? 'watch' : 'list', collection('events'))],
-  exec: (line) => streamed(line, line.args[0], 'exec'),
-  attach: (line) => streamed(line, line.args[0], 'attach'),
-  'port-forward': (line) => streamed(line, line.args[0], 'portforward'),
+  events: (line) => [step(line, isFlagSet(line, 'watch') ? 'watch' : 'list', collection('events'))],
+  exec: (line) => openStream(line, line.args[0], 'exec'),
+  attach: (line) => openStream(line, line.args[0], 'attach'),
+  'port-forward': (line) => openStream(line, line.args[0], 'portforward'),
   cp: copy,
   logs,
   debug,
   auth,
   rollout,
-  cordon: (line) => onNode(line, (node) => getAndPatch(line, node)),
-  uncordon: (line) => onNode(line, (node) => getAndPatch(line, node)),
+  cordon: (line) => forEachNode(line, (node) => getAndPatch(line, node)),
+  uncordon: (line) => forEachNode(line, (node) => getAndPatch(line, node)),
   drain,
   top,
-  wait: (line) => forEachTarget(line, (one) => waitFor(line, one)),
+  wait: (line) => forEachTarget(line, (one) => waitForObject(line, one)),
   certificate: (line) => {
     const csr = collection('csr');
     return line.args
@@ -69,10 +69,10 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
         step(line, 'update', { ...csr, name }, { subresource: 'approval' }),
       ]);
   },
-  version: () => [urlStep('get', '/version')],
-  'api-resources': () => [urlStep('get', '/api'), urlStep('get', '/apis')],
-  'api-versions': () => [urlStep('get', '/api'), urlStep('get', '/apis')],
-  explain: () => [urlStep('get', '/openapi/v3')],
+  version: () => [toUrlStep('get', '/version')],
+  'api-resources': () => [toUrlStep('get', '/api'), toUrlStep('get', '/apis')],
+  'api-versions': () => [toUrlStep('get', '/api'), toUrlStep('get', '/apis')],
+  explain: () => [toUrlStep('get', '/openapi/v3')],
   'cluster-info': (line) =>
     line.args[0] === 'dump' ? dump(line) : [step(line, 'list', collection('services', 'kube-system'))],
 };
@@ -89,40 +89,40 @@ export const COMMANDS_WITHOUT_REQUESTS: readonly string[] = [
   'kuberc',
 ];
 
-function targets(line: KubectlCommand): Target[] {
-  return targetsOf(line, line.objects, line.apiGroup).map((target) => {
+function listTargets(line: KubectlCommand): Target[] {
+  return parseTargets(line, line.objects, line.apiGroup).map((target) => {
     const subresource = line.flags.get('subresource')?.at(-1);
     return subresource === undefined ? target : { ...target, resource: { ...target.resource, subresource } };
   });
 }
 
 function forEachTarget(line: KubectlCommand, steps: (one: Target) => Step[]): Step[] {
-  return targets(line).flatMap((target) => forEach(line, target, steps));
+  return listTargets(line).flatMap((target) => forEachObject(line, target, steps));
 }
 
-function isOn({ flags }: KubectlCommand, flag: string): boolean {
+function isFlagSet({ flags }: KubectlCommand, flag: string): boolean {
   return flags.has(flag) && flags.get(flag)?.at(-1) !== 'false';
 }
 
 /** Returns undefined without `--raw`. */
-function raw({ flags }: KubectlCommand, method: string): Step[] | undefined {
+function buildRawSteps({ flags }: KubectlCommand, method: string): Step[] | undefined {
   const url = flags.get('raw')?.at(-1);
   if (url === undefined) return undefined;
   if (!url.startsWith('/')) throw new UnclearRequest(`--raw needs a path such as /healthz, not "${url}"`);
-  return [urlStep(method, url)];
+  return [toUrlStep(method, url)];
 }
 
 function get(line: KubectlCommand): Step[] {
-  const url = raw(line, 'get');
+  const url = buildRawSteps(line, 'get');
   if (url !== undefined) return url;
-  const isWatch = isOn(line, 'watch') || isOn(line, 'watch-only');
+  const isWatch = isFlagSet(line, 'watch') || isFlagSet(line, 'watch-only');
   const selected = parseSelectedName(line.flags.get('field-selector')?.at(-1) ?? '');
-  return targets(line).flatMap((target) => {
+  return listTargets(line).flatMap((target) => {
     const isCollection = target.name === '';
     // A field selector for one name gives the list that name, as in kube-apiserver.
-    const asked = isCollection ? withName(step(line, 'list', target), selected) : step(line, 'get', target);
+    const request = isCollection ? withName(step(line, 'list', target), selected) : step(line, 'get', target);
     const watched = withName(step(line, 'watch', target), isCollection ? selected : target.name);
-    return isWatch ? [asked, watched] : [asked];
+    return isWatch ? [request, watched] : [request];
   });
 }
 
@@ -133,8 +133,8 @@ function withName(one: Step, name: string): Step {
 function describe(line: KubectlCommand): Step[] {
   const events = (namespace: string): Step =>
     prerequisite(line, 'list', collection('events', namespace), 'its events');
-  return targets(line).flatMap((target) => {
-    const one = step(line, 'get', target.name === '' ? { ...target, name: EACH_NAME } : target);
+  return listTargets(line).flatMap((target) => {
+    const one = step(line, 'get', target.name === '' ? { ...target, name: ANY_NAME } : target);
     return target.name === ''
       ? [
           step(line, 'list', target),
@@ -147,13 +147,13 @@ function describe(line: KubectlCommand): Step[] {
 
 /** Handles `create -f` and `create TYPE NAME`. Some types have a subtype before the name. */
 function create(line: KubectlCommand): Step[] {
-  const url = raw(line, 'post');
+  const url = buildRawSteps(line, 'post');
   if (url !== undefined) return url;
-  if (line.flags.has('filename')) return targets(line).map((target) => step(line, 'create', target));
+  if (line.flags.has('filename')) return listTargets(line).map((target) => step(line, 'create', target));
   const [type, ...names] = line.args;
   if (type === undefined) throw new UnclearRequest('nothing to create. Specify a type, or use -f FILE');
   if (type === 'token') {
-    const account = { ...collection('serviceaccounts'), name: names[0] ?? EACH_NAME };
+    const account = { ...collection('serviceaccounts'), name: names[0] ?? ANY_NAME };
     return [step(line, 'create', account, { subresource: 'token' })];
   }
   const word = type === 'quota' ? 'resourcequotas' : type;
@@ -164,11 +164,11 @@ function apply(line: KubectlCommand): Step[] {
   const [what, ...args] = line.args;
   const named = { ...line, args };
   if (what === 'view-last-applied')
-    return targets(named).map((one) => step(line, one.name === '' ? 'list' : 'get', one));
+    return listTargets(named).map((one) => step(line, one.name === '' ? 'list' : 'get', one));
   if (what === 'edit-last-applied' || what === 'set-last-applied')
     return forEachTarget(named, (one) => getAndPatch(line, one));
-  return targets(line).flatMap((one) => {
-    if (isOn(line, 'server-side')) return [step(line, 'patch', one)];
+  return listTargets(line).flatMap((one) => {
+    if (isFlagSet(line, 'server-side')) return [step(line, 'patch', one)];
     return getAndApply(line, one);
   });
 }
@@ -182,21 +182,21 @@ function getAndApply(line: KubectlCommand, one: Target): Step[] {
 }
 
 function run(line: KubectlCommand): Step[] {
-  const pod = { ...collection('pods'), name: line.args[0] ?? EACH_NAME };
+  const pod = { ...collection('pods'), name: line.args[0] ?? ANY_NAME };
   return [
     step(line, 'create', pod),
-    ...(isOn(line, 'expose') ? [step(line, 'create', collection('services'))] : []),
-    ...(isAttached(line) ? stream(line, pod, 'attach') : []),
-    ...(isOn(line, 'rm') ? [step(line, 'delete', pod, { note: 'when it ends' })] : []),
+    ...(isFlagSet(line, 'expose') ? [step(line, 'create', collection('services'))] : []),
+    ...(isAttached(line) ? buildStreamSteps(line, pod, 'attach') : []),
+    ...(isFlagSet(line, 'rm') ? [step(line, 'delete', pod, { note: 'when it ends' })] : []),
   ];
 }
 
 /** Whether `run` or `debug` attaches to the container that it starts. */
 function isAttached(line: KubectlCommand): boolean {
-  return isOn(line, line.flags.has('attach') ? 'attach' : 'stdin');
+  return isFlagSet(line, line.flags.has('attach') ? 'attach' : 'stdin');
 }
 
-const DUMPED = ['events', 'rc', 'services', 'daemonsets', 'deployments', 'replicasets', 'pods'];
+const DUMPED_RESOURCES = ['events', 'rc', 'services', 'daemonsets', 'deployments', 'replicasets', 'pods'];
 
 /** Handles `cluster-info dump`, which reads the logs of all pods. */
 function dump(line: KubectlCommand): Step[] {
@@ -204,9 +204,9 @@ function dump(line: KubectlCommand): Step[] {
   return [
     step(line, 'list', collection('nodes')),
     ...namespaces.split(',').flatMap((namespace) => {
-      const each = { ...collection('pods', namespace), name: EACH_NAME };
+      const each = { ...collection('pods', namespace), name: ANY_NAME };
       return [
-        ...DUMPED.map((word) => step(line, 'list', collection(word, namespace))),
+        ...DUMPED_RESOURCES.map((word) => step(line, 'list', collection(word, namespace))),
         step(line, 'get', each, { subresource: 'log', note: 'for each pod of the list' }),
       ];
     }),
@@ -214,13 +214,13 @@ function dump(line: KubectlCommand): Step[] {
 }
 
 function replace(line: KubectlCommand): Step[] {
-  const url = raw(line, 'put');
+  const url = buildRawSteps(line, 'put');
   if (url !== undefined) return url;
-  return targets(line).flatMap((one) => [prerequisite(line, 'get', one), step(line, 'update', one)]);
+  return listTargets(line).flatMap((one) => [prerequisite(line, 'get', one), step(line, 'update', one)]);
 }
 
 function deleteObjects(line: KubectlCommand): Step[] {
-  const url = raw(line, 'delete');
+  const url = buildRawSteps(line, 'delete');
   if (url !== undefined) return url;
   const waits = line.flags.get('wait')?.at(-1) !== 'false';
   const note = 'while kubectl waits for the deletion';
@@ -231,16 +231,16 @@ function deleteObjects(line: KubectlCommand): Step[] {
 }
 
 function getAndPatch(line: KubectlCommand, one: Target): Step[] {
-  return [...read(line, one), step(line, 'patch', one)];
+  return [...readObject(line, one), step(line, 'patch', one)];
 }
 
 /** Objects from a list are not fetched again. */
-function read(line: KubectlCommand, one: Target): Step[] {
-  return one.name === EACH_NAME ? [] : [prerequisite(line, 'get', one)];
+function readObject(line: KubectlCommand, one: Target): Step[] {
+  return one.name === ANY_NAME ? [] : [prerequisite(line, 'get', one)];
 }
 
 /** Waits for a condition. Since kubectl 1.35 the watch returns existing objects; older versions list them first. */
-function waitFor(line: KubectlCommand, one: Target): Step[] {
+function waitForObject(line: KubectlCommand, one: Target): Step[] {
   return [step(line, 'get', one), prerequisite(line, 'list', one, 'older kubectl'), step(line, 'watch', one)];
 }
 
@@ -251,8 +251,8 @@ function waitFor(line: KubectlCommand, one: Target): Step[] {
 function changeMetadata(line: KubectlCommand): Step[] {
   const args = line.args.filter((arg) => !/[=]|[^/]-$/.test(arg));
   const named = { ...line, args };
-  if (isOn(line, 'list'))
-    return targets(named).map((one) => step(line, one.name === '' ? 'list' : 'get', one));
+  if (isFlagSet(line, 'list'))
+    return listTargets(named).map((one) => step(line, one.name === '' ? 'list' : 'get', one));
   return forEachTarget(named, (one) => getAndPatch(line, one));
 }
 
@@ -260,16 +260,16 @@ function scale(line: KubectlCommand): Step[] {
   const isConditional = line.flags.has('current-replicas') || line.flags.has('resource-version');
   const subresource = 'scale';
   return forEachTarget(line, (one) => [
-    ...read(line, one),
+    ...readObject(line, one),
     ...(isConditional
       ? [step(line, 'get', one, { subresource, isMain: false }), step(line, 'update', one, { subresource })]
       : [step(line, 'patch', one, { subresource })]),
   ]);
 }
 
-function streamed(line: KubectlCommand, word: string | undefined, subresource: string): Step[] {
-  const { pod, steps } = podOf(line, word);
-  return [...steps, ...stream(line, pod, subresource)];
+function openStream(line: KubectlCommand, word: string | undefined, subresource: string): Step[] {
+  const { pod, steps } = resolvePod(line, word);
+  return [...steps, ...buildStreamSteps(line, pod, subresource)];
 }
 
 /** Handles `cp FILE NAMESPACE/POD:FILE` and the reverse. kubectl runs tar by exec. */
@@ -280,7 +280,7 @@ function copy(line: KubectlCommand): Step[] {
   const slash = remote.indexOf('/');
   const namespace = slash < 0 ? undefined : remote.slice(0, slash);
   const pod = { ...collection('pods', namespace), name: remote.slice(slash + 1) };
-  return [prerequisite(line, 'get', pod), ...stream(line, pod, 'exec')];
+  return [prerequisite(line, 'get', pod), ...buildStreamSteps(line, pod, 'exec')];
 }
 
 function logs(line: KubectlCommand): Step[] {
@@ -290,25 +290,25 @@ function logs(line: KubectlCommand): Step[] {
     const pods = collection('pods');
     return [
       prerequisite(line, 'list', pods),
-      step(line, 'get', { ...pods, name: EACH_NAME }, { subresource, note: 'for each pod of the list' }),
+      step(line, 'get', { ...pods, name: ANY_NAME }, { subresource, note: 'for each pod of the list' }),
     ];
   }
-  const { pod, steps } = podOf(line, word);
+  const { pod, steps } = resolvePod(line, word);
   return [...steps, step(line, 'get', pod, { subresource })];
 }
 
 function debug(line: KubectlCommand): Step[] {
   const [word] = line.args;
   const createsPod = line.flags.has('copy-to') || /^(?:nodes?|no)\//.test(word ?? '');
-  const { pod, steps } = podOf(line, word);
-  const made = createsPod
+  const { pod, steps } = resolvePod(line, word);
+  const mutation = createsPod
     ? step(line, 'create', collection('pods'))
     : step(line, 'patch', pod, { subresource: 'ephemeralcontainers' });
-  const attached = createsPod ? { ...pod, ...collection('pods'), name: EACH_NAME } : pod;
+  const attached = createsPod ? { ...pod, ...collection('pods'), name: ANY_NAME } : pod;
   return [
     ...(createsPod ? steps.slice(0, 1) : steps),
-    made,
-    ...(isAttached(line) ? stream(line, attached, 'attach') : []),
+    mutation,
+    ...(isAttached(line) ? buildStreamSteps(line, attached, 'attach') : []),
   ];
 }
 
@@ -320,7 +320,7 @@ function auth(line: KubectlCommand): Step[] {
       step(
         line,
         'create',
-        collection(isOn(line, 'list') ? 'selfsubjectrulesreviews' : 'selfsubjectaccessreviews'),
+        collection(isFlagSet(line, 'list') ? 'selfsubjectrulesreviews' : 'selfsubjectaccessreviews'),
       ),
     ];
   if (what === 'reconcile') return reconcileRbac(line);
@@ -331,14 +331,14 @@ function auth(line: KubectlCommand): Step[] {
 function reconcileRbac(line: KubectlCommand): Step[] {
   if (!line.flags.has('filename') && !line.flags.has('kustomize'))
     throw new UnclearRequest('kubectl auth reconcile needs the roles and bindings. Name them by -f FILE');
-  const objects = targets(line).filter(({ resource }) => resource.group === 'rbac.authorization.k8s.io');
+  const objects = listTargets(line).filter(({ resource }) => resource.group === 'rbac.authorization.k8s.io');
   return objects.flatMap((one) => {
-    const read = prerequisite(line, 'get', one);
-    const namespace = { ...collection('namespaces'), name: read.target.namespace };
+    const readObject = prerequisite(line, 'get', one);
+    const namespace = { ...collection('namespaces'), name: readObject.target.namespace };
     const isBinding = one.resource.resource.endsWith('bindings');
     const ensuresNamespace = one.resource.isNamespaced && line.flags.get('dry-run')?.at(-1) !== 'client';
     return [
-      read,
+      readObject,
       // The roleRef of a binding is immutable.
       ...(isBinding ? [step(line, 'delete', one, { note: 'if the binding references another role' })] : []),
       ...(ensuresNamespace
@@ -362,16 +362,16 @@ function rollout(line: KubectlCommand): Step[] {
     case 'resume':
       return forEachTarget(named, (one) => getAndPatch(line, one));
     case 'status':
-      return forEachTarget(named, (one) => waitFor(line, one));
+      return forEachTarget(named, (one) => waitForObject(line, one));
     case 'history':
       return forEachTarget(named, (one) => [
         step(line, 'get', one),
-        prerequisite(line, 'list', revisions(one)),
+        prerequisite(line, 'list', getRevisionResource(one)),
       ]);
     case 'undo':
       return forEachTarget(named, (one) => [
         prerequisite(line, 'get', one),
-        prerequisite(line, 'list', revisions(one)),
+        prerequisite(line, 'list', getRevisionResource(one)),
         step(line, 'patch', one),
       ]);
     default:
@@ -380,24 +380,26 @@ function rollout(line: KubectlCommand): Step[] {
 }
 
 /** Returns the resource that stores a workload's earlier templates. */
-function revisions({ resource }: Target): Target {
+function getRevisionResource({ resource }: Target): Target {
   return collection(resource.resource === 'deployments' ? 'replicasets' : 'controllerrevisions');
 }
 
-function onNode(line: KubectlCommand, steps: (node: Target) => Step[]): Step[] {
+function forEachNode(line: KubectlCommand, steps: (node: Target) => Step[]): Step[] {
   const nodes = collection('nodes');
   const names = line.args.map((arg) => arg.replace(/^(?:nodes?|no)\//, ''));
-  return (names.length === 0 ? [''] : names).flatMap((name) => forEach(line, { ...nodes, name }, steps));
+  return (names.length === 0 ? [''] : names).flatMap((name) =>
+    forEachObject(line, { ...nodes, name }, steps),
+  );
 }
 
 function drain(line: KubectlCommand): Step[] {
   const pods = collection('pods');
-  const each = { ...pods, name: EACH_NAME };
+  const each = { ...pods, name: ANY_NAME };
   const note = 'for each pod of the node';
-  return onNode(line, (node) => [
+  return forEachNode(line, (node) => [
     ...getAndPatch(line, node),
     prerequisite({ ...line, flags: new Map([['all-namespaces', ['true']]]) }, 'list', pods),
-    isOn(line, 'disable-eviction')
+    isFlagSet(line, 'disable-eviction')
       ? step(line, 'delete', each, { note })
       : step(line, 'create', each, { subresource: 'eviction', note }),
     prerequisite(line, 'get', each, 'while kubectl waits for the deletion'),

@@ -11,7 +11,7 @@ export interface KubectlLine {
 const words = (text: string): string[] => text.split(/\s+/);
 
 /** Flags that take a value. */
-const WITH_VALUE = new Set(
+const VALUE_FLAGS = new Set(
   words(
     `namespace selector output filename kustomize container field-selector as as-group as-uid context cluster kubeconfig user token server
      request-timeout v cache-dir certificate-authority client-certificate client-key tls-server-name replicas current-replicas
@@ -28,7 +28,7 @@ const WITH_VALUE = new Set(
   ),
 );
 
-const SWITCHES = new Set(
+const BOOLEAN_FLAGS = new Set(
   words(
     `all-namespaces watch watch-only all force now wait recursive show-labels no-headers stdin tty quiet follow previous timestamps
      all-containers server-side force-conflicts prune overwrite local list dry-run ignore-not-found save-config edit record rm expose
@@ -43,7 +43,7 @@ const SWITCHES = new Set(
 );
 
 /** Short flags. `SHORT_OF_LOGS` has those that mean something else for `kubectl logs`. */
-const SHORT: Readonly<Record<string, string>> = {
+const SHORT_FLAGS: Readonly<Record<string, string>> = {
   n: 'namespace',
   l: 'selector',
   o: 'output',
@@ -62,7 +62,7 @@ const SHORT: Readonly<Record<string, string>> = {
   q: 'quiet',
   h: 'help',
 };
-const SHORT_OF_LOGS: Readonly<Record<string, string>> = { ...SHORT, f: 'follow', p: 'previous' };
+const LOGS_SHORT_FLAGS: Readonly<Record<string, string>> = { ...SHORT_FLAGS, f: 'follow', p: 'previous' };
 
 /** Returns the words after `kubectl`, which may be missing. */
 export function withoutKubectl(line: readonly string[]): string[] {
@@ -85,39 +85,44 @@ export function parseKubectl(line: readonly string[]): KubectlLine {
   while (rest.length > 0) {
     const word = rest.shift() ?? '';
     if (word === '-' || !word.startsWith('-')) args.push(word);
-    else if (word.startsWith('--')) readLong(word.slice(2), rest, add);
-    else readShort(word.slice(1), args[0] === 'logs' ? SHORT_OF_LOGS : SHORT, rest, add);
+    else if (word.startsWith('--')) readLongFlag(word.slice(2), rest, add);
+    else readShortFlags(word.slice(1), args[0] === 'logs' ? LOGS_SHORT_FLAGS : SHORT_FLAGS, rest, add);
   }
   const [command = '', ...others] = args;
   return { command, args: others, flags };
 }
 
-type Add = (name: string, value: string) => void;
+type AddFlag = (name: string, value: string) => void;
 
-function readLong(text: string, rest: string[], add: Add): void {
+function readLongFlag(text: string, rest: string[], add: AddFlag): void {
   const equals = text.indexOf('=');
   if (equals >= 0) add(text.slice(0, equals), text.slice(equals + 1));
-  else if (WITH_VALUE.has(text)) add(text, valueOf(`--${text}`, rest));
-  else if (SWITCHES.has(text)) add(text, 'true');
+  else if (VALUE_FLAGS.has(text)) add(text, takeValue(`--${text}`, rest));
+  else if (BOOLEAN_FLAGS.has(text)) add(text, 'true');
   else throw new UnclearRequest(`unknown kubectl flag --${text}. If it takes a value, write --${text}=VALUE`);
 }
 
 /** Reads `-n prod`, `-nprod` and `-it`. */
-function readShort(letters: string, names: Readonly<Record<string, string>>, rest: string[], add: Add): void {
+function readShortFlags(
+  letters: string,
+  names: Readonly<Record<string, string>>,
+  rest: string[],
+  add: AddFlag,
+): void {
   for (let i = 0; i < letters.length; i++) {
     const letter = letters.charAt(i);
     const name = Object.hasOwn(names, letter) ? names[letter] : undefined;
     if (name === undefined) throw new UnclearRequest(`unknown kubectl flag -${letter}. Write its long form`);
-    if (!WITH_VALUE.has(name)) add(name, 'true');
+    if (!VALUE_FLAGS.has(name)) add(name, 'true');
     else {
       const attached = letters.slice(i + 1).replace(/^=/, '');
-      add(name, attached === '' ? valueOf(`-${letter}`, rest) : attached);
+      add(name, attached === '' ? takeValue(`-${letter}`, rest) : attached);
       return;
     }
   }
 }
 
-function valueOf(flag: string, rest: string[]): string {
+function takeValue(flag: string, rest: string[]): string {
   const value = rest.shift();
   if (value === undefined) throw new UnclearRequest(`the kubectl flag ${flag} needs a value`);
   return value;
@@ -127,7 +132,7 @@ function valueOf(flag: string, rest: string[]): string {
  * Splits a command line like a shell, without expanding or running anything.
  * @throws UnclearRequest if a shell would do more than split words
  */
-export function shellWords(text: string): string[] {
+export function splitShellWords(text: string): string[] {
   const words: string[] = [];
   let word: string | undefined;
   let quote = '';
@@ -140,10 +145,10 @@ export function shellWords(text: string): string[] {
     else if (quote === '' && (character === '"' || character === "'")) {
       quote = character;
       word ??= '';
-    } else if (quote === '' && BLANK.has(character)) {
+    } else if (quote === '' && WHITESPACE.has(character)) {
       if (word !== undefined) words.push(word);
       word = undefined;
-    } else if (quote !== "'" && SPECIAL.has(character) && (quote === '' || character === '`')) {
+    } else if (quote !== "'" && SHELL_OPERATORS.has(character) && (quote === '' || character === '`')) {
       throw new UnclearRequest(
         `the command line contains ${character}, which is for a shell. Write a single kubectl command`,
       );
@@ -154,5 +159,5 @@ export function shellWords(text: string): string[] {
   return word === undefined ? words : [...words, word];
 }
 
-const BLANK = new Set([' ', '\t', '\n', '\r']);
-const SPECIAL = new Set(['|', '&', ';', '<', '>', '`', '(', ')']);
+const WHITESPACE = new Set([' ', '\t', '\n', '\r']);
+const SHELL_OPERATORS = new Set(['|', '&', ';', '<', '>', '`', '(', ')']);

@@ -31,7 +31,7 @@ export interface Target {
  * @param objects objects in the files of `-f`; undefined if the files were not read
  * @throws UnclearRequest if the target is missing or contradictory
  */
-export function targetsOf(
+export function parseTargets(
   { args, flags }: KubectlLine,
   objects: readonly ManifestObject[] | undefined,
   group?: string,
@@ -75,7 +75,7 @@ function fromManifest({ apiVersion, kind, name, namespace }: ManifestObject): Ta
 }
 
 /** Returns "" for cluster scope, which `-A` selects. */
-function namespaceFor({ flags }: KubectlLine, { resource, name, namespace }: Target): string {
+function resolveNamespace({ flags }: KubectlLine, { resource, name, namespace }: Target): string {
   if (!resource.isNamespaced) return resource.resource === 'namespaces' && resource.group === '' ? name : '';
   const isEverywhere = flags.has('all-namespaces') && name === '';
   return isEverywhere ? '' : (namespace ?? flags.get('namespace')?.at(-1) ?? 'default');
@@ -96,8 +96,8 @@ export interface KubectlCommand extends KubectlLine {
 }
 
 /** Placeholder for the name of each object in a list. */
-export const EACH_NAME = 'NAME';
-const OF_EACH = 'for each object of the list';
+export const ANY_NAME = 'NAME';
+const EACH_OBJECT_NOTE = 'for each object of the list';
 const WEBSOCKETS = 'kubectl 1.31 and newer, over WebSockets';
 const SPDY = 'older kubectl';
 
@@ -116,7 +116,7 @@ export function step(
   const { resource, name } = target;
   const attributes = {
     verb,
-    namespace: namespaceFor(line, target),
+    namespace: resolveNamespace(line, target),
     apiGroup: resource.group,
     apiVersion: resource.version,
     resource: resource.resource,
@@ -135,7 +135,7 @@ export function step(
 }
 
 /** Builds a request for a URL. With `--raw`, the URL may name a resource. */
-export function urlStep(method: string, url: string): Step {
+export function toUrlStep(method: string, url: string): Step {
   return { target: parseRequest(method, url), isMain: true };
 }
 
@@ -145,14 +145,14 @@ export function prerequisite(line: KubectlCommand, verb: string, target: Target,
 }
 
 /** Builds the steps for one object, or for each object of a list if `--all` or a selector replaces the name. */
-export function forEach(line: KubectlCommand, target: Target, steps: (one: Target) => Step[]): Step[] {
+export function forEachObject(line: KubectlCommand, target: Target, steps: (one: Target) => Step[]): Step[] {
   if (target.name !== '') return steps(target);
   const { flags } = line;
   if (!['all', 'selector', 'field-selector'].some((flag) => flags.has(flag)))
     throw new UnclearRequest(`no name given for ${target.word}. Name an object, or use --all or -l`);
   return [
     prerequisite(line, 'list', target),
-    ...steps({ ...target, name: EACH_NAME }).map((one) => ({ ...one, note: one.note ?? OF_EACH })),
+    ...steps({ ...target, name: ANY_NAME }).map((one) => ({ ...one, note: one.note ?? EACH_OBJECT_NOTE })),
   ];
 }
 
@@ -162,19 +162,19 @@ export function collection(word: string, namespace?: string): Target {
 }
 
 /** Finds the pod for `web`, `pod/web` or `deploy/web`, as kubectl does. */
-export function podOf(line: KubectlCommand, word: string | undefined): { pod: Target; steps: Step[] } {
+export function resolvePod(line: KubectlCommand, word: string | undefined): { pod: Target; steps: Step[] } {
   if (word === undefined) throw new UnclearRequest('no pod given. Name one');
   const pods = collection('pods');
   const owner = word.includes('/') ? parseTypeAndName(word) : { ...pods, name: word };
   if (owner.resource.resource === 'pods') return { pod: owner, steps: [prerequisite(line, 'get', owner)] };
   return {
-    pod: { ...pods, name: EACH_NAME },
+    pod: { ...pods, name: ANY_NAME },
     steps: [prerequisite(line, 'get', owner), prerequisite(line, 'list', pods)],
   };
 }
 
 /** Builds an exec, attach or portforward: GET over WebSockets, POST in older versions. */
-export function stream(line: KubectlCommand, pod: Target, subresource: string): Step[] {
+export function buildStreamSteps(line: KubectlCommand, pod: Target, subresource: string): Step[] {
   return [
     step(line, 'get', pod, { subresource, note: WEBSOCKETS }),
     step(line, 'create', pod, { subresource, note: SPDY }),

@@ -2,7 +2,7 @@ import { findClosest } from '../../policy/suggest.ts';
 import { COMMANDS, COMMANDS_WITHOUT_REQUESTS } from './kubectl-commands.ts';
 import { parseKubectl, type KubectlLine, withoutKubectl } from './kubectl-line.ts';
 import type { ManifestObject, Step } from './kubectl-steps.ts';
-import { type RequestNote, unknownNote, UnclearRequest } from './request-spec.ts';
+import { type RequestNote, noteUnknownResource, UnclearRequest } from './request-spec.ts';
 import { findResource } from '../../policy/resource-name.ts';
 
 export interface KubectlRequests {
@@ -18,15 +18,15 @@ const WRITES: readonly string[] = ['create', 'update', 'patch', 'delete'];
  * @param apiGroup group of a resource that is not in the built-in table
  * @throws UnclearRequest for an unknown command, or one that sends no requests
  */
-export function kubectlRequests(
+export function predictRequests(
   line: readonly string[],
   objects?: readonly ManifestObject[],
   apiGroup?: string,
 ): KubectlRequests {
   const parsed = parse(line);
   const { command, flags } = parsed;
-  const build = commandOf(command);
-  if (build === undefined) throw unknownCommand(command);
+  const build = findCommand(command);
+  if (build === undefined) throw toUnknownCommandError(command);
   const all = build({
     ...parsed,
     ...(objects === undefined ? {} : { objects }),
@@ -35,51 +35,51 @@ export function kubectlRequests(
   const isClientDryRun = flags.get('dry-run')?.at(-1) === 'client';
   const steps = all.filter(({ target }) => !isClientDryRun || !WRITES.includes(target.verb));
   if (steps.length === 0) throw new UnclearRequest(`kubectl ${command} sends no request with these flags`);
-  return { steps, notes: [...impersonation(parsed), ...unknownResources(steps, apiGroup)] };
+  return { steps, notes: [...noteImpersonation(parsed), ...noteUnknownResources(steps, apiGroup)] };
 }
 
 /** Looks at the command first: flags of another program are unknown, too, but say less about the mistake. */
 function parse(line: readonly string[]): KubectlLine {
   const [first = ''] = withoutKubectl(line);
-  if (!first.startsWith('-') && commandOf(first) === undefined) throw unknownCommand(first);
+  if (!first.startsWith('-') && findCommand(first) === undefined) throw toUnknownCommandError(first);
   return parseKubectl(line);
 }
 
-function commandOf(word: string): (typeof COMMANDS)[string] | undefined {
+function findCommand(word: string): (typeof COMMANDS)[string] | undefined {
   return Object.hasOwn(COMMANDS, word) ? COMMANDS[word] : undefined;
 }
 
 /** Returns the files of `-f`, for a caller that can read them. With `--raw`, no object is needed. */
-export function filesOf(line: readonly string[]): readonly string[] {
+export function listManifestFiles(line: readonly string[]): readonly string[] {
   const { flags } = parse(line);
   return flags.has('raw') ? [] : (flags.get('filename') ?? []);
 }
 
-function unknownCommand(command: string): UnclearRequest {
+function toUnknownCommandError(command: string): UnclearRequest {
   if (command === '')
     return new UnclearRequest('no kubectl command given. Write one such as: kubectl get secrets -n prod');
   if (COMMANDS_WITHOUT_REQUESTS.includes(command))
     return new UnclearRequest(`kubectl ${command} sends no request to audit`);
-  const meant = findClosest(command, Object.keys(COMMANDS));
+  const intended = findClosest(command, Object.keys(COMMANDS));
   const message = `unknown command: kubectl ${command}`;
-  return meant === undefined
+  return intended === undefined
     ? new UnclearRequest(
         message,
         '. For plugins and other programs, describe the request with --verb and --resource',
       )
-    : new UnclearRequest(`${message}. Did you mean "${meant}"?`);
+    : new UnclearRequest(`${message}. Did you mean "${intended}"?`);
 }
 
-function impersonation({ flags }: KubectlLine): RequestNote[] {
+function noteImpersonation({ flags }: KubectlLine): RequestNote[] {
   return flags.has('as') || flags.has('as-group')
     ? [{ message: 'audit rules see the user who logs in, not the user of --as', missing: 'user' }]
     : [];
 }
 
-function unknownResources(steps: readonly Step[], apiGroup: string | undefined): RequestNote[] {
+function noteUnknownResources(steps: readonly Step[], apiGroup: string | undefined): RequestNote[] {
   const notes = steps.flatMap(({ target: { resource, apiGroup: group, isResourceRequest } }) =>
     isResourceRequest
-      ? unknownNote(findResource(resource, group).isKnown, resource, group, apiGroup !== undefined)
+      ? noteUnknownResource(findResource(resource, group).isKnown, resource, group, apiGroup !== undefined)
       : [],
   );
   return [...new Map(notes.map((note) => [note.message, note])).values()];

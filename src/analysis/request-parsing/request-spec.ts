@@ -48,7 +48,7 @@ const COMMAND_HINTS = {
 };
 
 /** Joins a note and its hint. The default hints name the options of the command line. */
-export function noteText({ message, missing }: RequestNote, hints = COMMAND_HINTS): string {
+export function formatNote({ message, missing }: RequestNote, hints = COMMAND_HINTS): string {
   return missing === undefined ? message : `${message}. ${hints[missing]}`;
 }
 
@@ -68,13 +68,13 @@ const RESOURCE_FIELDS = ['subresource', 'namespace', 'name', 'apiGroup', 'apiVer
 
 /** @throws UnclearRequest if fields are missing or contradict each other */
 export function toRequest(spec: RequestSpec): DescribedRequest {
-  const user = userOf(spec);
-  const { target, notes } = spec.url === undefined ? resourceTarget(spec) : fromUrl(spec.url, spec);
+  const user = toRequestUser(spec);
+  const { target, notes } = spec.url === undefined ? fromResource(spec) : fromUrl(spec.url, spec);
   return { request: { ...user, ...target }, notes };
 }
 
 /** @throws UnclearRequest if `noUser` is combined with a user or groups */
-export function userOf({ user, groups = [], noUser = false }: RequestSpec): RequestUser {
+export function toRequestUser({ user, groups = [], noUser = false }: RequestSpec): RequestUser {
   if (!noUser) return withImpliedGroups(user ?? UNNAMED_USER, groups);
   if (user !== undefined || groups.length > 0)
     throw new UnclearRequest('a request without a user has no name and no groups. Remove them');
@@ -82,14 +82,14 @@ export function userOf({ user, groups = [], noUser = false }: RequestSpec): Requ
 }
 
 /** These requests use the URL of the collection. A create has its name in the body. */
-const NAMELESS: readonly string[] = ['create', 'deletecollection'];
+const NAMELESS_VERBS: readonly string[] = ['create', 'deletecollection'];
 
 interface DescribedTarget {
   target: RequestTarget;
   notes: string[];
 }
 
-function resourceTarget(spec: RequestSpec): DescribedTarget {
+function fromResource(spec: RequestSpec): DescribedTarget {
   const { verb = '', resource = '', apiGroup, namespace = '' } = spec;
   if (resource === '') throw new UnclearRequest('no resource given. Specify a resource or a URL');
   if (verb === '') throw new UnclearRequest('no verb given. Name one, such as get or create');
@@ -99,7 +99,7 @@ function resourceTarget(spec: RequestSpec): DescribedTarget {
       `"${resource}" already has a subresource, so "${spec.subresource}" contradicts it`,
     );
   const subresource = spec.subresource ?? found.subresource;
-  const isNameless = NAMELESS.includes(verb) && subresource === '';
+  const isNameless = NAMELESS_VERBS.includes(verb) && subresource === '';
   const name = isNameless ? '' : (spec.name ?? '');
   const isNamespace =
     found.resource === 'namespaces' && found.group === '' && !isCollectionRequest(verb, subresource);
@@ -117,12 +117,12 @@ function resourceTarget(spec: RequestSpec): DescribedTarget {
   return {
     target: { ...attributes, path: toRequestPath(attributes) },
     notes: [
-      ...verbNote(verb, attributes.resource),
+      ...noteInvalidVerb(verb, attributes.resource),
       ...(isNameless && (spec.name ?? '') !== ''
         ? [`the name "${spec.name ?? ''}" is ignored, because audit rules see no name in a ${verb}`]
         : []),
-      ...unknownNote(found.isKnown, resource, found.group, apiGroup !== undefined).map((note) =>
-        noteText(note),
+      ...noteUnknownResource(found.isKnown, resource, found.group, apiGroup !== undefined).map((note) =>
+        formatNote(note),
       ),
       ...(namespace !== '' && attributes.namespace !== namespace
         ? [`the namespace "${namespace}" is ignored, because ${found.resource} have none`]
@@ -132,18 +132,18 @@ function resourceTarget(spec: RequestSpec): DescribedTarget {
 }
 
 /** Explains why no rule matches a verb such as `GET` or `exec`. */
-function verbNote(verb: string, resource: string): string[] {
+function noteInvalidVerb(verb: string, resource: string): string[] {
   if (RESOURCE_VERBS.includes(verb)) return [];
   const subresource = inferSubresource(verb);
-  const meant = inferVerbs(verb, { level: 'None', resources: [{ resources: [subresource ?? resource] }] });
-  const verbs = formatList(meant.length > 0 ? meant : RESOURCE_VERBS, 'or');
+  const intended = inferVerbs(verb, { level: 'None', resources: [{ resources: [subresource ?? resource] }] });
+  const verbs = formatList(intended.length > 0 ? intended : RESOURCE_VERBS, 'or');
   return [
     `no request for a resource has the verb "${verb}". Write ${verbs}${subresource === undefined ? '' : `, and the resource ${subresource}`}`,
   ];
 }
 
 /** Explains how an unknown resource is interpreted. */
-export function unknownNote(
+export function noteUnknownResource(
   isKnown: boolean,
   word: string,
   group: string,

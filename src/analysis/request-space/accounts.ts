@@ -34,7 +34,7 @@ const EXTRA_GROUPS: readonly (readonly [name: RegExp, groups: RegExp])[] = [
 ];
 
 /** Names that people write for an account or a group of Kubernetes, and the right names. */
-const MISSPELT: readonly (readonly [written: RegExp, right: string])[] = [
+const MISSPELLINGS: readonly (readonly [written: RegExp, right: string])[] = [
   [/^system:serviceaccounts?:([^:*/]+)\/([^:*/]+)$/, 'system:serviceaccount:$1:$2'],
   [/^system:serviceaccounts?(?::\*){1,2}$|^system:serviceaccount:?$/, 'system:serviceaccounts'],
   [/^system:serviceaccounts?:([^:*]+):\*?$|^system:serviceaccount:([^:*]+)$/, 'system:serviceaccounts:$1$2'],
@@ -50,13 +50,13 @@ export type AccountField = 'users' | 'userGroups';
  * Returns the right name and field for a name of Kubernetes that matches nobody in this field; undefined for other
  * names. Components such as `system:kube-scheduler` can be both: some distributions have groups of these names.
  */
-export function correctAccount(
+export function suggestAccount(
   field: AccountField,
   written: string,
 ): { field: AccountField; name: string } | undefined {
   const whole = written.replace(/^(?=serviceaccounts?(?::|$))/, 'system:');
   if (!/^(?:system|kubeadm):/.test(whole)) return undefined;
-  const [pattern, right = ''] = MISSPELT.find(([one]) => one.test(whole)) ?? [];
+  const [pattern, right = ''] = MISSPELLINGS.find(([one]) => one.test(whole)) ?? [];
   const name = pattern === undefined ? whole : whole.replace(pattern, right);
   const isGroup = RESERVED_GROUP.test(name) || OPEN_GROUP.test(name);
   if (!isGroup && !KUBERNETES_ACCOUNTS.some(([one]) => one.test(name))) return undefined;
@@ -65,20 +65,20 @@ export function correctAccount(
 }
 
 /** `kube-system/coredns`, `kube-system:coredns`. */
-const SHORT_ACCOUNT = /^(?:([a-z0-9-]+)\/|(default|kube-[a-z-]+):)?([a-z0-9.-]+)$/;
+const SHORT_ACCOUNT_NAME = /^(?:([a-z0-9-]+)\/|(default|kube-[a-z-]+):)?([a-z0-9.-]+)$/;
 /** Names that only ServiceAccounts usually have. GKE has a user `cluster-autoscaler`. */
-const USUAL_ACCOUNT = /^(?:default|coredns|.+-(?:controller|operator|provisioner|collector))$/;
+const TYPICAL_SERVICE_ACCOUNT = /^(?:default|coredns|.+-(?:controller|operator|provisioner|collector))$/;
 const COMPONENT = /^kube-(?:proxy|scheduler|controller-manager)$/;
 
 /**
  * Returns the full name of a component or a ServiceAccount that is probably written by its short name. An unknown namespace is
  * `NAMESPACE`.
  */
-export function fullNameMeant(user: string): string | undefined {
+export function suggestFullName(user: string): string | undefined {
   if (COMPONENT.test(user)) return `system:${user}`;
-  const [, first, second, name = ''] = SHORT_ACCOUNT.exec(user) ?? [];
+  const [, first, second, name = ''] = SHORT_ACCOUNT_NAME.exec(user) ?? [];
   const namespace = first ?? second;
-  if (namespace === undefined && !USUAL_ACCOUNT.test(name)) return undefined;
+  if (namespace === undefined && !TYPICAL_SERVICE_ACCOUNT.test(name)) return undefined;
   return `system:serviceaccount:${namespace ?? 'NAMESPACE'}:${name}`;
 }
 
@@ -87,7 +87,7 @@ export function fullNameMeant(user: string): string | undefined {
  * reserved. Other names with `system:` count as people: distributions add accounts such as `system:k3s-controller`, and
  * choose the groups of components. k0s has its scheduler in group `system:kube-scheduler`.
  */
-export function accountOf(user: string): Account | undefined {
+export function findAccount(user: string): Account | undefined {
   const account = KUBERNETES_ACCOUNTS.find(([name]) => name.test(user));
   if (account !== undefined) {
     const [name, groups] = account;
@@ -96,20 +96,20 @@ export function accountOf(user: string): Account | undefined {
       mayJoin: (group) => EXTRA_GROUPS.some(([one, extra]) => one.test(user) && extra.test(group)),
     };
   }
-  if (correctAccount('users', user) !== undefined || user.includes('*')) return undefined;
+  if (suggestAccount('users', user) !== undefined || user.includes('*')) return undefined;
   return {
     groups: [AUTHENTICATED],
     mayJoin: (group) =>
       !group.includes('*') &&
-      correctAccount('userGroups', group) === undefined &&
+      suggestAccount('userGroups', group) === undefined &&
       !RESERVED_GROUP.test(group),
   };
 }
 
 /** Whether an account exists that is one of these users and in one of these groups. */
-export function canMeet(users: readonly string[], groups: readonly string[]): boolean {
+export function canBeMember(users: readonly string[], groups: readonly string[]): boolean {
   return users.some((user) => {
-    const account = accountOf(user);
+    const account = findAccount(user);
     return (
       account !== undefined && groups.some((one) => account.groups.includes(one) || account.mayJoin(one))
     );
@@ -119,7 +119,7 @@ export function canMeet(users: readonly string[], groups: readonly string[]): bo
 /**
  * Returns an account in a reserved group, with `word` for the variable part of its name; undefined for other groups.
  */
-export function memberOf(group: string, word: string): string | undefined {
+export function inventMember(group: string, word: string): string | undefined {
   if (!RESERVED_GROUP.test(group)) return undefined;
   const [, kind, namespace = word] = group.split(':');
   if (kind === 'unauthenticated') return ANONYMOUS;

@@ -6,7 +6,7 @@ import { formatRule } from '../../text/format.ts';
 import type { Witness } from './space.ts';
 
 /** Printed instead of a user name. */
-export const NO_USER = 'no user (401)';
+export const NO_USER_LABEL = 'no user (401)';
 
 /**
  * Formats a request: `user=jane verb=get pods/exec namespace=default name=example`. Groups that every user has are
@@ -18,14 +18,14 @@ export function describeRequest(
   const { user, impersonatedUser, person, verb, namespace, name, path, isResourceRequest } = request;
   const groups = request.groups.filter((group) => group !== AUTHENTICATED && group !== UNAUTHENTICATED);
   return [
-    user === null ? NO_USER : `user=${plain(user)}`,
-    ...(person === undefined ? [] : [`person=${plain(person)}`]),
-    ...(impersonatedUser === undefined ? [] : [`as=${plain(impersonatedUser)}`]),
-    ...(groups.length > 0 ? [`groups=${groups.map(plain).join(',')}`] : []),
-    `verb=${plain(verb)}`,
-    plain(isResourceRequest ? resourceText(request) : path),
-    ...(isResourceRequest && namespace !== '' ? [`namespace=${plain(namespace)}`] : []),
-    ...(isResourceRequest && name !== '' ? [`name=${plain(name)}`] : []),
+    user === null ? NO_USER_LABEL : `user=${quoteIfNeeded(user)}`,
+    ...(person === undefined ? [] : [`person=${quoteIfNeeded(person)}`]),
+    ...(impersonatedUser === undefined ? [] : [`as=${quoteIfNeeded(impersonatedUser)}`]),
+    ...(groups.length > 0 ? [`groups=${groups.map(quoteIfNeeded).join(',')}`] : []),
+    `verb=${quoteIfNeeded(verb)}`,
+    quoteIfNeeded(isResourceRequest ? formatResource(request) : path),
+    ...(isResourceRequest && namespace !== '' ? [`namespace=${quoteIfNeeded(namespace)}`] : []),
+    ...(isResourceRequest && name !== '' ? [`name=${quoteIfNeeded(name)}`] : []),
   ].join(' ');
 }
 
@@ -35,7 +35,7 @@ export function describeWitness({ request, rule, level, line }: Witness): string
 }
 
 /** Formats a resource: `pods/exec`, `deployments.apps/scale`. */
-export function resourceText({
+export function formatResource({
   resource,
   subresource,
   apiGroup,
@@ -44,6 +44,6 @@ export function resourceText({
 }
 
 /** Adds quotes only if necessary. */
-function plain(text: string): string {
+function quoteIfNeeded(text: string): string {
   return /^[\w:./@-]+$/.test(text) && text.length <= 80 ? text : quote(text);
 }

@@ -6,7 +6,7 @@ import { isCollectionRequest, toRequestPath } from '../../policy/request-path.ts
 export const OTHER = '\uFFFF';
 
 /** Replacements for `OTHER`. The most familiar come first. */
-const WORDS = {
+const EXAMPLE_VALUES = {
   verb: ALL_VERBS,
   apiGroup: ['example.com', 'other'],
   resource: ['widgets', 'other'],
@@ -14,38 +14,38 @@ const WORDS = {
   namespace: ['default', 'team-a', 'other'],
   name: ['example', 'my-app', 'other'],
 } as const;
-const FIELDS = Object.keys(WORDS) as (keyof typeof WORDS)[];
+const FIELDS = Object.keys(EXAMPLE_VALUES) as (keyof typeof EXAMPLE_VALUES)[];
 
 /**
  * Replaces `OTHER` by familiar words, to make an example readable.
- * @param isAlike whether another request is an equally good example
+ * @param isEquivalent whether another request is an equally good example
  * @param hasTime whether there is time for optional improvements
  */
-export function useFamiliarWords(
+export function makeReadable(
   found: RequestAttributes,
-  isAlike: (request: RequestAttributes) => boolean,
+  isEquivalent: (request: RequestAttributes) => boolean,
   hasTime: () => boolean,
 ): RequestAttributes {
   let best = found;
   const improve = (candidates: Iterable<Partial<RequestAttributes>>): void => {
     for (const candidate of candidates) {
       const request = { ...best, ...candidate };
-      if (!isAlike(request)) continue;
+      if (!isEquivalent(request)) continue;
       best = request;
       return;
     }
   };
-  improve(requesters(found));
-  improve(found.isResourceRequest ? served(found, hasTime) : urls(found));
+  improve(suggestUsers(found));
+  improve(found.isResourceRequest ? suggestResources(found, hasTime) : suggestUrls(found));
   for (const field of FIELDS) {
-    if (best[field] === OTHER) improve(WORDS[field].map((word) => ({ [field]: word })));
+    if (best[field] === OTHER) improve(EXAMPLE_VALUES[field].map((word) => ({ [field]: word })));
   }
   if (!best.isResourceRequest) return { ...best, namespace: '' };
   if (isCollectionRequest(best.verb, best.subresource)) improve([{ name: '' }]);
   return { ...best, apiVersion: 'v1', path: toRequestPath(best) };
 }
 
-function requesters({ user, groups }: RequestAttributes): Partial<RequestAttributes>[] {
+function suggestUsers({ user, groups }: RequestAttributes): Partial<RequestAttributes>[] {
   const words = user === OTHER ? ['jane', 'john', 'someone'] : ['example', 'my-app', 'other'];
   return words.map((word) => ({
     user: user?.replaceAll(OTHER, word) ?? null,
@@ -54,13 +54,16 @@ function requesters({ user, groups }: RequestAttributes): Partial<RequestAttribu
 }
 
 /** Tries the resources and verbs of kube-apiserver. */
-function* served(found: RequestAttributes, hasTime: () => boolean): Generator<Partial<RequestAttributes>> {
+function* suggestResources(
+  found: RequestAttributes,
+  hasTime: () => boolean,
+): Generator<Partial<RequestAttributes>> {
   const { apiGroup, resource, subresource, namespace, name } = found;
-  const isOpen = (word: string, known: string) => word === OTHER || word === known;
+  const allows = (word: string, known: string) => word === OTHER || word === known;
   for (const known of KNOWN_RESOURCES) {
     const { group, isNamespaced, verbs } = known;
-    if (!isOpen(apiGroup, group) || !isOpen(resource, known.resource)) continue;
-    if (!isOpen(subresource, known.subresource)) continue;
+    if (!allows(apiGroup, group) || !allows(resource, known.resource)) continue;
+    if (!allows(subresource, known.subresource)) continue;
     const target = { apiGroup: group, resource: known.resource, subresource: known.subresource };
     for (const verb of verbs) {
       if (!hasTime()) return;
@@ -76,7 +79,7 @@ function* served(found: RequestAttributes, hasTime: () => boolean): Generator<Pa
   }
 }
 
-function urls({ path }: RequestAttributes): Partial<RequestAttributes>[] {
+function suggestUrls({ path }: RequestAttributes): Partial<RequestAttributes>[] {
   const prefix = path.replace(OTHER, '');
   const paths = [prefix, '/version', '/metrics', '/healthz', `${prefix}/other`, `${prefix}other`];
   return paths.filter((one) => one !== '').map((one) => ({ path: one }));

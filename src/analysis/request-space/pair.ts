@@ -1,7 +1,7 @@
 import type { RequestAttributes } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import { type RequestCondition, decidedBy, type RequestPattern } from './request-condition.ts';
-import { firstFound, Solver, type Answer, type Bounds } from './solver.ts';
+import { type RequestCondition, selectConditions, type RequestPattern } from './request-condition.ts';
+import { findFirst, Solver, type Answer, type Bounds } from './solver.ts';
 
 /** A request that policy A decides by its rule `a` and policy B by its rule `b`. Rule -1: no rule matches. */
 export interface Overlap {
@@ -50,8 +50,8 @@ export class PolicyPair {
   /** @param isASmall whether A has so few rules that preparing those of B costs more than it saves */
   constructor(a: AuditPolicy, b: AuditPolicy, bounds: Bounds = {}, isASmall = false) {
     this.#solver = new Solver(bounds);
-    this.#a = this.#decidersOf(a);
-    this.#b = this.#decidersOf(b, isASmall);
+    this.#a = this.#buildDeciders(a);
+    this.#b = this.#buildDeciders(b, isASmall);
   }
 
   /**
@@ -64,12 +64,12 @@ export class PolicyPair {
       // Irrelevant pairs take time too: two huge policies have too many to visit.
       this.#solver.spend(this.#b.length);
       for (const b of this.#b) {
-        if (this.#solver.isSpent) {
+        if (this.#solver.isExhausted) {
           undecided.push({ a: a.rule });
           break;
         }
         if (!isRelevant(a.rule, b.rule)) continue;
-        const overlap = this.#overlapOf(a, b, within(a.rule, b.rule));
+        const overlap = this.#findOverlap(a, b, within(a.rule, b.rule));
         if (overlap === 'undecided') undecided.push({ a: a.rule, b: b.rule });
         else if (overlap !== undefined) found.push(overlap);
       }
@@ -78,47 +78,49 @@ export class PolicyPair {
   }
 
   /** Finds a request within the limits that a wanted pair of rules decides. */
-  find(within: Limits, isWanted: (a: number, b: number) => boolean): Answer<Overlap> {
+  find(within: Limits, isRelevant: (a: number, b: number) => boolean): Answer<Overlap> {
     // Most rules do not overlap with a given pattern.
-    const isNear = ({ own }: Decider) =>
-      within.any.some(
-        (one) => this.#solver.findAny([...own, this.#solver.conditionOf(one)], []) !== undefined,
-      );
-    const near = this.#b.filter(isNear);
-    return firstFound(this.#a.filter(isNear), (a) =>
-      this.#solver.spend(near.length)
-        ? firstFound(
-            near.filter((b) => isWanted(a.rule, b.rule)),
-            (b) => this.#overlapOf(a, b, within),
+    const overlapsLimits = ({ own }: Decider) =>
+      within.any.some((one) => this.#solver.findAny([...own, this.#solver.compile(one)], []) !== undefined);
+    const overlapping = this.#b.filter(overlapsLimits);
+    return findFirst(this.#a.filter(overlapsLimits), (a) =>
+      this.#solver.spend(overlapping.length)
+        ? findFirst(
+            overlapping.filter((b) => isRelevant(a.rule, b.rule)),
+            (b) => this.#findOverlap(a, b, within),
           )
         : 'undecided',
     );
   }
 
   /** Finds a request within the limits that these two rules decide. */
-  between(a: number, b: number, within: Limits): Answer<Overlap> {
+  findBetween(a: number, b: number, within: Limits): Answer<Overlap> {
     const [one, other] = [this.#a.find(({ rule }) => rule === a), this.#b.find(({ rule }) => rule === b)];
-    return one && other && this.#overlapOf(one, other, within);
+    return one && other && this.#findOverlap(one, other, within);
   }
 
-  #overlapOf(a: Decider, b: Decider, { any, all = [], none = [] }: Limits = { any: [{}] }): Answer<Overlap> {
-    const unwanted = [...a.before, ...b.before, ...none.map((one) => this.#solver.conditionOf(one))];
-    return firstFound(any, (pattern) => {
-      const wanted = [...a.own, ...b.own, ...[...all, pattern].map((one) => this.#solver.conditionOf(one))];
-      const request = this.#solver.find(wanted, unwanted);
+  #findOverlap(
+    a: Decider,
+    b: Decider,
+    { any, all = [], none = [] }: Limits = { any: [{}] },
+  ): Answer<Overlap> {
+    const excluded = [...a.before, ...b.before, ...none.map((one) => this.#solver.compile(one))];
+    return findFirst(any, (pattern) => {
+      const required = [...a.own, ...b.own, ...[...all, pattern].map((one) => this.#solver.compile(one))];
+      const request = this.#solver.find(required, excluded);
       return typeof request === 'object' ? { a: a.rule, b: b.rule, request } : request;
     });
   }
 
   /** Drops unreachable rules and, for each rule, the earlier rules that do not overlap with it. */
-  #decidersOf({ rules = [] }: AuditPolicy, keepsAll = false): Decider[] {
-    const conditions = rules.map((rule) => this.#solver.conditionOf(rule));
+  #buildDeciders({ rules = [] }: AuditPolicy, keepsAll = false): Decider[] {
+    const conditions = rules.map((rule) => this.#solver.compile(rule));
     return [...rules.keys(), -1].flatMap((rule) => {
-      const { own, before } = decidedBy(conditions, rule);
+      const { own, before } = selectConditions(conditions, rule);
       if (keepsAll) return [{ rule, own, before }];
-      if (this.#solver.isSpent) return [{ rule, own, before: [] }];
-      const near = before.filter((one) => this.#solver.findAny([...own, one], []) !== undefined);
-      return this.#solver.findAny(own, near) === undefined ? [] : [{ rule, own, before: near }];
+      if (this.#solver.isExhausted) return [{ rule, own, before: [] }];
+      const overlapping = before.filter((one) => this.#solver.findAny([...own, one], []) !== undefined);
+      return this.#solver.findAny(own, overlapping) === undefined ? [] : [{ rule, own, before: overlapping }];
     });
   }
 }

@@ -31,15 +31,15 @@ export interface Target {
   names?: readonly string[];
 }
 
-export function conditionOf(pattern: RequestPattern): RequestCondition {
+export function compileCondition(pattern: RequestPattern): RequestCondition {
   const { users = [], userGroups = [], verbs = [], namespaces = [], resources = [] } = pattern;
-  const isOfResources = resources.length + namespaces.length > 0;
-  const nonResourceURLs = isOfResources ? [] : (pattern.nonResourceURLs ?? []);
-  const targets = resources.length > 0 ? resources.flatMap(targetsOf) : [{}];
+  const isForResources = resources.length + namespaces.length > 0;
+  const nonResourceURLs = isForResources ? [] : (pattern.nonResourceURLs ?? []);
+  const targets = resources.length > 0 ? resources.flatMap(toTargets) : [{}];
   const parts = [{ resources, nonResourceURLs }, { namespaces }, { verbs }, { users, userGroups }];
   return {
     pattern,
-    kind: isOfResources ? 'resource' : nonResourceURLs.length > 0 ? 'url' : undefined,
+    kind: isForResources ? 'resource' : nonResourceURLs.length > 0 ? 'url' : undefined,
     targets,
     sizes: [targets, users, userGroups, verbs, namespaces].map(({ length }) => Math.max(1, length)),
     parts: parts.map((part) => compileRule({ level: '', ...part })),
@@ -47,7 +47,7 @@ export function conditionOf(pattern: RequestPattern): RequestCondition {
 }
 
 /** Returns conditions for the requests that one rule decides (-1: no rule): all of `own` and none of `before`. */
-export function decidedBy(rules: readonly RequestCondition[], rule: number) {
+export function selectConditions(rules: readonly RequestCondition[], rule: number) {
   return {
     own: rule < 0 ? [] : rules.slice(rule, rule + 1),
     before: rule < 0 ? rules : rules.slice(0, rule),
@@ -55,15 +55,17 @@ export function decidedBy(rules: readonly RequestCondition[], rule: number) {
 }
 
 /** Ignores the names of an entry without resources, like the evaluator. */
-function targetsOf({ group = '', resources = [], resourceNames = [] }: GroupResources): Target[] {
+function toTargets({ group = '', resources = [], resourceNames = [] }: GroupResources): Target[] {
   const apiGroup = group === '*' ? {} : { apiGroup: group };
   if (resources.length === 0) return [apiGroup];
   const names = resourceNames.length === 0 ? {} : { names: resourceNames };
-  return [...new Set(resources)].flatMap(resourcesOf).map((target) => ({ ...apiGroup, ...target, ...names }));
+  return [...new Set(resources)]
+    .flatMap(parseResource)
+    .map((target) => ({ ...apiGroup, ...target, ...names }));
 }
 
 /** No part of a request contains `/`, so a text with two of them matches nothing. */
-function resourcesOf(text: string): Target[] {
+function parseResource(text: string): Target[] {
   if (text === '*') return [{}];
   const [resource = '', subresource, ...more] = text.split('/');
   if (subresource === undefined) return [{ resource, subresource: '' }];
@@ -74,15 +76,17 @@ function resourcesOf(text: string): Target[] {
 
 /** Returns the targets that both allow; undefined if there are none. */
 export function intersect(one: Target, other: Target): Target | undefined {
-  const isApart = (key: 'apiGroup' | 'resource' | 'subresource') =>
+  const differs = (key: 'apiGroup' | 'resource' | 'subresource') =>
     one[key] !== undefined && other[key] !== undefined && one[key] !== other[key];
-  if (isApart('resource') || isApart('apiGroup') || isApart('subresource')) return undefined;
-  const names = common([one.names, other.names]);
+  if (differs('resource') || differs('apiGroup') || differs('subresource')) return undefined;
+  const names = intersectLists([one.names, other.names]);
   return names?.length === 0 ? undefined : { ...one, ...other, ...(names && { names }) };
 }
 
 /** Returns the words in all lists. Missing and empty lists allow any word; undefined if all lists do. */
-export function common(lists: readonly (readonly string[] | undefined)[]): readonly string[] | undefined {
+export function intersectLists(
+  lists: readonly (readonly string[] | undefined)[],
+): readonly string[] | undefined {
   const [first, ...others] = lists.filter((list) => list !== undefined && list.length > 0);
   return first?.filter((word) => others.every((list) => list?.includes(word)));
 }

@@ -1,16 +1,16 @@
 import { trimWildcards, type RequestAttributes } from '../../policy/evaluate.ts';
 import { ALL_VERBS, hasVerb } from '../../policy/kubernetes-api.ts';
 import { urlTarget } from '../../policy/request-path.ts';
-import { ANONYMOUS, NO_USER, accountOf, memberOf } from './accounts.ts';
+import { ANONYMOUS, NO_USER, findAccount, inventMember } from './accounts.ts';
 import {
-  common,
+  intersectLists,
   type RequestCondition,
-  conditionOf,
+  compileCondition,
   intersect,
   type RequestPattern,
   type Target,
 } from './request-condition.ts';
-import { useFamiliarWords, OTHER } from './familiar-words.ts';
+import { makeReadable, OTHER } from './familiar-words.ts';
 
 /** Limits the number of conditions that are tried. One second is enough for about 10 million. */
 export interface Bounds {
@@ -23,10 +23,10 @@ type Choice = Partial<RequestAttributes>;
 export type Answer<Found = RequestAttributes> = Found | undefined | 'undecided';
 
 /** The share of the work for replacing words by familiar ones. */
-const MAX_FOR_LOOKS = 50_000;
+const MAX_COSMETIC_STEPS = 50_000;
 /** The minimum cost of a question. */
 const MIN_STEPS = 20;
-const NOTHING: RequestAttributes = { ...NO_USER, ...urlTarget('', '') };
+const EMPTY_REQUEST: RequestAttributes = { ...NO_USER, ...urlTarget('', '') };
 
 /**
  * Finds a request that matches some conditions and not others. Rules only list what they match, so a word that no
@@ -45,7 +45,7 @@ export class Solver {
     this.#leftInTotal = maxTotal;
   }
 
-  get isSpent(): boolean {
+  get isExhausted(): boolean {
     return this.#leftInTotal < 0;
   }
 
@@ -53,41 +53,41 @@ export class Solver {
   spend(steps: number): boolean {
     this.#left -= steps;
     this.#leftInTotal -= steps;
-    return this.#left >= 0 && !this.isSpent;
+    return this.#left >= 0 && !this.isExhausted;
   }
 
-  conditionOf(pattern: RequestPattern): RequestCondition {
-    const condition = this.#conditions.get(pattern) ?? conditionOf(pattern);
+  compile(pattern: RequestPattern): RequestCondition {
+    const condition = this.#conditions.get(pattern) ?? compileCondition(pattern);
     this.#conditions.set(pattern, condition);
     return condition;
   }
 
   /** Finds a request with a verb that its resource has, and replaces its words by familiar ones. */
-  find(wanted: readonly RequestCondition[], unwanted: readonly RequestCondition[]): Answer {
-    const found = this.findAny(wanted, unwanted);
+  find(required: readonly RequestCondition[], excluded: readonly RequestCondition[]): Answer {
+    const found = this.findAny(required, excluded);
     if (typeof found !== 'object') return found;
-    const familiar = this.#useFamiliarWords(found, wanted, unwanted);
+    const familiar = this.#makeReadable(found, required, excluded);
     if (hasVerb(familiar)) return familiar;
-    const verbs = common(wanted.map(({ pattern }) => pattern.verbs)) ?? ALL_VERBS;
-    const other = firstFound(verbs, (verb) => this.findAny(wanted, unwanted, new Set(), verb));
-    return typeof other === 'object' ? this.#useFamiliarWords(other, wanted, unwanted) : other;
+    const verbs = intersectLists(required.map(({ pattern }) => pattern.verbs)) ?? ALL_VERBS;
+    const other = findFirst(verbs, (verb) => this.findAny(required, excluded, new Set(), verb));
+    return typeof other === 'object' ? this.#makeReadable(other, required, excluded) : other;
   }
 
-  #useFamiliarWords(
+  #makeReadable(
     found: RequestAttributes,
-    wanted: readonly RequestCondition[],
-    unwanted: readonly RequestCondition[],
+    required: readonly RequestCondition[],
+    excluded: readonly RequestCondition[],
   ): RequestAttributes {
-    this.#left = Math.min(this.#left, MAX_FOR_LOOKS);
+    this.#left = Math.min(this.#left, MAX_COSMETIC_STEPS);
     const needsVerb = hasVerb(found);
-    const isAlike = (request: RequestAttributes): boolean => {
+    const isEquivalent = (request: RequestAttributes): boolean => {
       if ((needsVerb || request.verb !== found.verb) && !hasVerb(request)) return false;
       const isMatched = ({ parts }: RequestCondition) => parts.every((matches) => matches(request));
-      if (!wanted.every(isMatched)) return false;
-      this.spend(unwanted.length);
-      return !unwanted.some(isMatched);
+      if (!required.every(isMatched)) return false;
+      this.spend(excluded.length);
+      return !excluded.some(isMatched);
     };
-    return useFamiliarWords(found, isAlike, () => this.#left >= 0);
+    return makeReadable(found, isEquivalent, () => this.#left >= 0);
   }
 
   /**
@@ -96,47 +96,50 @@ export class Solver {
    * @param verb limits the search to this verb, and to targets that have it
    */
   findAny(
-    wanted: readonly RequestCondition[],
-    unwanted: readonly RequestCondition[],
+    required: readonly RequestCondition[],
+    excluded: readonly RequestCondition[],
     used = new Set<RequestCondition>(),
     verb?: string,
   ): Answer {
-    if (this.isSpent) return 'undecided';
+    if (this.isExhausted) return 'undecided';
     this.#left = this.#maxPerQuestion;
-    if (!this.spend(MIN_STEPS + combinationsOf(wanted))) return 'undecided';
-    const lists = (key: 'namespaces' | 'verbs') => wanted.map(({ pattern }) => pattern[key]);
-    const namespaces = (common(lists('namespaces')) ?? [OTHER]).map((namespace) => ({ namespace }));
-    const verbs = (verb === undefined ? (common(lists('verbs')) ?? [OTHER]) : [verb]).map((one) => ({
+    if (!this.spend(MIN_STEPS + countCombinations(required))) return 'undecided';
+    const lists = (key: 'namespaces' | 'verbs') => required.map(({ pattern }) => pattern[key]);
+    const namespaces = (intersectLists(lists('namespaces')) ?? [OTHER]).map((namespace) => ({ namespace }));
+    const verbs = (verb === undefined ? (intersectLists(lists('verbs')) ?? [OTHER]) : [verb]).map((one) => ({
       verb: one,
     }));
     // Most pairs of rules differ in one of these lists, and the requesters take longest to compute.
-    if (namespaces.length === 0 || verbs.length === 0 || targetsOf(wanted).next().done) return undefined;
-    const choices = [namespaces, verbs, requestersOf(wanted)];
+    if (namespaces.length === 0 || verbs.length === 0 || generateTargets(required).next().done)
+      return undefined;
+    const choices = [namespaces, verbs, listRequesters(required)];
     if (choices.some(({ length }) => length === 0)) return undefined;
-    const targets = targetsOf(wanted);
+    const targets = generateTargets(required);
     const fit =
-      verb === undefined ? targets : [...targets].filter((one) => hasVerb({ ...NOTHING, ...one, verb }));
-    return this.#search([fit, ...choices], 0, NOTHING, unwanted, used);
+      verb === undefined
+        ? targets
+        : [...targets].filter((one) => hasVerb({ ...EMPTY_REQUEST, ...one, verb }));
+    return this.#search([fit, ...choices], 0, EMPTY_REQUEST, excluded, used);
   }
 
   #search(
     choices: readonly Iterable<Choice>[],
     part: number,
     request: RequestAttributes,
-    unwanted: readonly RequestCondition[],
+    excluded: readonly RequestCondition[],
     used: Set<RequestCondition>,
   ): Answer {
     const options = choices[part];
     if (options === undefined) {
-      if (unwanted[0] === undefined) return request;
-      used.add(unwanted[0]);
+      if (excluded[0] === undefined) return request;
+      used.add(excluded[0]);
       return undefined;
     }
     const failed: (readonly RequestCondition[])[] = [];
     for (const option of options) {
-      if (!this.spend(1 + unwanted.length * (1 + failed.length))) return 'undecided';
+      if (!this.spend(1 + excluded.length * (1 + failed.length))) return 'undecided';
       const next = { ...request, ...option };
-      const left = unwanted.filter(({ parts }) => parts[part]?.(next));
+      const left = excluded.filter(({ parts }) => parts[part]?.(next));
       // A search with only some of these conditions already failed.
       if (failed.some((few) => few.every((one) => left.includes(one)))) continue;
       const found = this.#search(choices, part + 1, next, left, used);
@@ -148,7 +151,7 @@ export class Solver {
 }
 
 /** Returns the first result. Returns 'undecided' if there is none, but an answer is missing. */
-export function firstFound<Item, Found extends object>(
+export function findFirst<Item, Found extends object>(
   items: readonly Item[],
   ask: (item: Item) => Answer<Found>,
 ): Answer<Found> {
@@ -162,42 +165,42 @@ export function firstFound<Item, Found extends object>(
 }
 
 /** Returns the number of word combinations to try. */
-function combinationsOf(wanted: readonly RequestCondition[]): number {
-  const products = wanted.reduce<readonly number[]>(
+function countCombinations(required: readonly RequestCondition[]): number {
+  const products = required.reduce<readonly number[]>(
     (some, { sizes }) => sizes.map((size, i) => size * (some[i] ?? 1)),
     [],
   );
   return products.reduce((sum, product) => sum + product, 0);
 }
 
-function* targetsOf(wanted: readonly RequestCondition[]): Generator<Choice> {
-  if (!wanted.some(({ kind }) => kind === 'url')) {
+function* generateTargets(required: readonly RequestCondition[]): Generator<Choice> {
+  if (!required.some(({ kind }) => kind === 'url')) {
     const open = { isResourceRequest: true, apiGroup: OTHER, resource: OTHER, subresource: OTHER };
-    const targets = product<Target, RequestCondition>({}, wanted, (one, { targets }) =>
+    const targets = product<Target, RequestCondition>({}, required, (one, { targets }) =>
       targets.flatMap((other) => intersect(one, other) ?? []),
     );
     for (const { names = [OTHER], ...target } of targets)
       for (const name of names) yield { ...open, ...target, name };
   }
-  if (wanted.some(({ kind }) => kind === 'resource')) return;
-  const urls = wanted.flatMap(({ pattern }) => pattern.nonResourceURLs ?? []);
+  if (required.some(({ kind }) => kind === 'resource')) return;
+  const urls = required.flatMap(({ pattern }) => pattern.nonResourceURLs ?? []);
   for (const url of urls.length > 0 ? urls : ['*']) {
     const path = url.endsWith('*') ? trimWildcards(url) + OTHER : url;
-    if (wanted.every(({ parts: [matches] }) => matches?.({ ...NOTHING, path }))) yield { path };
+    if (required.every(({ parts: [matches] }) => matches?.({ ...EMPTY_REQUEST, path }))) yield { path };
   }
 }
 
 /** Returns users with the fewest groups that the conditions need. A request without a user comes last. */
-function requestersOf(wanted: readonly RequestCondition[]): Choice[] {
-  const patterns = wanted.map(({ pattern }) => pattern);
+function listRequesters(required: readonly RequestCondition[]): Choice[] {
+  const patterns = required.map(({ pattern }) => pattern);
   const lists = patterns.flatMap(({ userGroups = [] }) => (userGroups.length > 0 ? [userGroups] : []));
-  const named = common(patterns.map(({ users }) => users));
-  const isOfUsers = named !== undefined || lists.length > 0 || patterns.some((one) => one.hasUser);
-  const nobody = isOfUsers ? [] : [NO_USER];
-  if (patterns.some((one) => one.isUnauthenticated)) return nobody;
-  const members = lists.flat().flatMap((group) => memberOf(group, OTHER) ?? []);
+  const named = intersectLists(patterns.map(({ users }) => users));
+  const needsUser = named !== undefined || lists.length > 0 || patterns.some((one) => one.hasUser);
+  const withoutUser = needsUser ? [] : [NO_USER];
+  if (patterns.some((one) => one.isUnauthenticated)) return withoutUser;
+  const members = lists.flat().flatMap((group) => inventMember(group, OTHER) ?? []);
   const users = (named ?? [OTHER, ANONYMOUS, ...members]).flatMap((user) => {
-    const account = accountOf(user);
+    const account = findAccount(user);
     if (account === undefined) return [];
     const sets = product(account.groups, lists, (groups, list) =>
       groups.some((group) => list.includes(group))
@@ -206,7 +209,7 @@ function requestersOf(wanted: readonly RequestCondition[]): Choice[] {
     );
     return sets.map((groups) => ({ user, groups }));
   });
-  return [...users, ...nobody];
+  return [...users, ...withoutUser];
 }
 
 /** Combines all results of each step with all results of the next. */

@@ -2,13 +2,18 @@ import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { dropInvalidNames } from '../../policy/names.ts';
 import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
 import { AUTHENTICATED } from './accounts.ts';
-import { type RequestCondition, conditionOf, decidedBy, type RequestPattern } from './request-condition.ts';
+import {
+  type RequestCondition,
+  compileCondition,
+  selectConditions,
+  type RequestPattern,
+} from './request-condition.ts';
 import { Solver, type Answer, type Bounds } from './solver.ts';
 
 /** Matches no request: no resource has two slashes. */
-export const NOTHING: RequestPattern = { resources: [{ resources: ['//'] }] };
+export const MATCH_NOTHING: RequestPattern = { resources: [{ resources: ['//'] }] };
 
-const REQUESTERS = { anybody: [], loggedIn: [conditionOf({ userGroups: [AUTHENTICATED] })] };
+const REQUESTERS = { anybody: [], loggedIn: [compileCondition({ userGroups: [AUTHENTICATED] })] };
 
 /** A request and the policy's decision about it. */
 export interface Witness {
@@ -37,14 +42,14 @@ export class RequestSpace {
   readonly #solver: Solver;
   readonly #reach = new Map<string, Reach>();
 
-  /** @param matchable removes the values of a rule that no request has; undefined if nothing is left */
+  /** @param toMatchable removes the values of a rule that no request has; undefined if nothing is left */
   constructor(
     { rules = [] }: AuditPolicy,
     bounds: Bounds = {},
-    matchable: (rule: PolicyRule) => PolicyRule | undefined = dropInvalidNames,
+    toMatchable: (rule: PolicyRule) => PolicyRule | undefined = dropInvalidNames,
   ) {
     this.#levels = rules.map(({ level }) => level);
-    this.#rules = rules.map((rule) => conditionOf(matchable(rule) ?? NOTHING));
+    this.#rules = rules.map((rule) => compileCondition(toMatchable(rule) ?? MATCH_NOTHING));
     this.#solver = new Solver({ maxTotal: 5_000_000, ...bounds });
   }
 
@@ -57,33 +62,37 @@ export class RequestSpace {
   }
 
   #search(rule: number, requesters: readonly RequestCondition[]): Reach {
-    const { own: conditions, before } = decidedBy(this.#rules, rule);
+    const { own: conditions, before } = selectConditions(this.#rules, rule);
     const own = [...conditions, ...requesters];
     const used = new Set<RequestCondition>();
     const found = this.#solver.findAny(own, before, used);
     if (found !== undefined) return { state: found === 'undecided' ? found : 'reachable' };
     return used.size === 0
       ? { state: 'empty' }
-      : { state: 'unreachable', coveredBy: this.#needed(own, used) };
+      : { state: 'unreachable', coveredBy: this.#minimizeCover(own, used) };
   }
 
   /**
    * Finds a request of the pattern that this rule decides (-1: no rule).
    * @param except requests to ignore
    */
-  decidedBy(rule: number, pattern: RequestPattern, except: readonly RequestPattern[] = []): Answer<Witness> {
-    if (this.#solver.isSpent) return 'undecided';
-    const { own, before } = decidedBy(this.#rules, rule);
+  findRequest(
+    rule: number,
+    pattern: RequestPattern,
+    except: readonly RequestPattern[] = [],
+  ): Answer<Witness> {
+    if (this.#solver.isExhausted) return 'undecided';
+    const { own, before } = selectConditions(this.#rules, rule);
     const request = this.#solver.find(
-      [...own, this.#solver.conditionOf(pattern)],
-      [...before, ...except.map((one) => this.#solver.conditionOf(one))],
+      [...own, this.#solver.compile(pattern)],
+      [...before, ...except.map((one) => this.#solver.compile(one))],
     );
     if (typeof request !== 'object') return request;
     return { request, rule, level: this.#levels[rule] ?? 'None' };
   }
 
   /** Drops rules that are not necessary to cover the others. */
-  #needed(own: readonly RequestCondition[], used: ReadonlySet<RequestCondition>): number[] {
+  #minimizeCover(own: readonly RequestCondition[], used: ReadonlySet<RequestCondition>): number[] {
     let needed = this.#rules.filter((one) => used.has(one));
     for (const one of needed.toReversed()) {
       const others = needed.filter((other) => other !== one);

@@ -1,5 +1,5 @@
 import type { Minimum } from '../../analysis/minimum/minimum.ts';
-import { belowMinimum, exampleText, type MinimumResult } from '../../analysis/minimum/search.ts';
+import { checkMinimum, formatShortfallExample, type MinimumResult } from '../../analysis/minimum/search.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import type { RunningCluster } from './running-policy.ts';
 
@@ -34,7 +34,7 @@ export interface RequirementResult {
 export function evaluateRequirements(
   minimum: Minimum,
   clusters: readonly RunningCluster[],
-  search: typeof belowMinimum = belowMinimum,
+  search: typeof checkMinimum = checkMinimum,
 ): RequirementResult[] {
   const policies = new Set(
     clusters.flatMap(({ revisions }) => revisions.flatMap(({ policy }) => policy ?? [])),
@@ -70,7 +70,7 @@ function listFindings(
     const shortfall = found?.shortfalls.find((each) => each.demand === requirement);
     if (shortfall === undefined) return [];
     const rule = shortfall.rule < 0 ? null : shortfall.rule + 1;
-    return finding('broken', note, { policy, hash, rule, example: exampleText(shortfall) });
+    return finding('broken', note, { policy, hash, rule, example: formatShortfallExample(shortfall) });
   });
   if (evidence === 'noLog') return finding('broken', note);
   if (broken.length > 0) return broken;

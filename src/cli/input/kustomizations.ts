@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { readObjects, type TextObject } from '../../analysis/embedded/objects.ts';
-import { placeOfText } from '../../analysis/embedded/policies.ts';
+import { readObjects, type ParsedObject } from '../../analysis/embedded/objects.ts';
+import { locateText } from '../../analysis/embedded/policies.ts';
 import { at, getList, getString } from '../../api/json.ts';
 import { UsageError } from '../io.ts';
 import { linesOf } from '../output/problems.ts';
@@ -24,7 +24,7 @@ export interface Patch {
   /** The place of an inline patch in its kustomization, such as `patches[0]`; empty for a file. */
   path: string;
   field: (typeof PATCH_FIELDS)[number];
-  object: TextObject;
+  object: ParsedObject;
   /** Selects the objects to patch. Without it, the patch names its object. */
   target: unknown;
 }
@@ -83,7 +83,7 @@ export class Kustomizations {
             patches.push({ source: file, path: '', field, object: one, target });
         } else {
           const start = object.findPosition([field, index, ...(isText ? [] : ['patch'])], 'value');
-          for (const one of readObjects(inline, placeOfText(inline, linesOf(source), start)))
+          for (const one of readObjects(inline, locateText(inline, linesOf(source), start)))
             patches.push({ source, path: `${field}[${index}]`, field, object: one, target });
         }
       }

@@ -1,5 +1,5 @@
 import { applySuppressions, type IgnoredFinding } from '../../analysis/lint/ignore.ts';
-import { byWeight, lintPolicy, type Finding, type LintOptions } from '../../analysis/lint/lint.ts';
+import { compareFindings, lintPolicy, type Finding, type LintOptions } from '../../analysis/lint/lint.ts';
 import type { CheckedPolicy } from './policies.ts';
 
 /** A policy, and the findings of lint. */
@@ -16,7 +16,7 @@ export interface LintedPolicy {
 /** Lints the policies of one input. Its comments apply to all of them; the first policy gets the findings about comments. */
 export function lintInput(policies: readonly CheckedPolicy[], options: LintOptions): LintedPolicy[] {
   const results = policies.map((policy) =>
-    lintPolicy(policy, { ...options, isOnlyValidated: policy.isMinimum === true }),
+    lintPolicy(policy, { ...options, validateOnly: policy.isMinimum === true }),
   );
   const all = results.flatMap(({ findings }) => findings);
   // A comment may apply to any of the policies.
@@ -43,7 +43,7 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
     const ignored = suppressed.ignored.filter(({ finding }) => mine.has(finding));
     return {
       policy,
-      findings: own.filter((finding) => isNew(policy, finding)).sort(byWeight),
+      findings: own.filter((finding) => isNew(policy, finding)).sort(compareFindings),
       ignored,
       undecided,
     };

@@ -1,5 +1,5 @@
 import { realpath } from 'node:fs/promises';
-import { type Minimum, minimumOf, readMinimum } from '../../analysis/minimum/minimum.ts';
+import { type Minimum, toMinimum, readMinimum } from '../../analysis/minimum/minimum.ts';
 import { formatErrors } from '../../policy/problem.ts';
 import { type Io, UsageError } from '../io.ts';
 import { printableLine } from '../output/terminal.ts';
@@ -17,7 +17,7 @@ export async function readMinimums(path: string, io: Io): Promise<Minimum[]> {
   return policies.map((policy) => {
     const { text, source, title, problems } = policy;
     const minimum =
-      policy.minimum ?? (text === undefined ? minimumOf(policy, source.text) : readMinimum(text).minimum);
+      policy.minimum ?? (text === undefined ? toMinimum(policy, source.text) : readMinimum(text).minimum);
     if (minimum === undefined || policy.accepted === undefined)
       throw new UsageError(`--minimum ${title}: ${printableLine(formatErrors(problems))}`);
     return minimum;

@@ -1,4 +1,4 @@
-import { textErrors, type TextObject } from '../../analysis/embedded/objects.ts';
+import { listParseErrors, type ParsedObject } from '../../analysis/embedded/objects.ts';
 import { at, isObject, getString } from '../../api/json.ts';
 import { HELM_RELEASE_API_VERSION, isObjectName, K0RDENT_GROUP } from '../../api/names.ts';
 import { UsageError } from '../io.ts';
@@ -12,7 +12,7 @@ export type KnownKind = 'ClusterAuditPolicy' | 'ClusterDeployment' | 'HelmReleas
  * Returns the kind of an object if a command reads it. The group counts, since other projects have a ClusterDeployment, too. A missing
  * group is accepted here and refused by `identify`.
  */
-export function knownKind({ value }: TextObject): KnownKind | undefined {
+export function knownKind({ value }: ParsedObject): KnownKind | undefined {
   const apiVersion = getString(value, 'apiVersion') ?? '';
   const isOf = (group: string) => apiVersion === '' || groupOf(apiVersion) === group;
   switch (getString(value, 'kind')) {
@@ -32,7 +32,7 @@ export function groupOf(apiVersion: string): string {
 }
 
 /** Returns the place where an object begins: `file:line`. */
-export function placeOf(source: Input, { startLine }: TextObject): string {
+export function placeOf(source: Input, { startLine }: ParsedObject): string {
   return `${source.name}:${startLine}`;
 }
 
@@ -40,7 +40,7 @@ export function placeOf(source: Input, { startLine }: TextObject): string {
  * Returns the object with a namespace: its own, or `namespace`.
  * @throws UsageError naming file and line when the apiVersion or the name is missing or invalid
  */
-export function identify(source: Input, object: TextObject, kind: KnownKind, namespace: string): unknown {
+export function identify(source: Input, object: ParsedObject, kind: KnownKind, namespace: string): unknown {
   const fail = (what: string) => new UsageError(`${placeOf(source, object)}: this ${kind} has ${what}.`);
   // A policy reports this among its other problems.
   if (kind !== 'ClusterAuditPolicy' && !getString(object.value, 'apiVersion')) throw fail('no apiVersion');
@@ -61,7 +61,7 @@ export function identify(source: Input, object: TextObject, kind: KnownKind, nam
 }
 
 /** Returns the error for an object that a command needs and cannot read. */
-export function unreadable(source: Input, object: TextObject): UsageError {
-  const [first] = textErrors(object);
+export function unreadable(source: Input, object: ParsedObject): UsageError {
+  const [first] = listParseErrors(object);
   return new UsageError(first ? formatUsageProblem(source, first) : `${source.name}: cannot be read.`);
 }

@@ -1,11 +1,11 @@
-import { readObjects, textErrors } from '../../analysis/embedded/objects.ts';
+import { readObjects, listParseErrors } from '../../analysis/embedded/objects.ts';
 import {
-  jsonPatch,
-  mergePatch,
-  partAt,
-  trace,
+  applyJsonPatch,
+  applyMergePatch,
+  findNode,
+  traceValue,
   UnsupportedPatchError,
-  valueOf,
+  toPlainValue,
   type Traced,
 } from '../../analysis/embedded/patches.ts';
 import { isAuditPolicy } from '../../analysis/embedded/policies.ts';
@@ -142,11 +142,11 @@ function resourcesIn(source: Input): Resource[] {
   return readObjects(source.text)
     .filter((object) => knownKind(object) === KIND)
     .map((object) => ({
-      object: trace(source, object),
+      object: traceValue(source, object),
       id: idOf(object.value),
       formerIds: [],
       patches: [],
-      ...(textErrors(object).length > 0 && { obstacle: `${source.name} has YAML errors` }),
+      ...(listParseErrors(object).length > 0 && { obstacle: `${source.name} has YAML errors` }),
     }));
 }
 
@@ -227,15 +227,18 @@ function isComplex(target: unknown): boolean {
 function patched(resource: Resource, patch: Patch): Resource {
   const result = { ...resource, patches: [...resource.patches, patch] };
   if (resource.obstacle !== undefined) return result;
-  if (textErrors(patch.object).length > 0) return { ...result, obstacle: 'it has YAML errors' };
+  if (listParseErrors(patch.object).length > 0) return { ...result, obstacle: 'it has YAML errors' };
   if (isComplex(patch.target) && resource.object !== undefined)
     return isPolicyPatch(patch)
       ? { ...result, obstacle: 'its target has a selector or a complex pattern' }
       : resource;
-  const change = trace(patch.source, patch.object);
+  const change = traceValue(patch.source, patch.object);
   try {
     const base = resource.object;
-    return { ...result, object: base && change.items ? jsonPatch(base, change) : mergePatch(base, change) };
+    return {
+      ...result,
+      object: base && change.items ? applyJsonPatch(base, change) : applyMergePatch(base, change),
+    };
   } catch (error) {
     if (!(error instanceof UnsupportedPatchError)) throw error;
     return { ...result, obstacle: error.message };
@@ -247,11 +250,11 @@ function patched(resource: Resource, patch: Patch): Resource {
  * where comments can suppress their findings.
  */
 function contentOf(object: Traced<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
-  const spec = at(valueOf(object), 'spec');
-  const rules = partAt(object, ['spec', 'policy', 'rules']);
+  const spec = at(toPlainValue(object), 'spec');
+  const rules = findNode(object, ['spec', 'policy', 'rules']);
   const read = (source: Input, fallback?: Traced<Input>): PolicyContent => {
     const locate: Locate = (path, part) => {
-      const found = partAt(object, ['spec', ...path]);
+      const found = findNode(object, ['spec', ...path]);
       return (found.source === source ? found : fallback)?.locate(part);
     };
     return readPolicySpec(spec, locate);

@@ -1,12 +1,12 @@
 import { readObjects } from '../../analysis/embedded/objects.ts';
-import { requestOfEvent } from '../../analysis/request-parsing/audit-event.ts';
-import { filesOf, kubectlRequests } from '../../analysis/request-parsing/kubectl.ts';
+import { toEventRequest } from '../../analysis/request-parsing/audit-event.ts';
+import { listManifestFiles, predictRequests } from '../../analysis/request-parsing/kubectl.ts';
 import type { ManifestObject } from '../../analysis/request-parsing/kubectl-steps.ts';
 import {
-  noteText,
+  formatNote,
   toRequest,
   UnclearRequest,
-  userOf,
+  toRequestUser,
   type RequestSpec,
 } from '../../analysis/request-parsing/request-spec.ts';
 import type { EventLine } from '../../logs/audit-log/event-line.ts';
@@ -55,17 +55,17 @@ export async function requestsOfKubectl(
   io: Io,
   resolvePath: (path: string) => string = (path) => path,
 ): Promise<RequestInputs> {
-  const files = filesOf(line);
+  const files = listManifestFiles(line);
   const objects = files.length === 0 ? undefined : objectsOf(await readInputs(files.map(resolvePath), io));
-  const { user, groups } = userOf(spec);
-  const { steps, notes } = kubectlRequests(line, objects, spec.apiGroup);
+  const { user, groups } = toRequestUser(spec);
+  const { steps, notes } = predictRequests(line, objects, spec.apiGroup);
   return {
     requests: steps.map(({ target, isMain, note }) => ({
       request: { user, groups, ...target },
       isMain,
       ...(note === undefined ? {} : { when: note }),
     })),
-    notes: notes.map((note) => noteText(note)),
+    notes: notes.map((note) => formatNote(note)),
   };
 }
 
@@ -99,7 +99,7 @@ export async function requestsOfEvents(path: string, io: Io): Promise<RequestInp
   const reader = {
     event: ({ event }: EventLine) => {
       if (events++ >= MAX_EVENTS) return;
-      const { request, isAmbiguous } = requestOfEvent(event);
+      const { request, isAmbiguous } = toEventRequest(event);
       const recorded = { level: getString(event, 'level') ?? '', stage: getString(event, 'stage') ?? '' };
       const isKnown = !isAmbiguous && LEVELS.some((level) => level === recorded.level);
       const auditID = getString(event, 'auditID');

@@ -1,5 +1,5 @@
 import { type Minimum, MINIMUM_KEYS, readMinimumKey } from '../../analysis/minimum/minimum.ts';
-import { belowMinimum, type Shortfall, shortfallText } from '../../analysis/minimum/search.ts';
+import { checkMinimum, type Shortfall, describeShortfall } from '../../analysis/minimum/search.ts';
 import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
 import { readClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
@@ -57,21 +57,24 @@ export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): 
   const search = (minimum: Minimum | undefined, before?: AuditPolicy) =>
     minimum === undefined
       ? { shortfalls: [], isUndecided: false }
-      : belowMinimum(minimum, policy, { bounds: SEARCH_BOUNDS, before });
+      : checkMinimum(minimum, policy, { bounds: SEARCH_BOUNDS, before });
   const enforced = search(minimums.refuse);
   const before = enforced.shortfalls.length > 0 ? readValidPolicy(request.oldObject) : undefined;
   const added = before === undefined ? enforced : search(minimums.refuse, before);
   const [first, ...others] = dedupeByReason(added.shortfalls);
   if (first !== undefined) {
     const more = others.length > 0 ? ` (and ${count(others.length, 'more requirement')})` : '';
-    return { ...denyAsForbidden(`${BELOW_MINIMUM}: ${shortfallText(first)}${more}`), cause: MINIMUM_CAUSE };
+    return {
+      ...denyAsForbidden(`${BELOW_MINIMUM}: ${describeShortfall(first)}${more}`),
+      cause: MINIMUM_CAUSE,
+    };
   }
   const advised = search(minimums.warn);
   const unmet = dedupeByReason([...enforced.shortfalls, ...advised.shortfalls]);
   const hidden = unmet.length - MAX_REQUIREMENT_WARNINGS;
   return allow([
     ...minimums.problems.map((problem) => `minimum: ${problem}`),
-    ...unmet.slice(0, MAX_REQUIREMENT_WARNINGS).map((each) => `${BELOW_MINIMUM}: ${shortfallText(each)}`),
+    ...unmet.slice(0, MAX_REQUIREMENT_WARNINGS).map((each) => `${BELOW_MINIMUM}: ${describeShortfall(each)}`),
     ...(hidden > 0 ? [`minimum: the policy fails ${count(hidden, 'more requirement')}`] : []),
     ...([enforced, added, advised].some(({ isUndecided }) => isUndecided) ? [UNDECIDED_WARNING] : []),
   ]);

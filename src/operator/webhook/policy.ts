@@ -1,6 +1,6 @@
 import { hasConditions } from '../../analysis/lint/decisions.ts';
 import type { Profile } from '../../analysis/lint/rule.ts';
-import { lintWarnings } from '../../analysis/lint/warnings.ts';
+import { buildLintWarnings } from '../../analysis/lint/warnings.ts';
 import { readClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import { summarize } from '../../text/format.ts';
 import { type AcceptedPolicy, getUpstreamError } from '../../policy/content.ts';
@@ -119,7 +119,7 @@ export function lintForAdmission(accepted: AcceptedPolicy, { profiles }: Admissi
   const bytes = Buffer.byteLength(accepted.yaml);
   if (bytes > MAX_LINTED_BYTES || hasMoreValuesThan(accepted.policy, MAX_LINTED_VALUES))
     return [LINT_SKIPPED];
-  return lintWarnings({ accepted, problems: [] }, { profiles });
+  return buildLintWarnings({ accepted, problems: [] }, { profiles });
 }
 
 const LINT_SKIPPED = `lint: skipped, because the policy has more than ${MAX_LINTED_VALUES} fields and list entries, or ${MAX_LINTED_BYTES} bytes. Run kubectl audit-policy lint.`;

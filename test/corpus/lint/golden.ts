@@ -18,7 +18,7 @@ const FOLDERS = [
 ];
 
 /** Paths of all policies of the corpus. */
-export function corpus(): string[] {
+export function listCorpusFiles(): string[] {
   return FOLDERS.flatMap((folder) =>
     readdirSync(folder)
       .sort()
@@ -26,18 +26,18 @@ export function corpus(): string[] {
   );
 }
 
-export function goldenPath(file: string): string {
+export function getGoldenPath(file: string): string {
   return join(HERE, 'golden', `${basename(file)}.txt`);
 }
 
 /** What lint says of a file, profile by profile, one finding a line. */
-export function resultOf(file: string): string {
+export function lintAllProfiles(file: string): string {
   return (Object.keys(PROFILES) as Profile[])
-    .map((profile) => `${profile}:\n${underProfile(file, profile)}`)
+    .map((profile) => `${profile}:\n${lintWithProfile(file, profile)}`)
     .join('\n');
 }
 
-function underProfile(file: string, profile: Profile): string {
+function lintWithProfile(file: string, profile: Profile): string {
   const source = { name: basename(file), text: readFileSync(file, 'utf8'), isNamed: true };
   const policies = checkInput(source, { version: NEWEST_TESTED, isChosen: false });
   const lines = lintInput(policies, { profiles: [profile] }).flatMap(({ findings, ignored, undecided }) => [
@@ -53,5 +53,5 @@ function underProfile(file: string, profile: Profile): string {
 
 if (process.argv[1] === import.meta.filename && process.argv.includes('--update')) {
   mkdirSync(join(HERE, 'golden'), { recursive: true });
-  for (const file of corpus()) writeFileSync(goldenPath(file), resultOf(file));
+  for (const file of listCorpusFiles()) writeFileSync(getGoldenPath(file), lintAllProfiles(file));
 }

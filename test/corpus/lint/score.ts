@@ -27,26 +27,29 @@ export interface Scored {
 }
 
 /** Returns the names of the labelled policies. */
-export function labelledPolicies(): string[] {
+export function listLabelledPolicies(): string[] {
   return readdirSync(FOLDER).sort();
 }
 
 /** Scores the findings in one of these policies. */
 export function score(name: string): Scored[] {
-  return scoreText(name, readFileSync(join(FOLDER, name), 'utf8'));
+  return scorePolicy(name, readFileSync(join(FOLDER, name), 'utf8'));
 }
 
-export function scoreText(name: string, text: string): Scored[] {
+export function scorePolicy(name: string, text: string): Scored[] {
   const [, profile = 'baseline'] = /^# profile: (\S+)$/m.exec(text) ?? [];
   const policies = checkInput({ name, text, isNamed: true }, { version: NEWEST_TESTED, isChosen: false });
   const findings = lintInput(policies, { profiles: [profile as Profile] }).flatMap((one) => one.findings);
-  const labels = labelsOf(text);
+  const labels = parseLabels(text);
   const met = new Set<Label>();
   const scored = findings.map((finding) => {
-    const matching = labels.filter((label) => isMet(label, finding));
-    const verdict = verdictOf(matching, met);
+    const matching = labels.filter((label) => matchesLabel(label, finding));
+    const verdict = chooseVerdict(matching, met);
     for (const label of matching) met.add(label);
-    return { verdict, text: `${name}:${finding.position?.line ?? 1}: ${finding.id} ${textOf(finding)}` };
+    return {
+      verdict,
+      text: `${name}:${finding.position?.line ?? 1}: ${finding.id} ${formatFinding(finding)}`,
+    };
   });
   const missed = labels.filter((label) => label.kind === 'want' && !met.has(label));
   return [
@@ -59,7 +62,7 @@ export function scoreText(name: string, text: string): Scored[] {
 }
 
 /** A finding that repeats another one is noise. */
-function verdictOf(matching: readonly Label[], met: ReadonlySet<Label>): Verdict {
+function chooseVerdict(matching: readonly Label[], met: ReadonlySet<Label>): Verdict {
   if (matching.length === 0) return 'false';
   return matching.some((one) => one.kind !== 'noise' && !met.has(one)) ? 'useful' : 'noise';
 }
@@ -70,31 +73,33 @@ export function countVerdicts(scored: readonly Scored[]): Record<Verdict, number
   return { useful: count('useful'), noise: count('noise'), false: count('false'), missed: count('missed') };
 }
 
-function isMet({ pattern, from, to }: Label, finding: Finding): boolean {
+function matchesLabel({ pattern, from, to }: Label, finding: Finding): boolean {
   const line = finding.position?.line ?? 1;
-  return from <= line && line <= to && new RegExp(pattern, 'i').test(textOf(finding));
+  return from <= line && line <= to && new RegExp(pattern, 'i').test(formatFinding(finding));
 }
 
-function textOf({ severity, message, hint, commandHint = '', witness }: Finding): string {
+function formatFinding({ severity, message, hint, commandHint = '', witness }: Finding): string {
   return [`${severity}: ${message}`, hint + commandHint, ...(witness ? [describeWitness(witness)] : [])].join(
     '; ',
   );
 }
 
 /** A label applies to the item below it: one field, one rule, or the whole file above `apiVersion`. */
-function labelsOf(text: string): Label[] {
+function parseLabels(text: string): Label[] {
   const lines = text.split('\n');
   return lines.flatMap((line, index) => {
     const [, kind, pattern] = /^ *# (want|may|noise): (.+)$/.exec(line) ?? [];
     if (kind === undefined || pattern === undefined) return [];
     const first = lines.findIndex((other, i) => i > index && !/^ *#/.test(other));
     const isWholeFile = lines[first]?.startsWith('apiVersion:');
-    const next = lines.findIndex((other, i) => i > first && indentOf(other) <= indentOf(lines[first] ?? ''));
+    const next = lines.findIndex(
+      (other, i) => i > first && measureIndent(other) <= measureIndent(lines[first] ?? ''),
+    );
     return [{ kind, pattern, from: first + 1, to: isWholeFile || next < 0 ? lines.length : next }];
   });
 }
 
-function indentOf(line: string): number {
+function measureIndent(line: string): number {
   return line.search(/\S|$/);
 }
 
@@ -102,7 +107,7 @@ if (process.argv[1] === import.meta.filename) {
   const words = process.argv.slice(2);
   const isEach = words.includes('--each');
   const parts = words.filter((word) => word !== '--each');
-  const names = labelledPolicies().filter((name) => parts.every((part) => name.includes(part)));
+  const names = listLabelledPolicies().filter((name) => parts.every((part) => name.includes(part)));
   const scored = names.flatMap(score);
   if (isEach) for (const { verdict, text } of scored) console.log(`${verdict.padEnd(6)} ${text}`);
   const counts = Object.entries(countVerdicts(scored)).map(([verdict, count]) => `${count} ${verdict}`);

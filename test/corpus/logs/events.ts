@@ -12,7 +12,7 @@ function user(username: string, ...groups: string[]): Json {
 }
 
 function event(index: number, verb: string, requestURI: string, fields: Json): Json {
-  const at = (ms: number): string =>
+  const toTimestamp = (ms: number): string =>
     new Date(START_MS + index * 90_000 + ms).toISOString().replace('Z', '456Z');
   const { user: who, impersonatedUser, userAgent, objectRef, code = 200, stage, message, ...rest } = fields;
   const status = message === undefined ? {} : { status: 'Failure', message, reason: message };
@@ -32,8 +32,8 @@ function event(index: number, verb: string, requestURI: string, fields: Json): J
     responseStatus: { metadata: {}, ...status, code },
     requestObject: rest.requestObject,
     responseObject: rest.responseObject,
-    requestReceivedTimestamp: at(123),
-    stageTimestamp: at(131),
+    requestReceivedTimestamp: toTimestamp(123),
+    stageTimestamp: toTimestamp(131),
     annotations:
       code === 401
         ? undefined

@@ -4,7 +4,7 @@ import { run, TestFolder, type Ended } from '../../unit/cli/run.ts';
 import { LINES } from './events.ts';
 import type { Lines, Shape } from './shape.ts';
 import { SHAPES } from './shapes.ts';
-import { joinLines, parse, plainSpelling } from './text.ts';
+import { joinLines, parse, toPlainJson } from './text.ts';
 
 /** Compares what the program finds in each shape with what it finds in the plain log. README.md explains the verdicts. */
 const EXAMPLES = join(import.meta.dirname, '../../../examples');
@@ -34,7 +34,7 @@ interface Command {
 const SIMULATE: Command = {
   args: ['simulate', '-f', POLICY, '--recorded-with', RECORDER, '-o', 'json'],
   findings({ code, out }, { hasSizes, damaged }) {
-    const simulation = parsed(out) as Simulation | undefined;
+    const simulation = tryParse(out) as Simulation | undefined;
     if (simulation === undefined) return undefined;
     const { log, policies } = simulation;
     const users = policies.flatMap(({ rules }) => rules).flatMap(({ topUsers }) => topUsers);
@@ -56,7 +56,7 @@ const SIMULATE: Command = {
 const EXPLAIN: Command = {
   args: ['explain', '-f', POLICY, '-o', 'json', '--event'],
   findings({ out }) {
-    const explained = parsed(out) as { requests: { request: unknown }[] } | undefined;
+    const explained = tryParse(out) as { requests: { request: unknown }[] } | undefined;
     return explained && { requests: explained.requests.map(({ request }) => JSON.stringify(request)).sort() };
   },
   count: ({ requests }) => (requests as unknown[]).length,
@@ -66,13 +66,13 @@ const FILTER: Command = {
   args: ['filter'],
   findings({ out }, { hasSizes, spelling }) {
     // Damaged events pass as they are, also in a record.
-    const lines = out.split('\n').filter((line) => 'verb' in Object(parsed(line)));
-    const asFound = (line: string): string => {
-      if (hasSizes !== false) return spelling === undefined ? line : plainSpelling(line);
+    const lines = out.split('\n').filter((line) => 'verb' in Object(tryParse(line)));
+    const normalizeLine = (line: string): string => {
+      if (hasSizes !== false) return spelling === undefined ? line : toPlainJson(line);
       const { auditID, stage, verb, requestURI } = parse(line);
       return JSON.stringify([auditID, stage, verb, requestURI]);
     };
-    return lines.length === 0 ? undefined : { lines: lines.map(asFound).sort() };
+    return lines.length === 0 ? undefined : { lines: lines.map(normalizeLine).sort() };
   },
   count: ({ lines }) => (lines as unknown[]).length,
 };
@@ -104,9 +104,16 @@ async function score(command: Command, shape: Shape): Promise<Scored> {
     const paths = files.map(([name, content]) => folder.write(`shape/${name}`, content));
     const [path = ''] = paths.length === 1 ? paths : [join(folder.path, 'shape')];
     const ended = await run([...command.args, path]);
-    const said = paths.reduce((text, one) => text.replaceAll(one, '…'), messagesOf(ended));
-    const wanted = await Promise.all(plainLogs(shape).map((log) => findingsOfPlain(command, shape, log)));
-    return verdictOf(command, shape, { found: command.findings(ended, shape), wanted, said, ended });
+    const messages = paths.reduce((text, one) => text.replaceAll(one, '…'), collectMessages(ended));
+    const expected = await Promise.all(
+      buildPlainLogs(shape).map((log) => getPlainFindings(command, shape, log)),
+    );
+    return chooseVerdict(command, shape, {
+      found: command.findings(ended, shape),
+      expected,
+      messages,
+      ended,
+    });
   } catch (error) {
     return { verdict: 'wrong', isRight: false, why: `the program fails: ${String(error)}` };
   } finally {
@@ -114,48 +121,52 @@ async function score(command: Command, shape: Shape): Promise<Scored> {
   }
 }
 
-interface Evidence {
+interface Observation {
   found: Findings | undefined;
   /** What would be right. Only the first has all events; the others lack damaged ones, or are spelled differently. */
-  wanted: readonly Findings[];
-  said: string;
+  expected: readonly Findings[];
+  messages: string;
   ended: Ended;
 }
 
-function verdictOf(command: Command, shape: Shape, { found, wanted, said, ended }: Evidence): Scored {
-  const differences = wanted.map((one) =>
-    found === undefined ? ['nothing found'] : differencesOf(found, one),
+function chooseVerdict(
+  command: Command,
+  shape: Shape,
+  { found, expected, messages, ended }: Observation,
+): Scored {
+  const differences = expected.map((one) =>
+    found === undefined ? ['nothing found'] : listDifferences(found, one),
   );
-  const [first] = wanted;
+  const [first] = expected;
   const lost = found && first ? command.count(first) - command.count(found) : 0;
-  const isReported = reportsOf(ended) >= Math.max(1, lost);
+  const isReported = countReports(ended) >= Math.max(1, lost);
   if (differences.some((one) => one.length === 0) && (lost === 0 || isReported))
     return { verdict: 'read', isRight: true, why: '' };
-  if (shape.names?.every((name) => name.test(said))) return { verdict: 'named', isRight: true, why: '' };
+  if (shape.names?.every((name) => name.test(messages))) return { verdict: 'named', isRight: true, why: '' };
   const verdict = found === undefined || isReported ? 'refused' : 'wrong';
-  const why = [...(differences[0] ?? []), said.split('\n')[0] ?? ''].filter(Boolean).join('; ');
+  const why = [...(differences[0] ?? []), messages.split('\n')[0] ?? ''].filter(Boolean).join('; ');
   return { verdict, isRight: false, why };
 }
 
 /** Returns the number of problems that a command reports. One that it only writes to standard error counts for all. */
-function reportsOf({ out, err }: Ended): number {
-  const simulation = parsed(out) as Partial<Simulation> | undefined;
+function countReports({ out, err }: Ended): number {
+  const simulation = tryParse(out) as Partial<Simulation> | undefined;
   return simulation?.log?.problems.count ?? (err === '' ? 0 : Infinity);
 }
 
-function differencesOf(found: Findings, wanted: Findings): string[] {
-  return Object.keys(wanted)
-    .map((name) => ({ name, is: JSON.stringify(found[name]), should: JSON.stringify(wanted[name]) }))
+function listDifferences(found: Findings, expected: Findings): string[] {
+  return Object.keys(expected)
+    .map((name) => ({ name, is: JSON.stringify(found[name]), should: JSON.stringify(expected[name]) }))
     .filter(({ is, should }) => is !== should)
     .map(({ name, is, should }) => `${name} ${is} instead of ${should}`);
 }
 
 /** Returns the messages on standard error and those within the JSON output. */
-function messagesOf({ out, err }: Ended): string {
+function collectMessages({ out, err }: Ended): string {
   return [err, ...[...out.matchAll(/"message": "(.*)"/g)].map(([, message]) => message)].join('\n').trim();
 }
 
-function parsed(out: string): unknown {
+function tryParse(out: string): unknown {
   try {
     return JSON.parse(out);
   } catch {
@@ -164,7 +175,7 @@ function parsed(out: string): unknown {
 }
 
 /** Returns the plain logs that are right for a shape: first the one with every event, as kube-apiserver wrote it. */
-function plainLogs({ holds = (lines) => lines, spelling, damaged = [] }: Shape): Lines[] {
+function buildPlainLogs({ holds = (lines) => lines, spelling, damaged = [] }: Shape): Lines[] {
   const held = holds(LINES);
   if (held.length === 0) return [];
   const missing = damaged.reduce<number[][]>(
@@ -173,13 +184,13 @@ function plainLogs({ holds = (lines) => lines, spelling, damaged = [] }: Shape):
   );
   return [
     ...missing.map((set) => held.filter((_, index) => !set.includes(index))),
-    ...(spelling ? [held.map(spelling), held.map(plainSpelling)] : []),
+    ...(spelling ? [held.map(spelling), held.map(toPlainJson)] : []),
   ];
 }
 
 const plainFindings = new Map<string, Promise<Findings>>();
 
-function findingsOfPlain(command: Command, shape: Shape, log: Lines): Promise<Findings> {
+function getPlainFindings(command: Command, shape: Shape, log: Lines): Promise<Findings> {
   const text = joinLines(log);
   const key = JSON.stringify([
     command.args[0],
@@ -190,12 +201,12 @@ function findingsOfPlain(command: Command, shape: Shape, log: Lines): Promise<Fi
   ]);
   const known = plainFindings.get(key);
   if (known !== undefined) return known;
-  const findings = findPlain(command, shape, text);
+  const findings = runOnPlainLog(command, shape, text);
   plainFindings.set(key, findings);
   return findings;
 }
 
-async function findPlain(command: Command, shape: Shape, text: string): Promise<Findings> {
+async function runOnPlainLog(command: Command, shape: Shape, text: string): Promise<Findings> {
   const folder = new TestFolder();
   try {
     const ended = await run([...command.args, folder.write('plain.log', text)]);

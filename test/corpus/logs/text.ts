@@ -22,12 +22,12 @@ export function parse(line: string): Json {
 }
 
 /** The time at which kube-apiserver wrote an event, as RFC 3339 in microseconds. */
-export function timeOf(line: string): string {
+export function readTime(line: string): string {
   return /"stageTimestamp":"([^"]+)"/.exec(line)?.[1] ?? '';
 }
 
-export function millisecondsOf(line: string): number {
-  return Date.parse(timeOf(line));
+export function readMilliseconds(line: string): number {
+  return Date.parse(readTime(line));
 }
 
 /** Cuts a text into pieces of so many bytes, also in the middle of a character. */
@@ -74,26 +74,26 @@ const HTML = /[<>&\u2028\u2029]/g;
 
 /** Returns the JSON text that Go writes. */
 export function goJson(value: unknown): string {
-  return JSON.stringify(value).replace(HTML, escaped);
+  return JSON.stringify(value).replace(HTML, escapeUnicode);
 }
 
-function escaped(character: string): string {
+function escapeUnicode(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
 /** Spells an event as jq and most collectors do: `<`, `>` and `&` as they are. */
-export function plainSpelling(line: string): string {
+export function toPlainJson(line: string): string {
   return JSON.stringify(JSON.parse(line));
 }
 
 /** Spells an event as Python and Fluent Bit do: only ASCII. */
-export function asciiSpelling(line: string): string {
-  return toAscii(plainSpelling(line));
+export function toAsciiJson(line: string): string {
+  return toAscii(toPlainJson(line));
 }
 
 /** Escapes whatever is not ASCII in a JSON text. */
 export function toAscii(json: string): string {
-  return json.replace(/[\u007f-\uffff]/g, escaped);
+  return json.replace(/[\u007f-\uffff]/g, escapeUnicode);
 }
 
 /** Messages of kube-apiserver itself. They stand between the events where its audit log goes to standard output. */

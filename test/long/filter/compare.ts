@@ -1,9 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { requestOfEvent } from '../../../src/analysis/request-parsing/audit-event.ts';
+import { toEventRequest } from '../../../src/analysis/request-parsing/audit-event.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
-import { KUBERNETES_APIS, policyOf } from '../../../src/analysis/presets/preset.ts';
+import { KUBERNETES_APIS, toAuditPolicy } from '../../../src/analysis/presets/preset.ts';
 import { renderCollectorConfig, type Collector } from '../../../src/logs/collectors/collector-text.ts';
 import type { JsonObject } from '../../../src/api/json.ts';
 import { compilePolicy, type RequestAttributes } from '../../../src/policy/evaluate.ts';
@@ -110,14 +110,14 @@ async function casesOf(share: number): Promise<Case[]> {
   const recorded = readFileSync('examples/audit.jsonl', 'utf8').trim().split('\n');
   const events = [
     ...requests.flatMap(buildEvents),
-    ...recorded.map((line) => ({ request: requestOfEvent(JSON.parse(line) as JsonObject).request, line })),
+    ...recorded.map((line) => ({ request: toEventRequest(JSON.parse(line) as JsonObject).request, line })),
   ];
   return [
     ...[
       EVERY_CONDITION,
       ...examples,
       ...PRESETS.map((preset) =>
-        policyOf(preset.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] })),
+        toAuditPolicy(preset.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] })),
       ),
     ].map((policy) => ({ policy, events })),
     ...vectors.map(({ policy, request }) => ({

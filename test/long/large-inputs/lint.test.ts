@@ -1,7 +1,7 @@
 import { readPolicySpec } from '../../../src/policy/content.ts';
 import { lintPolicy } from '../../../src/analysis/lint/lint.ts';
 import { PROFILES, type Profile } from '../../../src/analysis/lint/rule.ts';
-import { lintWarnings } from '../../../src/analysis/lint/warnings.ts';
+import { buildLintWarnings } from '../../../src/analysis/lint/warnings.ts';
 import { processorMs } from '../../support/processor-time.ts';
 
 const ALL = Object.keys(PROFILES) as Profile[];
@@ -60,9 +60,9 @@ test('the webhook lints each of six hard policies in under 500 ms', () => {
   ];
   for (const rules of hard) {
     const content = readPolicySpec({ policy: { rules } });
-    lintWarnings(content);
+    buildLintWarnings(content);
     const before = processorMs();
-    lintWarnings(content);
+    buildLintWarnings(content);
     // It needs less than a tenth of a second.
     expect(processorMs() - before).toBeLessThan(500);
   }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { KUBERNETES_APIS, policyOf } from '../../../src/analysis/presets/preset.ts';
+import { KUBERNETES_APIS, toAuditPolicy } from '../../../src/analysis/presets/preset.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { decodePolicyManifestSpec } from '../../../src/policy/decode/manifest.ts';
@@ -133,5 +133,5 @@ async function example(file: string): Promise<AuditPolicy> {
 function preset(name: string): AuditPolicy {
   const found = PRESETS.find((candidate) => candidate.name === name);
   if (found === undefined) throw new Error(`no preset ${name}`);
-  return policyOf(found.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] }));
+  return toAuditPolicy(found.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] }));
 }

@@ -68,12 +68,12 @@ test.each<[string, string, Change, string]>([
   expect(edit(policy(fields), change)).toBe(policy(expected));
 });
 
-const TWO = `${HEAD}rules:\n  # Reads.\n  - level: None\n    verbs: [get]\n\n  # The rest.\n  - level: Metadata`;
+const TWO_RULES = `${HEAD}rules:\n  # Reads.\n  - level: None\n    verbs: [get]\n\n  # The rest.\n  - level: Metadata`;
 
 test('a new rule stands above the comments of the next one, and is spaced like its neighbours', () => {
   const rule = { level: 'Metadata', resources: [{ group: '', resources: ['secrets'] }] };
-  expect(edit(TWO, insertAt(['rules', 1], rule, 'Secrets.'))).toBe(
-    TWO.replace(
+  expect(edit(TWO_RULES, insertAt(['rules', 1], rule, 'Secrets.'))).toBe(
+    TWO_RULES.replace(
       '  # The rest.',
       '  # Secrets.\n  - level: Metadata\n    resources:\n      - group: ""\n        resources: [secrets]\n\n  # The rest.',
     ),
@@ -81,17 +81,17 @@ test('a new rule stands above the comments of the next one, and is spaced like i
 });
 
 test('a rule moves with its comments', () => {
-  expect(edit(TWO, { kind: 'move', at: ['rules', 1], to: 0 })).toBe(
+  expect(edit(TWO_RULES, { kind: 'move', at: ['rules', 1], to: 0 })).toBe(
     `${HEAD}rules:\n  # The rest.\n  - level: Metadata\n\n  # Reads.\n  - level: None\n    verbs: [get]`,
   );
 });
 
 test('a rule with a comment is not removed, and a text with a repeated field is not edited', () => {
-  expect(edit(TWO, replaceAt(['rules', 0]))).toBeUndefined();
-  expect(edit(`${TWO}\n    level: None\n`, replaceAt(VERBS))).toBeUndefined();
+  expect(edit(TWO_RULES, replaceAt(['rules', 0]))).toBeUndefined();
+  expect(edit(`${TWO_RULES}\n    level: None\n`, replaceAt(VERBS))).toBeUndefined();
 });
 
-const indented = (text: string, by: string) => text.replaceAll(/^(?=.)/gm, by);
+const indent = (text: string, by: string) => text.replaceAll(/^(?=.)/gm, by);
 const WRAPPINGS: Record<string, (policy: object, yaml: string) => string> = {
   'policy.yaml': (_, yaml) => HEAD + yaml,
   'windows.yaml': (_, yaml) => (HEAD + yaml).replaceAll('\n', '\r\n'),
@@ -99,12 +99,12 @@ const WRAPPINGS: Record<string, (policy: object, yaml: string) => string> = {
     JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', ...policy }, null, 2),
   'line.json': (policy) => JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', ...policy }),
   'object.yaml': (_, yaml) =>
-    `apiVersion: k0rdent.mirantis.com/v1beta1\nkind: ClusterAuditPolicy\nspec:\n  policy:\n${indented(yaml, '    ')}metadata: {name: a}\n`,
+    `apiVersion: k0rdent.mirantis.com/v1beta1\nkind: ClusterAuditPolicy\nspec:\n  policy:\n${indent(yaml, '    ')}metadata: {name: a}\n`,
   'config-map.yaml': (_, yaml) =>
-    `apiVersion: v1\nkind: ConfigMap\ndata:\n  a: |\n${indented(HEAD + yaml, '    ')}  b: c\n`,
-  'values.yaml': (_, yaml) => `audit:\n  policy:\n${indented(yaml, '    ')}  enabled: true\n`,
+    `apiVersion: v1\nkind: ConfigMap\ndata:\n  a: |\n${indent(HEAD + yaml, '    ')}  b: c\n`,
+  'values.yaml': (_, yaml) => `audit:\n  policy:\n${indent(yaml, '    ')}  enabled: true\n`,
   'script.sh': (_, yaml) => `#!/bin/sh\ncat <<EOF >policy.yaml\n${HEAD}${yaml}EOF\necho "done: $?"\n`,
-  'tabs.sh': (_, yaml) => `write() {\n\tcat <<-EOF\n${indented(HEAD + yaml, '\t')}\tEOF\n}\n`,
+  'tabs.sh': (_, yaml) => `write() {\n\tcat <<-EOF\n${indent(HEAD + yaml, '\t')}\tEOF\n}\n`,
 };
 const POLICY = {
   rules: [
@@ -140,7 +140,7 @@ test('in any wrapping and style, the text says what the change says, and keeps i
     fc.property(fc.constantFrom(...Object.keys(WRAPPINGS)), style, change, (name, options, one) => {
       const rules = stringify(POLICY.rules, { ...options, defaultKeyType: 'PLAIN' });
       const isIndented = options.indentSeq || options.collectionStyle === 'flow';
-      const yaml = `rules:\n${indented(rules, isIndented ? '  ' : '')}`.replace(
+      const yaml = `rules:\n${indent(rules, isIndented ? '  ' : '')}`.replace(
         /(?:None|get)["']?,?$/gm,
         '$& # why',
       );

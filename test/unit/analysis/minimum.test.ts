@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
-import { requestChanges } from '../../../src/analysis/diff/changes.ts';
-import { outcomeOf, sortOf } from '../../../src/analysis/diff/outcome.ts';
+import { diffRequests } from '../../../src/analysis/diff/changes.ts';
+import { computeOutcome, categorizeRequest } from '../../../src/analysis/diff/outcome.ts';
 import { lintPolicy } from '../../../src/analysis/lint/lint.ts';
 import { type Minimum, readMinimum } from '../../../src/analysis/minimum/minimum.ts';
-import { belowMinimum, shortfallText } from '../../../src/analysis/minimum/search.ts';
+import { checkMinimum, describeShortfall } from '../../../src/analysis/minimum/search.ts';
 import { STANDARD_MINIMUMS } from '../../../src/analysis/minimum/standards.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
-import { KUBERNETES_APIS, policyOf as policyOfPreset } from '../../../src/analysis/presets/preset.ts';
+import { KUBERNETES_APIS, toAuditPolicy as policyOfPreset } from '../../../src/analysis/presets/preset.ts';
 import { withChanges } from '../../../src/policy/change.ts';
 import { readPolicySpec } from '../../../src/policy/content.ts';
 import { evaluate, type RequestAttributes } from '../../../src/policy/evaluate.ts';
@@ -17,14 +17,15 @@ import { type AuditPolicy, levelRank, type PolicyRule } from '../../../src/polic
 import { writtenSamples } from '../../support/advice.ts';
 import { plainVocabulary, policyOf } from '../support/arbitraries/policies.ts';
 
-const REST = { level: 'Metadata' };
-const of = (...resources: string[]) => ({ resources: [{ resources }] });
-const CHANGES = { ...REST, verbs: WRITES };
-const minimumOf = (...rules: PolicyRule[]): Minimum => ({
+const CATCH_ALL = { level: 'Metadata' };
+const forResources = (...resources: string[]) => ({ resources: [{ resources }] });
+const CHANGES = { ...CATCH_ALL, verbs: WRITES };
+const buildMinimum = (...rules: PolicyRule[]): Minimum => ({
   policy: { rules },
   reasons: rules.map(() => 'why'),
 });
-const below = (demand: PolicyRule, policy: AuditPolicy) => belowMinimum(minimumOf(demand), policy).shortfalls;
+const findShortfalls = (requirement: PolicyRule, policy: AuditPolicy) =>
+  checkMinimum(buildMinimum(requirement), policy).shortfalls;
 
 const words = (...choices: string[]) => fc.constantFrom(...choices);
 const policy = policyOf({
@@ -70,10 +71,14 @@ const REQUESTS: RequestAttributes[] = [
 
 /** Asks the evaluator, which knows nothing of the search. */
 function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttributes): boolean {
-  const wanted = outcomeOf({ ...evaluate(minimum, request), omitStages: [] }, sortOf(request));
-  const { level, stages } = outcomeOf(evaluate(one, request), sortOf(request));
+  const required = computeOutcome(
+    { ...evaluate(minimum, request), omitStages: [] },
+    categorizeRequest(request),
+  );
+  const { level, stages } = computeOutcome(evaluate(one, request), categorizeRequest(request));
   return (
-    levelRank(stages.some((stage) => stage.startsWith('Response')) ? level : 'None') < levelRank(wanted.level)
+    levelRank(stages.some((stage) => stage.startsWith('Response')) ? level : 'None') <
+    levelRank(required.level)
   );
 }
 
@@ -81,16 +86,18 @@ test('the search misses no request below the minimum, and names no wrong one, al
   let found = 0;
   fc.assert(
     fc.property(policy, policy, fc.option(policy, { nil: undefined }), (minimum, now, before) => {
-      const { shortfalls, isUndecided } = belowMinimum({ policy: minimum, reasons: [] }, now, { before });
-      const counts = (request: RequestAttributes) =>
+      const { shortfalls, isUndecided } = checkMinimum({ policy: minimum, reasons: [] }, now, { before });
+      const isNewShortfall = (request: RequestAttributes) =>
         isBelow(minimum, now, request) && !(before && isBelow(minimum, before, request));
-      const pairOf = (request: RequestAttributes) =>
+      const formatPair = (request: RequestAttributes) =>
         `${evaluate(minimum, request).rule} ${evaluate(now, request).rule}`;
-      const pairs = shortfalls.map(({ demand, rule }) => `${demand} ${rule}`);
+      const pairs = shortfalls.map(({ demand: requirement, rule }) => `${requirement} ${rule}`);
       found += pairs.length;
       expect(isUndecided).toBe(false);
-      expect(REQUESTS.filter((request) => counts(request) && !pairs.includes(pairOf(request)))).toEqual([]);
-      expect(shortfalls.map(({ request }) => counts(request) && pairOf(request))).toEqual(pairs);
+      expect(
+        REQUESTS.filter((request) => isNewShortfall(request) && !pairs.includes(formatPair(request))),
+      ).toEqual([]);
+      expect(shortfalls.map(({ request }) => isNewShortfall(request) && formatPair(request))).toEqual(pairs);
     }),
     { numRuns: 200 },
   );
@@ -98,83 +105,112 @@ test('the search misses no request below the minimum, and names no wrong one, al
 });
 
 test('RequestReceived does not count, and ResponseStarted counts only for streams', () => {
-  const omitting = (...omitStages: string[]) => ({ omitStages, rules: [REST] });
-  expect(below({ ...REST, ...of('pods/exec') }, omitting('ResponseComplete'))).toEqual([]);
+  const withOmittedStages = (...omitStages: string[]) => ({ omitStages, rules: [CATCH_ALL] });
   expect(
-    below({ ...REST, ...of('pods/exec') }, omitting('ResponseComplete', 'ResponseStarted')),
+    findShortfalls({ ...CATCH_ALL, ...forResources('pods/exec') }, withOmittedStages('ResponseComplete')),
+  ).toEqual([]);
+  expect(
+    findShortfalls(
+      { ...CATCH_ALL, ...forResources('pods/exec') },
+      withOmittedStages('ResponseComplete', 'ResponseStarted'),
+    ),
   ).toHaveLength(1);
-  expect(below({ ...REST, ...of('secrets') }, omitting('ResponseComplete'))).toMatchObject([
-    { found: 'None' },
-  ]);
+  expect(
+    findShortfalls({ ...CATCH_ALL, ...forResources('secrets') }, withOmittedStages('ResponseComplete')),
+  ).toMatchObject([{ found: 'None' }]);
 });
 
 test.each<[string, PolicyRule, PolicyRule[]]>([
   [
     'a user who cannot exist',
-    REST,
-    [{ level: 'None', users: ['system:serviceaccount:<namespace>:<name>'] }, REST],
+    CATCH_ALL,
+    [{ level: 'None', users: ['system:serviceaccount:<namespace>:<name>'] }, CATCH_ALL],
   ],
-  ['a failed login', REST, [{ ...REST, userGroups: ['system:authenticated', 'system:unauthenticated'] }]],
-  ['a node in a namespace', { ...REST, ...of('nodes') }, [{ level: 'None', namespaces: ['shop'] }, REST]],
+  [
+    'a failed login',
+    CATCH_ALL,
+    [{ ...CATCH_ALL, userGroups: ['system:authenticated', 'system:unauthenticated'] }],
+  ],
+  [
+    'a node in a namespace',
+    { ...CATCH_ALL, ...forResources('nodes') },
+    [{ level: 'None', namespaces: ['shop'] }, CATCH_ALL],
+  ],
   [
     'a create with a name',
-    { ...REST, verbs: ['create'], ...of('pods') },
-    [{ level: 'None', resources: [{ resources: ['pods'], resourceNames: ['a'] }] }, REST],
+    { ...CATCH_ALL, verbs: ['create'], ...forResources('pods') },
+    [{ level: 'None', resources: [{ resources: ['pods'], resourceNames: ['a'] }] }, CATCH_ALL],
   ],
-  ['a URL with a query', REST, [{ level: 'None', nonResourceURLs: ['/version?timeout=32s'] }, REST]],
-  ['a write to a health check', CHANGES, [{ level: 'None', nonResourceURLs: ['/healthz*', '/api*'] }, REST]],
+  [
+    'a URL with a query',
+    CATCH_ALL,
+    [{ level: 'None', nonResourceURLs: ['/version?timeout=32s'] }, CATCH_ALL],
+  ],
+  [
+    'a write to a health check',
+    CHANGES,
+    [{ level: 'None', nonResourceURLs: ['/healthz*', '/api*'] }, CATCH_ALL],
+  ],
   [
     'a post to /version',
-    { ...REST, verbs: ['post'] },
-    [{ level: 'None', nonResourceURLs: ['/version'] }, REST],
+    { ...CATCH_ALL, verbs: ['post'] },
+    [{ level: 'None', nonResourceURLs: ['/version'] }, CATCH_ALL],
   ],
-  ['a patch of any URL', CHANGES, [{ level: 'None', nonResourceURLs: ['*'] }, REST]],
-  ['a resource in the wrong group', REST, [{ level: 'None', ...of('deployments', 'secret') }, REST]],
-  ['a group that cannot exist', REST, [{ level: 'None', resources: [{ group: 'core' }] }, REST]],
-  ['a namespace with a star', REST, [{ level: 'None', namespaces: ['kube-*'] }, REST]],
+  ['a patch of any URL', CHANGES, [{ level: 'None', nonResourceURLs: ['*'] }, CATCH_ALL]],
+  [
+    'a resource in the wrong group',
+    CATCH_ALL,
+    [{ level: 'None', ...forResources('deployments', 'secret') }, CATCH_ALL],
+  ],
+  ['a group that cannot exist', CATCH_ALL, [{ level: 'None', resources: [{ group: 'core' }] }, CATCH_ALL]],
+  ['a namespace with a star', CATCH_ALL, [{ level: 'None', namespaces: ['kube-*'] }, CATCH_ALL]],
   [
     'a shell without a namespace',
-    { ...REST, ...of('pods/exec') },
-    [{ level: 'None', namespaces: [''] }, REST],
+    { ...CATCH_ALL, ...forResources('pods/exec') },
+    [{ level: 'None', namespaces: [''] }, CATCH_ALL],
   ],
   [
     'a new namespace in a namespace',
-    { ...REST, verbs: ['create'], ...of('namespaces') },
-    [{ level: 'None', namespaces: ['shop'] }, REST],
+    { ...CATCH_ALL, verbs: ['create'], ...forResources('namespaces') },
+    [{ level: 'None', namespaces: ['shop'] }, CATCH_ALL],
   ],
-  ['the body of a read', { level: 'Request', verbs: ['get'] }, [REST]],
-])('%s does not break a minimum', (_, demand, rules) => {
-  expect(below(demand, { rules })).toEqual([]);
+  ['the body of a read', { level: 'Request', verbs: ['get'] }, [CATCH_ALL]],
+])('%s does not break a minimum', (_, requirement, rules) => {
+  expect(findShortfalls(requirement, { rules })).toEqual([]);
 });
 
 test.each<[string, PolicyRule, Partial<PolicyRule>]>([
-  ['a change of the verbosity', { ...REST, verbs: ['put'] }, { nonResourceURLs: ['/debug/flags/v'] }],
-  ['a read of a health check', REST, { nonResourceURLs: ['/healthz'] }],
+  ['a change of the verbosity', { ...CATCH_ALL, verbs: ['put'] }, { nonResourceURLs: ['/debug/flags/v'] }],
+  ['a read of a health check', CATCH_ALL, { nonResourceURLs: ['/healthz'] }],
   ['a deletion at a URL that the minimum lists', { ...CHANGES, nonResourceURLs: ['/oauth/*'] }, {}],
-  ['a list of the secrets of all namespaces', { ...REST, ...of('secrets') }, { namespaces: [''] }],
-  ['the deletion of a namespace', { ...CHANGES, ...of('namespaces') }, { namespaces: ['shop'] }],
-  ['a resource of a newer Kubernetes', CHANGES, of('pods/checkpoint')],
+  [
+    'a list of the secrets of all namespaces',
+    { ...CATCH_ALL, ...forResources('secrets') },
+    { namespaces: [''] },
+  ],
+  ['the deletion of a namespace', { ...CHANGES, ...forResources('namespaces') }, { namespaces: ['shop'] }],
+  ['a resource of a newer Kubernetes', CHANGES, forResources('pods/checkpoint')],
   ['a custom resource with a known name', CHANGES, { resources: [{ group: 'a.io', resources: ['pods'] }] }],
-])('%s breaks a minimum', (_, demand, dropped) => {
-  expect(below(demand, { rules: [{ level: 'None', ...dropped }, REST] })).toHaveLength(1);
+])('%s breaks a minimum', (_, requirement, dropped) => {
+  expect(findShortfalls(requirement, { rules: [{ level: 'None', ...dropped }, CATCH_ALL] })).toHaveLength(1);
 });
 
 test.each<[string, string, Partial<PolicyRule>]>([
-  ['minimum-pci', 'server-side applies of namespaces', { verbs: ['patch'], ...of('namespaces') }],
-  ['minimum-pci', 'new debug containers', { verbs: ['patch'], ...of('pods/ephemeralcontainers') }],
-  ['minimum-cis', 'new debug containers', of('pods/ephemeralcontainers')],
+  ['minimum-pci', 'server-side applies of namespaces', { verbs: ['patch'], ...forResources('namespaces') }],
+  ['minimum-pci', 'new debug containers', { verbs: ['patch'], ...forResources('pods/ephemeralcontainers') }],
+  ['minimum-cis', 'new debug containers', forResources('pods/ephemeralcontainers')],
   ['minimum-cis', 'scaling', { resources: [{ group: 'apps', resources: ['deployments/scale'] }] }],
 ])('%s requires %s by a ServiceAccount', (name, _, dropped) => {
   const { minimum } = readMinimum(STANDARD_MINIMUMS.get(name)!);
   const rules = [{ level: 'None', userGroups: ['system:serviceaccounts'], ...dropped }, { level: 'Request' }];
-  expect(belowMinimum(minimum!, { rules }).shortfalls).toHaveLength(1);
+  expect(checkMinimum(minimum!, { rules }).shortfalls).toHaveLength(1);
 });
 
 test.each([...STANDARD_MINIMUMS])('every preset but humans meets %s', (_, text) => {
   const parameters = { knownApis: KUBERNETES_APIS, groups: ['admins'] };
   const failing = PRESETS.filter(
     (preset) =>
-      belowMinimum(readMinimum(text).minimum!, policyOfPreset(preset.build(parameters))).shortfalls.length >
+      checkMinimum(readMinimum(text).minimum!, policyOfPreset(preset.build(parameters))).shortfalls.length >
       0,
   );
   expect(failing.map(({ name }) => name)).toEqual(['humans']);
@@ -183,15 +219,20 @@ test.each([...STANDARD_MINIMUMS])('every preset but humans meets %s', (_, text) 
 test('a demand for a whole API group says that its example is invented', () => {
   const group = 'rbac.authorization.k8s.io';
   const resources = [{ group, resources: ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'] }];
-  const [shortfall] = below({ ...REST, resources: [{ group }] }, { rules: [{ ...REST, resources }] });
-  expect(shortfallText(shortfall!)).toMatch(
+  const [shortfall] = findShortfalls(
+    { ...CATCH_ALL, resources: [{ group }] },
+    { rules: [{ ...CATCH_ALL, resources }] },
+  );
+  expect(describeShortfall(shortfall!)).toMatch(
     /no rule matches it \(an invented resource: .* should name its resources\)$/,
   );
 });
 
 test('a search beyond its limit is undecided', () => {
   const rules = Array.from({ length: 300 }, (_, i) => ({ level: 'None', users: [`user-${i}`] }));
-  expect(belowMinimum(minimumOf(REST), { rules }, { bounds: { maxTotal: 1000 } }).isUndecided).toBe(true);
+  expect(checkMinimum(buildMinimum(CATCH_ALL), { rules }, { bounds: { maxTotal: 1000 } }).isUndecided).toBe(
+    true,
+  );
 });
 
 test('the comment above a rule is its reason, on one line', () => {
@@ -215,13 +256,13 @@ test.each([...STANDARD_MINIMUMS])(
 );
 
 /** Follows the hints of AP056 until none is left. */
-function repaired(minimum: Minimum, before: AuditPolicy): AuditPolicy {
+function repairPolicy(minimum: Minimum, before: AuditPolicy): AuditPolicy {
   let after = before;
   for (let step = 0; step < 60; step++) {
     const { findings } = lintPolicy(readPolicySpec({ policy: after }), {
       minimums: [minimum],
       profiles: ['allow-list'],
-      isQuick: true,
+      skipFixTrials: true,
     });
     const fix = findings.find((finding) => finding.id === 'AP056' && finding.fix?.changes.length)?.fix;
     if (fix === undefined) break;
@@ -230,8 +271,8 @@ function repaired(minimum: Minimum, before: AuditPolicy): AuditPolicy {
   return after;
 }
 
-const lossesOf = (before: AuditPolicy, after: AuditPolicy) =>
-  requestChanges(before, after).changes.filter(({ kind }) => !['gained', 'more'].includes(kind));
+const listLosses = (before: AuditPolicy, after: AuditPolicy) =>
+  diffRequests(before, after).changes.filter(({ kind }) => !['gained', 'more'].includes(kind));
 
 test.each([
   ['examples/minimum.yaml', readFileSync('examples/minimum.yaml', 'utf8')],
@@ -239,11 +280,11 @@ test.each([
 ])('the corrections bring every policy of the corpus up to %s, and lose nothing', (_, text) => {
   const minimum = readMinimum(text).minimum!;
   const broken = writtenSamples().filter(
-    ({ name, policy: one }) => !name.startsWith('AP0') && belowMinimum(minimum, one).shortfalls.length > 0,
+    ({ name, policy: one }) => !name.startsWith('AP0') && checkMinimum(minimum, one).shortfalls.length > 0,
   );
   const faulty = broken.filter(({ policy: before }) => {
-    const after = repaired(minimum, before);
-    return lossesOf(before, after).length > 0 || belowMinimum(minimum, after).shortfalls.length > 0;
+    const after = repairPolicy(minimum, before);
+    return listLosses(before, after).length > 0 || checkMinimum(minimum, after).shortfalls.length > 0;
   });
   expect(broken.length).toBeGreaterThan(35);
   expect(faulty.map(({ name }) => name)).toEqual([]);
@@ -252,7 +293,7 @@ test.each([
 test('the corrections for any minimum lose nothing', () => {
   fc.assert(
     fc.property(policy, policy, (demands, before) => {
-      expect(lossesOf(before, repaired({ policy: demands, reasons: [] }, before))).toEqual([]);
+      expect(listLosses(before, repairPolicy({ policy: demands, reasons: [] }, before))).toEqual([]);
     }),
     { numRuns: 200 },
   );
@@ -265,20 +306,26 @@ test('the corrections record no request that the minimum exempts', () => {
   }));
   fc.assert(
     fc.property(policy, withoutGroups, (demands, before) => {
-      const after = repaired({ policy: demands, reasons: [] }, before);
+      const after = repairPolicy({ policy: demands, reasons: [] }, before);
       const exempted = REQUESTS.filter((request) => evaluate(demands, request).level === 'None');
-      const levelsIn = (one: AuditPolicy) => exempted.map((request) => evaluate(one, request).level);
-      expect(levelsIn(after)).toEqual(levelsIn(before));
+      const listLevels = (one: AuditPolicy) => exempted.map((request) => evaluate(one, request).level);
+      expect(listLevels(after)).toEqual(listLevels(before));
     }),
     { numRuns: 100 },
   );
 });
 
 test.each([
-  ['the demand', REST, ['admins']],
+  ['the demand', CATCH_ALL, ['admins']],
   ['the breaking rule if a later rule records more', { level: 'Request' }, ['robots']],
 ])('if demand and breaking rule name different groups, the new rule gets those of %s', (_, last, groups) => {
   const before = { rules: [{ level: 'None', userGroups: ['robots'] }, last] };
-  const after = repaired(minimumOf({ ...REST, userGroups: ['admins'], ...of('pods') }), before);
-  expect(after.rules).toEqual([expect.objectContaining({ ...REST, userGroups: groups }), ...before.rules]);
+  const after = repairPolicy(
+    buildMinimum({ ...CATCH_ALL, userGroups: ['admins'], ...forResources('pods') }),
+    before,
+  );
+  expect(after.rules).toEqual([
+    expect.objectContaining({ ...CATCH_ALL, userGroups: groups }),
+    ...before.rules,
+  ]);
 });

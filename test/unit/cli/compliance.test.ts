@@ -1,4 +1,4 @@
-import { belowMinimum } from '../../../src/analysis/minimum/search.ts';
+import { checkMinimum } from '../../../src/analysis/minimum/search.ts';
 import { evaluateClusterState, type ClusterState } from '../../../src/operator/plan/status/cluster-state.ts';
 import { buildMinimumTable } from '../../../src/cli/fleet/compliance-table.ts';
 import { evaluateRequirements, summarizeCompliance } from '../../../src/cli/fleet/compliance.ts';
@@ -128,7 +128,7 @@ describe('the demands', () => {
   });
 
   test('an undecided search keeps nothing, but what it has found is broken', () => {
-    const undecided: typeof belowMinimum = (...args) => ({ ...belowMinimum(...args), isUndecided: true });
+    const undecided: typeof checkMinimum = (...args) => ({ ...checkMinimum(...args), isUndecided: true });
     const demands = evaluateRequirements(
       minimum,
       [cluster('a'), cluster('b', { revisions: [bad] })],

@@ -1,6 +1,6 @@
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
-import { KUBERNETES_APIS, policyOf } from '../../../src/analysis/presets/preset.ts';
+import { KUBERNETES_APIS, toAuditPolicy } from '../../../src/analysis/presets/preset.ts';
 import { fingerprint } from '../../../src/policy/hash.ts';
 import { documents, run } from './run.ts';
 
@@ -9,7 +9,7 @@ const flagsOf = (name: string): string[] => (name === 'humans' ? GROUPS : []);
 const NAMES = PRESETS.map(({ name }) => name);
 
 describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name', ({ name, preset }) => {
-  const wanted = policyOf(
+  const wanted = toAuditPolicy(
     preset.build({ knownApis: KUBERNETES_APIS, groups: ['oidc:admins', 'dev ops: "x"'] }),
   );
 

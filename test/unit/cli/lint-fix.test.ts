@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { commentsIn } from '../../../src/analysis/edit/layout.ts';
+import { extractComments } from '../../../src/analysis/edit/layout.ts';
 import { rewrite } from '../../../src/cli/output/files.ts';
 import { corpusFiles } from '../../support/advice.ts';
 import { run, TestFolder } from './run.ts';
@@ -253,7 +253,7 @@ test.each(corpusFiles().map((file) => [basename(file), file]))(
     const before = read(original);
     const file = folder.write(`corpus/${name}`, before);
     await run(['lint', '--fix', file]);
-    expect(commentsIn(read(file))).toEqual(expect.arrayContaining(commentsIn(before)));
+    expect(extractComments(read(file))).toEqual(expect.arrayContaining(extractComments(before)));
     expect((await run(['validate', file])).code).toBe(STAY_INVALID.includes(name) ? 1 : 0);
   },
 );

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
-import { policyOf } from '../../../src/analysis/presets/preset.ts';
+import { toAuditPolicy } from '../../../src/analysis/presets/preset.ts';
 import { withoutReceived } from '../../../src/logs/simulate/suggest/suggestions.ts';
 import { event, toJsonLines } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
@@ -20,7 +20,9 @@ test('--suggest does not advise omitting RequestReceived, which baseline keeps f
 });
 
 test.each(PRESETS)('the preset $name has no stage to spare', (preset) => {
-  const policy = policyOf(preset.build({ knownApis: ['', 'rbac.authorization.k8s.io'], groups: ['admins'] }));
+  const policy = toAuditPolicy(
+    preset.build({ knownApis: ['', 'rbac.authorization.k8s.io'], groups: ['admins'] }),
+  );
   expect(withoutReceived(policy)).toBeUndefined();
 });
 

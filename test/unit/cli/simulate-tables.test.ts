@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
-import { NO_USER } from '../../../src/analysis/request-space/describe.ts';
+import { NO_USER_LABEL } from '../../../src/analysis/request-space/describe.ts';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { event, toJsonLines, type Json } from '../logs/simulate/events.ts';
 import { run, TestFolder } from './run.ts';
@@ -72,7 +72,7 @@ describeWithJq('an independent count', () => {
     const counted: unknown = JSON.parse(spawnSync('jq', ['-Rn', program, log], { encoding: 'utf8' }).stdout);
     const { activities } = (JSON.parse((await simulate('-o', 'json', log)).out) as Simulation).log;
     const sums: Record<string, [number, number]> = {};
-    for (const { who, requester, verb, seen } of activities.filter(({ who }) => who !== NO_USER)) {
+    for (const { who, requester, verb, seen } of activities.filter(({ who }) => who !== NO_USER_LABEL)) {
       const sum = (sums[`${requester === 'node' ? 'node' : who} ${verb}`] ??= [0, 0]);
       sum[0] += seen.events;
       sum[1] += seen.bytes;

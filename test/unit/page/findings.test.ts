@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { edited } from '../../../src/analysis/edit/edit-text.ts';
+import { applyEdit } from '../../../src/analysis/edit/edit-text.ts';
 import { renderLintResult } from '../../../src/page/findings.ts';
 import { readPolicy } from '../../../src/page/read-policy.ts';
 
@@ -53,7 +53,7 @@ test('the minimum can be the manifest of its ConfigMap', () => {
 test('one button corrects a field that is misspelt and no list', () => {
   const text = `${HEAD}- level: None\n  user: jane\n- level: Metadata\n`;
   const [first] = renderLintResult(text, readPolicy(text)).notes;
-  expect(edited(text, first!.edit!)).toBe(text.replace('user: jane', 'users: [jane]'));
+  expect(applyEdit(text, first!.edit!)).toBe(text.replace('user: jane', 'users: [jane]'));
 });
 
 test.each([

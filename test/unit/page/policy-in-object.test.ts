@@ -1,7 +1,7 @@
 import { renderLintResult } from '../../../src/page/findings.ts';
 import { findRuleLines, readPolicy } from '../../../src/page/read-policy.ts';
 import { buildOmitStageRow } from '../../../src/page/suggestions.ts';
-import { edited } from '../../../src/analysis/edit/edit-text.ts';
+import { applyEdit } from '../../../src/analysis/edit/edit-text.ts';
 
 const POLICY = `apiVersion: audit.k8s.io/v1
 kind: Policy
@@ -22,7 +22,7 @@ const listNotes = (text: string) => renderLintResult(text, readPolicy(text)).not
 
 /** Returns the text after a click on each advice. */
 const applyFixes = (text: string): string[] =>
-  listNotes(text).flatMap(({ edit }) => (edit === undefined ? [] : [edited(text, edit)]));
+  listNotes(text).flatMap(({ edit }) => (edit === undefined ? [] : [applyEdit(text, edit)]));
 
 test('a policy in a ConfigMap: the advice is at its line, and a click changes only the policy', () => {
   expect(listNotes(configMap(TYPO))).toContainEqual(
@@ -67,7 +67,7 @@ test('a stage to leave out is offered for a policy in a block, and not for a tex
   const policy = POLICY.replace(/omitStages.*\n/, '');
   const findOfferedEdit = (text: string) => buildOmitStageRow(readPolicy(text), text, '1 MB').edit;
   const text = configMap(policy);
-  expect(edited(text, findOfferedEdit(text)!)).toBe(
+  expect(applyEdit(text, findOfferedEdit(text)!)).toBe(
     text.replace('    rules:', '    omitStages: [RequestReceived]\n    rules:'),
   );
   expect(findOfferedEdit(`kind: ConfigMap\ndata:\n  policy: ${JSON.stringify(policy)}\n`)).toBeUndefined();

@@ -4,7 +4,7 @@ import { readPolicySpec } from '../../../src/policy/content.ts';
 import { formatProblemLine } from '../../../src/policy/problem.ts';
 import type { AuditPolicy, PolicyRule } from '../../../src/policy/types.ts';
 import { aggregate, toProblems, validatePolicy } from '../../../src/policy/validate.ts';
-import { loadRefusal } from '../../oracle/load-refusal.ts';
+import { predictLoadError } from '../../oracle/load-refusal.ts';
 import { plainPolicy, policyOf, vocabularyOf } from '../support/arbitraries/policies.ts';
 import { hostileString } from '../support/arbitraries/strings.ts';
 
@@ -181,17 +181,19 @@ describe('errors of kube-apiserver at its start', () => {
       `rules[0].level: Unsupported value: "a b": ${SUPPORTED}`,
     ],
   ])('%s', (_, policy, expected) => {
-    expect(loadRefusal(policy, NEWEST_TESTED)).toBe(expected);
+    expect(predictLoadError(policy, NEWEST_TESTED)).toBe(expected);
   });
 
   test('a policy that cannot be rendered is refused', () => {
-    expect(loadRefusal({ rules: [{ level: 'None', users: ['\x7f'] }] }, NEWEST_TESTED)).toContain('U+007F');
+    expect(predictLoadError({ rules: [{ level: 'None', users: ['\x7f'] }] }, NEWEST_TESTED)).toContain(
+      'U+007F',
+    );
   });
 
   test('the wildcard group is refused only by an older version', () => {
     const policy = { rules: [{ level: 'None', resources: [{ group: '*' }] }] };
-    expect(loadRefusal(policy, NEWEST_TESTED)).toBeUndefined();
-    expect(loadRefusal(policy, V135)).toContain('rules[0].resources.group');
+    expect(predictLoadError(policy, NEWEST_TESTED)).toBeUndefined();
+    expect(predictLoadError(policy, V135)).toContain('rules[0].resources.group');
   });
 });
 
@@ -303,7 +305,7 @@ describe('properties', () => {
         (policy, version) => {
           const errors = validatePolicy(policy, version);
           const isRefused = errors.length > 0 || (policy.rules ?? []).length === 0;
-          expect(isRefused && loadRefusal(policy, version) === undefined).toBe(false);
+          expect(isRefused && predictLoadError(policy, version) === undefined).toBe(false);
           for (const { field, message } of errors) expect(message.startsWith(`${field}: `)).toBe(true);
         },
       ),
@@ -314,8 +316,8 @@ describe('properties', () => {
   test('a newer version accepts each policy that an older version accepts', () => {
     fc.assert(
       fc.property(plainPolicy, (policy) => {
-        fc.pre(loadRefusal(policy, V135) === undefined);
-        expect(loadRefusal(policy, NEWEST_TESTED)).toBeUndefined();
+        fc.pre(predictLoadError(policy, V135) === undefined);
+        expect(predictLoadError(policy, NEWEST_TESTED)).toBeUndefined();
       }),
     );
   });

@@ -23,15 +23,15 @@ export const rule: LintRule = {
   check,
 };
 
-const LOST = /(?:^|\.)(?:rules|Rules)\[(\d+)\]\.([^.[\]]+)$/;
-const NO_CONDITION = /^(?:level|omit|stages?$)/i;
+const RULE_FIELD_PATH = /(?:^|\.)(?:rules|Rules)\[(\d+)\]\.([^.[\]]+)$/;
+const NON_CONDITION_FIELD = /^(?:level|omit|stages?$)/i;
 
 function check({ problems, rules }: LintContext): RawFinding[] {
   const seen = new Set<number>();
   return problems.flatMap(({ code, path, suggestion, changes }) => {
     if (code !== 'UnknownField' && code !== 'DuplicateField') return [];
-    const [, rule, key = ''] = LOST.exec(path) ?? [];
-    if (NO_CONDITION.test(suggestion ?? key) || DESCRIPTIVE_FIELD.test(key.toLowerCase())) return [];
+    const [, rule, key = ''] = RULE_FIELD_PATH.exec(path) ?? [];
+    if (NON_CONDITION_FIELD.test(suggestion ?? key) || DESCRIPTIVE_FIELD.test(key.toLowerCase())) return [];
     const index = Number(rule ?? NaN);
     const left = rules[index];
     if (left === undefined || seen.has(index) || hasConditions(left)) return [];

@@ -1,6 +1,6 @@
 import { replaceAt } from '../../../policy/change.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
-import { correctAccount } from '../../request-space/accounts.ts';
+import { suggestAccount } from '../../request-space/accounts.ts';
 import { hasConditions } from '../decisions.ts';
 import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
 
@@ -25,17 +25,18 @@ export const rule: LintRule = {
   resources: [{group: apps}]
 - level: Metadata`,
   },
-  check: ({ rules }) => rules.flatMap((one, index) => [...inLists(one, index), ...inNames(one, index)]),
+  check: ({ rules }) =>
+    rules.flatMap((one, index) => [...checkLists(one, index), ...checkResourceNames(one, index)]),
 };
 
-const LISTS = ['verbs', 'users', 'userGroups', 'namespaces'] as const;
+const LITERAL_FIELDS = ['verbs', 'users', 'userGroups', 'namespaces'] as const;
 
-function inLists(rule: PolicyRule, index: number): RawFinding[] {
-  return LISTS.flatMap((field) =>
+function checkLists(rule: PolicyRule, index: number): RawFinding[] {
+  return LITERAL_FIELDS.flatMap((field) =>
     (rule[field] ?? []).flatMap((value, i) =>
       value.includes('*') && !isAccount(field, value)
         ? [
-            literal(
+            reportWildcard(
               ['rules', index, field, i],
               value,
               !hasConditions({ ...rule, [field]: [] }) && rule.level === 'None',
@@ -47,23 +48,25 @@ function inLists(rule: PolicyRule, index: number): RawFinding[] {
 }
 
 /** AP015 knows the group that `system:serviceaccount:kube-system:*` stands for. */
-function isAccount(field: (typeof LISTS)[number], value: string): boolean {
-  return (field === 'users' || field === 'userGroups') && correctAccount(field, value) !== undefined;
+function isAccount(field: (typeof LITERAL_FIELDS)[number], value: string): boolean {
+  return (field === 'users' || field === 'userGroups') && suggestAccount(field, value) !== undefined;
 }
 
-function inNames(rule: PolicyRule, index: number): RawFinding[] {
+function checkResourceNames(rule: PolicyRule, index: number): RawFinding[] {
   return (rule.resources ?? []).flatMap(({ resourceNames }, entry) =>
     (resourceNames ?? []).flatMap((value, i) =>
-      value.includes('*') ? [literal(['rules', index, 'resources', entry, 'resourceNames', i], value)] : [],
+      value.includes('*')
+        ? [reportWildcard(['rules', index, 'resources', entry, 'resourceNames', i], value)]
+        : [],
     ),
   );
 }
 
-/** @param isOnlyLimit whether the rule would drop every request without the field */
-function literal(at: RawFinding['at'], value: string, isOnlyLimit = false): RawFinding {
+/** @param isOnlyCondition whether the rule would drop every request without the field */
+function reportWildcard(at: RawFinding['at'], value: string, isOnlyCondition = false): RawFinding {
   const message = `${JSON.stringify(value)} is not a wildcard here, so it matches no request`;
   if (value !== '*') return { at, message, hint: 'name each value, because this field has no patterns' };
-  if (isOnlyLimit)
+  if (isOnlyCondition)
     return { at, message, hint: 'remove the rule, because without this field it drops every request' };
   const changes = [replaceAt(at.slice(0, -1))];
   return { at, message, hint: 'remove the field to match everything', fix: { changes } };

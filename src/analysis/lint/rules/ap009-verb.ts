@@ -4,7 +4,7 @@ import { formatList } from '../../../text/format.ts';
 import { meansAllVerbs, adviseOnVerb, inferVerbs, getPossibleVerbs } from '../../../policy/suggest-verbs.ts';
 import { RESOURCE_VERBS } from '../../../policy/kubernetes-api.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
-import { correctWords } from '../fix.ts';
+import { replaceValues } from '../fix.ts';
 import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
 
 export const rule: LintRule = {
@@ -28,34 +28,36 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: ({ rules }) =>
-    rules.flatMap((one, index) => {
-      const known = getPossibleVerbs(one);
-      const verbs = one.verbs ?? [];
+    rules.flatMap((policyRule, index) => {
+      const known = getPossibleVerbs(policyRule);
+      const verbs = policyRule.verbs ?? [];
       const wrong = verbs.filter((verb) => !known.includes(verb) && !verb.includes('*'));
-      const byEdit = Map.groupBy(wrong, (verb) => adviseOnVerb(verb, one));
-      return [...byEdit].map(([edit, some]) => ({
-        at: ['rules', index, 'verbs', verbs.indexOf(some[0] ?? '')],
-        alsoAt: some.map((verb) => ['rules', index, 'verbs', verbs.indexOf(verb)]),
-        message: `no request that this rule could match has the verb ${formatList(some.map(quote), 'or')}`,
-        ...(edit === undefined || some.some(meansAllVerbs) ? correction(one, index, some) : { hint: edit }),
+      const byEdit = Map.groupBy(wrong, (verb) => adviseOnVerb(verb, policyRule));
+      return [...byEdit].map(([edit, group]) => ({
+        at: ['rules', index, 'verbs', verbs.indexOf(group[0] ?? '')],
+        alsoAt: group.map((verb) => ['rules', index, 'verbs', verbs.indexOf(verb)]),
+        message: `no request that this rule could match has the verb ${formatList(group.map(quote), 'or')}`,
+        ...(edit === undefined || group.some(meansAllVerbs)
+          ? fixVerbs(policyRule, index, group)
+          : { hint: edit }),
       }));
     }),
 };
 
-function correction(
-  one: PolicyRule,
+function fixVerbs(
+  policyRule: PolicyRule,
   index: number,
   wrong: readonly string[],
 ): Pick<RawFinding, 'hint' | 'fix'> {
-  const { verbs = [] } = one;
+  const { verbs = [] } = policyRule;
   const at = ['rules', index, 'verbs'];
-  const meant = new Map(
-    verbs.flatMap((verb, i) => (wrong.includes(verb) ? [[i, inferVerbs(verb, one)]] : [])),
+  const intended = new Map(
+    verbs.flatMap((verb, i) => (wrong.includes(verb) ? [[i, inferVerbs(verb, policyRule)]] : [])),
   );
-  const all = [...verbs, ...[...meant.values()].flat()];
+  const all = [...verbs, ...[...intended.values()].flat()];
   const hasAll = (list: readonly string[]) => RESOURCE_VERBS.every((verb) => list.includes(verb));
   if (wrong.some(meansAllVerbs) || (hasAll(all) && !hasAll(verbs)))
     return { hint: 'remove the field to match every verb', fix: { changes: [replaceAt(at)] } };
-  const { hint, changes } = correctWords(at, verbs, meant);
+  const { hint, changes } = replaceValues(at, verbs, intended);
   return { hint, fix: { changes } };
 }

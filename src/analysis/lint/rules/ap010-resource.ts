@@ -20,8 +20,8 @@ import {
   type ResolvedResource,
   adviseUrlRule,
 } from '../../../policy/suggest-entries.ts';
-import { correctWords, removeFrom } from '../fix.ts';
-import { isResourceOf, WELL_FORMED_RESOURCE } from '../matchable.ts';
+import { replaceValues, removeItems } from '../fix.ts';
+import { isValidResource, WELL_FORMED_RESOURCE } from '../matchable.ts';
 import { ALL_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
 
 export const rule: LintRule = {
@@ -44,7 +44,7 @@ export const rule: LintRule = {
   },
   check: (context) =>
     context.rules.flatMap((one, index) =>
-      (one.resources ?? []).flatMap((_, entry) => wrongNames(context, one, index, entry)),
+      (one.resources ?? []).flatMap((_, entry) => checkEntry(context, one, index, entry)),
     ),
 };
 
@@ -57,29 +57,29 @@ interface Mistake {
 }
 
 /** Names in one entry that one edit corrects are one finding. */
-function wrongNames({ version }: LintContext, rule: PolicyRule, index: number, entry: number): RawFinding[] {
+function checkEntry({ version }: LintContext, rule: PolicyRule, index: number, entry: number): RawFinding[] {
   const { group = '', resources = [] } = rule.resources?.[entry] ?? {};
   // AP006 advises the swap.
   if (isSwapped({ group, resources })) return [];
   const mistakes = resources.flatMap((written, i) => {
-    const mistake = mistakeIn(group, written, version);
+    const mistake = findMistake(group, written, version);
     return mistake === undefined ? [] : [{ written, i, mistake }];
   });
   const byEdit = Map.groupBy(mistakes, ({ mistake: { right, hint, removed } }) =>
     JSON.stringify([right?.groups, hint, removed]),
   );
-  return [...byEdit.values()].map((some) => {
-    const [{ i, mistake }] = some as [(typeof some)[0], ...typeof some];
+  return [...byEdit.values()].map((related) => {
+    const [{ i, mistake }] = related as [(typeof related)[0], ...typeof related];
     const names = formatList(
-      some.map(({ written }) => quote(written)),
+      related.map(({ written }) => quote(written)),
       'or',
     );
-    const placeOf = (name: number) => ['rules', index, 'resources', entry, 'resources', name];
-    const place = { at: placeOf(i), alsoAt: some.map((one) => placeOf(one.i)) };
-    const removal = removalOf(
+    const toPath = (name: number) => ['rules', index, 'resources', entry, 'resources', name];
+    const place = { at: toPath(i), alsoAt: related.map((one) => toPath(one.i)) };
+    const removal = removeNames(
       rule,
       [index, entry],
-      some.map((one) => one.i),
+      related.map((one) => one.i),
     );
     if (mistake.removed !== undefined) {
       const message = `Kubernetes ${formatVersion(mistake.removed)} removed ${names}, so this matches no request`;
@@ -88,27 +88,27 @@ function wrongNames({ version }: LintContext, rule: PolicyRule, index: number, e
     const where = group === '' ? 'the core group' : group === '*' ? 'any group' : `group ${group}`;
     const message = `${where} has no ${names}, so this matches no request`;
     if (mistake.hint !== undefined) return { ...place, message, hint: mistake.hint };
-    const right = some.flatMap((one) => one.mistake.right ?? []);
+    const right = related.flatMap((one) => one.mistake.right ?? []);
     if (right.every((one) => isListed(rule, one))) {
       const hint = `${removal.hint}, because the rule has the right name already`;
       return { ...place, message, hint, fix: { changes: removal.changes }, severity: 'info' };
     }
-    const meant = some.map(({ i, written, mistake }): [number, string[]] => [
+    const intended = related.map(({ i, written, mistake }): [number, string[]] => [
       i,
       [`${mistake.right?.name ?? ''}${written.endsWith('/*') ? '/*' : ''}`],
     ]);
-    const { hint, changes } = correction(rule, [index, entry], right[0]?.groups ?? [], new Map(meant));
+    const { hint, changes } = fixNames(rule, [index, entry], right[0]?.groups ?? [], new Map(intended));
     return { ...place, message, hint, fix: { changes } };
   });
 }
 
 /** The index of a rule, and that of an entry of its resources. */
-type EntryPlace = readonly [rule: number, entry: number];
+type EntryIndex = readonly [rule: number, entry: number];
 
 /** An empty list would match the whole group, and a rule without entries everything. */
-function removalOf(
+function removeNames(
   { resources: entries = [] }: PolicyRule,
-  [index, entry]: EntryPlace,
+  [index, entry]: EntryIndex,
   wrong: readonly number[],
 ): { hint: string; changes: Change[] } {
   const names = entries[entry]?.resources ?? [];
@@ -116,7 +116,7 @@ function removalOf(
   if (wrong.length < names.length)
     return {
       hint: `remove the ${wrong.length > 1 ? 'names' : 'name'}`,
-      changes: removeFrom([...at, 'resources'], names, wrong),
+      changes: removeItems([...at, 'resources'], names, wrong),
     };
   return entries.length > 1
     ? { hint: 'remove the entry', changes: [replaceAt(at)] }
@@ -124,51 +124,51 @@ function removalOf(
 }
 
 /** @param groups those that have the right names */
-function correction(
+function fixNames(
   { resources: entries = [] }: PolicyRule,
-  [index, entry]: EntryPlace,
+  [index, entry]: EntryIndex,
   groups: readonly string[],
-  meant: ReadonlyMap<number, string[]>,
+  intended: ReadonlyMap<number, string[]>,
 ): { hint: string; changes: Change[] } {
   const { group = '', resources = [], resourceNames } = entries[entry] ?? {};
   const at = ['rules', index, 'resources', entry];
-  if (groups.includes(group)) return correctWords([...at, 'resources'], resources, meant);
-  const names = [...new Set([...meant.values()].flat())];
+  if (groups.includes(group)) return replaceValues([...at, 'resources'], resources, intended);
+  const names = [...new Set([...intended.values()].flat())];
   const right = groups.map((one) => ({
     group: one,
     resources: names,
     ...(resourceNames && { resourceNames }),
   }));
-  const isWhole = meant.size === resources.length;
+  const isWhole = intended.size === resources.length;
   const isRenamed = names.join() !== resources.join();
   const own = isWhole
     ? [replaceAt([...at, 'group'], groups[0]), ...(isRenamed ? [replaceAt([...at, 'resources'], names)] : [])]
-    : removeFrom([...at, 'resources'], resources, [...meant.keys()]);
+    : removeItems([...at, 'resources'], resources, [...intended.keys()]);
   const added = right.slice(isWhole ? 1 : 0).map((one, i) => insertAt(at.with(-1, entry + 1 + i), one));
   return { hint: `write ${formatEntries(right, isWhole)}`, changes: [...own, ...added] };
 }
 
 /** Whether the rule has the right name, too. Then nothing is lost by the wrong one. */
 function isListed({ resources = [] }: PolicyRule, { groups, name }: ResolvedResource): boolean {
-  return groups.every((wanted) =>
+  return groups.every((expected) =>
     resources.some(
       ({ group = '', resources: names = [] }) =>
-        group === wanted && (names.length === 0 || names.includes(name)),
+        group === expected && (names.length === 0 || names.includes(name)),
     ),
   );
 }
 
-function mistakeIn(group: string, written: string, version: KubernetesVersion): Mistake | undefined {
+function findMistake(group: string, written: string, version: KubernetesVersion): Mistake | undefined {
   const names = getGroupResources(group);
   const name = written.endsWith('/*') ? written.slice(0, -2) : written;
   const removed = findRemovalVersion(group, name);
   if (removed !== undefined) return compareVersions(version, removed) < 0 ? undefined : { removed };
-  if (isResourceOf(group, written)) return undefined;
+  if (isValidResource(group, written)) return undefined;
   const right = inferResource(name, group);
   if (right !== undefined) return { right };
   if (isUrl(written)) return { hint: adviseUrlRule([written]) };
   const found = resolveResourceName(name, group);
-  if (found.isKnown) return wrongSubresource(found);
+  if (found.isKnown) return checkSubresource(found);
   const subresource = group === '' ? inferSubresource(name) : undefined;
   if (subresource !== undefined) return { right: { groups: [group], name: subresource } };
   if (/^(?:all|any)$/i.test(name)) return { right: { groups: [group], name: '*' } };
@@ -176,25 +176,25 @@ function mistakeIn(group: string, written: string, version: KubernetesVersion): 
     return { hint: 'write the lower-case plural, as kubectl api-resources does' };
   if (!WELL_FORMED_RESOURCE.test(written))
     return { hint: 'wildcards are *, */sub and res/*, and a name has at most two parts' };
-  const meant = findClosest(name, names?.keys() ?? []);
-  if (meant !== undefined) return { right: { groups: [group], name: meant } };
+  const intended = findClosest(name, names?.keys() ?? []);
+  if (intended !== undefined) return { right: { groups: [group], name: intended } };
   return { hint: 'kubectl api-resources lists the names and their groups' };
 }
 
 /** Permissions to ask a kubelet. With kube-apiserver between, such a request is for `nodes/proxy`. */
-const KUBELET = /^(?:checkpoint|configz|healthz|metrics|pods|spec|stats)$/;
+const KUBELET_SUBRESOURCE = /^(?:checkpoint|configz|healthz|metrics|pods|spec|stats)$/;
 
-function wrongSubresource({ resource, subresource, group }: NamedResource): Mistake {
-  if (resource === 'nodes' && KUBELET.test(subresource))
+function checkSubresource({ resource, subresource, group }: NamedResource): Mistake {
+  if (resource === 'nodes' && KUBELET_SUBRESOURCE.test(subresource))
     return { right: { groups: [''], name: 'nodes/proxy' } };
   const names = [...(getGroupResources(group)?.keys() ?? [])].filter((name) =>
     name.startsWith(`${resource}/`),
   );
-  const meant = findClosest(
+  const intended = findClosest(
     subresource,
     names.map((name) => name.slice(resource.length + 1)),
   );
-  if (meant !== undefined) return { right: { groups: [group], name: `${resource}/${meant}` } };
+  if (intended !== undefined) return { right: { groups: [group], name: `${resource}/${intended}` } };
   return {
     hint:
       names.length > 0

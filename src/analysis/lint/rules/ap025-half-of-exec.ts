@@ -1,11 +1,11 @@
 import { insertAt } from '../../../policy/change.ts';
 import { formatList } from '../../../text/format.ts';
-import { narrowed } from '../../request-space/narrow.ts';
+import { narrowPattern } from '../../request-space/narrow.ts';
 import type { Witness } from '../../request-space/space.ts';
-import { witnessOf } from '../decisions.ts';
-import { addTo } from '../fix.ts';
-import { type Forgotten, forgottenBy, laterExamples } from '../forgotten.ts';
-import { matchable } from '../matchable.ts';
+import { findWitness } from '../decisions.ts';
+import { appendItems } from '../fix.ts';
+import { type Gap, findGap, listLaterExamples } from '../forgotten.ts';
+import { toMatchable } from '../matchable.ts';
 import {
   type LintContext,
   type LintRule,
@@ -13,13 +13,13 @@ import {
   type RawFinding,
   WHOLE_CLUSTER_PROFILES,
 } from '../rule.ts';
-import { requestsFor, WITHOUT_KUBECTL } from '../sensitive.ts';
+import { matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 
 const STREAMS = ['pods/exec', 'pods/attach', 'pods/portforward'];
 /** CIS 3.2.2 and PCI DSS 10.2.1 name kubectl exec, and an allow-list names it on purpose. */
-const STRICT: readonly Profile[] = ['allow-list', 'cis', 'pci'];
+const STRICT_PROFILES: readonly Profile[] = ['allow-list', 'cis', 'pci'];
 
-const WHY = 'kubectl opens these streams with get since Kubernetes 1.31, and with create before.';
+const RULE_COMMENT = 'kubectl opens these streams with get since Kubernetes 1.31, and with create before.';
 
 export const rule: LintRule = {
   id: 'AP025',
@@ -41,10 +41,10 @@ export const rule: LintRule = {
 - level: None`,
   },
   check: (context) => {
-    const half = halfOfStreams(context);
-    if (half === undefined) return [];
-    const { rule, taken, lost, witness } = half;
-    const isRequired = STRICT.some((profile) => context.profiles.has(profile));
+    const streamGap = findStreamGap(context);
+    if (streamGap === undefined) return [];
+    const { rule, taken, lost, witness } = streamGap;
+    const isRequired = STRICT_PROFILES.some((profile) => context.profiles.has(profile));
     return [
       {
         at: ['rules', rule],
@@ -52,13 +52,13 @@ export const rule: LintRule = {
         severity: isRequired ? 'error' : 'warning',
         message: `this rule records kubectl exec only as ${taken}, but ${lost === 'get' ? 'since Kubernetes 1.31 it is a get' : 'before Kubernetes 1.31 it is a create'}`,
         witness,
-        ...adviceFor(context, half),
+        ...buildAdvice(context, streamGap),
       },
     ];
   },
 };
 
-interface Half extends Forgotten {
+interface StreamGap extends Gap {
   taken: string;
   lost: string;
   /** The streams that the rule is for. */
@@ -67,29 +67,29 @@ interface Half extends Forgotten {
 }
 
 /** Another verb in a rule that is about more than streams would record more than them, such as every read. */
-function adviceFor(
-  { rules, nameOf }: LintContext,
-  { rule, lost, pattern, witness }: Half,
+function buildAdvice(
+  { rules, formatRule }: LintContext,
+  { rule, lost, pattern, witness }: StreamGap,
 ): Pick<RawFinding, 'hint' | 'fix'> {
   const one = rules[rule] ?? { level: 'None' };
   const { verbs = [], omitStages } = one;
   // An entry with resourceNames matches no create, but would match the added get.
-  const { resources = [] } = matchable({ ...one, verbs: [...verbs, lost] }) ?? {};
+  const { resources = [] } = toMatchable({ ...one, verbs: [...verbs, lost] }) ?? {};
   const names = resources.flatMap((entry) => (entry.resources?.length ? entry.resources : ['*']));
   const isOnlyStreams = names.length > 0 && names.every((name) => STREAMS.includes(name));
   const isDroppedEarlier = witness.rule >= 0 && witness.rule < rule;
   if (isOnlyStreams && !isDroppedEarlier)
     return {
       hint: `add ${lost} to the verbs`,
-      fix: { changes: addTo(['rules', rule, 'verbs'], verbs, [lost]) },
+      fix: { changes: appendItems(['rules', rule, 'verbs'], verbs, [lost]) },
     };
-  const conditions = narrowed({ ...pattern, verbs: isOnlyStreams ? [lost] : [] }, {});
+  const conditions = narrowPattern({ ...pattern, verbs: isOnlyStreams ? [lost] : [] }, {});
   const separate = { level: 'Metadata', ...conditions, ...(omitStages && { omitStages }) };
-  const place = isDroppedEarlier ? nameOf(witness.rule) : 'this one';
+  const place = isDroppedEarlier ? formatRule(witness.rule) : 'this one';
   const streams = (pattern.resources ?? []).flatMap((entry) => entry.resources ?? []);
   return {
     hint: `record ${formatList(streams)} in a separate rule ${isOnlyStreams ? `for ${lost}` : 'without verbs'}, before ${place}`,
-    fix: { changes: [insertAt(['rules', isDroppedEarlier ? witness.rule : rule], separate, WHY)] },
+    fix: { changes: [insertAt(['rules', isDroppedEarlier ? witness.rule : rule], separate, RULE_COMMENT)] },
   };
 }
 
@@ -97,7 +97,7 @@ function adviceFor(
  * Finds a rule that records streams by one of their verbs, while nothing records the other. Under profiles for a whole
  * cluster, only a rule that names streams counts: elsewhere the rule that drops them is the mistake.
  */
-export function halfOfStreams(context: LintContext): Half | undefined {
+export function findStreamGap(context: LintContext): StreamGap | undefined {
   const { isAllowList } = context;
   for (const [rule, { level, verbs = [], resources = [] }] of context.rules.entries()) {
     const [taken, lost] = verbs.includes('create') ? ['create', 'get'] : ['get', 'create'];
@@ -105,17 +105,15 @@ export function halfOfStreams(context: LintContext): Half | undefined {
     const named = STREAMS.filter((stream) => resources.some((entry) => entry.resources?.includes(stream)));
     if (named.length === 0 && !isAllowList) continue;
     const streams = named.length > 0 ? named : STREAMS;
-    const all = requestsFor([{ resources: streams }], [taken]);
-    if (witnessOf(context, rule, all, WITHOUT_KUBECTL) === undefined) continue;
-    const own = narrowed({ resources }, all)?.resources ?? [];
-    const forgotten = forgottenBy(context, rule, { resources: own, verbs: [lost] }, WITHOUT_KUBECTL);
-    if (forgotten === undefined || forgotten.examples.some((example) => example.level !== 'None')) continue;
+    const all = matchRequests([{ resources: streams }], [taken]);
+    if (findWitness(context, rule, all, SYSTEM_COMPONENTS) === undefined) continue;
+    const own = narrowPattern({ resources }, all)?.resources ?? [];
+    const gap = findGap(context, rule, { resources: own, verbs: [lost] }, SYSTEM_COMPONENTS);
+    if (gap === undefined || gap.examples.some((example) => example.level !== 'None')) continue;
     // An earlier rule that names resources drops them on purpose.
-    const isByAccident = (example: Witness) => isAllowList && !context.rules[example.rule]?.resources?.length;
-    const witness = forgotten.examples.find(
-      (one) => isByAccident(one) || laterExamples(forgotten).includes(one),
-    );
-    if (witness !== undefined) return { ...forgotten, taken, lost, streams, witness };
+    const isAccidental = (example: Witness) => isAllowList && !context.rules[example.rule]?.resources?.length;
+    const witness = gap.examples.find((one) => isAccidental(one) || listLaterExamples(gap).includes(one));
+    if (witness !== undefined) return { ...gap, taken, lost, streams, witness };
   }
   return undefined;
 }

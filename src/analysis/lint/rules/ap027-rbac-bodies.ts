@@ -1,14 +1,14 @@
 import { replaceAt } from '../../../policy/change.ts';
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
-import { witnessOf } from '../decisions.ts';
-import { recordBefore } from '../forgotten.ts';
+import { findWitness } from '../decisions.ts';
+import { insertRecordingRule } from '../forgotten.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
-import { RBAC_OBJECTS, rbacRule, requestsFor, WITHOUT_KUBECTL } from '../sensitive.ts';
+import { RBAC_OBJECTS, buildRbacRule, matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 
 /** Requests that can grant permissions. A delete grants none. */
 const GRANTS = {
   userGroups: [AUTHENTICATED],
-  ...requestsFor(RBAC_OBJECTS, ['create', 'update', 'patch']),
+  ...matchRequests(RBAC_OBJECTS, ['create', 'update', 'patch']),
 };
 
 export const rule: LintRule = {
@@ -31,10 +31,11 @@ rules:
   check: (context) => {
     if (context.recordsNothing()) return [];
     return context.rules.flatMap(({ level }, index) => {
-      const witness = level === 'Metadata' ? witnessOf(context, index, GRANTS, WITHOUT_KUBECTL) : undefined;
+      const witness =
+        level === 'Metadata' ? findWitness(context, index, GRANTS, SYSTEM_COMPONENTS) : undefined;
       if (witness === undefined) return [];
-      const wanted = rbacRule(context.policy);
-      const isWhole = context.space.decidedBy(index, {}, [wanted]) === undefined;
+      const desired = buildRbacRule(context.policy);
+      const isWhole = context.space.findRequest(index, {}, [desired]) === undefined;
       return [
         {
           at: ['rules', index, 'level'],
@@ -47,7 +48,7 @@ rules:
           fix: {
             changes: isWhole
               ? [replaceAt(['rules', index, 'level'], 'Request')]
-              : recordBefore(context, index, wanted, 'Which permissions were granted.'),
+              : insertRecordingRule(context, index, desired, 'Which permissions were granted.'),
           },
         },
       ];

@@ -1,10 +1,10 @@
 import { replaceAt } from '../../../policy/change.ts';
 import { compareVersions } from '../../../policy/kubernetes-version.ts';
 import type { RequestPattern } from '../../request-space/request-condition.ts';
-import { isReached, witnessWithBody, writesBodies } from '../decisions.ts';
-import { joined } from '../parts.ts';
+import { isReachable, findBodyWitness, writesBodies } from '../decisions.ts';
+import { combineParts } from '../parts.ts';
 import { LEAN_LOG_PROFILES, type LintRule } from '../rule.ts';
-import { MANAGED_FIELDS_SINCE, recordsBodies, WITH_REQUEST_BODY } from '../sensitive.ts';
+import { MANAGED_FIELDS_SINCE, recordsBodies, VERBS_WITH_BODY } from '../sensitive.ts';
 
 export const rule: LintRule = {
   id: 'AP033',
@@ -32,15 +32,15 @@ rules:
       (index) =>
         recordsBodies(rules[index]?.level ?? '') &&
         rules[index]?.omitManagedFields === undefined &&
-        isReached(context, index),
+        isReachable(context, index),
     );
     const parts = recording.flatMap((index) => {
-      const pattern = rules[index]?.level === 'Request' ? WRITES_OF_OBJECTS : OBJECTS;
+      const pattern = rules[index]?.level === 'Request' ? OBJECT_WRITES : OBJECTS;
       const witness =
-        writesBodies(context, index) && witnessWithBody(context, index, pattern, WITHOUT_MANAGED_FIELDS);
+        writesBodies(context, index) && findBodyWitness(context, index, pattern, WITHOUT_MANAGED_FIELDS);
       return typeof witness === 'object' ? [{ index, rules: [index] }] : [];
     });
-    return joined(parts, ([first]) => ({
+    return combineParts(parts, ([first]) => ({
       at: ['rules', first.index, 'level'],
       alsoAt: recording.map((index) => ['rules', index]),
       message: 'bodies are recorded with metadata.managedFields, which only make them larger',
@@ -51,7 +51,7 @@ rules:
 };
 
 const OBJECTS: RequestPattern = { hasUser: true, resources: [{ group: '*' }] };
-const WRITES_OF_OBJECTS: RequestPattern = { ...OBJECTS, verbs: WITH_REQUEST_BODY };
+const OBJECT_WRITES: RequestPattern = { ...OBJECTS, verbs: VERBS_WITH_BODY };
 /** Reviews, and subresources whose body is not the object. */
 const WITHOUT_MANAGED_FIELDS: readonly RequestPattern[] = [
   {

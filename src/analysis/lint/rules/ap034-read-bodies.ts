@@ -1,12 +1,12 @@
 import { replaceAt } from '../../../policy/change.ts';
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
-import { witnessWithBody } from '../decisions.ts';
-import { ruleBefore } from '../fix.ts';
+import { findBodyWitness } from '../decisions.ts';
+import { insertRuleBefore } from '../fix.ts';
 import { LEAN_LOG_PROFILES, type LintRule } from '../rule.ts';
 import { READS } from '../../../policy/kubernetes-api.ts';
-import { requestsFor } from '../sensitive.ts';
+import { matchRequests } from '../sensitive.ts';
 
-const OBJECTS = { ...requestsFor([{ group: '*' }], ['list', 'get']), userGroups: [AUTHENTICATED] };
+const OBJECT_READS = { ...matchRequests([{ group: '*' }], ['list', 'get']), userGroups: [AUTHENTICATED] };
 /** The bodies of secrets are a separate error. These subresources cannot be listed, and AP039 advises recording them. */
 const IGNORED = {
   resources: [
@@ -15,7 +15,7 @@ const IGNORED = {
   ],
 };
 
-const WHY = 'The responses to reads hold whole lists of objects.';
+const RULE_COMMENT = 'The responses to reads hold whole lists of objects.';
 
 export const rule: LintRule = {
   id: 'AP034',
@@ -38,14 +38,18 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: (context) =>
-    context.rules.flatMap((one, index) => {
-      if (one.level !== 'RequestResponse') return [];
-      const witness = witnessWithBody(context, index, OBJECTS, [IGNORED]);
+    context.rules.flatMap((policyRule, index) => {
+      if (policyRule.level !== 'RequestResponse') return [];
+      const witness = findBodyWitness(context, index, OBJECT_READS, [IGNORED]);
       if (typeof witness !== 'object') return [];
       const at = ['rules', index, 'level'];
-      const verbs = READS.filter((verb) => !one.verbs?.length || one.verbs.includes(verb));
-      const hasOtherBodies = witnessWithBody(context, index, {}, [{ verbs }]) !== undefined;
-      const copy = { level: 'Metadata', verbs, ...(one.omitStages && { omitStages: one.omitStages }) };
+      const verbs = READS.filter((verb) => !policyRule.verbs?.length || policyRule.verbs.includes(verb));
+      const hasOtherBodies = findBodyWitness(context, index, {}, [{ verbs }]) !== undefined;
+      const copy = {
+        level: 'Metadata',
+        verbs,
+        ...(policyRule.omitStages && { omitStages: policyRule.omitStages }),
+      };
       return [
         {
           at,
@@ -56,7 +60,7 @@ export const rule: LintRule = {
           witness,
           fix: {
             changes: hasOtherBodies
-              ? ruleBefore(context.rules, index, copy, WHY)
+              ? insertRuleBefore(context.rules, index, copy, RULE_COMMENT)
               : [replaceAt(at, 'Metadata')],
           },
         },

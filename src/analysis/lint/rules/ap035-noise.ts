@@ -1,12 +1,12 @@
 import { insertAt } from '../../../policy/change.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
 import { formatList } from '../../../text/format.ts';
-import { health, internalTraffic } from '../../presets/parts.ts';
+import { dropHealthChecks, dropInternalTraffic } from '../../presets/parts.ts';
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
 import type { Witness } from '../../request-space/space.ts';
-import { joined } from '../parts.ts';
+import { combineParts } from '../parts.ts';
 import { LEAN_LOG_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
-import { NO_CREDENTIALS } from '../strangers.ts';
+import { ANONYMOUS_USER } from '../strangers.ts';
 
 export const rule: LintRule = {
   id: 'AP035',
@@ -40,12 +40,12 @@ export const rule: LintRule = {
   },
   check: (context) => {
     if (context.recordsNothing()) return [];
-    const recorded = NOISE.map(([name, request]) => ({ name, witness: context.ask(request) }))
+    const recorded = NOISE.map(([name, request]) => ({ name, witness: context.decide(request) }))
       .filter(({ witness }) => witness.level !== 'None')
       .sort((a, b) => a.witness.rule - b.witness.rule);
-    return joined(
+    return combineParts(
       recorded.map((noise) => ({ ...noise, rules: [noise.witness.rule] })),
-      (parts) => findingOf(context, parts),
+      (parts) => reportNoise(context, parts),
     );
   },
 };
@@ -56,20 +56,20 @@ interface Noise {
 }
 
 /** Returns a finding at the rule that records most of the noise. */
-function findingOf({ nameOf }: LintContext, recorded: readonly [Noise, ...Noise[]]): RawFinding {
+function reportNoise({ formatRule }: LintContext, recorded: readonly [Noise, ...Noise[]]): RawFinding {
   const first = recorded[0].witness.rule;
   const byRule = [...Map.groupBy(recorded, ({ witness }) => witness.rule)];
   const [rule, kinds] = byRule.toSorted(([, a], [, b]) => b.length - a.length)[0] ?? [first, recorded];
   const others = byRule
     .filter(([other]) => other !== rule)
-    .map(([other, some]) => `; ${nameOf(other)} logs ${namesOf(some)}`);
-  const dropping = [health(), ...internalTraffic()].filter((one) =>
+    .map(([other, some]) => `; ${formatRule(other)} logs ${formatNames(some)}`);
+  const dropping = [dropHealthChecks(), ...dropInternalTraffic()].filter((one) =>
     recorded.some(({ witness }) => compileRule(one.rule)(witness.request)),
   );
   return {
     at: ['rules', rule],
-    message: `this rule also logs routine traffic (${namesOf(kinds)})${others.join('')}`,
-    hint: `add ${dropping.length > 1 ? 'rules' : 'a rule'} with level: None above ${first === rule ? 'this rule' : nameOf(first)}`,
+    message: `this rule also logs routine traffic (${formatNames(kinds)})${others.join('')}`,
+    hint: `add ${dropping.length > 1 ? 'rules' : 'a rule'} with level: None above ${first === rule ? 'this rule' : formatRule(first)}`,
     commandHint: ', as the preset baseline does',
     witness: (recorded.find(({ witness }) => witness.rule === rule) ?? recorded[0]).witness,
     fix: {
@@ -78,7 +78,7 @@ function findingOf({ nameOf }: LintContext, recorded: readonly [Noise, ...Noise[
   };
 }
 
-function namesOf(kinds: readonly { name: string }[]): string {
+function formatNames(kinds: readonly { name: string }[]): string {
   return formatList(kinds.map(({ name }) => name));
 }
 
@@ -87,28 +87,28 @@ const SCHEDULER = { user: 'system:kube-scheduler', groups: [AUTHENTICATED] };
 const CONTROLLERS = { user: 'system:kube-controller-manager', groups: [AUTHENTICATED] };
 
 const NOISE: readonly (readonly [name: string, request: RequestAttributes])[] = [
-  ['leases', resource(NODE, 'update', 'coordination.k8s.io', 'leases', 'kube-node-lease', 'node-1')],
-  ['events', resource(NODE, 'create', '', 'events', 'default', '')],
-  ['endpoints', resource(CONTROLLERS, 'update', '', 'endpoints', 'kube-system', 'kube-dns')],
+  ['leases', toRequest(NODE, 'update', 'coordination.k8s.io', 'leases', 'kube-node-lease', 'node-1')],
+  ['events', toRequest(NODE, 'create', '', 'events', 'default', '')],
+  ['endpoints', toRequest(CONTROLLERS, 'update', '', 'endpoints', 'kube-system', 'kube-dns')],
   [
     'endpointslices',
-    resource(CONTROLLERS, 'update', 'discovery.k8s.io', 'endpointslices', 'kube-system', 'kube-dns-1'),
+    toRequest(CONTROLLERS, 'update', 'discovery.k8s.io', 'endpointslices', 'kube-system', 'kube-dns-1'),
   ],
-  ['the status of nodes', resource(NODE, 'patch', '', 'nodes/status', '', 'node-1')],
+  ['the status of nodes', toRequest(NODE, 'patch', '', 'nodes/status', '', 'node-1')],
   [
     'token reviews by components',
-    resource(SCHEDULER, 'create', 'authentication.k8s.io', 'tokenreviews', '', ''),
+    toRequest(SCHEDULER, 'create', 'authentication.k8s.io', 'tokenreviews', '', ''),
   ],
   [
     'access reviews by components',
-    resource(SCHEDULER, 'create', 'authorization.k8s.io', 'subjectaccessreviews', '', ''),
+    toRequest(SCHEDULER, 'create', 'authorization.k8s.io', 'subjectaccessreviews', '', ''),
   ],
-  ['health checks', url('/readyz')],
-  ['/version', url('/version')],
-  ['/openapi', url('/openapi/v2')],
+  ['health checks', toUrlRequest('/readyz')],
+  ['/version', toUrlRequest('/version')],
+  ['/openapi', toUrlRequest('/openapi/v2')],
 ];
 
-function resource(
+function toRequest(
   who: Pick<RequestAttributes, 'user' | 'groups'>,
   verb: string,
   apiGroup: string,
@@ -121,6 +121,6 @@ function resource(
   return { ...who, verb, apiGroup, resource: plural, subresource, namespace, name, ...common };
 }
 
-function url(path: string): RequestAttributes {
-  return { ...resource(NO_CREDENTIALS, 'get', '', '', '', ''), path, isResourceRequest: false };
+function toUrlRequest(path: string): RequestAttributes {
+  return { ...toRequest(ANONYMOUS_USER, 'get', '', '', '', ''), path, isResourceRequest: false };
 }

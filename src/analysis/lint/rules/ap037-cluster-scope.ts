@@ -1,7 +1,7 @@
 import { insertAt, replaceAt } from '../../../policy/change.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
-import { removeFrom } from '../fix.ts';
+import { removeItems } from '../fix.ts';
 import { isOutsideNamespaces } from '../matchable.ts';
 import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
 
@@ -49,7 +49,7 @@ function check(rule: PolicyRule, index: number): RawFinding[] {
   const removals = found
     .toReversed()
     .flatMap(({ place, resources, indices, isWhole }) =>
-      isWhole ? [replaceAt([...at, place])] : removeFrom([...at, place, 'resources'], resources, indices),
+      isWhole ? [replaceAt([...at, place])] : removeItems([...at, place, 'resources'], resources, indices),
     );
   const them = names.length > 1 ? 'them' : 'it';
   return [

@@ -1,7 +1,7 @@
 import { insertAt, replaceAt } from '../../../policy/change.ts';
 import { READS } from '../../../policy/kubernetes-api.ts';
 import type { PolicyRule } from '../../../policy/types.ts';
-import { type Fix, removeFrom } from '../fix.ts';
+import { type Fix, removeItems } from '../fix.ts';
 import { NAMELESS_VERBS } from '../matchable.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
@@ -29,8 +29,8 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: ({ rules }) =>
-    rules.flatMap((one, index) => {
-      const { level, verbs = [], resources = [] } = one;
+    rules.flatMap((policyRule, index) => {
+      const { level, verbs = [], resources = [] } = policyRule;
       // A copy for reads, as AP034 advises it, is meant to match no more than its original.
       const isCopy =
         verbs.every((verb) => READS.includes(verb)) &&
@@ -41,7 +41,8 @@ export const rule: LintRule = {
             later.resources?.some((entry) => entry.resourceNames?.length),
         );
       const nameless = verbs.filter(
-        (verb) => NAMELESS_VERBS.includes(verb) || (RARELY.includes(verb) && level !== 'None' && !isCopy),
+        (verb) =>
+          NAMELESS_VERBS.includes(verb) || (RARELY_NAMED_VERBS.includes(verb) && level !== 'None' && !isCopy),
       );
       if (nameless.length === 0) return [];
       return resources.flatMap(({ resources: names = [], resourceNames = [] }, entry) => {
@@ -51,24 +52,24 @@ export const rule: LintRule = {
           {
             at: ['rules', index, 'resources', entry, 'resourceNames'],
             part: 'key' as const,
-            message: `because of resourceNames, ${nameless.map((verb) => `${verb} ${matchesText(verb)}`).join(', ')}`,
-            ...adviceFor(one, index, entry, nameless),
+            message: `because of resourceNames, ${nameless.map((verb) => `${verb} ${describeMatch(verb)}`).join(', ')}`,
+            ...buildAdvice(policyRule, index, entry, nameless),
           },
         ];
       });
     }),
 };
 
-const RARELY = ['list', 'watch'];
+const RARELY_NAMED_VERBS = ['list', 'watch'];
 
-function matchesText(verb: string): string {
+function describeMatch(verb: string): string {
   return NAMELESS_VERBS.includes(verb)
     ? 'never matches'
     : 'matches only with a field selector for metadata.name';
 }
 
 /** A rule that drops must not drop more than before. One that records gets all objects, which its author may not want. */
-function adviceFor(
+function buildAdvice(
   rule: PolicyRule,
   index: number,
   entry: number,
@@ -107,7 +108,7 @@ function adviceFor(
             'Only requests with these verbs have the name of an object.',
           ),
         ]
-      : removeFrom(['rules', index, 'verbs'], verbs, indices);
+      : removeItems(['rules', index, 'verbs'], verbs, indices);
   if (isNone) {
     const hint =
       entries.length > 1 ? 'move this entry into a separate rule without these verbs' : 'remove these verbs';

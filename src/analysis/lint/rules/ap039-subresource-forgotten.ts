@@ -1,13 +1,13 @@
 import { KNOWN_RESOURCES, type KnownResource, joinResource } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
-import { addTo } from '../fix.ts';
-import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
+import { appendItems } from '../fix.ts';
+import { adviseOnGap, findGap, listLaterExamples } from '../forgotten.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 
 /** Subresources through which people change the object. Controllers write its status all day long, so that may be recorded less. */
-const CHANGING = KNOWN_RESOURCES.filter(({ subresource }) =>
+const MUTATING_SUBRESOURCES = KNOWN_RESOURCES.filter(({ subresource }) =>
   ['scale', 'resize', 'ephemeralcontainers'].includes(subresource),
 );
 
@@ -30,30 +30,34 @@ export const rule: LintRule = {
   },
   check: (context) => {
     const entries = context.rules.flatMap(({ resources = [] }) => resources);
-    const left = CHANGING.filter((known) =>
+    const left = MUTATING_SUBRESOURCES.filter((known) =>
       [joinResource(known), `${known.resource}/*`, `*/${known.subresource}`].every(
-        (name) => !entries.some((entry) => isIn(entry, known, name)),
+        (name) => !entries.some((entry) => hasResource(entry, known, name)),
       ),
     );
     return context.rules.flatMap(({ level, verbs = [], resources = [] }, index) => {
       const changing = ['update', 'patch'].filter((verb) => verbs.length === 0 || verbs.includes(verb));
       const added = resources.map((entry) => ({
         ...entry,
-        resources: left.filter((known) => isIn(entry, known, known.resource)).map(joinResource),
+        resources: left.filter((known) => hasResource(entry, known, known.resource)).map(joinResource),
       }));
       const missing = added.filter((entry) => entry.resources.length > 0);
       if (!recordsBodies(level) || changing.length === 0 || missing.length === 0) return [];
-      const forgotten = forgottenBy(context, index, { resources: missing, verbs: changing });
+      const gap = findGap(context, index, { resources: missing, verbs: changing });
       // AP050 finds lost events.
-      const witness = forgotten && laterExamples(forgotten).find((example) => example.level === 'Metadata');
-      if (forgotten === undefined || witness === undefined) return [];
+      const witness = gap && listLaterExamples(gap).find((example) => example.level === 'Metadata');
+      if (gap === undefined || witness === undefined) return [];
       // The rule would take the reads of these subresources, too.
-      const { examples = [] } = forgottenBy(context, index, { resources: missing }) ?? {};
+      const { examples = [] } = findGap(context, index, { resources: missing }) ?? {};
       const name = formatList([...new Set(missing.flatMap((entry) => entry.resources))]);
       const changes = added.flatMap((entry, i) =>
         entry.resources.length === 0
           ? []
-          : addTo(['rules', index, 'resources', i, 'resources'], resources[i]?.resources, entry.resources),
+          : appendItems(
+              ['rules', index, 'resources', i, 'resources'],
+              resources[i]?.resources,
+              entry.resources,
+            ),
       );
       return [
         {
@@ -61,8 +65,8 @@ export const rule: LintRule = {
           alsoAt: resources.flatMap(({ resources: names = [] }, entry) =>
             names.map((_, i) => ['rules', index, 'resources', entry, 'resources', i]),
           ),
-          message: `changes through ${name} are recorded without a body, by ${context.nameOf(witness.rule)}`,
-          ...extended(context, { ...forgotten, examples }, witness, {
+          message: `changes through ${name} are recorded without a body, by ${context.formatRule(witness.rule)}`,
+          ...adviseOnGap(context, { ...gap, examples }, witness, {
             name,
             hint: `add ${name} to this rule`,
             changes,
@@ -73,6 +77,10 @@ export const rule: LintRule = {
   },
 };
 
-function isIn({ group = '', resources = [] }: GroupResources, known: KnownResource, name: string): boolean {
+function hasResource(
+  { group = '', resources = [] }: GroupResources,
+  known: KnownResource,
+  name: string,
+): boolean {
   return group === known.group && resources.includes(name);
 }

@@ -20,7 +20,7 @@ rules:
   },
   check: ({ policy, rules, version }) => {
     if (compareVersions(version, MANAGED_FIELDS_SINCE) >= 0) return [];
-    const find = (at: (string | number)[]) => ({
+    const toFinding = (at: (string | number)[]) => ({
       at,
       part: 'key' as const,
       message: `Kubernetes ${formatVersion(version)} does not know omitManagedFields, and ignores it`,
@@ -28,9 +28,9 @@ rules:
       fix: { changes: [replaceAt(at)] },
     });
     return [
-      ...(policy.omitManagedFields === undefined ? [] : [find(['omitManagedFields'])]),
+      ...(policy.omitManagedFields === undefined ? [] : [toFinding(['omitManagedFields'])]),
       ...rules.flatMap(({ omitManagedFields }, index) =>
-        omitManagedFields === undefined ? [] : [find(['rules', index, 'omitManagedFields'])],
+        omitManagedFields === undefined ? [] : [toFinding(['rules', index, 'omitManagedFields'])],
       ),
     ];
   },

@@ -1,13 +1,13 @@
 import { compareVersions } from '../../../policy/kubernetes-version.ts';
-import { witnessOf } from '../decisions.ts';
+import { findWitness } from '../decisions.ts';
 import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
-import { RBAC_OBJECTS, recordsBodies, requestsFor } from '../sensitive.ts';
+import { RBAC_OBJECTS, recordsBodies, matchRequests } from '../sensitive.ts';
 
 const STAGE = 'RequestReceived';
 /** Since then the API server records the body of a patch as JSON. */
 export const YAML_APPLY_FIXED_IN = { major: 1, minor: 37 };
 /** A server-side apply is a patch, even if it creates the object. */
-const CHANGES = requestsFor(RBAC_OBJECTS, ['patch']);
+const RBAC_PATCHES = matchRequests(RBAC_OBJECTS, ['patch']);
 const MESSAGE =
   'up to Kubernetes 1.36 a server-side apply in YAML can grant permissions and leave no line in the log';
 const HINTS = {
@@ -38,21 +38,21 @@ rules:
     version: { major: 1, minor: 36 },
   },
   check: (context) => {
-    const { policy, rules, version, isVersionNamed } = context;
-    if (!isVersionNamed || compareVersions(version, YAML_APPLY_FIXED_IN) >= 0) return [];
-    const ofPolicy = policy.omitStages?.indexOf(STAGE) ?? -1;
+    const { policy, rules, version, hasExplicitVersion } = context;
+    if (!hasExplicitVersion || compareVersions(version, YAML_APPLY_FIXED_IN) >= 0) return [];
+    const policyIndex = policy.omitStages?.indexOf(STAGE) ?? -1;
     const findings = rules.flatMap(({ level, omitStages = [] }, index): RawFinding[] => {
-      const ofRule = omitStages.indexOf(STAGE);
-      if (!recordsBodies(level) || Math.max(ofPolicy, ofRule) < 0) return [];
-      const witness = witnessOf(context, index, CHANGES);
+      const ruleIndex = omitStages.indexOf(STAGE);
+      if (!recordsBodies(level) || Math.max(policyIndex, ruleIndex) < 0) return [];
+      const witness = findWitness(context, index, RBAC_PATCHES);
       if (witness === undefined) return [];
       const place =
-        ofPolicy < 0
-          ? { at: ['rules', index, 'omitStages', ofRule], hint: HINTS.rule }
-          : { at: ['omitStages', ofPolicy], hint: HINTS.policy };
+        policyIndex < 0
+          ? { at: ['rules', index, 'omitStages', ruleIndex], hint: HINTS.rule }
+          : { at: ['omitStages', policyIndex], hint: HINTS.policy };
       return [{ ...place, message: MESSAGE, witness }];
     });
     // The policy's own list is one cause, however many rules it affects.
-    return ofPolicy < 0 ? findings : findings.slice(0, 1);
+    return policyIndex < 0 ? findings : findings.slice(0, 1);
   },
 };

@@ -1,10 +1,10 @@
 import type { PolicyRule } from '../../../policy/types.ts';
 import { WITHOUT_BODIES } from '../../recorded-bodies.ts';
-import { addTo } from '../fix.ts';
-import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
+import { appendItems } from '../fix.ts';
+import { adviseOnGap, findGap, listLaterExamples } from '../forgotten.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
-import { kindsOf } from './ap021-credentials.ts';
+import { listProtectedKinds } from './ap021-credentials.ts';
 
 export const rule: LintRule = {
   id: 'AP051',
@@ -26,27 +26,31 @@ export const rule: LintRule = {
 - level: Metadata`,
   },
   check: (context) =>
-    context.rules.flatMap((one, index) => {
-      const { verbs = [] } = one;
-      if (!verbs.includes('update') || verbs.includes('patch') || isForApprovals(one)) return [];
+    context.rules.flatMap((policyRule, index) => {
+      const { verbs = [] } = policyRule;
+      if (!verbs.includes('update') || verbs.includes('patch') || isForApprovals(policyRule)) return [];
       // A later rule that keeps their bodies out of the log is right. So is one for requests that have no bodies.
-      const credentials = kindsOf(context).map(({ resources }) => ({ resources: [...resources] }));
-      const forgotten = forgottenBy(
+      const credentials = listProtectedKinds(context).map(({ resources }) => ({ resources: [...resources] }));
+      const gap = findGap(
         context,
         index,
         { verbs: ['patch'] },
-        recordsBodies(one.level) ? [...credentials, ...WITHOUT_BODIES] : [],
+        recordsBodies(policyRule.level) ? [...credentials, ...WITHOUT_BODIES] : [],
       );
-      const witness = forgotten && laterExamples(forgotten).find(({ level }) => isLess(level, one.level));
-      if (forgotten === undefined || witness === undefined) return [];
+      const witness = gap && listLaterExamples(gap).find(({ level }) => recordsLess(level, policyRule.level));
+      if (gap === undefined || witness === undefined) return [];
       const at = ['rules', index, 'verbs'];
-      const advice = { name: 'patch', hint: 'add patch to the verbs', changes: addTo(at, verbs, ['patch']) };
+      const advice = {
+        name: 'patch',
+        hint: 'add patch to the verbs',
+        changes: appendItems(at, verbs, ['patch']),
+      };
       return [
         {
           at,
           part: 'key' as const,
           message: 'kubectl apply and edit send patch, which this rule does not match',
-          ...extended(context, forgotten, witness, advice),
+          ...adviseOnGap(context, gap, witness, advice),
         },
       ];
     }),
@@ -59,6 +63,6 @@ function isForApprovals({ resources = [] }: PolicyRule): boolean {
 }
 
 /** Whether a level records no event, or no body where the other one does. */
-function isLess(level: string, other: string): boolean {
+function recordsLess(level: string, other: string): boolean {
   return level === 'None' || (recordsBodies(other) && !recordsBodies(level));
 }

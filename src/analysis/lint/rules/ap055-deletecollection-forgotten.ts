@@ -1,7 +1,7 @@
 import { hasVerb } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
-import { addTo } from '../fix.ts';
-import { extended, forgottenBy, laterExamples } from '../forgotten.ts';
+import { appendItems } from '../fix.ts';
+import { adviseOnGap, findGap, listLaterExamples } from '../forgotten.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
 const VERB = 'deletecollection';
@@ -28,26 +28,34 @@ export const rule: LintRule = {
   check: (context) =>
     context.rules.flatMap(({ verbs = [], resources = [] }, index) => {
       if (!verbs.includes('delete') || verbs.includes(VERB)) return [];
-      const collections = resources.flatMap(collectionsIn);
+      const collections = resources.flatMap(selectCollections);
       if (resources.length > 0 && collections.length === 0) return [];
-      const forgotten = forgottenBy(context, index, { resources: collections, verbs: [VERB] });
-      const witness = forgotten && laterExamples(forgotten).find(({ level }) => level === 'None');
-      if (forgotten === undefined || witness?.request.subresource !== '') return [];
+      const gap = findGap(context, index, { resources: collections, verbs: [VERB] });
+      const witness = gap && listLaterExamples(gap).find(({ level }) => level === 'None');
+      if (gap === undefined || witness?.request.subresource !== '') return [];
       const at = ['rules', index, 'verbs'];
-      const advice = { name: VERB, hint: `add ${VERB} to the verbs`, changes: addTo(at, verbs, [VERB]) };
+      const advice = {
+        name: VERB,
+        hint: `add ${VERB} to the verbs`,
+        changes: appendItems(at, verbs, [VERB]),
+      };
       return [
         {
           at,
           part: 'key' as const,
           message: `a request that deletes all ${witness.request.resource} at once has the verb ${VERB}, which no rule records`,
-          ...extended(context, forgotten, witness, advice),
+          ...adviseOnGap(context, gap, witness, advice),
         },
       ];
     }),
 };
 
 /** Returns the part of an entry whose objects can be deleted together. Such a request names no object. */
-function collectionsIn({ group = '', resources = [], resourceNames = [] }: GroupResources): GroupResources[] {
+function selectCollections({
+  group = '',
+  resources = [],
+  resourceNames = [],
+}: GroupResources): GroupResources[] {
   if (resources.length === 0) return [{ group }];
   const names = resources
     .map((name) => name.replace(/\/\*$/, ''))

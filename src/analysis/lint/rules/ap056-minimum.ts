@@ -3,8 +3,8 @@ import { compareVersions } from '../../../policy/kubernetes-version.ts';
 import { levelRank, type PolicyRule } from '../../../policy/types.ts';
 import type { Minimum } from '../../minimum/minimum.ts';
 import { findMissingRules, type MissingRule } from '../../minimum/missing-rules.ts';
-import { belowMinimum, inventedText, type Shortfall } from '../../minimum/search.ts';
-import { addTo, removeFrom } from '../fix.ts';
+import { checkMinimum, formatInventedNote, type Shortfall } from '../../minimum/search.ts';
+import { appendItems, removeItems } from '../fix.ts';
 import { ALL_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 import { YAML_APPLY_FIXED_IN } from './ap049-yaml-apply.ts';
@@ -15,12 +15,12 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   explains: 'any',
   isMandatory: true,
-  fixMay: ({ minimums }) => ({
+  fixExemption: ({ minimums }) => ({
     // A rule cannot ask for two groups at once, so a new rule may have the groups of the breaking rule.
     addBodies: minimums
       .flatMap(({ policy }) => policy.rules ?? [])
       .filter(({ level }) => recordsBodies(level))
-      .map((demand) => ({ ...demand, userGroups: [] })),
+      .map((requirement) => ({ ...requirement, userGroups: [] })),
   }),
   docs: {
     title: "less is recorded than the platform's minimum requires",
@@ -44,10 +44,10 @@ export const rule: LintRule = {
   },
   check: (context) =>
     context.minimums.flatMap((minimum) => {
-      const { shortfalls, isUndecided } = belowMinimum(minimum, context.policy);
+      const { shortfalls, isUndecided } = checkMinimum(minimum, context.policy);
       return [
-        ...[...Map.groupBy(shortfalls, (one) => one.rule)].flatMap(([index, ofRule]) =>
-          describeShortfalls(context, minimum, index, ofRule),
+        ...[...Map.groupBy(shortfalls, (one) => one.rule)].flatMap(([index, group]) =>
+          describeShortfalls(context, minimum, index, group),
         ),
         ...(isUndecided ? [UNDECIDED] : []),
       ];
@@ -62,7 +62,7 @@ const UNDECIDED: RawFinding = {
 };
 
 const FIRST_STAGE = 'RequestReceived';
-const APPLY_LOSS = 'up to Kubernetes 1.36 a server-side apply in YAML leaves only the first event';
+const YAML_APPLY_WARNING = 'up to Kubernetes 1.36 a server-side apply in YAML leaves only the first event';
 
 /** Returns one finding for all requirements that a rule (-1: no rule) breaks. */
 function describeShortfalls(
@@ -71,7 +71,7 @@ function describeShortfalls(
   index: number,
   shortfalls: readonly Shortfall[],
 ): RawFinding[] {
-  const example = shortfalls.find(({ request }) => inventedText(request) === '') ?? shortfalls[0];
+  const example = shortfalls.find(({ request }) => formatInventedNote(request) === '') ?? shortfalls[0];
   if (example === undefined) return [];
   const { request, found } = example;
   const { level = 'None' } = context.rules[index] ?? {};
@@ -86,14 +86,14 @@ function describeShortfalls(
     {
       at: index < 0 ? ['rules'] : ['rules', index],
       severity: minimum.isWarning ? 'warning' : 'error',
-      message: `the minimum requires ${required.join(' and ')}, but ${cause}${inventedText(request)}`,
+      message: `the minimum requires ${required.join(' and ')}, but ${cause}${formatInventedNote(request)}`,
       witness: { request, rule: index, level },
-      ...adviseRepair(context, minimum, index, shortfalls),
+      ...buildAdvice(context, minimum, index, shortfalls),
     },
   ];
 }
 
-function adviseRepair(
+function buildAdvice(
   context: LintContext,
   minimum: Minimum,
   index: number,
@@ -101,14 +101,14 @@ function adviseRepair(
 ): Pick<RawFinding, 'hint' | 'fix'> {
   const { policy, rules } = context;
   const { omitStages = [] } = policy;
-  const removeStage = (stage: string) => removeFrom(['omitStages'], omitStages, [omitStages.indexOf(stage)]);
+  const removeStage = (stage: string) => removeItems(['omitStages'], omitStages, [omitStages.indexOf(stage)]);
   if (omitStages.includes('ResponseComplete'))
     return {
       hint: 'remove ResponseComplete from omitStages of the policy',
       fix: { changes: removeStage('ResponseComplete') },
     };
-  const broken = shortfalls.map(({ demand }) => demand);
-  const missing = findMissingRules(minimum, policy, index, broken);
+  const violated = shortfalls.map(({ demand: requirement }) => requirement);
+  const missing = findMissingRules(minimum, policy, index, violated);
   if (missing.length === 0)
     return {
       hint: 'fix the name in the example. lint cannot insert a rule for an unknown name',
@@ -129,10 +129,10 @@ function adviseRepair(
   const moved = rules.flatMap(({ level, omitStages: own }, i): Change[] =>
     level === 'None' || own?.includes(FIRST_STAGE)
       ? []
-      : addTo(['rules', i, 'omitStages'], own, [FIRST_STAGE]),
+      : appendItems(['rules', i, 'omitStages'], own, [FIRST_STAGE]),
   );
   return {
-    hint: `${hint}, and omit ${FIRST_STAGE} in the other rules instead of the policy: with bodies, ${APPLY_LOSS}`,
+    hint: `${hint}, and omit ${FIRST_STAGE} in the other rules instead of the policy: with bodies, ${YAML_APPLY_WARNING}`,
     fix: { changes: [...moved, ...removeStage(FIRST_STAGE), ...inserted] },
   };
 }
@@ -184,6 +184,6 @@ function buildComment(context: LintContext, missing: MissingRule): string {
   return [
     // A script or a template would run or replace these characters, even in a comment.
     ...missing.reasons.map((reason) => `Minimum: ${reason.replaceAll(/[$`\\{}%]/g, '')}.`),
-    ...(needsFirstStage(context, missing) ? [`Keep all stages: ${APPLY_LOSS}.`] : []),
+    ...(needsFirstStage(context, missing) ? [`Keep all stages: ${YAML_APPLY_WARNING}.`] : []),
   ].join('\n');
 }

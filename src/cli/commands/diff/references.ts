@@ -1,4 +1,4 @@
-import { requestChanges, type RequestChanges } from '../../../analysis/diff/changes.ts';
+import { diffRequests, type RequestChanges } from '../../../analysis/diff/changes.ts';
 import { count } from '../../../text/format.ts';
 import type { ChangedReference, Reference } from '../../fleet/overlay.ts';
 import { printableLine } from '../../output/terminal.ts';
@@ -39,7 +39,7 @@ export function compareReferences(changes: readonly ChangedReference[]): Referen
     const { namespace, from, to } = first;
     const [before, after] = [readSide(namespace, from), readSide(namespace, to)];
     const compared = before && after && compare(before, after);
-    const requests = compared?.diff.requests ?? requestChanges(NO_RULES.policy, (after ?? NO_RULES).policy);
+    const requests = compared?.diff.requests ?? diffRequests(NO_RULES.policy, (after ?? NO_RULES).policy);
     return { namespace, clusters: group.map(({ name }) => name), from, to, compared, after, requests };
   });
 }

@@ -1,4 +1,4 @@
-import { answersOf } from '../../../analysis/lint/questions.ts';
+import { answerQuestions } from '../../../analysis/lint/questions.ts';
 import { locateRules, type AcceptedPolicy } from '../../../policy/content.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { renderReport } from '../../../logs/report/report.ts';
@@ -88,7 +88,7 @@ export function pageOf(
     const { findings = [], undecided = [], ignored = [] } = linted.get(policy) ?? {};
     const { text } = policy.source;
     const running = policy.accepted?.policy ?? policy.running;
-    const answers = running && answersOf(running);
+    const answers = running && answerQuestions(running);
     return { text, ruleLines: locateRules(policy), findings, undecided, ignored: ignored.length, answers };
   });
   return renderReport(simulation, texts, { program: `audit-policy-operator ${VERSION}`, atMs: Date.now() });

@@ -1,6 +1,6 @@
 import { lintPolicy } from '../../../analysis/lint/lint.ts';
 import { findRule } from '../../../analysis/lint/registry.ts';
-import { everythingElse } from '../../../analysis/presets/parts.ts';
+import { recordEverythingElse } from '../../../analysis/presets/parts.ts';
 import type { CommentedRule } from '../../../analysis/presets/preset.ts';
 import { readPolicySpec } from '../../../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../../../policy/decode/policy.ts';
@@ -57,8 +57,11 @@ export function suggestedPolicy(log: LogSummary, simulate: Simulate, version?: K
 
 /** Routine traffic that is rare in this log stays on purpose, so the comment tells lint that. */
 function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick<CommentedRule, 'why'> {
-  const { why } = everythingElse();
-  const { findings } = lintPolicy(readPolicySpec({ policy }), { isQuick: true, ...(version && { version }) });
+  const { why } = recordEverythingElse();
+  const { findings } = lintPolicy(readPolicySpec({ policy }), {
+    skipFixTrials: true,
+    ...(version && { version }),
+  });
   const noise = findings.find((finding) => findRule(finding)?.assumesTraffic);
   return noise
     ? { why: `${why}\nlint-ignore: ${noise.id} only routine traffic that was frequent in one log is dropped` }

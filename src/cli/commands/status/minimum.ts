@@ -1,5 +1,5 @@
 import { readMinimumFile } from '../../../analysis/minimum/config-map.ts';
-import { idleDemands } from '../../../analysis/minimum/idle-demands.ts';
+import { findIneffectiveRequirements } from '../../../analysis/minimum/idle-demands.ts';
 import type { Minimum } from '../../../analysis/minimum/minimum.ts';
 import { CAPI_CLUSTER_VERSIONS, CONFIG_MAPS } from '../../../api/kinds.ts';
 import { MINIMUM_CONFIG_MAP } from '../../../api/names.ts';
@@ -77,7 +77,7 @@ function requireUsable(minimums: Minimum[], source: string): Minimum[] {
   const subject = `--minimum ${printableLine(source)}`;
   if (minimums.flatMap((minimum) => evaluateRequirements(minimum, [])).length === 0)
     throw new UsageError(`${subject}: requires nothing. Add a rule above level None.`);
-  const [idle] = minimums.flatMap(idleDemands);
+  const [idle] = minimums.flatMap(findIneffectiveRequirements);
   if (idle !== undefined) throw new UsageError(`${subject}: ${idle}.`);
   return minimums;
 }

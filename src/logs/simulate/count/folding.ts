@@ -41,7 +41,14 @@ function listReferencedNames(rules: readonly PolicyRule[]): Record<Fold, string[
 
 /** Returns rules with the names that every result depends on: those of evidence, and of Falco's detections. */
 function listBuiltInRules(): PolicyRule[] {
-  const { health, internalTraffic, credentials, remoteAccess, permissionChanges, extensions } = parts;
+  const {
+    dropHealthChecks: health,
+    dropInternalTraffic: internalTraffic,
+    recordCredentials: credentials,
+    recordRemoteAccess: remoteAccess,
+    recordRbacChanges: permissionChanges,
+    recordApiExtensions: extensions,
+  } = parts;
   const presets = [health(), credentials(), remoteAccess(), permissionChanges(), extensions()];
   const detections = FALCO_DETECTIONS.flatMap(({ requests }) => requests).map((filter) => {
     const { resource, subresource, group } = findResource(filter.resource ?? '');

@@ -1,5 +1,5 @@
 import { isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
-import { requestOfEvent } from '../../../analysis/request-parsing/audit-event.ts';
+import { toEventRequest } from '../../../analysis/request-parsing/audit-event.ts';
 import type { EventLine } from '../../audit-log/event-line.ts';
 import { toGoJson, tryParse } from '../../audit-log/json-text.ts';
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
@@ -14,7 +14,7 @@ export function toRecordedEvent(line: EventLine): RecordedEvent | undefined {
   const level = (LEVELS as readonly unknown[]).indexOf(event.level);
   const stage = asString(event.stage);
   if (level < 0 || stage === '') return undefined;
-  const { request, isAmbiguous } = requestOfEvent(event);
+  const { request, isAmbiguous } = toEventRequest(event);
   const requestBody = measureBody('requestObject', requestObject);
   const responseBody = measureBody('responseObject', responseObject);
   const annotations = isObject(event.annotations) ? event.annotations : {};

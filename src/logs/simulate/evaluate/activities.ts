@@ -1,5 +1,5 @@
-import { accountOf } from '../../../analysis/request-space/accounts.ts';
-import { NO_USER } from '../../../analysis/request-space/describe.ts';
+import { findAccount } from '../../../analysis/request-space/accounts.ts';
+import { NO_USER_LABEL } from '../../../analysis/request-space/describe.ts';
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
 import { findResource } from '../../../policy/resource-name.ts';
 import { LEVELS, type Level } from '../../../policy/types.ts';
@@ -110,10 +110,10 @@ type ActivityKey = Pick<Activity, 'who' | 'requester' | 'verb' | 'resource'>;
 export function toSampleRequest({ who, requester, verb, resource: text }: ActivityKey): RequestAttributes {
   const isResourceRequest = !text.startsWith('/');
   const { resource, subresource, group } = findResource(isResourceRequest ? text : '');
-  const user = who === NO_USER ? null : requester === 'node' ? ANY_NODE : who;
+  const user = who === NO_USER_LABEL ? null : requester === 'node' ? ANY_NODE : who;
   return {
     user,
-    groups: user === null ? [] : (accountOf(user)?.groups ?? []),
+    groups: user === null ? [] : (findAccount(user)?.groups ?? []),
     verb,
     namespace: '',
     apiVersion: '',

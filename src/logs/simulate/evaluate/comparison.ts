@@ -1,4 +1,4 @@
-import { compareDetections, coveringRules } from '../../../analysis/detections/coverage.ts';
+import { compareDetections, compileCoverageCheck } from '../../../analysis/detections/coverage.ts';
 import { compileDetection, type Detection } from '../../../analysis/detections/detection.ts';
 import { FALCO_DETECTIONS } from '../../../analysis/detections/falco.ts';
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
@@ -203,7 +203,7 @@ function listDetectionChanges(
 
 /** Counts the requests of the log that a detection looks at, and of which a policy records enough. */
 function countVisibleRequests(detection: Detection, { policy, evaluated }: EvaluatedPolicy): number {
-  const [matches, covers] = [compileDetection(detection), coveringRules(policy, detection)];
+  const [matches, covers] = [compileDetection(detection), compileCoverageCheck(policy, detection)];
   const seen = evaluated.filter(
     ({ row: { isEnd, request, status }, decision }) =>
       isEnd &&

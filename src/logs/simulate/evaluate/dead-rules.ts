@@ -1,5 +1,5 @@
-import { canMeet } from '../../../analysis/request-space/accounts.ts';
-import { resourceText } from '../../../analysis/request-space/describe.ts';
+import { canBeMember } from '../../../analysis/request-space/accounts.ts';
+import { formatResource } from '../../../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
 import type { AuditPolicy, PolicyRule } from '../../../policy/types.ts';
 import { formatList, formatRule } from '../../../text/format.ts';
@@ -120,7 +120,7 @@ function listConditions({ users = [], userGroups = [], verbs = [], ...rule }: Po
       names: [...users, ...userGroups],
       words: 'from',
       fits: ({ user }: RequestAttributes) =>
-        user !== null && isNamed(user) && (userGroups.length === 0 || canMeet([user], userGroups)),
+        user !== null && isNamed(user) && (userGroups.length === 0 || canBeMember([user], userGroups)),
     },
     {
       names: resources.length > 0 ? kinds.flatMap(listResourceNames) : nonResourceURLs,
@@ -145,6 +145,6 @@ function formatShortList(names: readonly string[]): string {
 function listResourceNames({ group, resources }: { group: string; resources: readonly string[] }): string[] {
   return (resources.length === 0 ? ['*'] : resources).map((name) => {
     const [resource = '', subresource = ''] = name.split('/');
-    return resourceText({ resource, subresource, apiGroup: group });
+    return formatResource({ resource, subresource, apiGroup: group });
   });
 }

@@ -1,5 +1,5 @@
 import { getString, type JsonObject } from '../../../api/json.ts';
-import { NO_USER } from '../../../analysis/request-space/describe.ts';
+import { NO_USER_LABEL } from '../../../analysis/request-space/describe.ts';
 import { joinResource } from '../../../policy/kubernetes-api.ts';
 import { copyString, cutString } from '../../../text/escape.ts';
 import { formatTime } from '../../../text/format.ts';
@@ -71,7 +71,7 @@ function formatRow(fields: JsonObject, event: LoggedRequest): string[] {
   return [
     Number.isNaN(receivedMs) ? '-' : formatTime(receivedMs, 'seconds').replace(' UTC', ''),
     formatActor({
-      who: shorten(request.user ?? NO_USER),
+      who: shorten(request.user ?? NO_USER_LABEL),
       impersonatedUser: impersonatedUser && shorten(impersonatedUser),
       person: person && shorten(person),
     }),

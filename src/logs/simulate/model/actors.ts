@@ -1,5 +1,5 @@
 import { ANONYMOUS } from '../../../analysis/request-space/accounts.ts';
-import { NO_USER } from '../../../analysis/request-space/describe.ts';
+import { NO_USER_LABEL } from '../../../analysis/request-space/describe.ts';
 import type { EventKind } from './recorded-event.ts';
 import type { Requester } from './result.ts';
 import { clip } from './strings.ts';
@@ -17,7 +17,7 @@ export interface Actor {
 
 /** Returns who sends a request. Nodes do the same everywhere, so they count as one. */
 export function classifyUser(user: string | null): { who: string; requester: Requester } {
-  if (user === null) return { who: NO_USER, requester: 'unauthenticated' };
+  if (user === null) return { who: NO_USER_LABEL, requester: 'unauthenticated' };
   if (user === ANONYMOUS) return { who: user, requester: 'unauthenticated' };
   if (user.startsWith(NODE_PREFIX)) return { who: 'system:nodes', requester: 'node' };
   if (user.startsWith('system:serviceaccount:')) return { who: user, requester: 'workload' };

@@ -1,4 +1,4 @@
-import { NO_USER } from '../../../analysis/request-space/describe.ts';
+import { NO_USER_LABEL } from '../../../analysis/request-space/describe.ts';
 import type { Activity, Share } from './result.ts';
 import type { Row } from './row.ts';
 
@@ -19,7 +19,7 @@ export function isDenial(code: number): boolean {
 export function readResponses({ status, sums, who, topUser }: Row): Responses {
   return {
     ...(status !== 0 && { responseCodes: { [status]: sums.events } }),
-    ...(who === NO_USER && topUser.name !== '' && { topSource: topUser }),
+    ...(who === NO_USER_LABEL && topUser.name !== '' && { topSource: topUser }),
   };
 }
 

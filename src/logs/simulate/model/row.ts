@@ -1,5 +1,5 @@
 import { isLongRunning } from '../../../analysis/recorded-stages.ts';
-import { resourceText } from '../../../analysis/request-space/describe.ts';
+import { formatResource } from '../../../analysis/request-space/describe.ts';
 import type { RequestAttributes } from '../../../policy/evaluate.ts';
 import { type Actor, toActor } from './actors.ts';
 import type { EventKind, Sums } from './recorded-event.ts';
@@ -124,7 +124,7 @@ export function createRow(key: RowKey, example: Row['example'], place: Place): R
 
 /** Returns `pods/exec` or `deployments.apps/scale`; for a URL its first segment, such as `/healthz`. */
 export function formatRowResource(request: RequestAttributes): string {
-  if (request.isResourceRequest) return resourceText(request);
+  if (request.isResourceRequest) return formatResource(request);
   const { path } = request;
   const after = path.indexOf('/', 1);
   return after < 0 ? path : path.slice(0, after);

@@ -1,16 +1,16 @@
 import { READS } from '../../../policy/kubernetes-api.ts';
 import {
-  credentials,
-  extensions,
-  health,
-  internalTraffic,
-  permissionChanges,
-  remoteAccess,
-  secretAccess,
-  workloads,
+  recordCredentials,
+  recordApiExtensions,
+  dropHealthChecks,
+  dropInternalTraffic,
+  recordRbacChanges,
+  recordRemoteAccess,
+  recordSecretAccess,
+  recordWorkloads,
 } from '../../../analysis/presets/parts.ts';
 import { ANONYMOUS } from '../../../analysis/request-space/accounts.ts';
-import { resourceText } from '../../../analysis/request-space/describe.ts';
+import { formatResource } from '../../../analysis/request-space/describe.ts';
 import { compileRule, type RequestAttributes } from '../../../policy/evaluate.ts';
 import type { GroupResources } from '../../../policy/types.ts';
 import { BUILT_IN_CONTROLLERS } from './controllers.ts';
@@ -28,9 +28,9 @@ function matchesAny(matchers: readonly Matcher[], request: RequestAttributes): b
 }
 
 /** Dropped by the presets, too. */
-const KNOWN_NOISE = [health(), ...internalTraffic()].map(({ rule }) => compileRule(rule));
+const KNOWN_NOISE = [dropHealthChecks(), ...dropInternalTraffic()].map(({ rule }) => compileRule(rule));
 /** An investigation asks for everything that is done with these, reads included. */
-const SENSITIVE = [credentials(), remoteAccess(), permissionChanges(), extensions()]
+const SENSITIVE = [recordCredentials(), recordRemoteAccess(), recordRbacChanges(), recordApiExtensions()]
   .map(({ rule: { resources = [] } }) => resources)
   // The status of a service can redirect its traffic.
   .concat([[{ resources: ['pods/log', 'nodes/log', 'services/status'] }]])
@@ -51,9 +51,9 @@ const REPEATED_WRITES = [
 ];
 /** Questions about permissions. Their verb is `create`, but nothing is stored. */
 const isReview = compileMatcher([{ group: 'authorization.k8s.io' }]);
-const targetsCredentials = compileRule(secretAccess().rule);
-const PERMISSION_CHANGES = [permissionChanges(), extensions()].map(({ rule }) => compileRule(rule));
-const changesWorkload = compileRule(workloads().rule);
+const targetsCredentials = compileRule(recordSecretAccess().rule);
+const PERMISSION_CHANGES = [recordRbacChanges(), recordApiExtensions()].map(({ rule }) => compileRule(rule));
+const changesWorkload = compileRule(recordWorkloads().rule);
 /** No controller of Kubernetes creates these, so one that does is stolen. */
 const createsOwner = compileMatcher(
   [
@@ -65,7 +65,7 @@ const createsOwner = compileMatcher(
 
 /** Whether a request is about secrets, tokens, permissions, the API itself, or access to containers. */
 export function isSensitive(request: RequestAttributes): boolean {
-  return matchesAny(SENSITIVE, request) || SENSITIVE_NAME.test(resourceText(request));
+  return matchesAny(SENSITIVE, request) || SENSITIVE_NAME.test(formatResource(request));
 }
 
 /** Whether a request deletes objects. A drain deletes pods by evictions. */

@@ -1,5 +1,5 @@
-import { everythingElse } from '../../../analysis/presets/parts.ts';
-import { policyOf } from '../../../analysis/presets/preset.ts';
+import { recordEverythingElse } from '../../../analysis/presets/parts.ts';
+import { toAuditPolicy } from '../../../analysis/presets/preset.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import type { RecordedLog } from '../count/log-reader.ts';
@@ -66,7 +66,7 @@ export function suggestNoisePolicy(simulate: Simulate, version?: KubernetesVersi
     if (result === undefined) throw new Error('a policy has no result');
     return result;
   };
-  const base = policyOf({ rules: [everythingElse()] });
+  const base = toAuditPolicy({ rules: [recordEverythingElse()] });
   const atFirst = simulateCollector(RECORD_ALL);
   const found = suggestRules(base, atFirst, version);
   const rules = verifySuggestions(found, simulateCollector(buildTrialPolicy(RECORD_ALL, found)));

@@ -1,5 +1,5 @@
 import { lintPolicy } from '../../../analysis/lint/lint.ts';
-import { RBAC_OBJECTS, recordsBodies, requestsFor } from '../../../analysis/lint/sensitive.ts';
+import { RBAC_OBJECTS, recordsBodies, matchRequests } from '../../../analysis/lint/sensitive.ts';
 import { RequestSpace } from '../../../analysis/request-space/space.ts';
 import { joinResource } from '../../../policy/kubernetes-api.ts';
 import { readPolicySpec } from '../../../policy/content.ts';
@@ -94,9 +94,9 @@ export function withoutReceived(policy: AuditPolicy): LeanPolicy | undefined {
   });
   if (twice.length === recording.length) return { policy: omit(policy) };
   const space = new RequestSpace(policy);
-  const applies = requestsFor(RBAC_OBJECTS, ['patch']);
+  const applies = matchRequests(RBAC_OBJECTS, ['patch']);
   const rules = twice
-    .filter(([index, { level }]) => !recordsBodies(level) || space.decidedBy(index, applies) === undefined)
+    .filter(([index, { level }]) => !recordsBodies(level) || space.findRequest(index, applies) === undefined)
     .map(([index]) => index);
   if (rules.length === twice.length) return { policy: omit(policy) };
   const changed = (policy.rules ?? []).map((rule, index) => (rules.includes(index) ? omit(rule) : rule));
@@ -165,7 +165,7 @@ function removeFlagged(activities: readonly Activity[], version?: KubernetesVers
   if (resourceActivities.length === 0) return [...activities];
   const rule = buildDropRule(resourceActivities);
   const content = readPolicySpec({ policy: { rules: [rule, { level: 'Metadata' }] } });
-  const { findings } = lintPolicy(content, { isQuick: true, ...(version && { version }) });
+  const { findings } = lintPolicy(content, { skipFixTrials: true, ...(version && { version }) });
   const flagged = findings.flatMap(({ path, severity }) => {
     const [, entry, name] = /rules\[0\]\.resources\[(\d+)\](?:\.resources\[(\d+)\])?/.exec(path) ?? [];
     const { group, resources } = rule.resources?.[Number(entry)] ?? {};
@@ -250,7 +250,7 @@ function countLintWarnings(
 ): Map<string, number> | undefined {
   const content = readPolicySpec({ policy });
   if (content.accepted === undefined) return undefined;
-  const { findings } = lintPolicy(content, { isQuick: true, ...(version && { version }) });
+  const { findings } = lintPolicy(content, { skipFixTrials: true, ...(version && { version }) });
   const ids = findings.flatMap(({ id, severity }) => (severity === 'info' ? [] : [id]));
   return new Map([...Map.groupBy(ids, (id) => id)].map(([id, some]) => [id, some.length]));
 }

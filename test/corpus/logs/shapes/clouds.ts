@@ -1,14 +1,14 @@
 import { gzipSync } from 'node:zlib';
 import type { Lines, Shape } from '../shape.ts';
 import {
-  asciiSpelling,
+  toAsciiJson,
   csv,
   joinLines,
   jsonLines,
-  millisecondsOf,
+  readMilliseconds,
   parse,
-  plainSpelling,
-  timeOf,
+  toPlainJson,
+  readTime,
   toAscii,
   type Json,
 } from '../text.ts';
@@ -20,7 +20,7 @@ const AWS_TAIL = 'https://github.com/aws/aws-cli/blob/develop/awscli/customizati
 const STREAM = 'kube-apiserver-audit-0123456789abcdef0123456789abcdef';
 
 function cloudWatchEvent(message: string): Json {
-  const timestamp = millisecondsOf(message);
+  const timestamp = readMilliseconds(message);
   return { timestamp, message, ingestionTime: timestamp + 5000 };
 }
 
@@ -31,7 +31,7 @@ function subscription(messages: Lines): string {
     logGroup: '/aws/eks/harbour/cluster',
     logStream: STREAM,
     subscriptionFilters: ['audit'],
-    logEvents: messages.map((message, i) => ({ id: `3${i}`, timestamp: millisecondsOf(message), message })),
+    logEvents: messages.map((message, i) => ({ id: `3${i}`, timestamp: readMilliseconds(message), message })),
   });
 }
 
@@ -77,7 +77,7 @@ const EKS: readonly Shape[] = [
     source: AWS_TAIL,
     proof: 'derived',
     files: (lines) => ({
-      'tail.log': joinLines(lines.map((line) => `${timeOf(line).slice(0, -1)}+00:00 ${STREAM} ${line}`)),
+      'tail.log': joinLines(lines.map((line) => `${readTime(line).slice(0, -1)}+00:00 ${STREAM} ${line}`)),
     }),
   },
   {
@@ -85,7 +85,7 @@ const EKS: readonly Shape[] = [
     source: AWS_TAIL,
     proof: 'derived',
     files: (lines) => ({
-      'tail.log': joinLines(lines.map((line) => `${timeOf(line).slice(0, 19)} ${line}`)),
+      'tail.log': joinLines(lines.map((line) => `${readTime(line).slice(0, 19)} ${line}`)),
     }),
   },
   {
@@ -94,10 +94,10 @@ const EKS: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => ({
       'tail.log': lines
-        .map((line) => `${timeOf(line).slice(0, -1)}+00:00 ${STREAM} \n${awsJson(parse(line))}`)
+        .map((line) => `${readTime(line).slice(0, -1)}+00:00 ${STREAM} \n${awsJson(parse(line))}`)
         .join(''),
     }),
-    spelling: asciiSpelling,
+    spelling: toAsciiJson,
   },
   {
     name: 'EKS: Logs Insights, aws logs get-query-results',
@@ -132,7 +132,7 @@ const EKS: readonly Shape[] = [
         lines.map((line) => ({ '@timestamp': '2026-11-24 09:00:00.126', '@message': parse(line) })),
       ),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'EKS: a subscription for Lambda, compressed and as base64',
@@ -169,7 +169,7 @@ const EKS: readonly Shape[] = [
     source: 'https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/S3Export.html',
     proof: 'derived',
     files: (lines) => {
-      const text = joinLines(lines.map((line) => `${timeOf(line).slice(0, 23)}Z ${line}`));
+      const text = joinLines(lines.map((line) => `${readTime(line).slice(0, 23)}Z ${line}`));
       return {
         'exportedlogs/aws-logs-write-test': 'Permission Check Successful',
         [`exportedlogs/5ca1ab1e-1111-4222-8333-944444444444/${STREAM}/000000.gz`]: gzipSync(text),
@@ -193,7 +193,7 @@ function azureRecord(log: string): Json {
     properties: { log: `${log}\n`, stream: 'stdout', pod: 'kube-apiserver-5ca1ab1e-x7' },
     resourceId:
       '/SUBSCRIPTIONS/0/RESOURCEGROUPS/HARBOUR/PROVIDERS/MICROSOFT.CONTAINERSERVICE/MANAGEDCLUSTERS/HARBOUR',
-    time: timeOf(log),
+    time: readTime(log),
   };
 }
 
@@ -217,11 +217,11 @@ function withTruncatedBodies(lines: Lines): Lines {
 }
 
 /** A row of the table AKSAudit. The tools of Azure print dynamic columns as text. */
-function aksAudit(line: string, missing = ''): Readonly<Record<string, string>> {
+function toAksAuditRow(line: string, missing = ''): Readonly<Record<string, string>> {
   const event = parse(line);
   const text = (value: unknown): string => (value === undefined ? missing : JSON.stringify(value));
   return {
-    TimeGenerated: timeOf(line),
+    TimeGenerated: readTime(line),
     Level: String(event.level),
     AuditId: String(event.auditID),
     Stage: String(event.stage),
@@ -235,7 +235,7 @@ function aksAudit(line: string, missing = ''): Readonly<Record<string, string>> 
     RequestObject: text(event.requestObject),
     ResponseObject: text(event.responseObject),
     RequestReceivedTime: String(event.requestReceivedTimestamp),
-    StageReceivedTime: timeOf(line),
+    StageReceivedTime: readTime(line),
     Annotations: text(event.annotations),
     PodName: 'kube-apiserver-5ca1ab1e-x7',
     Type: 'AKSAudit',
@@ -286,7 +286,7 @@ const AKS: readonly Shape[] = [
     files: (lines) => {
       // az passes each value through Python's str(), which turns null into "None":
       // https://github.com/Azure/azure-cli-extensions/blob/main/src/log-analytics/azext_loganalytics/custom.py
-      const rows = lines.map((line) => ({ TableName: 'PrimaryResult', ...aksAudit(line, 'None') }));
+      const rows = lines.map((line) => ({ TableName: 'PrimaryResult', ...toAksAuditRow(line, 'None') }));
       return { 'query.json': JSON.stringify(rows, undefined, 2) };
     },
   },
@@ -294,14 +294,14 @@ const AKS: readonly Shape[] = [
     name: 'AKS: Log Analytics, a list with one row a line',
     ...AKS_AUDIT,
     files: (lines) => ({
-      'query.json': `[\n${lines.map((line) => JSON.stringify(aksAudit(line))).join(',\n')}\n]\n`,
+      'query.json': `[\n${lines.map((line) => JSON.stringify(toAksAuditRow(line))).join(',\n')}\n]\n`,
     }),
   },
   {
     name: 'AKS: Log Analytics, exported as CSV',
     ...AKS_AUDIT,
     files: (lines) => {
-      const rows = lines.map((line) => aksAudit(line));
+      const rows = lines.map((line) => toAksAuditRow(line));
       return {
         'query_data.csv': csv(
           Object.keys(rows[0] ?? {}),
@@ -362,7 +362,7 @@ const OTHERS: readonly Shape[] = [
         }),
       ),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
     names: [/text|string/i],
   },
 ];

@@ -1,16 +1,16 @@
 import { dockerPieces } from './containers.ts';
 import type { Files, Lines, Shape } from '../shape.ts';
 import {
-  asciiSpelling,
+  toAsciiJson,
   cutBytes,
   flatten,
   goJson,
   joinLines,
   jsonLines,
-  millisecondsOf,
+  readMilliseconds,
   parse,
-  plainSpelling,
-  timeOf,
+  toPlainJson,
+  readTime,
   toAscii,
   type Json,
 } from '../text.ts';
@@ -54,7 +54,7 @@ function keyValues(object: Json): Json[] {
 }
 
 function otlp(line: string, body: Json, attributes: Json): Json {
-  const timeUnixNano = `${millisecondsOf(line)}000000`;
+  const timeUnixNano = `${readMilliseconds(line)}000000`;
   const record = {
     timeUnixNano,
     observedTimeUnixNano: timeUnixNano,
@@ -92,7 +92,7 @@ function withBodiesAsText(line: string): Json {
 /** OpenShift's log collector writes its own fields beside those of the event. */
 function viaq(line: string): Json {
   return {
-    '@timestamp': timeOf(line),
+    '@timestamp': readTime(line),
     hostname: 'cp-0',
     k8s_audit_level: parse(line).level,
     log_source: 'kubeAPI',
@@ -113,7 +113,7 @@ const FLUENT: readonly Shape[] = [
     proof: 'seen',
     files: (lines) => ({
       'audit.json': fluentBit(
-        lines.map((log) => ({ '@timestamp': millisecondsOf(log) / 1000, cluster_name: 'harbour', log })),
+        lines.map((log) => ({ '@timestamp': readMilliseconds(log) / 1000, cluster_name: 'harbour', log })),
       ),
     }),
   },
@@ -126,7 +126,7 @@ const FLUENT: readonly Shape[] = [
         lines.flatMap((line) => {
           const pieces = dockerPieces(line).map((piece) => piece.replace(/\n$/, ''));
           return pieces.map((log, i) => ({
-            date: millisecondsOf(line) / 1000,
+            date: readMilliseconds(line) / 1000,
             stream: 'stdout',
             logtag: i < pieces.length - 1 ? 'P' : 'F',
             log,
@@ -144,7 +144,7 @@ const FLUENT: readonly Shape[] = [
     files: (lines) => ({
       'audit.json': fluentBit(
         lines.map((line) => ({
-          date: millisecondsOf(line) / 1000,
+          date: readMilliseconds(line) / 1000,
           stream: 'stdout',
           _p: 'F',
           ...parse(line),
@@ -152,7 +152,7 @@ const FLUENT: readonly Shape[] = [
         })),
       ),
     }),
-    spelling: asciiSpelling,
+    spelling: toAsciiJson,
   },
   {
     name: 'Fluent Bit: stdout in its own format, which escapes nothing',
@@ -176,7 +176,7 @@ const FLUENT: readonly Shape[] = [
     source: `${FLUENT_BIT}/outputs/file`,
     proof: 'derived',
     files: (lines) => fluentBitFile(lines.map(parse)),
-    spelling: asciiSpelling,
+    spelling: toAsciiJson,
   },
   {
     name: 'Fluentd: a file',
@@ -184,10 +184,10 @@ const FLUENT: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => ({
       'audit.20261124.log': joinLines(
-        lines.map((line) => `2026-11-24T09:00:00+00:00\tkube.audit\t${plainSpelling(line)}`),
+        lines.map((line) => `2026-11-24T09:00:00+00:00\tkube.audit\t${toPlainJson(line)}`),
       ),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'Fluentd: stdout',
@@ -195,17 +195,17 @@ const FLUENT: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => ({
       'fluentd.log': joinLines(
-        lines.map((line) => `2026-11-24 09:00:00.126456789 +0000 kube.audit: ${plainSpelling(line)}`),
+        lines.map((line) => `2026-11-24 09:00:00.126456789 +0000 kube.audit: ${toPlainJson(line)}`),
       ),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'Fluentd: bodies as text, and "none" where there is none',
     source: 'https://github.com/uken/fluent-plugin-elasticsearch/blob/master/README.Troubleshooting.md',
     proof: 'derived',
     files: json('audit.json', (lines) => lines.map(withBodiesAsText)),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
 ];
 
@@ -215,7 +215,7 @@ const ELASTIC: readonly Shape[] = [
     source: 'https://www.elastic.co/guide/en/beats/filebeat/current/file-output.html',
     proof: 'derived',
     files: json('filebeat.ndjson', (lines) =>
-      lines.map((message) => ({ '@timestamp': timeOf(message), ...BEAT, message })),
+      lines.map((message) => ({ '@timestamp': readTime(message), ...BEAT, message })),
     ),
   },
   {
@@ -223,9 +223,9 @@ const ELASTIC: readonly Shape[] = [
     source: 'https://www.elastic.co/guide/en/beats/filebeat/current/filebeat-input-log.html',
     proof: 'derived',
     files: json('filebeat.ndjson', (lines) =>
-      lines.map((line) => ({ '@timestamp': timeOf(line), ...BEAT, ...parse(line) })),
+      lines.map((line) => ({ '@timestamp': readTime(line), ...BEAT, ...parse(line) })),
     ),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'Filebeat: a Docker log read as plain text, JSON within JSON',
@@ -245,7 +245,7 @@ const ELASTIC: readonly Shape[] = [
     proof: 'seen',
     files: json('elastic.ndjson', (lines) =>
       lines.map((line) => ({
-        '@timestamp': timeOf(line),
+        '@timestamp': readTime(line),
         ...BEAT,
         event: { dataset: 'kubernetes.audit_logs', kind: 'event', action: parse(line).verb },
         user: { name: (parse(line).user as Json).username },
@@ -254,14 +254,14 @@ const ELASTIC: readonly Shape[] = [
     ),
     holds: (lines) => lines.map((line) => goJson(elasticAgent(line))),
     loses: 'the metadata of bodies',
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'Logstash: the event in "event", from the webhook',
     source: 'https://v1-18.docs.kubernetes.io/docs/tasks/debug-application-cluster/audit/',
     proof: 'derived',
     files: json('audit', (lines) => lines.map((line) => ({ event: parse(line) }))),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'Logstash: the fields, and the line once more in "event.original"',
@@ -271,12 +271,12 @@ const ELASTIC: readonly Shape[] = [
       lines.map((line) => ({
         ...parse(line),
         event: { original: line },
-        '@timestamp': timeOf(line),
+        '@timestamp': readTime(line),
         '@version': '1',
         host: { name: 'cp-0' },
       })),
     ),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
 ];
 
@@ -291,7 +291,7 @@ const OTHERS: readonly Shape[] = [
         host: 'cp-0',
         message,
         source_type: 'file',
-        timestamp: timeOf(message),
+        timestamp: readTime(message),
       })),
     ),
   },
@@ -301,7 +301,7 @@ const OTHERS: readonly Shape[] = [
       'https://github.com/openshift/cluster-logging-operator/blob/master/internal/generator/vector/filter/openshift/viaq/v1/normalize.go',
     proof: 'derived',
     files: json('audit.json', (lines) => lines.map((line) => ({ ...viaq(line), ...parse(line) }))),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'OpenShift: ClusterLogForwarder up to 5.8, which overwrites "level"',
@@ -311,7 +311,7 @@ const OTHERS: readonly Shape[] = [
     files: json('audit.json', (lines) =>
       lines.map((line) => ({ ...viaq(line), ...parse(line), level: 'default', tag: '.k8s-audit.log' })),
     ),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'OpenTelemetry: the line as text, and copies of its fields',
@@ -328,7 +328,7 @@ const OTHERS: readonly Shape[] = [
     files: json('otel.json', (lines) =>
       lines.map((line) => otlp(line, anyValue(parse(line)), { 'log.file.name': 'audit.log' })),
     ),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'rsyslog: lines are cut after 8 KiB',

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import type { Lines, Shape } from '../shape.ts';
-import { cutBytes, joinLines, jsonLines, KLOG, timeOf, withKlog } from '../text.ts';
+import { cutBytes, joinLines, jsonLines, KLOG, readTime, withKlog } from '../text.ts';
 
 /** The log of kube-apiserver's container, as its runtime keeps it and as kubectl and others print it. */
 
@@ -16,7 +16,7 @@ function criLines(line: string, head: string, bytes: number): Buffer[] {
 }
 
 function containerdLines(lines: Lines): Buffer[] {
-  const events = lines.map((line) => criLines(line, `${timeOf(line).slice(0, -1)}789Z stdout`, 16 * 1024));
+  const events = lines.map((line) => criLines(line, `${readTime(line).slice(0, -1)}789Z stdout`, 16 * 1024));
   return withKlog(events, (text) =>
     criLines(text, '2026-11-24T09:00:00.100000001Z stderr', 16 * 1024),
   ).flat();

@@ -1,12 +1,12 @@
 import { crc32, gzipSync, zstdCompressSync } from 'node:zlib';
 import type { Lines, Shape } from '../shape.ts';
 import {
-  asciiSpelling,
+  toAsciiJson,
   joinLines,
   jsonLines,
   parse,
-  plainSpelling,
-  timeOf,
+  toPlainJson,
+  readTime,
   toAscii,
   type Json,
 } from '../text.ts';
@@ -22,12 +22,15 @@ function eventList(lines: Lines): string {
 
 /** An event of Kubernetes 1.8 to 1.11. */
 function v1beta1(line: string): Json {
-  const time = { metadata: { creationTimestamp: timeOf(line).slice(0, 19) + 'Z' }, timestamp: timeOf(line) };
+  const time = {
+    metadata: { creationTimestamp: readTime(line).slice(0, 19) + 'Z' },
+    timestamp: readTime(line),
+  };
   return { ...parse(line), apiVersion: 'audit.k8s.io/v1beta1', ...time };
 }
 
 /** Two API servers write to one file, and one of them in the middle of the other's line. */
-function torn(lines: Lines): string {
+function joinTornLines(lines: Lines): string {
   const [first = '', second = '', ...others] = lines;
   return joinLines([first.slice(0, 300) + second, first.slice(300), ...others]);
 }
@@ -89,14 +92,14 @@ const CONVERTED: readonly Shape[] = [
     files: (lines) => ({
       'audit.json': joinLines(lines.map((line) => JSON.stringify(parse(line), undefined, 2))),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'jq --slurp: a list over many lines',
     source: JQ,
     proof: 'derived',
     files: (lines) => ({ 'audit.json': `${JSON.stringify(lines.map(parse), undefined, 2)}\n` }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'events that were copied out of a list, with their indentation and commas',
@@ -105,7 +108,7 @@ const CONVERTED: readonly Shape[] = [
     files: (lines) => ({
       'audit.json': joinLines(JSON.stringify(lines.map(parse), undefined, 4).split('\n').slice(1, -1)),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'jq --tab in an indented block of Markdown, with CRLF',
@@ -114,7 +117,7 @@ const CONVERTED: readonly Shape[] = [
     files: (lines) => ({
       'audit.json': `\t${JSON.stringify(lines.map(parse), undefined, '\t').replaceAll('\n', '\r\n\t')}\r\n`,
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'jq .log without --raw-output: each line is a JSON string',
@@ -127,7 +130,7 @@ const CONVERTED: readonly Shape[] = [
     source: 'https://docs.python.org/3/library/json.html',
     proof: 'derived',
     files: (lines) => ({ 'audit.json': joinLines(lines.map(pythonLine)) }),
-    spelling: asciiSpelling,
+    spelling: toAsciiJson,
   },
   {
     name: 'a list with one event a line',
@@ -216,7 +219,7 @@ const DAMAGED: readonly Shape[] = [
     name: 'two API servers write to one file at once',
     source: 'https://github.com/natefinch/lumberjack#readme',
     proof: 'derived',
-    files: (lines) => ({ 'audit.log': torn(lines) }),
+    files: (lines) => ({ 'audit.log': joinTornLines(lines) }),
     damaged: [0, 1],
   },
 ];
@@ -285,7 +288,7 @@ const FOREIGN: readonly Shape[] = [
           priority: 'Notice',
           rule: 'Attach/Exec Pod',
           source: 'k8s_audit',
-          time: timeOf(line),
+          time: readTime(line),
           output_fields: {
             'ka.verb': parse(line).verb,
             'ka.uri': parse(line).requestURI,

@@ -7,10 +7,10 @@ import {
   goJson,
   joinLines,
   jsonLines,
-  millisecondsOf,
+  readMilliseconds,
   parse,
-  plainSpelling,
-  timeOf,
+  toPlainJson,
+  readTime,
   type Json,
 } from '../text.ts';
 
@@ -22,28 +22,28 @@ const LOGCLI = 'https://grafana.com/docs/loki/latest/query/logcli/';
 const HIT: Json = { _index: 'audit-2026.11.24', _id: 'Xk3', _score: 1 };
 
 function document(line: string): Json {
-  return { '@timestamp': timeOf(line), ...parse(line) };
+  return { '@timestamp': readTime(line), ...parse(line) };
 }
 
 /** A time in nanoseconds as text. */
-function nanosecondsOf(line: string): string {
-  return `${millisecondsOf(line)}000000`;
+function readNanoseconds(line: string): string {
+  return `${readMilliseconds(line)}000000`;
 }
 
 function queryRange(lines: Lines): string {
-  const result = [{ stream: { job: 'audit' }, values: lines.map((line) => [nanosecondsOf(line), line]) }];
+  const result = [{ stream: { job: 'audit' }, values: lines.map((line) => [readNanoseconds(line), line]) }];
   return JSON.stringify({ status: 'success', data: { resultType: 'streams', result, stats: {} } });
 }
 
 /** VictoriaLogs flattens objects by dots, and keeps lists as text. */
-function fieldsOf(line: string): Json {
+function toFields(line: string): Json {
   const fields = Object.entries(parse(line)).map(([name, value]) => flatten(value, name, 'as text'));
   return Object.assign({}, ...fields) as Json;
 }
 
 /** Loki's `| json` joins names by underscores, and skips lists. */
-function labelsOf(line: string): Json {
-  const labels = Object.entries(fieldsOf(line)).filter(([, text]) => !String(text).startsWith('['));
+function toLabels(line: string): Json {
+  const labels = Object.entries(toFields(line)).filter(([, text]) => !String(text).startsWith('['));
   return Object.fromEntries(labels.map(([name, text]) => [name.replace(/\W/g, '_'), text]));
 }
 
@@ -68,10 +68,10 @@ function unflatten(flat: Readonly<Record<string, string>>): Json {
  * What k0rdent's audit-logs-exporter makes of an event. It leaves "_msg" out and makes objects of all dots: lists
  * become objects with numbers as keys, and the names of annotations fall apart.
  */
-function exported(line: string): string {
+function toExportedLine(line: string): string {
   const unused = { action: { outcome: '', verb: '' }, actor: { id: '', type: '' }, schema_version: '' };
   const event = unflatten(flatten(parse(line), 'audit', 'by index'));
-  return goJson({ ...unused, ...event, log_type: 'k8s_audit', tenant: 'PLATFORM', time: timeOf(line) });
+  return goJson({ ...unused, ...event, log_type: 'k8s_audit', tenant: 'PLATFORM', time: readTime(line) });
 }
 
 const GRAFANA_AND_LOKI: readonly Shape[] = [
@@ -89,7 +89,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => ({
       'loki.jsonl': joinLines(
-        lines.map((line) => goJson({ labels: { job: 'audit' }, line, timestamp: timeOf(line) })),
+        lines.map((line) => goJson({ labels: { job: 'audit' }, line, timestamp: readTime(line) })),
       ),
     }),
   },
@@ -104,7 +104,10 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     source: 'https://grafana.com/docs/loki/latest/query/log_queries/',
     proof: 'derived',
     files: (lines) => {
-      const result = lines.map((line) => ({ stream: labelsOf(line), values: [[nanosecondsOf(line), line]] }));
+      const result = lines.map((line) => ({
+        stream: toLabels(line),
+        values: [[readNanoseconds(line), line]],
+      }));
       return { 'loki.json': JSON.stringify({ status: 'success', data: { resultType: 'streams', result } }) };
     },
   },
@@ -112,7 +115,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     name: 'Loki: only the labels of "| json"',
     source: 'https://grafana.com/docs/loki/latest/query/log_queries/',
     proof: 'derived',
-    files: (lines) => ({ 'labels.jsonl': jsonLines(lines.map(labelsOf)) }),
+    files: (lines) => ({ 'labels.jsonl': jsonLines(lines.map(toLabels)) }),
     loses: 'lists, such as the groups of the user',
     names: [/user_username.*original line/],
   },
@@ -122,7 +125,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => ({
       'loki.json': queryRange(
-        lines.map((log) => JSON.stringify({ stream: 'stdout', log, time: timeOf(log) })),
+        lines.map((log) => JSON.stringify({ stream: 'stdout', log, time: readTime(log) })),
       ),
     }),
   },
@@ -132,7 +135,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => ({
       'Explore-logs-2026-11-24 10_00_00.txt': `Common labels: {"job":"audit"}\nTotal bytes processed: "71.2 kB"\n\n\n${joinLines(
-        lines.map((line) => `${millisecondsOf(line)}\t2026-11-24T09:00:00.126Z\t${line}`),
+        lines.map((line) => `${readMilliseconds(line)}\t2026-11-24T09:00:00.126Z\t${line}`),
       )}`,
     }),
   },
@@ -144,7 +147,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
       'Explore-logs-2026-11-24 10_00_00.json': JSON.stringify(
         lines.map((line) => ({
           line,
-          timestamp: nanosecondsOf(line),
+          timestamp: readNanoseconds(line),
           date: '2026-11-24T09:00:00.126Z',
           fields: { job: 'audit', verb: parse(line).verb },
         })),
@@ -160,9 +163,9 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
         ['Date', 'Time', 'Line', 'tsNs', 'id'],
         lines.map((line, i) => [
           '2026-11-24T09:00:00.126Z',
-          `${millisecondsOf(line)}`,
+          `${readMilliseconds(line)}`,
           line,
-          nanosecondsOf(line),
+          readNanoseconds(line),
           `id_${i}`,
         ]),
       )}`,
@@ -175,7 +178,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     files: (lines) => ({
       'Explore-data.csv': csv(
         ['labels', 'Time', 'Line', 'tsNs'],
-        lines.map((line) => [JSON.stringify(labelsOf(line)), timeOf(line), line, nanosecondsOf(line)]),
+        lines.map((line) => [JSON.stringify(toLabels(line)), readTime(line), line, readNanoseconds(line)]),
       ).replaceAll('\n', '\r\n'),
     }),
   },
@@ -185,8 +188,8 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => {
       const labels = ['auditID', 'userAgent', 'user_username', 'verb'];
-      const cellsOf = (line: string) => labels.map((name) => getString(labelsOf(line), name) ?? '');
-      const rows = lines.map((line) => [timeOf(line), line, ...cellsOf(line)]);
+      const toCells = (line: string) => labels.map((name) => getString(toLabels(line), name) ?? '');
+      const rows = lines.map((line) => [readTime(line), line, ...toCells(line)]);
       return { 'Explore-logs.csv': `\ufeff${csv(['Time', 'Line', ...labels], rows)}` };
     },
   },
@@ -196,7 +199,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => {
       const schema = { fields: ['labels', 'Time', 'Line', 'tsNs'].map((name) => ({ name })) };
-      const values = [lines.map(labelsOf), lines.map(millisecondsOf), lines, lines.map(nanosecondsOf)];
+      const values = [lines.map(toLabels), lines.map(readMilliseconds), lines, lines.map(readNanoseconds)];
       return { 'query.json': JSON.stringify({ results: { A: { frames: [{ schema, data: { values } }] } } }) };
     },
   },
@@ -205,17 +208,17 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     source: 'https://grafana.com/developers/dataplane/logs',
     proof: 'derived',
     files: (lines) => {
-      const resultOf = (some: Lines) => ({
+      const toFrames = (some: Lines) => ({
         frames: [
           {
             fields: [
-              { name: 'labels', values: some.map(labelsOf) },
+              { name: 'labels', values: some.map(toLabels) },
               { name: 'body', values: some },
             ],
           },
         ],
       });
-      const results = { A: resultOf(lines.slice(0, 2)), B: resultOf(lines.slice(2)) };
+      const results = { A: toFrames(lines.slice(0, 2)), B: toFrames(lines.slice(2)) };
       return { 'query.json': JSON.stringify({ results }) };
     },
   },
@@ -225,7 +228,7 @@ const GRAFANA_AND_LOKI: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => {
       const cell = (text: string) => `"${text.replaceAll('"', '""')}"`;
-      const rows = lines.map((line) => [JSON.stringify(labelsOf(line)), 'api', line].map(cell).join(';'));
+      const rows = lines.map((line) => [JSON.stringify(toLabels(line)), 'api', line].map(cell).join(';'));
       return { 'Explore-data.csv': joinLines(['labels;service.name;body', ...rows]) };
     },
   },
@@ -239,7 +242,7 @@ const VICTORIA_LOGS: readonly Shape[] = [
     files: (lines) => ({
       'query.jsonl': jsonLines(
         lines.map((line) => ({
-          _time: timeOf(line),
+          _time: readTime(line),
           _stream_id: '0000000000000000ec75',
           _stream: '{}',
           _msg: line,
@@ -256,10 +259,10 @@ const VICTORIA_LOGS: readonly Shape[] = [
     files: (lines) => ({
       'query.jsonl': jsonLines(
         lines.map((line) => ({
-          _time: timeOf(line),
+          _time: readTime(line),
           _stream: '{}',
           _msg: 'missing _msg field',
-          ...fieldsOf(line),
+          ...toFields(line),
         })),
       ),
     }),
@@ -274,7 +277,7 @@ const VICTORIA_LOGS: readonly Shape[] = [
     files: (lines) => {
       const folder = 'audit/platform-audit-log/PLATFORM/2026/11/24/09';
       return {
-        [`${folder}/data.jsonl.gz`]: gzipSync(joinLines(lines.map(exported))),
+        [`${folder}/data.jsonl.gz`]: gzipSync(joinLines(lines.map(toExportedLine))),
         [`${folder}/manifest.json`]: JSON.stringify({
           event_count: lines.length,
           stream: 'platform-audit-log',
@@ -300,7 +303,7 @@ const SEARCH: readonly Shape[] = [
         'search.json': JSON.stringify({ took: 3, timed_out: false, hits: { total, max_score: 1, hits } }),
       };
     },
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'Elasticsearch and OpenSearch: elasticdump',
@@ -309,7 +312,7 @@ const SEARCH: readonly Shape[] = [
     files: (lines) => ({
       'dump.json': jsonLines(lines.map((line) => ({ ...HIT, _source: document(line) }))),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'Elasticsearch and OpenSearch: a request of _bulk',
@@ -318,7 +321,7 @@ const SEARCH: readonly Shape[] = [
     files: (lines) => ({
       'bulk.ndjson': jsonLines(lines.flatMap((line) => [{ create: { _index: 'audit' } }, document(line)])),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
   {
     name: 'Kibana: the response under Inspect, with a list for each field',
@@ -360,7 +363,7 @@ const SEARCH: readonly Shape[] = [
     files: (lines) => ({
       'discover.csv': joinLines([
         '@timestamp;user.username;verb',
-        ...lines.map((line) => `${timeOf(line)};jane;${String(parse(line).verb)}`),
+        ...lines.map((line) => `${readTime(line)};jane;${String(parse(line).verb)}`),
       ]),
     }),
     loses: 'all other fields',
@@ -375,7 +378,7 @@ const SEARCH: readonly Shape[] = [
         lines.map((_raw, offset) => ({
           preview: false,
           offset,
-          result: { _raw, _time: timeOf(_raw), host: 'cp-0', sourcetype: 'kube:apiserver-audit' },
+          result: { _raw, _time: readTime(_raw), host: 'cp-0', sourcetype: 'kube:apiserver-audit' },
         })),
       ),
     }),
@@ -387,7 +390,7 @@ const SEARCH: readonly Shape[] = [
     files: (lines) => ({
       'splunk.csv': csv(
         ['_time', '_raw', 'host', 'sourcetype'],
-        lines.map((line) => [timeOf(line), line, 'cp-0', 'kube:apiserver-audit']),
+        lines.map((line) => [readTime(line), line, 'cp-0', 'kube:apiserver-audit']),
       ),
     }),
   },
@@ -409,11 +412,15 @@ const SEARCH: readonly Shape[] = [
     files: (lines) => ({
       'hec.json': lines
         .map((line) =>
-          JSON.stringify({ time: millisecondsOf(line) / 1000, sourcetype: 'kube:audit', event: parse(line) }),
+          JSON.stringify({
+            time: readMilliseconds(line) / 1000,
+            sourcetype: 'kube:audit',
+            event: parse(line),
+          }),
         )
         .join(''),
     }),
-    spelling: plainSpelling,
+    spelling: toPlainJson,
   },
 ];
 

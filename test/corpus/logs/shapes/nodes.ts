@@ -40,7 +40,7 @@ function k0sLog(lines: Lines): string[] {
 }
 
 /** Two replicas at once: the pieces of an event of one stand between those of the other. */
-function interleaved(lines: Lines): string[] {
+function interleave(lines: Lines): string[] {
   const [first, second] = [lines.slice(0, 4), lines.slice(4)].map((part, pod) =>
     part.flatMap((line) => k0sLines(line)).map((line) => `[pod/kmc-child-${pod}/controller] ${line}`),
   ) as [string[], string[]];
@@ -127,7 +127,7 @@ export const NODES: readonly Shape[] = [
     name: 'k0s: two replicas of a hosted control plane, followed at once',
     source: 'https://github.com/k0sproject/k0s/blob/main/internal/pkg/log/writer.go',
     proof: 'derived',
-    files: (lines) => ({ 'kmc-child.log': joinLines(interleaved(lines)) }),
+    files: (lines) => ({ 'kmc-child.log': joinLines(interleave(lines)) }),
   },
   {
     name: 'k0s: characters that Go escapes and JSON does not',

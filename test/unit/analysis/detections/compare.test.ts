@@ -2,21 +2,21 @@ import fc from 'fast-check';
 import {
   type ChangeWitness,
   compareDetections,
-  coveringRules,
-  detectionCoverage,
+  compileCoverageCheck,
+  checkCoverage,
 } from '../../../../src/analysis/detections/coverage.ts';
 import { FALCO_DETECTIONS } from '../../../../src/analysis/detections/falco.ts';
 import { compileDetection } from '../../../../src/analysis/detections/detection.ts';
 import { compilePolicy } from '../../../../src/policy/evaluate.ts';
 import { describeRequest } from '../../../../src/analysis/request-space/describe.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
-import { everyRequest, smallPolicy } from './every-request.ts';
+import { listAllRequests, smallPolicy } from './every-request.ts';
 import { sampleOrFull } from '../../../support/sample-size.ts';
 
 const rules = (...list: Partial<PolicyRule>[]): AuditPolicy => ({
   rules: list.map((rule) => ({ level: 'Metadata', ...rule })),
 });
-const text = (found: ChangeWitness | undefined | 'undecided'): string =>
+const formatWitness = (found: ChangeWitness | undefined | 'undecided'): string =>
   typeof found === 'object'
     ? `${describeRequest(found.request)}: ${found.before.level} by ${found.before.rule}, ${found.after.level} by ${found.after.rule}`
     : (found ?? 'none');
@@ -100,13 +100,16 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
     after,
     FALCO_DETECTIONS.filter((one) => one.name === name),
   );
-  expect({ ...change, detection: undefined, lost: text(change?.lost), gained: text(change?.gained) }).toEqual(
-    expected,
-  );
+  expect({
+    ...change,
+    detection: undefined,
+    lost: formatWitness(change?.lost),
+    gained: formatWitness(change?.gained),
+  }).toEqual(expected);
 });
 
 test('the comparison of detections agrees with evaluating requests one by one', () => {
-  const all = everyRequest();
+  const all = listAllRequests();
   const tried = FALCO_DETECTIONS.filter((one) =>
     one.requests.every((ask) => all.some(compileDetection({ ...one, requests: [ask] }))),
   ).map((detection) => [detection, all.filter(compileDetection(detection))] as const);
@@ -120,7 +123,7 @@ test('the comparison of detections agrees with evaluating requests one by one', 
         compareDetections(before, after, FALCO_DETECTIONS).map((one) => [one.detection, one]),
       );
       const [coverageBefore, coverageAfter] = [before, after].map((one) =>
-        detectionCoverage(one, FALCO_DETECTIONS),
+        checkCoverage(one, FALCO_DETECTIONS),
       );
       expect([...changes.values()].map((one) => one.before)).toEqual(
         coverageBefore!.map(({ coverage }) => coverage),
@@ -129,7 +132,10 @@ test('the comparison of detections agrees with evaluating requests one by one', 
         coverageAfter!.map(({ coverage }) => coverage),
       );
       for (const [detection, requests] of tried) {
-        const [isSeen, isSeenAfter] = [coveringRules(before, detection), coveringRules(after, detection)];
+        const [isSeen, isSeenAfter] = [
+          compileCoverageCheck(before, detection),
+          compileCoverageCheck(after, detection),
+        ];
         const isLost = ([one, other, isUnauthenticated]: Rules) =>
           isSeen(one, isUnauthenticated) && !isSeenAfter(other, isUnauthenticated);
         const isGained = ([one, other, isUnauthenticated]: Rules) =>

@@ -6,8 +6,8 @@ import { readPolicySpec } from '../../../../src/policy/content.ts';
 import { FALCO_DETECTIONS } from '../../../../src/analysis/detections/falco.ts';
 import {
   type Coverage,
-  coveringRules,
-  detectionCoverage,
+  compileCoverageCheck,
+  checkCoverage,
 } from '../../../../src/analysis/detections/coverage.ts';
 import { compileDetection } from '../../../../src/analysis/detections/detection.ts';
 import { compilePolicy } from '../../../../src/policy/evaluate.ts';
@@ -15,25 +15,25 @@ import { describeWitness } from '../../../../src/analysis/request-space/describe
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
 import { hostileString } from '../../support/arbitraries/strings.ts';
 import { policyOf, vocabularyOf } from '../../support/arbitraries/policies.ts';
-import { everyRequest, smallPolicy } from './every-request.ts';
+import { listAllRequests, smallPolicy } from './every-request.ts';
 
 const SAMPLES = join(import.meta.dirname, '../../../../examples/policies');
-const sample = (name: string): AuditPolicy => {
+const readSample = (name: string): AuditPolicy => {
   const { spec } = parse(readFileSync(join(SAMPLES, `${name}.yaml`), 'utf8')) as { spec: unknown };
   return readPolicySpec(spec).accepted!.policy;
 };
 const rules = (...list: Partial<PolicyRule>[]): AuditPolicy => ({
   rules: list.map((rule) => ({ level: 'Metadata', ...rule })),
 });
-const named = (name: string) => FALCO_DETECTIONS.filter((one) => one.name === name);
-const unseenBy = (policy: AuditPolicy, name: string): string => {
-  const [result] = detectionCoverage(policy, named(name));
+const findDetections = (name: string) => FALCO_DETECTIONS.filter((one) => one.name === name);
+const describeCoverage = (policy: AuditPolicy, name: string): string => {
+  const [result] = checkCoverage(policy, findDetections(name));
   return `${result!.coverage}${result!.unseen === undefined ? '' : ` ${describeWitness(result!.unseen)}`}`;
 };
-const ofLevel = (level: string) =>
+const listByLevel = (level: string) =>
   FALCO_DETECTIONS.filter((one) => one.level === level).map(({ name }) => name);
-const namesBy = (policy: AuditPolicy, coverage: Coverage): string[] =>
-  detectionCoverage(policy, FALCO_DETECTIONS)
+const listByCoverage = (policy: AuditPolicy, coverage: Coverage): string[] =>
+  checkCoverage(policy, FALCO_DETECTIONS)
     .filter((result) => result.coverage === coverage)
     .map(({ detection }) => detection.name);
 
@@ -41,13 +41,13 @@ describe('published policies', () => {
   test.each(['k0rdent-minimal', 'palette-metadata'])(
     '%s: detections that need no body see everything, all others nothing',
     (name) => {
-      expect(namesBy(sample(name), 'sees')).toEqual(ofLevel('Metadata'));
-      expect(namesBy(sample(name), 'blind')).toEqual(ofLevel('Request'));
+      expect(listByCoverage(readSample(name), 'sees')).toEqual(listByLevel('Metadata'));
+      expect(listByCoverage(readSample(name), 'blind')).toEqual(listByLevel('Request'));
     },
   );
 
   test.each(['rke2-log-nothing', 'rke2-wrong-order'])('%s: every detection is blind', (name) => {
-    expect(namesBy(sample(name), 'blind')).toEqual(FALCO_DETECTIONS.map((one) => one.name));
+    expect(listByCoverage(readSample(name), 'blind')).toEqual(FALCO_DETECTIONS.map((one) => one.name));
   });
 
   test.each<[string, string, string]>([
@@ -125,7 +125,7 @@ describe('published policies', () => {
     ],
     ['openshift-like-write-request-bodies', 'Create Privileged Pod', 'sees'],
   ])('%s, %s: %s', (name, detection, expected) => {
-    expect(unseenBy(sample(name), detection)).toBe(expected);
+    expect(describeCoverage(readSample(name), detection)).toBe(expected);
   });
 });
 
@@ -245,11 +245,11 @@ test.each<[string, AuditPolicy, string, string]>([
     'sees',
   ],
 ])('%s', (_, policy, name, expected) => {
-  expect(unseenBy(policy, name)).toBe(expected);
+  expect(describeCoverage(policy, name)).toBe(expected);
 });
 
 test('the coverage of detections agrees with evaluating requests one by one', () => {
-  const all = everyRequest();
+  const all = listAllRequests();
   // Skips detections with a pattern that none of these requests matches.
   const tried = FALCO_DETECTIONS.filter((one) =>
     one.requests.every((ask) => all.some(compileDetection({ ...one, requests: [ask] }))),
@@ -259,9 +259,9 @@ test('the coverage of detections agrees with evaluating requests one by one', ()
     fc.property(smallPolicy, (policy) => {
       const decide = compilePolicy(policy);
       const decided = new Map(all.map((one) => [one, decide(one).rule]));
-      const result = new Map(detectionCoverage(policy, FALCO_DETECTIONS).map((one) => [one.detection, one]));
+      const result = new Map(checkCoverage(policy, FALCO_DETECTIONS).map((one) => [one.detection, one]));
       const expected = tried.map(([detection, requests]) => {
-        const isCovered = coveringRules(policy, detection);
+        const isCovered = compileCoverageCheck(policy, detection);
         const seen = requests.filter((one) => isCovered(decided.get(one)!, one.user === null)).length;
         return [detection.name, seen === requests.length ? 'sees' : seen === 0 ? 'blind' : 'partly'];
       });
@@ -275,7 +275,7 @@ test('each gap comes with a request that the detection looks for and the policy 
   fc.assert(
     fc.property(smallPolicy, (policy) => {
       const decide = compilePolicy(policy);
-      const wrong = detectionCoverage(policy, FALCO_DETECTIONS).filter(({ detection, coverage, unseen }) => {
+      const wrong = checkCoverage(policy, FALCO_DETECTIONS).filter(({ detection, coverage, unseen }) => {
         if (unseen === undefined) return coverage !== 'sees';
         const { rule, level, request } = unseen;
         const decision = decide(request);
@@ -286,7 +286,7 @@ test('each gap comes with a request that the detection looks for and the policy 
           !compileDetection(detection)(request) ||
           decision.rule !== rule ||
           decision.level !== level ||
-          coveringRules(policy, detection)(rule, isNobody) ||
+          compileCoverageCheck(policy, detection)(rule, isNobody) ||
           request.groups.includes('system:authenticated') !== (!isNobody && !isAnonymous) ||
           request.groups.includes('system:unauthenticated') !== isAnonymous
         );
@@ -300,7 +300,7 @@ test('each gap comes with a request that the detection looks for and the policy 
 test('every detection gets a coverage, whatever strings the policy has', () => {
   fc.assert(
     fc.property(policyOf(vocabularyOf(hostileString)), (policy) => {
-      expect(detectionCoverage(policy, FALCO_DETECTIONS)).toHaveLength(FALCO_DETECTIONS.length);
+      expect(checkCoverage(policy, FALCO_DETECTIONS)).toHaveLength(FALCO_DETECTIONS.length);
     }),
     { numRuns: 100 },
   );

@@ -45,8 +45,8 @@ const VERBS = ['get', 'create', 'delete', 'patch'];
 const NO_RESOURCE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subresource: '', name: '' };
 
 /** Returns at least one possible request of each sort that the policies of `smallPolicy` can distinguish. */
-export function everyRequest(): RequestAttributes[] {
-  const whats = [
+export function listAllRequests(): RequestAttributes[] {
+  const targets = [
     ...TARGETS.flatMap(([resource, subresource]) =>
       GROUPS.flatMap((apiGroup) =>
         NAMESPACES.flatMap((namespace) =>
@@ -69,7 +69,7 @@ export function everyRequest(): RequestAttributes[] {
       isResourceRequest: false,
     })),
   ];
-  return whats
+  return targets
     .flatMap((what) => VERBS.map((verb) => ({ ...what, verb })))
     .filter(hasVerb)
     .flatMap((what) => IDENTITIES.map((who) => ({ ...what, ...who })));

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { compileDetection } from '../../../../src/analysis/detections/detection.ts';
 import { FALCO_DETECTIONS } from '../../../../src/analysis/detections/falco.ts';
-import { questionsOf, wordsOf } from '../../../../src/analysis/detections/patterns.ts';
+import { buildCoverageQueries, collectNames } from '../../../../src/analysis/detections/patterns.ts';
 import type { RequestPattern } from '../../../../src/analysis/request-space/request-condition.ts';
 import { compileRule, type RequestAttributes } from '../../../../src/policy/evaluate.ts';
-import { everyRequest } from './every-request.ts';
+import { listAllRequests } from './every-request.ts';
 
 const POD: RequestAttributes = {
   user: 'alice',
@@ -26,7 +26,7 @@ const ROLE = {
   name: 'system:node',
   verb: 'patch',
 };
-const URL_OF = (path: string) => ({
+const toUrlRequest = (path: string) => ({
   isResourceRequest: false,
   path,
   resource: '',
@@ -48,10 +48,10 @@ test.each<[string, Partial<RequestAttributes>, boolean]>([
   ['Disallowed K8s User', {}, true],
   ['Disallowed K8s User', { user: 'kubelet' }, false],
   ['Disallowed K8s User', { user: 'system:node:a' }, false],
-  ['Disallowed K8s User', { ...URL_OF('/metrics'), user: 'bob' }, true],
-  ['Anonymous Request Allowed', URL_OF('/metrics'), true],
-  ['Anonymous Request Allowed', URL_OF('/livez'), false],
-  ['Anonymous Request Allowed', URL_OF('/livez/ping'), true],
+  ['Disallowed K8s User', { ...toUrlRequest('/metrics'), user: 'bob' }, true],
+  ['Anonymous Request Allowed', toUrlRequest('/metrics'), true],
+  ['Anonymous Request Allowed', toUrlRequest('/livez'), false],
+  ['Anonymous Request Allowed', toUrlRequest('/livez/ping'), true],
   ['Anonymous Request Allowed', { user: 'system:anonymous' }, true],
   ['System ClusterRole Modified/Deleted', ROLE, true],
   ['System ClusterRole Modified/Deleted', { ...ROLE, name: 'edit' }, false],
@@ -74,7 +74,7 @@ test.each<[string, Partial<RequestAttributes>, boolean]>([
 });
 
 test('a detection matches exactly the requests of its patterns', () => {
-  const all = everyRequest();
+  const all = listAllRequests();
   const compiled = FALCO_DETECTIONS.map((detection) => [detection, compileDetection(detection)] as const);
   const sample = fc.array(fc.constantFrom(...all), { minLength: 100, maxLength: 100 });
   // The policy names every text of the requests, so that no text stands for several others.
@@ -88,16 +88,18 @@ test('a detection matches exactly the requests of its patterns', () => {
       },
     ],
   };
-  const words = wordsOf([named]);
+  const words = collectNames([named]);
   fc.assert(
     fc.property(sample, (requests) => {
       for (const [detection, matches] of compiled) {
-        const questions = questionsOf(detection, words);
+        const questions = buildCoverageQueries(detection, words);
         const wrong = requests.filter((request) => {
-          const isOf = (pattern: RequestPattern) => compileRule({ level: '', ...pattern })(request);
+          const matchesPattern = (pattern: RequestPattern) => compileRule({ level: '', ...pattern })(request);
           const isRelevant = questions.some(
             ({ pattern, isUnauthenticated, except }) =>
-              (request.user === null) === isUnauthenticated && isOf(pattern) && !except.some(isOf),
+              (request.user === null) === isUnauthenticated &&
+              matchesPattern(pattern) &&
+              !except.some(matchesPattern),
           );
           return isRelevant !== matches(request);
         });

@@ -1,30 +1,33 @@
 import fc from 'fast-check';
 import {
-  compileTextSet,
-  representativesOf,
-  type TextSet,
+  compileStringSet,
+  pickRepresentatives,
+  type StringSet,
 } from '../../../../src/analysis/detections/detection.ts';
 
-test.each<[TextSet, string[]]>([
+test.each<[StringSet, string[]]>([
   [{}, ['a', 'system:a', 'system:b', '']],
   [{ only: ['a', 'x'] }, ['a']],
   [{ startsWith: 'system:' }, ['system:a', 'system:b']],
   [{ startsWith: 'system:', except: ['system:b'] }, ['system:a']],
   [{ exceptStartsWith: 'system:', except: [''] }, ['a']],
 ])('%j', (set, expected) => {
-  expect(['a', 'system:a', 'system:b', ''].filter(compileTextSet(set))).toEqual(expected);
+  expect(['a', 'system:a', 'system:b', ''].filter(compileStringSet(set))).toEqual(expected);
 });
 
 test('representativesOf returns the named texts of the set, and an unnamed one if possible', () => {
   const named = ['a', 'system:a', '', 'jane'];
-  expect(representativesOf({}, named, ['jane', 'john'])).toEqual(['john', ...named]);
-  expect(representativesOf({ startsWith: 'system:' }, named, ['jane'])).toEqual(['system:jane', 'system:a']);
-  expect(representativesOf({ exceptStartsWith: 'system:', except: [''] }, named, [])).toEqual([
+  expect(pickRepresentatives({}, named, ['jane', 'john'])).toEqual(['john', ...named]);
+  expect(pickRepresentatives({ startsWith: 'system:' }, named, ['jane'])).toEqual([
+    'system:jane',
+    'system:a',
+  ]);
+  expect(pickRepresentatives({ exceptStartsWith: 'system:', except: [''] }, named, [])).toEqual([
     'other-1',
     'a',
     'jane',
   ]);
-  expect(representativesOf({ only: ['b', 'c'], except: ['c'] }, named, ['jane'])).toEqual(['b']);
+  expect(pickRepresentatives({ only: ['b', 'c'], except: ['c'] }, named, ['jane'])).toEqual(['b']);
 });
 
 test('representatives are all in the set, and include each named text of the set', () => {
@@ -36,8 +39,8 @@ test('representatives are all in the set, and include each named text of the set
   );
   fc.assert(
     fc.property(set, texts, texts, (one, named, likely) => {
-      const found = representativesOf(one, named, likely);
-      const isIn = compileTextSet(one);
+      const found = pickRepresentatives(one, named, likely);
+      const isIn = compileStringSet(one);
       expect(found.filter((each) => !isIn(each))).toEqual([]);
       expect(named.filter(isIn).filter((each) => !found.includes(each))).toEqual([]);
       expect(named).not.toContain(found[0]);

@@ -1,83 +1,101 @@
-import { requestChanges } from '../../../../src/analysis/diff/changes.ts';
-import { resourceText } from '../../../../src/analysis/request-space/describe.ts';
+import { diffRequests } from '../../../../src/analysis/diff/changes.ts';
+import { formatResource } from '../../../../src/analysis/request-space/describe.ts';
 import type { PolicyRule } from '../../../../src/policy/types.ts';
 
-const REST = { level: 'Metadata' };
+const CATCH_ALL = { level: 'Metadata' };
 const SECRETS = { resources: [{ resources: ['secrets'] }] };
 const TOKENS = { resources: [{ resources: ['serviceaccounts/token'] }] };
-const at = (level: string, fields: Partial<PolicyRule> = SECRETS): PolicyRule => ({ level, ...fields });
+const buildRule = (level: string, fields: Partial<PolicyRule> = SECRETS): PolicyRule => ({
+  level,
+  ...fields,
+});
 
 test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
-  ['level Request', [], [at('Request')], ['create secrets']],
-  ['level RequestResponse', [], [at('RequestResponse')], ['get secrets']],
-  ['responses, too', [at('Request')], [at('RequestResponse')], ['get secrets']],
+  ['level Request', [], [buildRule('Request')], ['create secrets']],
+  ['level RequestResponse', [], [buildRule('RequestResponse')], ['get secrets']],
+  ['responses, too', [buildRule('Request')], [buildRule('RequestResponse')], ['get secrets']],
   [
     'the response to a patch',
-    [at('Request', { ...SECRETS, verbs: ['patch'] })],
-    [at('RequestResponse', { ...SECRETS, verbs: ['patch'] })],
+    [buildRule('Request', { ...SECRETS, verbs: ['patch'] })],
+    [buildRule('RequestResponse', { ...SECRETS, verbs: ['patch'] })],
     ['patch secrets'],
   ],
   [
     'each kind of credentials',
-    [at('None', {})],
-    [at('RequestResponse', {})],
+    [buildRule('None', {})],
+    [buildRule('RequestResponse', {})],
     ['get secrets', 'create serviceaccounts/token', 'create tokenreviews.authentication.k8s.io'],
   ],
   [
     'the removal of the only rule that names OpenShift',
-    [at('Metadata', { resources: [{ group: 'oauth.openshift.io' }] }), at('RequestResponse', {})],
-    [at('RequestResponse', {})],
+    [
+      buildRule('Metadata', { resources: [{ group: 'oauth.openshift.io' }] }),
+      buildRule('RequestResponse', {}),
+    ],
+    [buildRule('RequestResponse', {})],
     ['get oauthclients.oauth.openshift.io'],
   ],
   [
     'one secret by its name',
     [],
-    [at('Request', { resources: [{ resources: ['secrets'], resourceNames: ['db'] }] })],
+    [buildRule('Request', { resources: [{ resources: ['secrets'], resourceNames: ['db'] }] })],
     ['update secrets'],
   ],
   [
     'a list of all namespaces',
     [],
-    [at('RequestResponse', { namespaces: [''], ...SECRETS })],
+    [buildRule('RequestResponse', { namespaces: [''], ...SECRETS })],
     ['list secrets'],
   ],
   [
     'the stage that has the bodies',
-    [at('Request', { ...SECRETS, omitStages: ['ResponseComplete'] })],
-    [at('Request')],
+    [buildRule('Request', { ...SECRETS, omitStages: ['ResponseComplete'] })],
+    [buildRule('Request')],
     ['create secrets'],
   ],
   [
     'none: they were in the log before',
-    [at('Request', { ...SECRETS, omitStages: ['Panic'] })],
-    [at('Request')],
+    [buildRule('Request', { ...SECRETS, omitStages: ['Panic'] })],
+    [buildRule('Request')],
     [],
   ],
-  ['none: a lower level', [at('RequestResponse')], [at('Request')], []],
-  ['none: reads and deletions at Request', [], [at('Request', { verbs: ['get', 'list', 'delete'] })], []],
-  ['none: a watch', [], [at('RequestResponse', { verbs: ['watch'] })], []],
-  ['none: the request for a token', [], [at('Request', TOKENS)], []],
-  ['none: anonymous requests', [], [at('RequestResponse', { users: ['system:anonymous'] })], []],
+  ['none: a lower level', [buildRule('RequestResponse')], [buildRule('Request')], []],
+  [
+    'none: reads and deletions at Request',
+    [],
+    [buildRule('Request', { verbs: ['get', 'list', 'delete'] })],
+    [],
+  ],
+  ['none: a watch', [], [buildRule('RequestResponse', { verbs: ['watch'] })], []],
+  ['none: the request for a token', [], [buildRule('Request', TOKENS)], []],
+  ['none: anonymous requests', [], [buildRule('RequestResponse', { users: ['system:anonymous'] })], []],
   [
     'none: token reviews have no namespace',
     [],
-    [at('Metadata'), at('Request', { namespaces: ['prod'] })],
+    [buildRule('Metadata'), buildRule('Request', { namespaces: ['prod'] })],
     [],
   ],
-  ['none: secrets have one', [], [at('Request', { namespaces: [''], ...SECRETS })], []],
+  ['none: secrets have one', [], [buildRule('Request', { namespaces: [''], ...SECRETS })], []],
 ])('leaks of an edit: %s', (_, before, after, expected) => {
-  const { changes, undecided } = requestChanges({ rules: [...before, REST] }, { rules: [...after, REST] });
-  const examples = changes.map(({ leaked, request }) => leaked && `${request.verb} ${resourceText(request)}`);
+  const { changes, undecided } = diffRequests(
+    { rules: [...before, CATCH_ALL] },
+    { rules: [...after, CATCH_ALL] },
+  );
+  const examples = changes.map(
+    ({ leaked, request }) => leaked && `${request.verb} ${formatResource(request)}`,
+  );
   expect(undecided).toEqual([]);
   expect(examples.slice(0, expected.length)).toEqual(expected);
   expect(examples.slice(expected.length).filter(Boolean)).toEqual([]);
 });
 
 test('policies that are too large to compare whole still show the leaks of their first rules', () => {
-  const many = (level: string) => ({
+  const buildLargePolicy = (level: string) => ({
     rules: Array.from({ length: 40 }, (_, i) => ({ level, users: [`u${i}`] })),
   });
-  const { changes, undecided } = requestChanges(many('Metadata'), many('Request'), { maxTotal: 70_000 });
+  const { changes, undecided } = diffRequests(buildLargePolicy('Metadata'), buildLargePolicy('Request'), {
+    maxTotal: 70_000,
+  });
   expect(undecided).not.toEqual([]);
   expect(changes[0]?.leaked).toBe('secrets');
 });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import { describeRule, policyChanges, ruleChanges } from '../../../../src/analysis/diff/fields.ts';
-import { ruleEdits, type RuleEdit } from '../../../../src/analysis/diff/rules.ts';
+import { describeRule, diffPolicyFields, diffRuleFields } from '../../../../src/analysis/diff/fields.ts';
+import { diffRules, type RuleEdit } from '../../../../src/analysis/diff/rules.ts';
 import { fingerprint } from '../../../../src/policy/hash.ts';
 import { normalizeRule } from '../../../../src/policy/render/normalize.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
@@ -104,7 +104,7 @@ describe('which rules were edited', () => {
       ],
     ],
   ])('%s', (_, before, after, expected) => {
-    expect(ruleEdits(before, after)).toEqual(expected);
+    expect(diffRules(before, after)).toEqual(expected);
   });
 
   test('rules without an edit are the same in both policies, and in the same order', () => {
@@ -113,14 +113,14 @@ describe('which rules were edited', () => {
         // Repeats some rules of the first policy, so that both policies have equal rules.
         const before = one.rules ?? [];
         const after = [...(other.rules ?? []), ...picks.flatMap((pick) => before[pick] ?? [])];
-        const edits = ruleEdits(before, after);
-        const named = (side: 'before' | 'after') =>
+        const edits = diffRules(before, after);
+        const listEdited = (side: 'before' | 'after') =>
           edits.flatMap((edit) => (side in edit ? [(edit as Record<string, unknown>)[side]] : []));
-        const rest = (list: readonly PolicyRule[], side: 'before' | 'after') =>
-          list.filter((_, index) => !named(side).includes(index)).map(normalizeRule);
-        expect(new Set(named('before')).size).toBe(named('before').length);
-        expect(new Set(named('after')).size).toBe(named('after').length);
-        expect(rest(before, 'before')).toEqual(rest(after, 'after'));
+        const listUnedited = (list: readonly PolicyRule[], side: 'before' | 'after') =>
+          list.filter((_, index) => !listEdited(side).includes(index)).map(normalizeRule);
+        expect(new Set(listEdited('before')).size).toBe(listEdited('before').length);
+        expect(new Set(listEdited('after')).size).toBe(listEdited('after').length);
+        expect(listUnedited(before, 'before')).toEqual(listUnedited(after, 'after'));
         const wrong = edits.filter((edit) => {
           if (edit.kind === 'changed') return edit.fields.length === 0;
           if (edit.kind !== 'moved') return false;
@@ -141,7 +141,7 @@ describe('which rules were edited', () => {
           .uniqueArray(fc.nat(50), { maxLength: 12 })
           .chain((ids) => fc.tuple(fc.constant(ids), fc.shuffledSubarray(ids, { minLength: ids.length }))),
         ([ids, shuffled]) => {
-          const edits = ruleEdits(
+          const edits = diffRules(
             ids.map((id) => rule(`u${id}`)),
             shuffled.map((id) => rule(`u${id}`)),
           );
@@ -157,7 +157,7 @@ describe('which rules were edited', () => {
       fc.property(plainPolicy, plainPolicy, fc.boolean(), (one, other, isSame) => {
         const after = isSame ? structuredClone(one) : other;
         const isQuiet =
-          ruleEdits(one.rules ?? [], after.rules ?? []).length + policyChanges(one, after).length === 0;
+          diffRules(one.rules ?? [], after.rules ?? []).length + diffPolicyFields(one, after).length === 0;
         expect(isQuiet).toBe(fingerprint(one) === fingerprint(after));
       }),
       { numRuns: 500 },
@@ -165,14 +165,14 @@ describe('which rules were edited', () => {
   });
 
   test('edits of ten thousand rules are all found', () => {
-    const many = (prefix: string) => Array.from({ length: 10_000 }, (_, i) => rule(`${prefix}${i}`));
-    expect(ruleEdits(many('a'), many('b'))).toHaveLength(20_000);
-    const every = (level: string) =>
+    const buildRules = (prefix: string) => Array.from({ length: 10_000 }, (_, i) => rule(`${prefix}${i}`));
+    expect(diffRules(buildRules('a'), buildRules('b'))).toHaveLength(20_000);
+    const buildAlternatingRules = (level: string) =>
       Array.from({ length: 10_000 }, (_, i) => rule(`u${i}`, i % 2 === 0 ? 'None' : level));
-    expect(ruleEdits(every('Metadata'), every('Request')).map(({ kind }) => kind)).toEqual(
-      Array.from({ length: 5000 }, () => 'changed'),
-    );
-    expect(ruleEdits(many('a'), many('a').reverse())).toHaveLength(9999);
+    expect(
+      diffRules(buildAlternatingRules('Metadata'), buildAlternatingRules('Request')).map(({ kind }) => kind),
+    ).toEqual(Array.from({ length: 5000 }, () => 'changed'));
+    expect(diffRules(buildRules('a'), buildRules('a').reverse())).toHaveLength(9999);
   });
 });
 
@@ -192,7 +192,7 @@ describe('the fields of a rule', () => {
       ],
       omitStages: ['Panic'],
     };
-    expect(ruleChanges(before, after)).toEqual([
+    expect(diffRuleFields(before, after)).toEqual([
       {
         field: 'resources',
         removed: ['deployments.apps/scale', 'secrets'],
@@ -206,7 +206,7 @@ describe('the fields of a rule', () => {
   test('the same resources in other entries: the change lists the entries', () => {
     const together: PolicyRule = { level: 'None', resources: [{ resources: ['a', 'b'] }] };
     const apart: PolicyRule = { level: 'None', resources: [{ resources: ['a'] }, { resources: ['b'] }] };
-    expect(ruleChanges(together, apart)).toEqual([
+    expect(diffRuleFields(together, apart)).toEqual([
       {
         field: 'resources',
         removed: ['{"resources":["a","b"]}'],
@@ -218,11 +218,11 @@ describe('the fields of a rule', () => {
   test('changed fields of the policy itself are listed, too', () => {
     const before: AuditPolicy = { omitStages: ['Panic', 'RequestReceived'] };
     const after: AuditPolicy = { omitStages: ['RequestReceived'], omitManagedFields: true };
-    expect(policyChanges(before, after)).toEqual([
+    expect(diffPolicyFields(before, after)).toEqual([
       { field: 'omitStages', removed: ['Panic'], added: [] },
       { field: 'omitManagedFields', removed: [], added: ['true'] },
     ]);
-    expect(policyChanges({}, { omitManagedFields: false, omitStages: [] })).toEqual([]);
+    expect(diffPolicyFields({}, { omitManagedFields: false, omitStages: [] })).toEqual([]);
   });
 
   test('describeRule writes a rule on one line', () => {

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { explain, firstMismatch } from '../../../../src/analysis/explain.ts';
+import { explain, findMismatch } from '../../../../src/analysis/explain.ts';
 import { type RequestAttributes, compileRule, evaluate } from '../../../../src/policy/evaluate.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
 import { plainPolicy, request } from '../../support/arbitraries/policies.ts';
@@ -42,12 +42,12 @@ describe('for any policy and request', () => {
     fc.assert(
       fc.property(plainPolicy, request, ({ rules = [] }, asked) => {
         for (const rule of rules) {
-          const mismatch = firstMismatch(rule, asked);
+          const mismatch = findMismatch(rule, asked);
           expect(mismatch === undefined).toBe(compileRule(rule)(asked));
           if (mismatch === undefined) continue;
           expect(rule[mismatch.field]).not.toEqual([]);
           // All criteria before the failed criterion match.
-          expect(firstMismatch(before(rule, mismatch.field), asked)).toBeUndefined();
+          expect(findMismatch(keepEarlierFields(rule, mismatch.field), asked)).toBeUndefined();
         }
       }),
       { numRuns: 3000 },
@@ -58,9 +58,9 @@ describe('for any policy and request', () => {
 const ORDER = ['users', 'userGroups', 'verbs', 'namespaces', 'resources', 'nonResourceURLs'] as const;
 
 /** Returns the rule with only those criteria that are checked before a field. */
-function before(rule: PolicyRule, field: (typeof ORDER)[number]): PolicyRule {
-  const kept = ORDER.slice(0, ORDER.indexOf(field));
-  return { level: rule.level, ...Object.fromEntries(kept.map((name) => [name, rule[name]])) };
+function keepEarlierFields(rule: PolicyRule, field: (typeof ORDER)[number]): PolicyRule {
+  const earlier = ORDER.slice(0, ORDER.indexOf(field));
+  return { level: rule.level, ...Object.fromEntries(earlier.map((name) => [name, rule[name]])) };
 }
 
 test.each<[string, Partial<PolicyRule>, RequestAttributes, string]>([
@@ -141,7 +141,7 @@ test.each<[string, Partial<PolicyRule>, RequestAttributes, string]>([
     'verbs: "get" is not among "a", "b", "c", "d", "e", "f" and 2 more',
   ],
 ])('the reason why a rule does not match: %s', (_, rule, asked, expected) => {
-  const { field, reason } = firstMismatch({ level: 'None', ...rule }, asked) ?? { field: '', reason: '' };
+  const { field, reason } = findMismatch({ level: 'None', ...rule }, asked) ?? { field: '', reason: '' };
   expect(`${field}: ${reason}`).toBe(expected);
 });
 

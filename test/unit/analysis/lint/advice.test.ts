@@ -19,7 +19,7 @@ import {
   writtenSamples,
 } from '../../../support/advice.ts';
 import { compareEvents } from '../../../support/fix-oracle.ts';
-import { exampleFile, exampleOptions } from './example.ts';
+import { toExampleFile, toExampleOptions } from './example.ts';
 import { lintText } from './lint-text.ts';
 
 /** Advice must never make a policy worse. `test:long -- --only advice` tries every profile, and many more generated policies. */
@@ -90,7 +90,7 @@ test.each<[string, PolicyRule[]]>([
   expect(faultsOfAdvice({ name, policy: { rules }, options: {} }).faults).toEqual([]);
 });
 
-const REST = { level: 'Metadata' };
+const CATCH_ALL = { level: 'Metadata' };
 test.each<[before: Partial<PolicyRule>, after: Partial<PolicyRule>, fault: string, sideEffect: string]>([
   [{}, { verbs: READS }, 'loses an event', 'drops'],
   [{}, { omitStages: ['RequestReceived'] }, 'loses an event', 'omits the stage RequestReceived'],
@@ -103,7 +103,7 @@ test.each<[before: Partial<PolicyRule>, after: Partial<PolicyRule>, fault: strin
     'records new bodies',
   ],
 ])('the oracle and the rule both reject a change from %j to %j', (old, now, fault, sideEffect) => {
-  const [before, after] = [{ rules: [{ ...REST, ...old }] }, { rules: [{ ...REST, ...now }] }];
+  const [before, after] = [{ rules: [{ ...CATCH_ALL, ...old }] }, { rules: [{ ...CATCH_ALL, ...now }] }];
   expect(compareEvents(before, after)).toEqual([expect.stringContaining(fault)]);
   expect(findSideEffect(before, after)).toContain(sideEffect);
 });
@@ -114,35 +114,35 @@ test.each<[advice: string, id: string, rules: PolicyRule[], change: Change, faul
   [
     'add get to the verbs',
     'AP025',
-    [{ ...REST, verbs: ['create'] }],
+    [{ ...CATCH_ALL, verbs: ['create'] }],
     insertAt([...VERBS, 1], 'get'),
     /also changes .*verb=get/,
   ],
   [
     'record failed logins in a rule before this one',
     'AP050',
-    [{ level: 'None', verbs: ['list'] }, REST],
-    insertAt(['rules', 0], { ...REST, verbs: ['list'] }),
+    [{ level: 'None', verbs: ['list'] }, CATCH_ALL],
+    insertAt(['rules', 0], { ...CATCH_ALL, verbs: ['list'] }),
     /also changes user=jane/,
   ],
   [
     'write create',
     'AP009',
-    [{ ...REST, verbs: ['create', 'POST'] }],
+    [{ ...CATCH_ALL, verbs: ['create', 'POST'] }],
     replaceAt([...VERBS, 1], 'create'),
     /repeats a word/,
   ],
   [
     'write all verbs',
     'AP009',
-    [{ ...REST, verbs: ['all'] }],
+    [{ ...CATCH_ALL, verbs: ['all'] }],
     replaceAt(VERBS, RESOURCE_VERBS),
     /lists all verbs/,
   ],
   [
     'leave userGroups out',
     'AP015',
-    [{ ...REST, users: ['backup'], userGroups: ['system:serviceaccounts'] }],
+    [{ ...CATCH_ALL, users: ['backup'], userGroups: ['system:serviceaccounts'] }],
     replaceAt(['rules', 0, 'userGroups']),
     /also changes user=backup/,
   ],
@@ -155,27 +155,27 @@ test.each<[advice: string, id: string, rules: PolicyRule[], change: Change, faul
 
 describe('the good example of a rule is better than the bad one', () => {
   const named = LINT_RULES.map((rule) => [rule.id, rule] as const);
-  test.each(named)('%s', (_, rule) => expectBetter(rule));
+  test.each(named)('%s', (_, rule) => expectImprovement(rule));
 });
 
-function expectBetter(rule: LintRule): void {
+function expectImprovement(rule: LintRule): void {
   const {
     id,
     docs: { bad, good },
   } = rule;
-  const options = exampleOptions(rule);
-  const before = lintText(exampleFile(bad), options).findings;
-  const after = lintText(exampleFile(good), options).findings;
+  const options = toExampleOptions(rule);
+  const before = lintText(toExampleFile(bad), options).findings;
+  const after = lintText(toExampleFile(good), options).findings;
   const own = before.filter((finding) => finding.id === id);
   // Lint reports few findings for a policy that validation refuses, so only findings of this rule are compared.
-  const isRefused = readPolicyFile(exampleFile(bad)).accepted === undefined;
+  const isRefused = readPolicyFile(toExampleFile(bad)).accepted === undefined;
   const comparable = isRefused ? after.filter((finding) => finding.id === id) : after;
-  expect(own.flatMap((finding) => worse(before, comparable, finding))).toEqual([]);
+  expect(own.flatMap((finding) => listRegressions(before, comparable, finding))).toEqual([]);
   const decisions = own.flatMap(({ witness }) =>
     witness
       ? [
           [bad, good].map((text) => {
-            const policy = readPolicyFile(exampleFile(text)).accepted?.policy ?? {};
+            const policy = readPolicyFile(toExampleFile(text)).accepted?.policy ?? {};
             const { level, omitStages } = evaluate(policy, witness.request);
             return [level, ...omitStages].join(' without ');
           }),
@@ -186,7 +186,7 @@ function expectBetter(rule: LintRule): void {
 }
 
 /** Returns the ids of findings that remain, or that are new and at least as severe. */
-function worse(before: readonly Finding[], after: readonly Finding[], fixed: Finding): string[] {
+function listRegressions(before: readonly Finding[], after: readonly Finding[], fixed: Finding): string[] {
   const count = (findings: readonly Finding[], { id, severity }: Finding) =>
     findings.filter((one) => one.id === id && one.severity === severity).length;
   const isAsSevere = ({ severity }: Finding) =>

@@ -9,7 +9,7 @@ import { hostileString } from '../../support/arbitraries/strings.ts';
 
 const ALL = Object.keys(PROFILES) as Profile[];
 /** Ids of findings that repeat a problem of validation. For an accepted policy, lint also has findings of its own. */
-const OF_VALIDATION = /^AP00[0-7]v?$|^AP045$|^AP05[23]$/;
+const VALIDATION_IDS = /^AP00[0-7]v?$|^AP045$|^AP05[23]$/;
 const lint = (rules: object[], options = {}) =>
   lintPolicy(readPolicySpec({ policy: { rules } }), { profiles: ALL, ...options });
 const times = (count: number, rule: (i: number) => object): object[] =>
@@ -35,8 +35,9 @@ test('lint reports each validation problem of a text exactly once', () => {
       const content = readPolicyFile(text);
       const { findings } = lintPolicy(content, { profiles: ALL });
       const isRefused = content.accepted === undefined;
-      const messageOf = findings.filter(({ id }) => (isRefused ? id !== 'AP006w' : OF_VALIDATION.test(id)));
-      const places = ({ path, severity }: { path: string; severity: string }) => `${severity} ${path}`;
+      const messageOf = findings.filter(({ id }) => (isRefused ? id !== 'AP006w' : VALIDATION_IDS.test(id)));
+      const formatLocation = ({ path, severity }: { path: string; severity: string }) =>
+        `${severity} ${path}`;
       // kube-apiserver accepts names, groups and URLs that match nothing, and lint does not.
       const problems = content.problems
         // AP009 and AP010 look for capital letters themselves.
@@ -46,7 +47,7 @@ test('lint reports each validation problem of a text exactly once', () => {
             ? { ...problem, severity: 'error' }
             : problem,
         );
-      expect(messageOf.map(places).sort()).toEqual(problems.map(places).sort());
+      expect(messageOf.map(formatLocation).sort()).toEqual(problems.map(formatLocation).sort());
     }),
     { numRuns: 300 },
   );

@@ -3,11 +3,11 @@ import { lintPolicy, type Finding, type LintOptions } from '../../../../src/anal
 import { LINT_RULES } from '../../../../src/analysis/lint/registry.ts';
 import type { Profile } from '../../../../src/analysis/lint/rule.ts';
 
-const REST = { level: 'Metadata' };
+const CATCH_ALL = { level: 'Metadata' };
 const secrets = (level: string, extra = {}) => ({ level, resources: [{ resources: ['secrets'] }], ...extra });
 
 /** Returns the findings of one lint rule, under the first profile of that rule. */
-function found(id: string, policy: object, options: LintOptions = {}): Finding[] {
+function listFindings(id: string, policy: object, options: LintOptions = {}): Finding[] {
   const profile = LINT_RULES.find((rule) => rule.id === id)?.profiles[0] ?? 'baseline';
   const content = readPolicySpec({ policy });
   expect(content.accepted).toBeDefined();
@@ -16,7 +16,7 @@ function found(id: string, policy: object, options: LintOptions = {}): Finding[]
 }
 
 /** Leaves out what lint adds to a hint about leaks and losses. */
-const OWN_HINT = { isQuick: true };
+const UNEXTENDED_HINT = { isQuick: true };
 
 type Case = [id: string, why: string, rules: object[], paths: string[]];
 
@@ -32,19 +32,29 @@ test.each<Case>([
     'stars of resources and URLs are wildcards',
     [
       { level: 'None', nonResourceURLs: ['*'] },
-      { ...REST, resources: [{ resources: ['*'] }] },
+      { ...CATCH_ALL, resources: [{ resources: ['*'] }] },
     ],
     [],
   ],
-  ['AP009', 'methods on URLs', [{ ...REST, verbs: ['get', 'post', 'head'], nonResourceURLs: ['/x'] }], []],
-  ['AP009', 'list on a URL', [{ ...REST, verbs: ['list'], nonResourceURLs: ['/x'] }], ['rules[0].verbs[0]']],
-  ['AP009', 'either, where a rule is for both', [{ ...REST, verbs: ['list', 'post'] }], []],
+  [
+    'AP009',
+    'methods on URLs',
+    [{ ...CATCH_ALL, verbs: ['get', 'post', 'head'], nonResourceURLs: ['/x'] }],
+    [],
+  ],
+  [
+    'AP009',
+    'list on a URL',
+    [{ ...CATCH_ALL, verbs: ['list'], nonResourceURLs: ['/x'] }],
+    ['rules[0].verbs[0]'],
+  ],
+  ['AP009', 'either, where a rule is for both', [{ ...CATCH_ALL, verbs: ['list', 'post'] }], []],
   [
     'AP006',
     'groups without a dot that Kubernetes does not have',
     [
       {
-        ...REST,
+        ...CATCH_ALL,
         resources: ['core', 'v1', 'rbac', 'apps', 'extensions', 'x.io'].map((group) => ({ group })),
       },
     ],
@@ -53,26 +63,26 @@ test.each<Case>([
   [
     'AP008',
     'patterns for groups of Kubernetes, which AP015 knows',
-    [{ ...REST, users: ['system:serviceaccount:kube-system:*', 'kube-*'] }],
+    [{ ...CATCH_ALL, users: ['system:serviceaccount:kube-system:*', 'kube-*'] }],
     ['rules[0].users[1]'],
   ],
   [
     'AP010',
     'the subresource of another',
-    [{ ...REST, resources: [{ resources: ['pods/scale'] }] }],
+    [{ ...CATCH_ALL, resources: [{ resources: ['pods/scale'] }] }],
     ['rules[0].resources[0].resources[0]'],
   ],
   [
     'AP010',
     'groups that nobody knows',
-    [{ ...REST, resources: [{ group: 'example.com', resources: ['widgets'] }] }],
+    [{ ...CATCH_ALL, resources: [{ group: 'example.com', resources: ['widgets'] }] }],
     [],
   ],
-  ['AP010', 'wildcards', [{ ...REST, resources: [{ resources: ['*', 'pods/*', '*/scale'] }] }], []],
+  ['AP010', 'wildcards', [{ ...CATCH_ALL, resources: [{ resources: ['*', 'pods/*', '*/scale'] }] }], []],
   [
     'AP010',
     'the parent of a wildcard',
-    [{ ...REST, resources: [{ resources: ['pod/*'] }] }],
+    [{ ...CATCH_ALL, resources: [{ resources: ['pod/*'] }] }],
     ['rules[0].resources[0].resources[0]'],
   ],
   [
@@ -80,115 +90,124 @@ test.each<Case>([
     'accounts of distributions',
     [
       {
-        ...REST,
+        ...CATCH_ALL,
         users: ['system:kube-proxy', 'system:k3s-controller', 'system:admin', 'eks:node-manager', 'kubelet'],
       },
-      { ...REST, userGroups: ['system:kube-scheduler', 'system:node-proxier', 'system:authenticated:oauth'] },
-      { ...REST, users: ['system:kube-proxy'], userGroups: ['system:node-proxier'] },
-      { ...REST, users: ['system:node:a'], userGroups: ['system:bootstrappers'] },
+      {
+        ...CATCH_ALL,
+        userGroups: ['system:kube-scheduler', 'system:node-proxier', 'system:authenticated:oauth'],
+      },
+      { ...CATCH_ALL, users: ['system:kube-proxy'], userGroups: ['system:node-proxier'] },
+      { ...CATCH_ALL, users: ['system:node:a'], userGroups: ['system:bootstrappers'] },
     ],
     [],
   ],
   [
     'AP015',
     'one of the users is in one of the groups',
-    [{ ...REST, users: ['jane', 'system:node:a'], userGroups: ['system:nodes', 'system:serviceaccounts'] }],
+    [
+      {
+        ...CATCH_ALL,
+        users: ['jane', 'system:node:a'],
+        userGroups: ['system:nodes', 'system:serviceaccounts'],
+      },
+    ],
     [],
   ],
 
-  ['AP014', 'a None that takes everything is the finding of AP011', [{ level: 'None' }, REST], []],
-  ['AP014', 'one that anybody reaches', [{ level: 'None', verbs: ['get'] }, REST], []],
+  ['AP014', 'a None that takes everything is the finding of AP011', [{ level: 'None' }, CATCH_ALL], []],
+  ['AP014', 'one that anybody reaches', [{ level: 'None', verbs: ['get'] }, CATCH_ALL], []],
   [
     'AP014',
     'all stages of an ordinary request',
-    [{ ...REST, omitStages: ['RequestReceived', 'ResponseComplete'] }],
+    [{ ...CATCH_ALL, omitStages: ['RequestReceived', 'ResponseComplete'] }],
     ['rules[0].omitStages'],
   ],
   [
     'AP021',
     'a read at Request has no body',
-    [{ level: 'Request', verbs: ['get', 'list', 'watch'] }, REST],
+    [{ level: 'Request', verbs: ['get', 'list', 'watch'] }, CATCH_ALL],
     [],
   ],
   [
     'AP021',
     'at RequestResponse it has',
-    [{ level: 'RequestResponse', verbs: ['get'] }, REST],
+    [{ level: 'RequestResponse', verbs: ['get'] }, CATCH_ALL],
     ['rules[0].level'],
   ],
-  ['AP021', 'for one user alone', [{ level: 'Request', users: ['a'] }, REST], ['rules[0].level']],
+  ['AP021', 'for one user alone', [{ level: 'Request', users: ['a'] }, CATCH_ALL], ['rules[0].level']],
   [
     'AP021',
     'a token request holds no token',
-    [{ level: 'Request', resources: [{ resources: ['serviceaccounts/token'] }] }, REST],
+    [{ level: 'Request', resources: [{ resources: ['serviceaccounts/token'] }] }, CATCH_ALL],
     [],
   ],
   [
     'AP021',
     'the response does',
-    [{ level: 'RequestResponse', resources: [{ resources: ['serviceaccounts/token'] }] }, REST],
+    [{ level: 'RequestResponse', resources: [{ resources: ['serviceaccounts/token'] }] }, CATCH_ALL],
     ['rules[0].level'],
   ],
   [
     'AP021',
     'certificate requests hold nothing',
-    [{ level: 'RequestResponse', resources: [{ group: 'certificates.k8s.io' }] }, REST],
+    [{ level: 'RequestResponse', resources: [{ group: 'certificates.k8s.io' }] }, CATCH_ALL],
     [],
   ],
   [
     'AP021',
     'OAuth tokens',
-    [{ level: 'Request', resources: [{ group: 'oauth.openshift.io' }] }, REST],
+    [{ level: 'Request', resources: [{ group: 'oauth.openshift.io' }] }, CATCH_ALL],
     ['rules[0].level'],
   ],
   [
     'AP021',
     'without ResponseComplete there is no body',
-    [secrets('Request', { omitStages: ['ResponseComplete'] }), REST],
+    [secrets('Request', { omitStages: ['ResponseComplete'] }), CATCH_ALL],
     [],
   ],
-  ['AP025', 'get is forgotten', [{ ...REST, verbs: ['create'] }, { level: 'None' }], ['rules[0]']],
-  ['AP025', 'create is forgotten', [{ ...REST, verbs: ['get'] }, { level: 'None' }], ['rules[0]']],
-  ['AP025', 'both are there', [{ ...REST, verbs: ['get', 'create'] }, { level: 'None' }], []],
+  ['AP025', 'get is forgotten', [{ ...CATCH_ALL, verbs: ['create'] }, { level: 'None' }], ['rules[0]']],
+  ['AP025', 'create is forgotten', [{ ...CATCH_ALL, verbs: ['get'] }, { level: 'None' }], ['rules[0]']],
+  ['AP025', 'both are there', [{ ...CATCH_ALL, verbs: ['get', 'create'] }, { level: 'None' }], []],
   [
     'AP025',
     'neither is meant',
-    [{ ...REST, resources: [{ resources: ['secrets'] }] }, { level: 'None' }],
+    [{ ...CATCH_ALL, resources: [{ resources: ['secrets'] }] }, { level: 'None' }],
     [],
   ],
-  ['AP027', 'at Metadata', [REST], ['rules[0].level']],
-  ['AP027', 'reads may be', [{ ...REST, verbs: ['get', 'list', 'watch'] }, { level: 'Request' }], []],
-  ['AP027', 'deletes grant nothing', [{ ...REST, verbs: ['delete'] }, { level: 'Request' }], []],
+  ['AP027', 'at Metadata', [CATCH_ALL], ['rules[0].level']],
+  ['AP027', 'reads may be', [{ ...CATCH_ALL, verbs: ['get', 'list', 'watch'] }, { level: 'Request' }], []],
+  ['AP027', 'deletes grant nothing', [{ ...CATCH_ALL, verbs: ['delete'] }, { level: 'Request' }], []],
   [
     'AP031',
     'Panic, of a rule',
-    [{ ...REST, omitStages: ['RequestReceived', 'Panic'] }],
+    [{ ...CATCH_ALL, omitStages: ['RequestReceived', 'Panic'] }],
     ['rules[0].omitStages[1]'],
   ],
   [
     'AP031',
     'of a rule that records nothing',
-    [{ level: 'None', omitStages: ['Panic'], users: ['a'] }, REST],
+    [{ level: 'None', omitStages: ['Panic'], users: ['a'] }, CATCH_ALL],
     [],
   ],
   [
     'AP031',
     'failed logins have ResponseStarted alone',
-    [{ ...REST, omitStages: ['ResponseStarted'] }],
+    [{ ...CATCH_ALL, omitStages: ['ResponseStarted'] }],
     ['rules[0].omitStages[0]'],
   ],
   [
     'AP031',
     'a rule that decides none of them',
-    [{ ...REST, users: ['a'], omitStages: ['ResponseStarted'] }, REST],
+    [{ ...CATCH_ALL, users: ['a'], omitStages: ['ResponseStarted'] }, CATCH_ALL],
     [],
   ],
   [
     'AP032',
     'a rule that omits it',
     [
-      { ...REST, users: ['a'] },
-      { ...REST, omitStages: ['RequestReceived'] },
+      { ...CATCH_ALL, users: ['a'] },
+      { ...CATCH_ALL, omitStages: ['RequestReceived'] },
     ],
     [],
   ],
@@ -196,48 +215,53 @@ test.each<Case>([
   [
     'AP034',
     'after a rule that takes the reads',
-    [{ ...REST, verbs: ['get', 'list', 'watch'] }, { level: 'RequestResponse' }],
+    [{ ...CATCH_ALL, verbs: ['get', 'list', 'watch'] }, { level: 'RequestResponse' }],
     [],
   ],
   [
     'AP037',
     'namespaces themselves',
-    [{ ...REST, namespaces: ['a'], resources: [{ resources: ['namespaces', 'pods'] }] }],
+    [{ ...CATCH_ALL, namespaces: ['a'], resources: [{ resources: ['namespaces', 'pods'] }] }],
     [],
   ],
   [
     'AP038',
     'creates of subresources have a name',
-    [{ ...REST, verbs: ['create'], resources: [{ resources: ['pods/exec'], resourceNames: ['a'] }] }],
+    [{ ...CATCH_ALL, verbs: ['create'], resources: [{ resources: ['pods/exec'], resourceNames: ['a'] }] }],
     [],
   ],
   [
     'AP038',
     'the name of collections',
-    [{ ...REST, verbs: ['list'], resources: [{ resources: ['pods'], resourceNames: [''] }] }],
+    [{ ...CATCH_ALL, verbs: ['list'], resources: [{ resources: ['pods'], resourceNames: [''] }] }],
     [],
   ],
-  ['AP038', 'without verbs', [{ ...REST, resources: [{ resources: ['pods'], resourceNames: ['a'] }] }], []],
+  [
+    'AP038',
+    'without verbs',
+    [{ ...CATCH_ALL, resources: [{ resources: ['pods'], resourceNames: ['a'] }] }],
+    [],
+  ],
   [
     'AP039',
     'another rule names it',
     [
       { level: 'Request', resources: [{ resources: ['deployments'], group: 'apps' }] },
-      { ...REST, resources: [{ group: 'apps', resources: ['deployments/scale'] }] },
-      REST,
+      { ...CATCH_ALL, resources: [{ group: 'apps', resources: ['deployments/scale'] }] },
+      CATCH_ALL,
     ],
     [],
   ],
   [
     'AP039',
     'the status is for controllers',
-    [{ level: 'Request', resources: [{ resources: ['services'] }] }, REST],
+    [{ level: 'Request', resources: [{ resources: ['services'] }] }, CATCH_ALL],
     [],
   ],
   [
     'AP039',
     'reads only',
-    [{ level: 'Request', verbs: ['get'], resources: [{ resources: ['pods'] }] }, REST],
+    [{ level: 'Request', verbs: ['get'], resources: [{ resources: ['pods'] }] }, CATCH_ALL],
     [],
   ],
   [
@@ -247,9 +271,9 @@ test.each<Case>([
     ['rules'],
   ],
   ['AP040', 'a condition', [{ level: 'RequestResponse', verbs: ['get'] }], ['rules']],
-  ['AP042', 'two hundred rules', Array.from({ length: 200 }, () => REST), []],
-  ['AP042', 'three hundred thousand bytes', [{ ...REST, users: ['u'.repeat(300_000)] }], ['rules']],
-  ['AP046', 'when the rest is recorded', [{ level: 'Request', users: ['system:anonymous'] }, REST], []],
+  ['AP042', 'two hundred rules', Array.from({ length: 200 }, () => CATCH_ALL), []],
+  ['AP042', 'three hundred thousand bytes', [{ ...CATCH_ALL, users: ['u'.repeat(300_000)] }], ['rules']],
+  ['AP046', 'when the rest is recorded', [{ level: 'Request', users: ['system:anonymous'] }, CATCH_ALL], []],
   ['AP046', 'a rule that drops them', [{ level: 'None', users: ['system:anonymous'] }], []],
   [
     'AP034',
@@ -269,20 +293,24 @@ test.each<Case>([
     'kubelets list by name',
     [
       { level: 'None', verbs: ['list'], resources: [{ resources: ['configmaps'], resourceNames: ['a'] }] },
-      REST,
+      CATCH_ALL,
     ],
     [],
   ],
   [
     'AP055',
     'another rule records deletecollection',
-    [{ ...REST, verbs: ['delete'], resources: [{ resources: ['pods'] }] }, REST],
+    [{ ...CATCH_ALL, verbs: ['delete'], resources: [{ resources: ['pods'] }] }, CATCH_ALL],
     [],
   ],
   [
     'AP055',
     'a later rule drops it',
-    [{ ...REST, verbs: ['delete'], namespaces: ['a'] }, { level: 'None', verbs: ['deletecollection'] }, REST],
+    [
+      { ...CATCH_ALL, verbs: ['delete'], namespaces: ['a'] },
+      { level: 'None', verbs: ['deletecollection'] },
+      CATCH_ALL,
+    ],
     ['rules[0].verbs'],
   ],
   [
@@ -290,7 +318,7 @@ test.each<Case>([
     'objects that go one by one',
     [
       {
-        ...REST,
+        ...CATCH_ALL,
         verbs: ['delete'],
         resources: [
           { resources: ['namespaces', 'pods/exec'] },
@@ -304,13 +332,13 @@ test.each<Case>([
     'AP025',
     'a rule for the other verb',
     [
-      { ...REST, verbs: ['create'], resources: [{ resources: ['pods/exec'] }] },
-      { ...REST, verbs: ['get'], resources: [{ resources: ['pods/exec'] }] },
+      { ...CATCH_ALL, verbs: ['create'], resources: [{ resources: ['pods/exec'] }] },
+      { ...CATCH_ALL, verbs: ['get'], resources: [{ resources: ['pods/exec'] }] },
     ],
     [],
   ],
-  ['AP009', 'a rule that is never reached', [REST, { ...REST, verbs: ['get', 'POST'] }], []],
-  ['AP011', 'a rule that matches nothing anyway', [REST, { ...REST, verbs: ['POST'] }], []],
+  ['AP009', 'a rule that is never reached', [CATCH_ALL, { ...CATCH_ALL, verbs: ['get', 'POST'] }], []],
+  ['AP011', 'a rule that matches nothing anyway', [CATCH_ALL, { ...CATCH_ALL, verbs: ['POST'] }], []],
   ['AP033', 'reads and deletions at Request', [{ level: 'Request', verbs: ['get', 'list', 'delete'] }], []],
   [
     'AP034',
@@ -318,11 +346,11 @@ test.each<Case>([
     [{ level: 'RequestResponse', resources: [{ resources: ['deployments'] }] }],
     [],
   ],
-  ['AP050', 'the API server itself', [{ level: 'None', users: ['system:apiserver'] }, REST], []],
+  ['AP050', 'the API server itself', [{ level: 'None', users: ['system:apiserver'] }, CATCH_ALL], []],
   [
     'AP011',
     'a rule that only strangers reach',
-    [{ ...REST, userGroups: ['system:authenticated'] }, { level: 'None', namespaces: ['a'] }, REST],
+    [{ ...CATCH_ALL, userGroups: ['system:authenticated'] }, { level: 'None', namespaces: ['a'] }, CATCH_ALL],
     ['rules[0]'],
   ],
   [
@@ -330,14 +358,14 @@ test.each<Case>([
     'a rule for failed reads',
     [
       { level: 'None', userGroups: ['system:authenticated'], verbs: ['get'] },
-      { ...REST, verbs: ['get'] },
+      { ...CATCH_ALL, verbs: ['get'] },
     ],
     [],
   ],
   [
     'AP032',
     'the first rule that is reached',
-    [{ level: 'None', verbs: ['get'] }, { ...REST, verbs: ['get'] }, REST],
+    [{ level: 'None', verbs: ['get'] }, { ...CATCH_ALL, verbs: ['get'] }, CATCH_ALL],
     ['rules[2]'],
   ],
   [
@@ -345,7 +373,7 @@ test.each<Case>([
     'ServiceAccounts by short names',
     [
       {
-        ...REST,
+        ...CATCH_ALL,
         users: ['kube-system/coredns', 'kube-system:coredns', 'my-operator', 'default', 'jane', 'oidc:jane'],
       },
     ],
@@ -355,26 +383,26 @@ test.each<Case>([
   [
     'AP050',
     'noise',
-    [{ level: 'None', resources: [{ resources: ['events'] }], verbs: ['create'] }, REST],
+    [{ level: 'None', resources: [{ resources: ['events'] }], verbs: ['create'] }, CATCH_ALL],
     [],
   ],
   [
     'AP050',
     'health checks of anybody',
-    [{ level: 'None', nonResourceURLs: ['/healthz*', '/readyz'] }, REST],
+    [{ level: 'None', nonResourceURLs: ['/healthz*', '/readyz'] }, CATCH_ALL],
     [],
   ],
   [
     'AP050',
     'reads of some nodes',
-    [{ level: 'None', userGroups: ['system:nodes'], resources: [{ resources: ['nodes'] }] }, REST],
+    [{ level: 'None', userGroups: ['system:nodes'], resources: [{ resources: ['nodes'] }] }, CATCH_ALL],
     [],
   ],
-  ['AP050', 'exec is a read', [{ level: 'None', verbs: ['get'] }, REST], ['rules[0]']],
-  ['AP050', 'administrators', [{ level: 'None', userGroups: ['system:masters'] }, REST], ['rules[0]']],
-  ['AP050', 'after a rule that takes what matters', [REST, { level: 'None' }], []],
-  ['AP050', 'what no rule names', [{ ...REST, resources: [{ resources: ['pods'] }] }], ['rules']],
-  ['AP050', 'anonymous requests', [{ level: 'None', users: ['system:anonymous'] }, REST], ['rules[0]']],
+  ['AP050', 'exec is a read', [{ level: 'None', verbs: ['get'] }, CATCH_ALL], ['rules[0]']],
+  ['AP050', 'administrators', [{ level: 'None', userGroups: ['system:masters'] }, CATCH_ALL], ['rules[0]']],
+  ['AP050', 'after a rule that takes what matters', [CATCH_ALL, { level: 'None' }], []],
+  ['AP050', 'what no rule names', [{ ...CATCH_ALL, resources: [{ resources: ['pods'] }] }], ['rules']],
+  ['AP050', 'anonymous requests', [{ level: 'None', users: ['system:anonymous'] }, CATCH_ALL], ['rules[0]']],
   ['AP047', 'discovery', [{ level: 'RequestResponse', nonResourceURLs: ['/api*'] }], []],
   ['AP047', 'URLs', [{ level: 'Request', nonResourceURLs: ['/metrics'] }], ['rules[0].level']],
   [
@@ -394,13 +422,13 @@ test.each<Case>([
     'AP047',
     'an object that another rule takes',
     [
-      { ...REST, resources: [{ resources: ['pods'] }] },
+      { ...CATCH_ALL, resources: [{ resources: ['pods'] }] },
       { level: 'Request', resources: [{ resources: ['pods', 'pods/exec'] }] },
     ],
     ['rules[1].level'],
   ],
 ])('%s: %s', (id, _, rules, paths) => {
-  expect(found(id, { rules }).map(({ path }) => path)).toEqual(paths);
+  expect(listFindings(id, { rules }).map(({ path }) => path)).toEqual(paths);
 });
 
 type Advice = [rule: object, messagesAndHints: [message: string, hint: string][]];
@@ -486,7 +514,7 @@ test.each<Advice>([
     [['none of the users is in one of the groups, so this rule matches no request', 'leave userGroups out']],
   ],
 ])('AP015 about %j: the hint suggests the right name or field', (rule, expected) => {
-  const findings = found('AP015', { rules: [{ level: 'None', ...rule }, REST] }, OWN_HINT);
+  const findings = listFindings('AP015', { rules: [{ level: 'None', ...rule }, CATCH_ALL] }, UNEXTENDED_HINT);
   expect(findings.map(({ message, hint }) => [message, hint])).toEqual(expected);
 });
 
@@ -495,32 +523,38 @@ test('AP006 names the group of the resources', () => {
     { group: 'v1', resources: ['deployments'] },
     { group: 'core', resources: ['pods'] },
   ];
-  expect(found('AP006', { rules: [{ ...REST, resources }] }).map(({ hint }) => hint)).toEqual([
+  expect(listFindings('AP006', { rules: [{ ...CATCH_ALL, resources }] }).map(({ hint }) => hint)).toEqual([
     'write apps',
     'write ""',
   ]);
 });
 
 test('AP006w is only about fields that were meant as conditions', () => {
-  const rulesWith = (field: object) => {
+  const lintField = (field: object) => {
     const content = readPolicySpec({ policy: { rules: [{ level: 'Metadata', ...field }] } });
     return lintPolicy(content).findings.filter(({ id }) => id === 'AP006w');
   };
-  expect(rulesWith({ user: ['jane'] })).toHaveLength(1);
+  expect(lintField({ user: ['jane'] })).toHaveLength(1);
   for (const field of [{ omitStage: [] }, { stages: [] }, { description: 'all' }])
-    expect(rulesWith(field)).toEqual([]);
+    expect(lintField(field)).toEqual([]);
 });
 
 test('AP014 names the place with the stage that matters', () => {
   const [omitStages, ofRule] = [['RequestReceived'], ['ResponseComplete']];
-  const pathWith = (policy: object) => found('AP014', policy).map(({ path }) => path);
-  expect(pathWith({ omitStages, rules: [{ ...REST, omitStages: ofRule }] })).toEqual(['rules[0].omitStages']);
-  expect(pathWith({ omitStages: ofRule, rules: [{ ...REST, omitStages }] })).toEqual(['omitStages']);
+  const listPaths = (policy: object) => listFindings('AP014', policy).map(({ path }) => path);
+  expect(listPaths({ omitStages, rules: [{ ...CATCH_ALL, omitStages: ofRule }] })).toEqual([
+    'rules[0].omitStages',
+  ]);
+  expect(listPaths({ omitStages: ofRule, rules: [{ ...CATCH_ALL, omitStages }] })).toEqual(['omitStages']);
 });
 
 test('AP011 does not advise to remove the last rule if one before it drops everything', () => {
-  const rules = [{ level: 'Metadata', resources: [{ resources: ['secrets'] }] }, { level: 'None' }, REST];
-  expect(found('AP011', { rules })).toMatchObject([
+  const rules = [
+    { level: 'Metadata', resources: [{ resources: ['secrets'] }] },
+    { level: 'None' },
+    CATCH_ALL,
+  ];
+  expect(listFindings('AP011', { rules })).toMatchObject([
     {
       severity: 'warning',
       path: 'rules[1]',
@@ -530,22 +564,23 @@ test('AP011 does not advise to remove the last rule if one before it drops every
 });
 
 test('AP051 is not about approvals of certificates, which kubectl sends as an update', () => {
-  const rulesFor = (name: string) => {
+  const lintResource = (name: string) => {
     const resources = [{ group: 'certificates.k8s.io', resources: [name] }];
-    return found('AP051', { rules: [{ level: 'Request', verbs: ['update'], resources }, REST] });
+    return listFindings('AP051', { rules: [{ level: 'Request', verbs: ['update'], resources }, CATCH_ALL] });
   };
-  expect(rulesFor('certificatesigningrequests/approval')).toEqual([]);
-  expect(rulesFor('certificatesigningrequests')).toHaveLength(1);
+  expect(lintResource('certificatesigningrequests/approval')).toEqual([]);
+  expect(lintResource('certificatesigningrequests')).toHaveLength(1);
 });
 
 test('AP008 does not advise to drop everything', () => {
-  const hints = (rule: object) => found('AP008', { rules: [rule, REST] }).map(({ hint }) => hint);
+  const listHints = (rule: object) =>
+    listFindings('AP008', { rules: [rule, CATCH_ALL] }).map(({ hint }) => hint);
   const everything = 'remove the field to match everything';
-  expect(hints({ level: 'None', users: ['*'], verbs: ['get'] })).toEqual([
+  expect(listHints({ level: 'None', users: ['*'], verbs: ['get'] })).toEqual([
     `${everything}. The policy then drops kubectl exec, and more`,
   ]);
-  expect(hints({ level: 'Metadata', users: ['*'] })).toEqual([everything]);
-  expect(hints({ level: 'None', users: ['*'] })).toEqual([
+  expect(listHints({ level: 'Metadata', users: ['*'] })).toEqual([everything]);
+  expect(listHints({ level: 'None', users: ['*'] })).toEqual([
     'remove the rule, because without this field it drops every request',
   ]);
 });
@@ -589,25 +624,25 @@ test.each<[group: string, resources: string[], hints: string[]]>([
   ['policy', ['podsecuritypolicies'], ['remove the rule']],
   ['policy', ['podsecuritypolicies', 'poddisruptionbudgets'], ['remove the name']],
   ['cert-manager.io', ['Certificate'], ['write the lower-case plural, as kubectl api-resources does']],
-])('AP010 in group "%s", about %j: the hint says what to write', (group, resources, hints) => {
-  const findings = found(
+])('AP010 in group "%s", about %j: the hint says what to write', (group, resources, listHints) => {
+  const findings = listFindings(
     'AP010',
-    { rules: [{ level: 'None', resources: [{ group, resources }] }, REST] },
-    OWN_HINT,
+    { rules: [{ level: 'None', resources: [{ group, resources }] }, CATCH_ALL] },
+    UNEXTENDED_HINT,
   );
-  expect(findings.map(({ hint }) => hint)).toEqual(hints);
+  expect(findings.map(({ hint }) => hint)).toEqual(listHints);
 });
 
 test('AP010 is an info for names that are also in the right group, and for removed kinds', () => {
-  const entries = (...resources: object[]) => ({ rules: [{ ...REST, resources }, REST] });
+  const entries = (...resources: object[]) => ({ rules: [{ ...CATCH_ALL, resources }, CATCH_ALL] });
   const old = { group: 'extensions', resources: ['deployments'] };
   const removed = { group: 'policy', resources: ['podsecuritypolicies'] };
-  const severities = (policy: object, options = {}) =>
-    found('AP010', policy, options).map(({ severity }) => severity);
-  expect(severities(entries(old))).toEqual(['warning']);
-  expect(severities(entries(old, { group: 'apps' }))).toEqual(['info']);
-  expect(severities(entries(removed))).toEqual(['info']);
-  expect(severities(entries(removed), { version: { major: 1, minor: 24 } })).toEqual([]);
+  const listSeverities = (policy: object, options = {}) =>
+    listFindings('AP010', policy, options).map(({ severity }) => severity);
+  expect(listSeverities(entries(old))).toEqual(['warning']);
+  expect(listSeverities(entries(old, { group: 'apps' }))).toEqual(['info']);
+  expect(listSeverities(entries(removed))).toEqual(['info']);
+  expect(listSeverities(entries(removed), { version: { major: 1, minor: 24 } })).toEqual([]);
 });
 
 test.each<[verbs: string[], resource: string, hints: string[]]>([
@@ -624,38 +659,38 @@ test.each<[verbs: string[], resource: string, hints: string[]]>([
   [['create', 'POST'], 'pods', ['remove it, because the list has create already']],
   [['read', 'write'], 'pods', ['remove the field to match every verb']],
   [['delte'], 'pods', ['write delete']],
-])('AP009 about %j of %s: the hint says what to write', (verbs, resource, hints) => {
-  const findings = found('AP009', {
+])('AP009 about %j of %s: the hint says what to write', (verbs, resource, listHints) => {
+  const findings = listFindings('AP009', {
     rules: [{ level: 'None', verbs, resources: [{ resources: [resource] }] }],
   });
-  expect(findings.map(({ hint }) => hint)).toEqual(hints);
+  expect(findings.map(({ hint }) => hint)).toEqual(listHints);
 });
 
 describe('AP011', () => {
-  const one = (i: number) => ({ level: 'Metadata', namespaces: [`n${i}`] });
+  const buildRule = (i: number) => ({ level: 'Metadata', namespaces: [`n${i}`] });
 
   test('names the earlier rules that match all requests, ten at most', () => {
-    const messageBehind = (count: number) => {
-      const rules = Array.from({ length: count }, (_, i) => one(i));
+    const getShadowMessage = (count: number) => {
+      const rules = Array.from({ length: count }, (_, i) => buildRule(i));
       const namespaces = rules.flatMap((rule) => rule.namespaces);
-      return found('AP011', { rules: [...rules, { level: 'None', namespaces }, REST] })[0];
+      return listFindings('AP011', { rules: [...rules, { level: 'None', namespaces }, CATCH_ALL] })[0];
     };
-    expect(messageBehind(3)).toMatchObject({
+    expect(getShadowMessage(3)).toMatchObject({
       path: 'rules[3]',
       message:
         'no request reaches this rule, because rule 1, rule 2 and rule 3 together match all its requests',
     });
-    expect(messageBehind(12)?.message).toContain('rule 10 and 2 more together match');
+    expect(getShadowMessage(12)?.message).toContain('rule 10 and 2 more together match');
   });
 
   test('is a single finding, at the rule that matches every request', () => {
     const rules = [
       secrets('None'),
-      REST,
+      CATCH_ALL,
       { level: 'Request', users: ['a'] },
       { level: 'Request', users: ['b'] },
     ];
-    expect(found('AP011', { rules })).toMatchObject([
+    expect(listFindings('AP011', { rules })).toMatchObject([
       {
         path: 'rules[1]',
         severity: 'warning',
@@ -666,49 +701,51 @@ describe('AP011', () => {
   });
 
   test('is an error if the policy records nothing', () => {
-    expect(found('AP011', { rules: [{ level: 'None' }, REST] })).toMatchObject([
+    expect(listFindings('AP011', { rules: [{ level: 'None' }, CATCH_ALL] })).toMatchObject([
       { path: 'rules[0]', severity: 'error', hint: 'remove this rule, because rule 2 is for the rest' },
     ]);
   });
 
   test('is an info if the rule only repeats another', () => {
-    expect(found('AP011', { rules: [REST, one(1)] })).toMatchObject([
+    expect(listFindings('AP011', { rules: [CATCH_ALL, buildRule(1)] })).toMatchObject([
       { path: 'rules[1]', severity: 'info', hint: 'remove it' },
     ]);
   });
 });
 
 test('AP021 covers credential kinds from the options, and ConfigMaps under the profile cis', () => {
-  const policy = { rules: [{ level: 'Request', resources: [{ group: 'example.com' }] }, REST] };
+  const policy = { rules: [{ level: 'Request', resources: [{ group: 'example.com' }] }, CATCH_ALL] };
   const credentials = [{ group: 'example.com', resources: ['widgets'] }];
-  expect(found('AP021', policy)).toEqual([]);
-  expect(found('AP021', policy, { credentials })).toMatchObject([
+  expect(listFindings('AP021', policy)).toEqual([]);
+  expect(listFindings('AP021', policy, { credentials })).toMatchObject([
     { witness: { request: { apiGroup: 'example.com', resource: 'widgets', verb: 'create' } } },
   ]);
-  const maps = { rules: [{ level: 'Request', resources: [{ resources: ['configmaps'] }] }, REST] };
-  expect(found('AP021', maps)).toEqual([]);
-  expect(found('AP021', maps, { profiles: ['cis'] })).toMatchObject([{ hint: 'write level: Metadata' }]);
-  expect(found('AP021', maps, { profiles: ['stig'] })).toEqual([]);
+  const maps = { rules: [{ level: 'Request', resources: [{ resources: ['configmaps'] }] }, CATCH_ALL] };
+  expect(listFindings('AP021', maps)).toEqual([]);
+  expect(listFindings('AP021', maps, { profiles: ['cis'] })).toMatchObject([
+    { hint: 'write level: Metadata' },
+  ]);
+  expect(listFindings('AP021', maps, { profiles: ['stig'] })).toEqual([]);
 });
 
 test('AP050 lists the important requests that a rule drops, the worst first', () => {
-  const losses = (rule: object, profile: Profile = 'baseline') =>
-    found('AP050', { rules: [rule, REST] }, { profiles: [profile] })[0];
-  expect(losses({ level: 'None', verbs: ['get', 'list', 'watch'] })).toMatchObject({
+  const findLoss = (rule: object, profile: Profile = 'baseline') =>
+    listFindings('AP050', { rules: [rule, CATCH_ALL] }, { profiles: [profile] })[0];
+  expect(findLoss({ level: 'None', verbs: ['get', 'list', 'watch'] })).toMatchObject({
     severity: 'warning',
     message:
       'this rule drops kubectl exec, access to secrets, requests through the API proxy, failed logins (401) and anonymous requests',
     witness: { request: { verb: 'get', subresource: 'exec' } },
   });
-  expect(losses({ level: 'None', verbs: ['get'] }, 'cis')?.severity).toBe('error');
+  expect(findLoss({ level: 'None', verbs: ['get'] }, 'cis')?.severity).toBe('error');
   const controllers = { level: 'None', users: ['system:kube-controller-manager'] };
-  expect(losses({ ...controllers, verbs: ['get'] })?.severity).toBe('info');
-  expect(losses(controllers)?.severity).toBe('warning');
+  expect(findLoss({ ...controllers, verbs: ['get'] })?.severity).toBe('info');
+  expect(findLoss(controllers)?.severity).toBe('warning');
 });
 
 test('AP050 does not name kubectl exec where another rule records it', () => {
   const exec = { level: 'Metadata', resources: [{ resources: ['pods/exec'] }] };
-  const [finding] = found('AP050', { rules: [exec, { level: 'None', verbs: ['get'] }, REST] });
+  const [finding] = listFindings('AP050', { rules: [exec, { level: 'None', verbs: ['get'] }, CATCH_ALL] });
   expect(finding).toMatchObject({
     message: expect.stringContaining('drops kubectl attach, access to secrets') as unknown,
     witness: { request: { subresource: 'attach' } },
@@ -717,7 +754,7 @@ test('AP050 does not name kubectl exec where another rule records it', () => {
 
 test('AP035 names only the noise that the policy records', () => {
   const dropped = { level: 'None', resources: [{ group: 'coordination.k8s.io' }, { resources: ['events'] }] };
-  const [finding] = found('AP035', { rules: [dropped, REST] });
+  const [finding] = listFindings('AP035', { rules: [dropped, CATCH_ALL] });
   expect(finding).toMatchObject({
     path: 'rules[1]',
     message: expect.not.stringMatching(/leases|[ ,]events/) as unknown,
@@ -727,8 +764,8 @@ test('AP035 names only the noise that the policy records', () => {
 
 test('AP044 reports omitManagedFields of rules, too', () => {
   const policy = { omitManagedFields: true, rules: [{ level: 'Request', omitManagedFields: false }] };
-  const at = (minor: number) =>
-    found('AP044', policy, { version: { major: 1, minor } }).map(({ path }) => path);
-  expect(at(22).sort()).toEqual(['omitManagedFields', 'rules[0].omitManagedFields']);
-  expect(at(23)).toEqual([]);
+  const lintForVersion = (minor: number) =>
+    listFindings('AP044', policy, { version: { major: 1, minor } }).map(({ path }) => path);
+  expect(lintForVersion(22).sort()).toEqual(['omitManagedFields', 'rules[0].omitManagedFields']);
+  expect(lintForVersion(23)).toEqual([]);
 });

@@ -3,15 +3,15 @@ import type { LintRule } from '../../../../src/analysis/lint/rule.ts';
 import { readMinimum } from '../../../../src/analysis/minimum/minimum.ts';
 
 /** Returns the example of a lint rule as a whole policy file. */
-export function exampleFile(text: string): string {
+export function toExampleFile(text: string): string {
   return text.startsWith('apiVersion') ? `${text}\n` : `apiVersion: audit.k8s.io/v1\nkind: Policy\n${text}\n`;
 }
 
 /** Returns the options for the examples of a lint rule. */
-export function exampleOptions({ profiles, docs: { version, minimum } }: LintRule): LintOptions {
+export function toExampleOptions({ profiles, docs: { version, minimum } }: LintRule): LintOptions {
   return {
     profiles: profiles.slice(0, 1),
     ...(version && { version }),
-    ...(minimum && { minimums: [readMinimum(exampleFile(minimum)).minimum!] }),
+    ...(minimum && { minimums: [readMinimum(toExampleFile(minimum)).minimum!] }),
   };
 }

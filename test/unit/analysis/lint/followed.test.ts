@@ -17,7 +17,7 @@ const MAX_STEPS = 4;
 /** Ids of the findings about rules that match nothing. */
 const MATCHES_NOTHING = /^AP(?:00\d|010|015|052)$/;
 
-interface Told {
+interface Advice {
   code: string;
   path: string;
   suggestion?: string | undefined;
@@ -25,30 +25,30 @@ interface Told {
 }
 
 /** Returns the first problem of validate, or else the first finding of lint about a rule that matches nothing. */
-function toldAbout(rule: Rule): Told | undefined {
+function findAdvice(rule: Rule): Advice | undefined {
   const content = readPolicySpec({ policy: { rules: [rule] } });
   const [problem] = content.problems;
-  if (problem !== undefined) return { ...problem, text: textOf(problem) };
+  if (problem !== undefined) return { ...problem, text: getAdviceMessage(problem) };
   const { findings } = lintPolicy(content, { profiles: ['allow-list'] });
   const finding = findings.find(({ id }) => MATCHES_NOTHING.test(id));
   return finding && { code: finding.id, path: finding.path, text: finding.hint };
 }
 
-function textOf({ message, advice = message }: Problem): string {
+function getAdviceMessage({ message, advice = message }: Problem): string {
   return advice;
 }
 
-function follow(rule: Rule): Rule {
+function followAdvice(rule: Rule): Rule {
   let followed = rule;
   for (let step = 0; step < MAX_STEPS; step++) {
-    const told = toldAbout(followed);
-    if (told === undefined) return followed;
-    followed = apply(followed, told);
+    const advice = findAdvice(followed);
+    if (advice === undefined) return followed;
+    followed = apply(followed, advice);
   }
-  throw new Error(`still wrong: ${JSON.stringify([rule, followed, toldAbout(followed)])}`);
+  throw new Error(`still wrong: ${JSON.stringify([rule, followed, findAdvice(followed)])}`);
 }
 
-function apply(rule: Rule, { code, path, suggestion, text }: Told): Rule {
+function apply(rule: Rule, { code, path, suggestion, text }: Advice): Rule {
   const [, written = ''] = /\bwrite (.*?)(?: in a rule without nonResourceURLs)?$/.exec(text) ?? [];
   const [, entry] = /resources\[(\d+)\]/.exec(path) ?? [];
   const resources = [...((rule.resources ?? []) as Rule[])];
@@ -88,7 +88,7 @@ describe.each(KNOWN_RESOURCES.filter(({ subresource }) => ['', 'status', 'exec']
     });
     const matches = (rule: Rule, groups: readonly string[]) =>
       groups.some((apiGroup) =>
-        compileRule({ level: 'None', ...follow({ level: 'None', ...rule }) })({
+        compileRule({ level: 'None', ...followAdvice({ level: 'None', ...rule }) })({
           ...parseRequest('get', url),
           apiGroup,
           user: 'jane',
@@ -139,7 +139,7 @@ test.each([
   ['*/healthz', '/healthz'],
   ['/*/healthz', '/healthz'],
 ])('the URL %s becomes %s', (written, right) => {
-  expect(follow({ level: 'None', nonResourceURLs: [written] })).toEqual({
+  expect(followAdvice({ level: 'None', nonResourceURLs: [written] })).toEqual({
     level: 'None',
     nonResourceURLs: [right],
   });
@@ -162,9 +162,9 @@ test('resources of several groups become several entries', () => {
     { group: '', resources: ['pods'] },
     { group: 'apps', resources: ['deployments'] },
   ];
-  expect(follow({ level: 'None', resources })).toEqual({ level: 'None', resources: right });
+  expect(followAdvice({ level: 'None', resources })).toEqual({ level: 'None', resources: right });
   const rbac = [{ apiGroups: ['', 'apps'], resources: ['pods', 'deployments'] }];
-  expect(follow({ level: 'None', resources: rbac })).toEqual({ level: 'None', resources: right });
+  expect(followAdvice({ level: 'None', resources: rbac })).toEqual({ level: 'None', resources: right });
 });
 
 test.each<[wrong: Rule, right: Rule]>([
@@ -193,7 +193,7 @@ test.each<[wrong: Rule, right: Rule]>([
   [{ Level: 'metadata' }, { level: 'Metadata' }],
 ])('%j becomes %j', (wrong, right) => {
   const level = 'Level' in wrong ? {} : { level: 'None' };
-  expect(follow({ ...level, ...wrong })).toEqual({ ...level, ...right });
+  expect(followAdvice({ ...level, ...wrong })).toEqual({ ...level, ...right });
 });
 
 test('a group without its version is suggested for any resource', () => {

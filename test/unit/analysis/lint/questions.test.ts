@@ -1,37 +1,39 @@
-import { answersOf } from '../../../../src/analysis/lint/questions.ts';
+import { answerQuestions } from '../../../../src/analysis/lint/questions.ts';
 import type { PolicyRule } from '../../../../src/policy/types.ts';
 import { renderQuestions } from '../../../../src/logs/report/questions.ts';
 
-const REST = { level: 'Metadata' };
+const CATCH_ALL = { level: 'Metadata' };
 
 test.each<[string, PolicyRule[], string[]]>([
-  ['everything is recorded', [REST], ['yes 0', 'yes 0', 'yes 0']],
+  ['everything is recorded', [CATCH_ALL], ['yes 0', 'yes 0', 'yes 0']],
   [
     'reads are dropped',
-    [{ level: 'None', verbs: ['get', 'list', 'watch'] }, REST],
+    [{ level: 'None', verbs: ['get', 'list', 'watch'] }, CATCH_ALL],
     ['no 0', 'only in part 0', 'yes 1'],
   ],
   [
     'only secrets are recorded',
-    [{ ...REST, resources: [{ resources: ['secrets'] }] }],
+    [{ ...CATCH_ALL, resources: [{ resources: ['secrets'] }] }],
     ['yes 0', 'no -1', 'no -1'],
   ],
   [
     'the API server is dropped',
-    [{ level: 'None', users: ['system:apiserver'] }, REST],
+    [{ level: 'None', users: ['system:apiserver'] }, CATCH_ALL],
     ['yes 1', 'yes 1', 'yes 1'],
   ],
   [
     'only strangers are recorded',
-    [{ level: 'None', userGroups: ['system:authenticated'] }, REST],
+    [{ level: 'None', userGroups: ['system:authenticated'] }, CATCH_ALL],
     ['no 0', 'no 0', 'no 0'],
   ],
 ])('the three answers if %s', (_, rules, expected) => {
-  expect(answersOf({ rules }).map(({ answer, example }) => `${answer} ${example?.rule}`)).toEqual(expected);
+  expect(answerQuestions({ rules }).map(({ answer, example }) => `${answer} ${example?.rule}`)).toEqual(
+    expected,
+  );
 });
 
 test('a line names the rule, and for a part an example that stays text', () => {
-  const answers = answersOf({ rules: [{ level: 'None', users: ['a&b'], verbs: ['get'] }, REST] });
+  const answers = answerQuestions({ rules: [{ level: 'None', users: ['a&b'], verbs: ['get'] }, CATCH_ALL] });
   const text = renderQuestions(answers, (rule) => `rule ${rule + 1}`).toString();
   expect(text).toMatch(
     /who read a secret: <b>only in part<\/b>, because rule 1 drops user=.*a&(?:amp|#38);b.* verb=get secrets/,

@@ -1,31 +1,31 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { exampleFile, exampleOptions } from './example.ts';
+import { toExampleFile, toExampleOptions } from './example.ts';
 import { type LintRule, type Profile, PROFILES } from '../../../../src/analysis/lint/rule.ts';
 import { LINT_RULES } from '../../../../src/analysis/lint/registry.ts';
 import { PROBLEMS, type Problem, type ProblemCode } from '../../../../src/policy/problem.ts';
 import { lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { lintText } from './lint-text.ts';
 
-const found = (text: string, rule: LintRule): string[] => {
-  const { findings } = lintText(exampleFile(text), exampleOptions(rule));
+const listFindings = (text: string, rule: LintRule): string[] => {
+  const { findings } = lintText(toExampleFile(text), toExampleOptions(rule));
   return findings.filter(({ id }) => id === rule.id).map(({ severity }) => severity);
 };
-const named = LINT_RULES.map((rule) => [rule.id, rule] as const);
+const rulesById = LINT_RULES.map((rule) => [rule.id, rule] as const);
 
 describe('the examples of a rule', () => {
-  test.each(named)('%s: the bad one has the finding', (_, rule) => {
-    expect(found(rule.docs.bad, rule)).toContain(rule.severity);
+  test.each(rulesById)('%s: the bad one has the finding', (_, rule) => {
+    expect(listFindings(rule.docs.bad, rule)).toContain(rule.severity);
   });
 
-  test.each(named)('%s: the good one has not', (_, rule) => {
-    const severities = found(rule.docs.good, rule);
+  test.each(rulesById)('%s: the good one has not', (_, rule) => {
+    const severities = listFindings(rule.docs.good, rule);
     expect(severities.filter((severity) => severity !== 'info')).toEqual([]);
     expect(rule.severity === 'info' ? severities : []).toEqual([]);
   });
 
-  test.each(named)('%s: both have a place, and the finding says what to do', (_, rule) => {
-    const { findings } = lintText(exampleFile(rule.docs.bad), exampleOptions(rule));
+  test.each(rulesById)('%s: both have a place, and the finding says what to do', (_, rule) => {
+    const { findings } = lintText(toExampleFile(rule.docs.bad), toExampleOptions(rule));
     for (const { position, message, hint } of findings) {
       expect(position).toBeDefined();
       expect(message).not.toMatch(/[.\n]$/);

@@ -1,4 +1,4 @@
-import { countVerdicts, scoreText } from '../../../corpus/lint/score.ts';
+import { countVerdicts, scorePolicy } from '../../../corpus/lint/score.ts';
 
 const policy = (...above: string[]) => `apiVersion: audit.k8s.io/v1
 kind: Policy
@@ -11,7 +11,7 @@ ${above.map((line) => `  # ${line}\n`).join('')}  - level: RequestResponse
   - level: Metadata
 `;
 const counts = (...above: string[]) =>
-  countVerdicts(scoreText('x.yaml', `# profile: allow-list\n${policy(...above)}`));
+  countVerdicts(scorePolicy('x.yaml', `# profile: allow-list\n${policy(...above)}`));
 
 test.each([
   ['a finding that nobody allows is false', [], { useful: 0, noise: 0, false: 1, missed: 1 }],

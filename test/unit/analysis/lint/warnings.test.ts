@@ -1,11 +1,11 @@
 import { readPolicyFile, readPolicySpec } from '../../../../src/policy/content.ts';
-import { lintWarnings } from '../../../../src/analysis/lint/warnings.ts';
+import { buildLintWarnings } from '../../../../src/analysis/lint/warnings.ts';
 
 const spec = (...rules: object[]) => readPolicySpec({ policy: { rules } });
 
 describe('lint warnings of the webhook', () => {
   test('errors come first, then warnings, with rule, path and example request', () => {
-    const warnings = lintWarnings(
+    const warnings = buildLintWarnings(
       spec({ level: 'Metadata', users: ['robot'], verbs: ['*'] }, { level: 'Request' }),
     );
     expect(warnings[0]).toBe('AP008 rule 1, verbs[0]: "*" is not a wildcard here, so it matches no request');
@@ -16,7 +16,7 @@ describe('lint warnings of the webhook', () => {
   });
 
   test('at most five, and the last says how many are left', () => {
-    const warnings = lintWarnings(
+    const warnings = buildLintWarnings(
       spec(...Array.from({ length: 9 }, () => ({ level: 'Metadata', verbs: ['POST'] })), { level: 'None' }),
     );
     expect(warnings).toHaveLength(5);
@@ -24,16 +24,19 @@ describe('lint warnings of the webhook', () => {
   });
 
   test('no infos', () => {
-    const warnings = lintWarnings(spec({ level: 'Metadata', userGroups: ['humans'] }, { level: 'None' }), {
-      profiles: ['allow-list'],
-    });
+    const warnings = buildLintWarnings(
+      spec({ level: 'Metadata', userGroups: ['humans'] }, { level: 'None' }),
+      {
+        profiles: ['allow-list'],
+      },
+    );
     expect(warnings).toEqual([]);
-    expect(lintWarnings(spec({ level: 'Metadata' })).join('\n')).not.toContain('AP032');
+    expect(buildLintWarnings(spec({ level: 'Metadata' })).join('\n')).not.toContain('AP032');
   });
 
   test('each warning is one short line, whatever the policy contains', () => {
     const long = `*${'x'.repeat(5000)}\u202e\n`;
-    for (const warning of lintWarnings(
+    for (const warning of buildLintWarnings(
       spec({ level: 'Metadata', users: [long], verbs: [long] }, { level: 'Metadata' }),
     )) {
       expect(warning.length).toBeLessThanOrEqual(256);
@@ -42,8 +45,8 @@ describe('lint warnings of the webhook', () => {
   });
 
   test('a refused policy: the warning gives the reason', () => {
-    expect(lintWarnings(readPolicyFile('apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: []\n'))).toEqual([
-      expect.stringMatching(/^AP002 rules: loaded illegal policy with 0 rules/),
-    ]);
+    expect(
+      buildLintWarnings(readPolicyFile('apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: []\n')),
+    ).toEqual([expect.stringMatching(/^AP002 rules: loaded illegal policy with 0 rules/)]);
   });
 });

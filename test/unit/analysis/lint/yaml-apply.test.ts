@@ -3,30 +3,35 @@ import { readPolicySpec } from '../../../../src/policy/content.ts';
 import type { AuditPolicy } from '../../../../src/policy/types.ts';
 
 const omitStages = ['RequestReceived'];
-const REST = { level: 'Metadata', omitStages };
-const RIGHTS = { level: 'Request', resources: [{ group: 'rbac.authorization.k8s.io' }] };
+const CATCH_ALL = { level: 'Metadata', omitStages };
+const RBAC_RULE = { level: 'Request', resources: [{ group: 'rbac.authorization.k8s.io' }] };
 
 /** Returns the paths of the AP049 findings. */
-function found(policy: AuditPolicy, options: LintOptions): string[] {
+function listFindings(policy: AuditPolicy, options: LintOptions): string[] {
   const { findings } = lintPolicy(readPolicySpec({ policy }), options);
   return findings.filter(({ id }) => id === 'AP049').map(({ path }) => path);
 }
 
 test.each<[string, AuditPolicy, string[]]>([
-  ['omitted by the policy', { omitStages, rules: [RIGHTS, REST] }, ['omitStages[0]']],
+  ['omitted by the policy', { omitStages, rules: [RBAC_RULE, CATCH_ALL] }, ['omitStages[0]']],
   [
     'omitted by the policy, two rules',
-    { omitStages, rules: [RIGHTS, { level: 'Request' }] },
+    { omitStages, rules: [RBAC_RULE, { level: 'Request' }] },
     ['omitStages[0]'],
   ],
-  ['omitted by the rule', { rules: [{ ...RIGHTS, omitStages }, REST] }, ['rules[0].omitStages[0]']],
+  ['omitted by the rule', { rules: [{ ...RBAC_RULE, omitStages }, CATCH_ALL] }, ['rules[0].omitStages[0]']],
   ['with responses', { rules: [{ level: 'RequestResponse', omitStages }] }, ['rules[0].omitStages[0]']],
-  ['kept for changes of permissions', { rules: [RIGHTS, { level: 'Request', omitStages }] }, []],
-  ['level Metadata', { omitStages, rules: [{ ...RIGHTS, level: 'Metadata' }, REST] }, []],
-  ['other verbs', { omitStages, rules: [{ ...RIGHTS, verbs: ['create', 'delete'] }, REST] }, []],
-  ['other kinds', { omitStages, rules: [{ level: 'Request', resources: [{ group: 'apps' }] }, REST] }, []],
+  ['kept for changes of permissions', { rules: [RBAC_RULE, { level: 'Request', omitStages }] }, []],
+  ['level Metadata', { omitStages, rules: [{ ...RBAC_RULE, level: 'Metadata' }, CATCH_ALL] }, []],
+  ['other verbs', { omitStages, rules: [{ ...RBAC_RULE, verbs: ['create', 'delete'] }, CATCH_ALL] }, []],
+  [
+    'other kinds',
+    { omitStages, rules: [{ level: 'Request', resources: [{ group: 'apps' }] }, CATCH_ALL] },
+    [],
+  ],
 ])('AP049: %s', (_, policy, places) => {
-  for (const minor of [34, 36]) expect(found(policy, { version: { major: 1, minor } })).toEqual(places);
+  for (const minor of [34, 36])
+    expect(listFindings(policy, { version: { major: 1, minor } })).toEqual(places);
   for (const options of [{ version: { major: 1, minor: 37 } }, {}])
-    expect(found(policy, options)).toEqual([]);
+    expect(listFindings(policy, options)).toEqual([]);
 });

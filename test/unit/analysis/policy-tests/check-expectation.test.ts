@@ -1,5 +1,5 @@
 import {
-  commentAbove,
+  readCommentAbove,
   checkExpectation,
   type CommentedPolicy,
 } from '../../../../src/analysis/policy-tests/expectation.ts';
@@ -14,12 +14,12 @@ const TESTED: CommentedPolicy = {
       { level: 'Request', users: ['alice'] },
     ],
   },
-  commentOf: (rule) => ['Never what is  in it.', ''][rule] ?? '',
+  getComment: (rule) => ['Never what is  in it.', ''][rule] ?? '',
 };
 const SECRET: RequestSpec = { verb: 'get', resource: 'secrets', namespace: 'a', name: 'x' };
 const POD: RequestSpec = { verb: 'get', resource: 'pods', namespace: 'a', name: 'x' };
 
-const failures = (spec: RequestSpec, expected: Expectation): readonly string[] =>
+const listFailures = (spec: RequestSpec, expected: Expectation): readonly string[] =>
   checkExpectation(TESTED, toRequest(spec).request, expected).failures;
 
 test.each<[RequestSpec, Expectation]>([
@@ -38,7 +38,7 @@ test.each<[RequestSpec, Expectation]>([
     { level: 'Request', rule: 2 },
   ],
 ])('%j meets the expectation %j', (spec, expected) => {
-  expect(failures(spec, expected)).toEqual([]);
+  expect(listFailures(spec, expected)).toEqual([]);
 });
 
 test.each<[RequestSpec, Expectation, string[]]>([
@@ -67,7 +67,7 @@ test.each<[RequestSpec, Expectation, string[]]>([
     ],
   ],
 ])('%j does not meet the expectation %j', (spec, expected, said) => {
-  expect(failures(spec, expected)).toEqual(said);
+  expect(listFailures(spec, expected)).toEqual(said);
 });
 
 test.each([
@@ -77,5 +77,5 @@ test.each([
   ['- x', 1, ''],
   ['# a', 9, 'a'],
 ])('the comment above a line: %j, %d', (text, line, comment) => {
-  expect(commentAbove(text, line)).toBe(comment);
+  expect(readCommentAbove(text, line)).toBe(comment);
 });

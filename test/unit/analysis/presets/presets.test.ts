@@ -1,7 +1,12 @@
 import { fingerprint } from '../../../../src/policy/hash.ts';
 import { compilePolicy, type Decision, type Evaluator } from '../../../../src/policy/evaluate.ts';
 import { PRESETS } from '../../../../src/analysis/presets/all.ts';
-import { K0S_APIS, KUBERNETES_APIS, type Preset, policyOf } from '../../../../src/analysis/presets/preset.ts';
+import {
+  K0S_APIS,
+  KUBERNETES_APIS,
+  type Preset,
+  toAuditPolicy,
+} from '../../../../src/analysis/presets/preset.ts';
 import { API_RESOURCES } from '../../../../src/policy/kubernetes-api.ts';
 import { parseKubernetesVersion } from '../../../../src/policy/kubernetes-version.ts';
 import { toRequest, type RequestSpec } from '../../../../src/analysis/request-parsing/request-spec.ts';
@@ -10,10 +15,10 @@ import { validatePolicy } from '../../../../src/policy/validate.ts';
 import { RELEASES } from '../../../control-plane/releases.ts';
 
 const PARAMETERS = { knownApis: KUBERNETES_APIS, groups: ['oidc:admins', 'oidc:developers'] };
-const built = (preset: Preset): AuditPolicy => policyOf(preset.build(PARAMETERS));
-const EVERY = PRESETS.map((preset) => [preset.name, built(preset)] as const);
+const buildPolicy = (preset: Preset): AuditPolicy => toAuditPolicy(preset.build(PARAMETERS));
+const ALL_PRESETS = PRESETS.map((preset) => [preset.name, buildPolicy(preset)] as const);
 /** All presets except for those that leave out users or reads on purpose. */
-const WHOLE = EVERY.filter(([name]) => name !== 'humans' && name !== 'changes');
+const WHOLE_CLUSTER_PRESETS = ALL_PRESETS.filter(([name]) => name !== 'humans' && name !== 'changes');
 
 const evaluators = new WeakMap<AuditPolicy, Evaluator>();
 function decide(policy: AuditPolicy, spec: RequestSpec): Decision {
@@ -21,13 +26,13 @@ function decide(policy: AuditPolicy, spec: RequestSpec): Decision {
   evaluators.set(policy, evaluator);
   return evaluator(toRequest(spec).request);
 }
-const levelOf = (policy: AuditPolicy, spec: RequestSpec): string => decide(policy, spec).level;
+const getLevel = (policy: AuditPolicy, spec: RequestSpec): string => decide(policy, spec).level;
 /** Returns the levels that a policy gives to these requests, each level once. */
-const levelsOf = (policy: AuditPolicy, specs: readonly RequestSpec[]): string[] => [
-  ...new Set(specs.map((spec) => levelOf(policy, spec))),
+const listLevels = (policy: AuditPolicy, specs: readonly RequestSpec[]): string[] => [
+  ...new Set(specs.map((spec) => getLevel(policy, spec))),
 ];
-const ofPreset = (name: string): AuditPolicy => {
-  const found = EVERY.find(([each]) => each === name);
+const getPreset = (name: string): AuditPolicy => {
+  const found = ALL_PRESETS.find(([each]) => each === name);
   if (found === undefined) throw new Error(`no preset ${name}`);
   return found[1];
 };
@@ -44,21 +49,21 @@ const COMPONENTS: RequestSpec[] = [
   { user: 'system:serviceaccount:kube-system:coredns' },
 ];
 const ANONYMOUS: RequestSpec = { user: 'system:anonymous' };
-const PEOPLE: RequestSpec[] = [
+const HUMAN_USERS: RequestSpec[] = [
   { user: 'alice' },
   { user: 'alice', groups: ['oidc:admins'] },
   { user: 'root', groups: ['system:masters'] },
   ANONYMOUS,
   { user: 'system:serviceaccount:prod:app' },
 ];
-const ANYBODY: RequestSpec[] = [...COMPONENTS, ...PEOPLE, { noUser: true }];
-const USERS = [...COMPONENTS, ...PEOPLE].filter((who) => who !== ANONYMOUS);
+const ALL_REQUESTERS: RequestSpec[] = [...COMPONENTS, ...HUMAN_USERS, { noUser: true }];
+const USERS = [...COMPONENTS, ...HUMAN_USERS].filter((who) => who !== ANONYMOUS);
 const VERBS = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
 const READS = VERBS.slice(0, 3);
 const WRITES = VERBS.slice(3);
 
 /** Returns one request for each combination of user, verb and namespace. */
-function by(
+function buildRequests(
   users: readonly RequestSpec[],
   verbs: readonly string[],
   namespaces: readonly string[],
@@ -69,7 +74,7 @@ function by(
   );
 }
 
-describe.each(EVERY)('%s', (_, policy) => {
+describe.each(ALL_PRESETS)('%s', (_, policy) => {
   test.each(RELEASES)('validation for kube-apiserver %s accepts the policy', (release) => {
     expect(validatePolicy(policy, parseKubernetesVersion(release)!)).toEqual([]);
   });
@@ -86,36 +91,42 @@ describe.each(EVERY)('%s', (_, policy) => {
       ['passwords', 'generators.external-secrets.io'],
     ] as const;
     for (const [resource, apiGroup] of kinds) {
-      const specs = by(ANYBODY, VERBS, ['kube-system', 'prod', ''], { resource, apiGroup, name: 'x' });
-      expect(levelsOf(policy, specs).filter((level) => rank(level) > rank('Metadata'))).toEqual([]);
+      const specs = buildRequests(ALL_REQUESTERS, VERBS, ['kube-system', 'prod', ''], {
+        resource,
+        apiGroup,
+        name: 'x',
+      });
+      expect(listLevels(policy, specs).filter((level) => rank(level) > rank('Metadata'))).toEqual([]);
     }
   });
 
   test('every request for a secret or a token is recorded at Metadata', () => {
     for (const resource of ['secrets', 'serviceaccounts/token'])
-      expect(levelsOf(policy, by(ANYBODY, VERBS, ['kube-system', 'prod', ''], { resource }))).toEqual([
-        'Metadata',
-      ]);
+      expect(
+        listLevels(policy, buildRequests(ALL_REQUESTERS, VERBS, ['kube-system', 'prod', ''], { resource })),
+      ).toEqual(['Metadata']);
   });
 
   test('reads are never recorded with their response', () => {
     const specs = API_RESOURCES.flatMap(({ resource, group }) =>
-      by(ANYBODY, ['get', 'list', 'watch'], ['prod'], { resource, apiGroup: group }),
+      buildRequests(ALL_REQUESTERS, ['get', 'list', 'watch'], ['prod'], { resource, apiGroup: group }),
     );
-    expect(levelsOf(policy, specs)).not.toContain('RequestResponse');
+    expect(listLevels(policy, specs)).not.toContain('RequestResponse');
   });
 
   test('the stage RequestReceived is omitted, except for changes of RBAC objects', () => {
-    const stagesOmitted = (verbs: readonly string[], isOfRights: boolean): string[] => {
+    const listOmittedStages = (verbs: readonly string[], isRbac: boolean): string[] => {
       const specs = API_RESOURCES.filter(
-        ({ group }) => (group === 'rbac.authorization.k8s.io') === isOfRights,
-      ).flatMap(({ resource, group }) => by(ANYBODY, verbs, ['prod'], { resource, apiGroup: group }));
+        ({ group }) => (group === 'rbac.authorization.k8s.io') === isRbac,
+      ).flatMap(({ resource, group }) =>
+        buildRequests(ALL_REQUESTERS, verbs, ['prod'], { resource, apiGroup: group }),
+      );
       const decisions = specs.map((spec) => decide(policy, spec)).filter(({ level }) => level !== 'None');
       return [...new Set(decisions.map(({ omitStages }) => omitStages.join()))];
     };
-    expect(stagesOmitted(VERBS, false)).toEqual(['RequestReceived']);
-    expect(stagesOmitted(READS, true).filter((stages) => stages !== 'RequestReceived')).toEqual([]);
-    expect(stagesOmitted(WRITES, true)).toEqual(['']);
+    expect(listOmittedStages(VERBS, false)).toEqual(['RequestReceived']);
+    expect(listOmittedStages(READS, true).filter((stages) => stages !== 'RequestReceived')).toEqual([]);
+    expect(listOmittedStages(WRITES, true)).toEqual(['']);
   });
 
   test('no rule appears twice', () => {
@@ -124,26 +135,26 @@ describe.each(EVERY)('%s', (_, policy) => {
   });
 });
 
-describe.each(WHOLE)('%s', (_, policy) => {
+describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
   test('failed logins (401) are recorded, and the last rule has no condition', () => {
     expect(policy.rules?.at(-1)).toEqual({ level: 'Metadata', omitStages: ['RequestReceived'] });
     for (const resource of ['pods', 'nodes', 'widgets'])
-      expect(levelOf(policy, { noUser: true, verb: 'list', resource })).toBe('Metadata');
-    expect(levelOf(policy, { noUser: true, url: '/metrics' })).toBe('Metadata');
+      expect(getLevel(policy, { noUser: true, verb: 'list', resource })).toBe('Metadata');
+    expect(getLevel(policy, { noUser: true, url: '/metrics' })).toBe('Metadata');
   });
 
   test.each(['/healthz', '/healthz/etcd', '/livez', '/readyz?verbose', '/version', '/openapi/v3'])(
     'a GET of %s is not recorded, but a POST is',
     (url) => {
-      for (const who of ANYBODY) expect(levelOf(policy, { ...who, url })).toBe('None');
-      expect(levelOf(policy, { user: 'alice', url, verb: 'post' })).toBe('Metadata');
+      for (const who of ALL_REQUESTERS) expect(getLevel(policy, { ...who, url })).toBe('None');
+      expect(getLevel(policy, { user: 'alice', url, verb: 'post' })).toBe('Metadata');
     },
   );
 
   test.each(['/api', '/apis', '/apis/apps', '/metrics', '/debug/pprof/profile', '/', '/logs'])(
     'a GET of %s is recorded',
     (url) => {
-      for (const who of ANYBODY) expect(levelOf(policy, { ...who, url })).toBe('Metadata');
+      for (const who of ALL_REQUESTERS) expect(getLevel(policy, { ...who, url })).toBe('Metadata');
     },
   );
 
@@ -184,8 +195,8 @@ describe.each(WHOLE)('%s', (_, policy) => {
       { user: 'system:serviceaccount:kube-system:coredns', verb: 'watch', resource: 'services' },
     ],
   ])('%s is not recorded, but the same request by another user is', (_, spec) => {
-    expect(levelOf(policy, spec)).toBe('None');
-    for (const who of PEOPLE) expect(levelOf(policy, { ...spec, groups: [], ...who })).not.toBe('None');
+    expect(getLevel(policy, spec)).toBe('None');
+    for (const who of HUMAN_USERS) expect(getLevel(policy, { ...spec, groups: [], ...who })).not.toBe('None');
   });
 
   test.each<[string, RequestSpec]>([
@@ -205,27 +216,31 @@ describe.each(WHOLE)('%s', (_, policy) => {
       { user: 'system:kube-proxy', verb: 'update', resource: 'endpoints', namespace: 'prod', name: 'x' },
     ],
   ])('%s is recorded', (_, spec) => {
-    expect(levelOf(policy, spec)).not.toBe('None');
+    expect(getLevel(policy, spec)).not.toBe('None');
   });
 
   test('exec, attach, port-forward and proxy requests are recorded for every user and verb', () => {
     const ways = ['exec', 'attach', 'portforward', 'proxy'].map((way) => `pods/${way}`);
     for (const resource of [...ways, 'services/proxy', 'nodes/proxy'])
-      expect(levelsOf(policy, by(ANYBODY, VERBS, ['prod'], { resource, name: 'x' }))).toEqual(['Metadata']);
-    const debug = by(ANYBODY, ['patch', 'update'], ['prod'], { resource: 'pods/ephemeralcontainers' });
-    expect(levelsOf(policy, debug)).not.toContain('None');
+      expect(
+        listLevels(policy, buildRequests(ALL_REQUESTERS, VERBS, ['prod'], { resource, name: 'x' })),
+      ).toEqual(['Metadata']);
+    const debug = buildRequests(ALL_REQUESTERS, ['patch', 'update'], ['prod'], {
+      resource: 'pods/ephemeralcontainers',
+    });
+    expect(listLevels(policy, debug)).not.toContain('None');
   });
 
   test('changes of RBAC objects are recorded with their content', () => {
     for (const resource of ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings']) {
-      const levels = levelsOf(policy, by(ANYBODY, WRITES, ['prod'], { resource }));
+      const levels = listLevels(policy, buildRequests(ALL_REQUESTERS, WRITES, ['prod'], { resource }));
       expect(levels.filter((level) => rank(level) < rank('Request'))).toEqual([]);
     }
   });
 
   test('writes of custom resources are recorded without their content', () => {
     for (const verb of WRITES)
-      expect(levelOf(policy, { user: 'alice', verb, resource: 'widgets', apiGroup: 'example.com' })).toBe(
+      expect(getLevel(policy, { user: 'alice', verb, resource: 'widgets', apiGroup: 'example.com' })).toBe(
         'Metadata',
       );
   });
@@ -245,64 +260,65 @@ describe('the differences between the presets', () => {
     ['changes', 'Request', 'Metadata', 'Metadata'],
     ['humans', 'None', 'None', 'None'],
   ])('%s: a deployment at %s, an ingress at %s, a status at %s', (name, ...levels) => {
-    expect([deployment, ingress, status].map((spec) => levelOf(ofPreset(name), spec))).toEqual(levels);
+    expect([deployment, ingress, status].map((spec) => getLevel(getPreset(name), spec))).toEqual(levels);
   });
 
   test('k0rdent: the APIs of k0s are recorded with bodies, except for its Helm charts', () => {
     const write = { user: 'alice', verb: 'update', resource: 'x', namespace: 'kube-system' };
     for (const apiGroup of K0S_APIS)
-      expect(levelOf(ofPreset('k0rdent'), { ...write, apiGroup })).toBe('RequestResponse');
-    expect(levelOf(ofPreset('k0rdent'), { ...write, apiGroup: 'helm.k0sproject.io' })).toBe('Metadata');
+      expect(getLevel(getPreset('k0rdent'), { ...write, apiGroup })).toBe('RequestResponse');
+    expect(getLevel(getPreset('k0rdent'), { ...write, apiGroup: 'helm.k0sproject.io' })).toBe('Metadata');
   });
 
   test.each(['write-bodies', 'gke', 'k0rdent'])(
     '%s: only the given known APIs are recorded with bodies',
     (name) => {
       const preset = PRESETS.find((each) => each.name === name)!;
-      const policy = policyOf(preset.build({ groups: [], knownApis: ['apps', 'example.com'] }));
-      expect(rank(levelOf(policy, deployment))).toBeGreaterThan(rank('Metadata'));
-      expect(levelOf(policy, ingress)).toBe('Metadata');
+      const policy = toAuditPolicy(preset.build({ groups: [], knownApis: ['apps', 'example.com'] }));
+      expect(rank(getLevel(policy, deployment))).toBeGreaterThan(rank('Metadata'));
+      expect(getLevel(policy, ingress)).toBe('Metadata');
       expect(
-        rank(levelOf(policy, { ...deployment, resource: 'widgets', apiGroup: 'example.com' })),
+        rank(getLevel(policy, { ...deployment, resource: 'widgets', apiGroup: 'example.com' })),
       ).toBeGreaterThan(rank('Metadata'));
     },
   );
 
   test('changes: like baseline, but reads are recorded only for secrets, exec and failed logins', () => {
-    const [changes, baseline] = [ofPreset('changes'), ofPreset('baseline')];
+    const [changes, baseline] = [getPreset('changes'), getPreset('baseline')];
     const ways = ['exec', 'attach', 'portforward', 'proxy'].map((way) => `pods/${way}`);
     const kept = ['secrets', 'serviceaccounts/token', ...ways, 'services/proxy', 'nodes/proxy'];
     for (const { resource, group } of API_RESOURCES) {
       const what = { resource, apiGroup: group };
-      const writes = by(ANYBODY, WRITES, ['prod'], what);
-      expect(writes.map((spec) => levelOf(changes, spec))).toEqual(
-        writes.map((spec) => levelOf(baseline, spec)),
+      const writes = buildRequests(ALL_REQUESTERS, WRITES, ['prod'], what);
+      expect(writes.map((spec) => getLevel(changes, spec))).toEqual(
+        writes.map((spec) => getLevel(baseline, spec)),
       );
-      const reads = by(USERS, READS, ['prod'], what);
-      expect(levelsOf(changes, reads)).toEqual([kept.includes(resource) ? 'Metadata' : 'None']);
-      expect(levelsOf(changes, by([{ noUser: true }, ANONYMOUS], READS, ['prod'], what))).toEqual([
-        'Metadata',
-      ]);
+      const reads = buildRequests(USERS, READS, ['prod'], what);
+      expect(listLevels(changes, reads)).toEqual([kept.includes(resource) ? 'Metadata' : 'None']);
+      expect(
+        listLevels(changes, buildRequests([{ noUser: true }, ANONYMOUS], READS, ['prod'], what)),
+      ).toEqual(['Metadata']);
     }
     for (const url of ['/apis', '/metrics']) {
-      for (const verb of ['get', 'head']) expect(levelOf(changes, { user: 'alice', url, verb })).toBe('None');
-      expect(levelOf(changes, { user: 'alice', url, verb: 'post' })).toBe('Metadata');
-      expect(levelOf(changes, { noUser: true, url })).toBe('Metadata');
+      for (const verb of ['get', 'head'])
+        expect(getLevel(changes, { user: 'alice', url, verb })).toBe('None');
+      expect(getLevel(changes, { user: 'alice', url, verb: 'post' })).toBe('Metadata');
+      expect(getLevel(changes, { noUser: true, url })).toBe('Metadata');
     }
   });
 
   test('humans: the given groups are recorded, and ConfigMap requests of other users are not', () => {
-    const policy = ofPreset('humans');
+    const policy = getPreset('humans');
     for (const verb of VERBS) {
       for (const group of PARAMETERS.groups) {
         const admin = { user: 'alice', groups: [group], verb, namespace: 'prod' };
-        expect(levelOf(policy, { ...admin, resource: 'pods' })).toBe('Request');
-        expect(levelOf(policy, { ...admin, resource: 'configmaps' })).toBe('Metadata');
+        expect(getLevel(policy, { ...admin, resource: 'pods' })).toBe('Request');
+        expect(getLevel(policy, { ...admin, resource: 'configmaps' })).toBe('Metadata');
       }
       for (const who of [...COMPONENTS, { user: 'bob', groups: ['admins'] }, { noUser: true }])
-        expect(levelOf(policy, { ...who, verb, resource: 'configmaps', namespace: 'prod' })).toBe('None');
+        expect(getLevel(policy, { ...who, verb, resource: 'configmaps', namespace: 'prod' })).toBe('None');
     }
-    expect(levelOf(policy, { user: 'alice', groups: ['oidc:admins'], url: '/apis' })).toBe('Metadata');
+    expect(getLevel(policy, { user: 'alice', groups: ['oidc:admins'], url: '/apis' })).toBe('Metadata');
   });
 });
 
@@ -326,8 +342,8 @@ test('each preset has a summary, an audience and a reason for each rule', () => 
 
 test('two policies from one preset share no rules', () => {
   for (const preset of PRESETS) {
-    const [one, two] = [built(preset), built(preset)];
+    const [one, two] = [buildPolicy(preset), buildPolicy(preset)];
     for (const rule of one.rules ?? []) rule.verbs?.push('x');
-    expect(two).toEqual(built(preset));
+    expect(two).toEqual(buildPolicy(preset));
   }
 });

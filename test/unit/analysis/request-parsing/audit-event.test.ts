@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { requestOfEvent } from '../../../../src/analysis/request-parsing/audit-event.ts';
+import { toEventRequest } from '../../../../src/analysis/request-parsing/audit-event.ts';
 
 const EVENT = {
   kind: 'Event',
@@ -37,7 +37,7 @@ const REQUEST = {
 const NO_RESOURCE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subresource: '', name: '' };
 
 test('the request of an event has the authenticated user, not the impersonated one', () => {
-  expect(requestOfEvent(EVENT).request).toEqual(REQUEST);
+  expect(toEventRequest(EVENT).request).toEqual(REQUEST);
 });
 
 test.each<[string, object, object]>([
@@ -141,7 +141,7 @@ test.each<[string, object, object]>([
   ['a user without groups', { user: { username: 'a' } }, { user: 'a', groups: [] }],
   ['groups that are none', { user: { username: 'a', groups: [1, 'x', null] } }, { user: 'a', groups: ['x'] }],
 ])('%s', (_, change, expected) => {
-  expect(requestOfEvent({ ...EVENT, ...change }).request).toEqual({ ...REQUEST, ...expected });
+  expect(toEventRequest({ ...EVENT, ...change }).request).toEqual({ ...REQUEST, ...expected });
 });
 
 test.each<[string, object, boolean]>([
@@ -161,7 +161,7 @@ test.each<[string, object, boolean]>([
     false,
   ],
 ])('contradictions between URI and objectRef: %s', (_, change, isAmbiguous) => {
-  expect(requestOfEvent({ ...EVENT, ...change }).isAmbiguous).toBe(isAmbiguous);
+  expect(toEventRequest({ ...EVENT, ...change }).isAmbiguous).toBe(isAmbiguous);
 });
 
 test('an event with arbitrary fields gives a request with valid types', () => {
@@ -183,7 +183,7 @@ test('an event with arbitrary fields gives a request with valid types', () => {
   );
   fc.assert(
     fc.property(shaped, (value) => {
-      const { user, groups, isResourceRequest, ...texts } = requestOfEvent(value).request;
+      const { user, groups, isResourceRequest, ...texts } = toEventRequest(value).request;
       expect(user === null || user !== '').toBe(true);
       expect([...groups, ...Object.values(texts)].every((text) => typeof text === 'string')).toBe(true);
       expect(typeof isResourceRequest).toBe('boolean');

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { anyCharacter } from '../../../support/any-character.ts';
 import { COMMANDS } from '../../../../src/analysis/request-parsing/kubectl-commands.ts';
-import { kubectlRequests } from '../../../../src/analysis/request-parsing/kubectl.ts';
+import { predictRequests } from '../../../../src/analysis/request-parsing/kubectl.ts';
 import type { ManifestObject } from '../../../../src/analysis/request-parsing/kubectl-steps.ts';
-import { noteText, UnclearRequest } from '../../../../src/analysis/request-parsing/request-spec.ts';
-import { shellWords } from '../../../../src/analysis/request-parsing/kubectl-line.ts';
+import { formatNote, UnclearRequest } from '../../../../src/analysis/request-parsing/request-spec.ts';
+import { splitShellWords } from '../../../../src/analysis/request-parsing/kubectl-line.ts';
 
 const OBJECTS: ManifestObject[] = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'cm1' }];
 
@@ -12,8 +12,8 @@ const OBJECTS: ManifestObject[] = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 
  * Returns each request of a command as `verb resource[/sub][.group] namespace name`, with `-` for none. A `?` marks requests
  * that only prepare or wait for the main request.
  */
-function steps(line: string, objects?: readonly ManifestObject[]): string[] {
-  return kubectlRequests(shellWords(line), objects).steps.map(({ target, isMain }) => {
+function listSteps(line: string, objects?: readonly ManifestObject[]): string[] {
+  return predictRequests(splitShellWords(line), objects).steps.map(({ target, isMain }) => {
     const { verb, resource, subresource, apiGroup, namespace, name, path } = target;
     const main = isMain ? '' : ' ?';
     if (!target.isResourceRequest) return `${verb} ${path}${main}`;
@@ -23,7 +23,7 @@ function steps(line: string, objects?: readonly ManifestObject[]): string[] {
 }
 
 /** Requests that kubectl 1.36.3 sent to a kube-apiserver 1.36.3, in the order of the audit log. */
-const SEEN: [line: string, requests: string[]][] = [
+const RECORDED_REQUESTS: [line: string, requests: string[]][] = [
   ['kubectl get pods', ['list pods default -']],
   ['kubectl get pods -A', ['list pods - -']],
   ['kubectl get pod web', ['get pods default web']],
@@ -143,8 +143,8 @@ const SEEN: [line: string, requests: string[]][] = [
   ],
 ];
 
-test.each(SEEN)('as a real kubectl: %s', (line, requests) => {
-  expect(steps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
+test.each(RECORDED_REQUESTS)('as a real kubectl: %s', (line, requests) => {
+  expect(listSteps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
 });
 
 test.each<[string, string[]]>([
@@ -245,7 +245,7 @@ test.each<[string, string[]]>([
   ['get po', ['list pods default -']],
   ['kubectl apply -f cm.yaml --dry-run=client', ['get configmaps default cm1 ?']],
 ])('%s', (line, requests) => {
-  expect(steps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
+  expect(listSteps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
 });
 
 test('auth reconcile has the requests that kubectl 1.36.3 sent for missing, changed and rebound objects', () => {
@@ -256,7 +256,7 @@ test('auth reconcile has the requests that kubectl 1.36.3 sent for missing, chan
     ...OBJECTS,
   ];
   const requests = (flag: string): string[] =>
-    steps(`kubectl auth reconcile -f rbac.yaml ${flag}`, objects).map((one) =>
+    listSteps(`kubectl auth reconcile -f rbac.yaml ${flag}`, objects).map((one) =>
       one.replace('.rbac.authorization.k8s.io', ''),
     );
   expect(requests('--remove-extra-permissions')).toEqual([
@@ -280,7 +280,7 @@ test('objects of a file keep their own namespace, and may have a custom kind', (
     { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'Gateway', name: 'g' },
     { apiVersion: 'example.com/v1', kind: 'Mesh', name: 'm' },
   ];
-  expect(steps('kubectl apply --server-side -n b -f x.yaml', objects)).toEqual([
+  expect(listSteps('kubectl apply --server-side -n b -f x.yaml', objects)).toEqual([
     'patch policies.example.com a p',
     'patch clusterroles.rbac.authorization.k8s.io - r',
     'patch gateways.gateway.networking.k8s.io b g',
@@ -301,11 +301,11 @@ test.each<[string, string[]]>([
   ],
   ['kubectl get pods', []],
 ])('notes on %s', (line, notes) => {
-  expect(kubectlRequests(shellWords(line)).notes.map((note) => noteText(note))).toEqual(notes);
+  expect(predictRequests(splitShellWords(line)).notes.map((note) => formatNote(note))).toEqual(notes);
 });
 
 test('the API group of a custom resource can be given', () => {
-  const { steps: found } = kubectlRequests(['get', 'widgets'], undefined, 'example.com');
+  const { steps: found } = predictRequests(['get', 'widgets'], undefined, 'example.com');
   expect(found.map(({ target }) => target.apiGroup)).toEqual(['example.com']);
 });
 
@@ -334,9 +334,9 @@ test.each([
   ['kubectl get pods | grep x', 'the command line contains |, which is for a shell'],
   ['kubectl get pods "x', 'the command line has an opening " without a closing one'],
 ])('%s: refused as unclear, with the reason', (line, message) => {
-  const ask = (): unknown => steps(line);
-  expect(ask).toThrow(UnclearRequest);
-  expect(ask).toThrow(message);
+  const parse = (): unknown => listSteps(line);
+  expect(parse).toThrow(UnclearRequest);
+  expect(parse).toThrow(message);
 });
 
 test.each<[string, string[]]>([
@@ -347,7 +347,7 @@ test.each<[string, string[]]>([
   [`"a | b" '$(x)' "(ok)"`, ['a | b', '$(x)', '(ok)']],
   ['a \\\n  b\\\nc', ['a', 'bc']],
 ])('the words of %s', (line, words) => {
-  expect(shellWords(line)).toEqual(words);
+  expect(splitShellWords(line)).toEqual(words);
 });
 
 test('any kubectl command line gives complete requests or an UnclearRequest error', () => {
@@ -388,7 +388,7 @@ test('any kubectl command line gives complete requests or an UnclearRequest erro
   const line = fc.tuple(fc.constantFrom(...Object.keys(COMMANDS)), fc.array(word, { maxLength: 6 }));
   fc.assert(
     fc.property(line, ([command, words]) => {
-      const found = attempt(() => kubectlRequests([command, ...words], OBJECTS));
+      const found = attempt(() => predictRequests([command, ...words], OBJECTS));
       for (const { target } of found?.steps ?? []) {
         expect(target.verb).not.toBe('');
         expect(target.path.startsWith('/')).toBe(true);

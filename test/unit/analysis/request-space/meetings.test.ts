@@ -5,17 +5,21 @@ import { PolicyPair, type OverlapQuery, type Overlaps } from '../../../../src/an
 import type { Bounds } from '../../../../src/analysis/request-space/solver.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
 import { plainPolicy } from '../../support/arbitraries/policies.ts';
-import { everyRequest, served, small } from './small-world.ts';
+import { listAllRequests, validRequest, smallPolicy } from './small-world.ts';
 
 const rules = (...list: Partial<PolicyRule>[]): AuditPolicy => ({
   rules: list.map((rule) => ({ level: 'Metadata', ...rule })),
 });
-const overlaps = (a: AuditPolicy, b: AuditPolicy, asked: Bounds & OverlapQuery = {}) =>
-  new PolicyPair(a, b, asked).overlaps(asked);
-const pairsOf = ({ found }: Overlaps) => found.map(({ a, b }) => [a, b]);
+const overlaps = (a: AuditPolicy, b: AuditPolicy, options: Bounds & OverlapQuery = {}) =>
+  new PolicyPair(a, b, options).overlaps(options);
+const listPairs = ({ found }: Overlaps) => found.map(({ a, b }) => [a, b]);
 
 /** Returns the pairs of rules that decide these requests, in the order of `overlaps`. Requests that no rule matches come last. */
-function pairsSeen(a: AuditPolicy, b: AuditPolicy, requests: readonly RequestAttributes[]): number[][] {
+function listDecidingPairs(
+  a: AuditPolicy,
+  b: AuditPolicy,
+  requests: readonly RequestAttributes[],
+): number[][] {
   const [decideA, decideB] = [compilePolicy(a), compilePolicy(b)];
   const seen = new Map<number, number[]>();
   for (const one of requests) {
@@ -23,17 +27,17 @@ function pairsSeen(a: AuditPolicy, b: AuditPolicy, requests: readonly RequestAtt
     const key = ruleA * 1000 + ruleB;
     if (!seen.has(key)) seen.set(key, [ruleA, ruleB]);
   }
-  const place = (rule = -1) => (rule < 0 ? Infinity : rule);
+  const rankRule = (rule = -1) => (rule < 0 ? Infinity : rule);
   const compare = (x: number, y: number) => (x === y ? 0 : x - y);
   return [...seen.values()].sort(
-    ([a1, b1], [a2, b2]) => compare(place(a1), place(a2)) || compare(place(b1), place(b2)),
+    ([a1, b1], [a2, b2]) => compare(rankRule(a1), rankRule(a2)) || compare(rankRule(b1), rankRule(b2)),
   );
 }
 
-function expectTrueWitnesses(a: AuditPolicy, b: AuditPolicy, found: Overlaps): void {
+function expectValidWitnesses(a: AuditPolicy, b: AuditPolicy, found: Overlaps): void {
   const [decideA, decideB] = [compilePolicy(a), compilePolicy(b)];
   const real = found.found.map(({ request }) => [decideA(request).rule, decideB(request).rule]);
-  expect(real).toEqual(pairsOf(found));
+  expect(real).toEqual(listPairs(found));
 }
 
 describe('which rules of two policies decide the same requests', () => {
@@ -102,19 +106,19 @@ describe('which rules of two policies decide the same requests', () => {
     ],
   ])('%s', (_, a, b, expected) => {
     const found = overlaps(a, b);
-    expect(pairsOf(found)).toEqual(expected);
+    expect(listPairs(found)).toEqual(expected);
     expect(found.undecided).toEqual([]);
-    expectTrueWitnesses(a, b, found);
+    expectValidWitnesses(a, b, found);
   });
 
   test('the pairs of rules agree with evaluating requests one by one', () => {
-    const requests = everyRequest().filter(hasVerb);
+    const requests = listAllRequests().filter(hasVerb);
     fc.assert(
-      fc.property(small, small, (a, b) => {
+      fc.property(smallPolicy, smallPolicy, (a, b) => {
         const found = overlaps(a, b);
         expect(found.undecided).toEqual([]);
-        expect(pairsOf(found)).toEqual(pairsSeen(a, b, requests));
-        expectTrueWitnesses(a, b, found);
+        expect(listPairs(found)).toEqual(listDecidingPairs(a, b, requests));
+        expectValidWitnesses(a, b, found);
       }),
       { numRuns: 150 },
     );
@@ -125,12 +129,12 @@ describe('which rules of two policies decide the same requests', () => {
       fc.property(
         plainPolicy,
         plainPolicy,
-        fc.array(served, { minLength: 20, maxLength: 20 }),
+        fc.array(validRequest, { minLength: 20, maxLength: 20 }),
         (a, b, requests) => {
           const found = overlaps(a, b);
           expect(found.undecided).toEqual([]);
-          expectTrueWitnesses(a, b, found);
-          expect(pairsOf(found)).toEqual(expect.arrayContaining(pairsSeen(a, b, requests)));
+          expectValidWitnesses(a, b, found);
+          expect(listPairs(found)).toEqual(expect.arrayContaining(listDecidingPairs(a, b, requests)));
         },
       ),
       { numRuns: 500 },
@@ -139,32 +143,32 @@ describe('which rules of two policies decide the same requests', () => {
 
   test('only pairs that the caller calls relevant are returned', () => {
     const a = rules({ users: ['a'] }, { verbs: ['get'] }, {});
-    const asked: number[][] = [];
+    const options: number[][] = [];
     const found = overlaps(a, a, {
       isRelevant: (one, other) => {
-        asked.push([one, other]);
+        options.push([one, other]);
         return one === 1;
       },
     });
-    expect(pairsOf(found)).toEqual([[1, 1]]);
-    expect(asked).toContainEqual([0, 2]);
+    expect(listPairs(found)).toEqual([[1, 1]]);
+    expect(options).toContainEqual([0, 2]);
   });
 
   test('with excluded patterns, the pairs agree with evaluating all other requests', () => {
     const any = [{ resources: [{ group: '*' }] }, { isUnauthenticated: true }];
     const none = [{ resources: [{ group: '*', resources: ['*/log'] }] }, { verbs: ['list'], users: ['bob'] }];
     const isOut = none.map((pattern) => compileRule({ level: '', ...pattern }));
-    const requests = everyRequest()
+    const requests = listAllRequests()
       .filter(hasVerb)
       .filter(
         (one) => (one.isResourceRequest || one.user === null) && !isOut.some((matches) => matches(one)),
       );
     fc.assert(
-      fc.property(small, small, (a, b) => {
+      fc.property(smallPolicy, smallPolicy, (a, b) => {
         const found = overlaps(a, b, { within: () => ({ any, none }) });
         expect(found.undecided).toEqual([]);
-        expect(pairsOf(found)).toEqual(pairsSeen(a, b, requests));
-        expectTrueWitnesses(a, b, found);
+        expect(listPairs(found)).toEqual(listDecidingPairs(a, b, requests));
+        expectValidWitnesses(a, b, found);
       }),
       { numRuns: 100 },
     );
@@ -176,15 +180,15 @@ describe('which rules of two policies decide the same requests', () => {
       { nonResourceURLs: ['/api/*'], users: ['alice'] },
     ];
     const isRelevant = patterns.map((pattern) => compileRule({ level: '', ...pattern }));
-    const requests = everyRequest()
+    const requests = listAllRequests()
       .filter(hasVerb)
       .filter((one) => isRelevant.some((matches) => matches(one)));
     fc.assert(
-      fc.property(small, small, (a, b) => {
+      fc.property(smallPolicy, smallPolicy, (a, b) => {
         const found = overlaps(a, b, { within: () => ({ any: patterns }) });
         expect(found.undecided).toEqual([]);
-        expect(pairsOf(found)).toEqual(pairsSeen(a, b, requests));
-        expectTrueWitnesses(a, b, found);
+        expect(listPairs(found)).toEqual(listDecidingPairs(a, b, requests));
+        expectValidWitnesses(a, b, found);
         expect(found.found.every(({ request }) => isRelevant.some((matches) => matches(request)))).toBe(true);
       }),
       { numRuns: 100 },
@@ -201,17 +205,17 @@ describe('the limit of work', () => {
     ['all questions', { maxTotal: 200_000 }, { a: 49 }],
   ])('for %s: every pair is either found or reported as undecided', (_, bound, expected) => {
     const found = overlaps(groups, reversed, bound);
-    const isOpen = (a: number, b: number) =>
+    const isUndecided = (a: number, b: number) =>
       found.undecided.some((open) => open.a === a && (open.b ?? b) === b);
     const whole = overlaps(groups, reversed);
-    const missing = pairsOf(whole).filter(
-      ([a = -1, b = -1]) => !found.found.some((one) => one.a === a && one.b === b) && !isOpen(a, b),
+    const missing = listPairs(whole).filter(
+      ([a = -1, b = -1]) => !found.found.some((one) => one.a === a && one.b === b) && !isUndecided(a, b),
     );
     expect(whole).toMatchObject({ undecided: [], found: { length: 1276 } });
     expect(found.undecided).toContainEqual(expected);
     expect(found.found.length).toBeGreaterThan(0);
     expect(missing).toEqual([]);
-    expectTrueWitnesses(groups, reversed, found);
+    expectValidWitnesses(groups, reversed, found);
   });
 
   test('is not reached by a rule with a thousand parents and subresources', () => {
@@ -224,14 +228,14 @@ describe('the limit of work', () => {
     });
     const found = overlaps(large, rules({}));
     expect(found.undecided).toEqual([]);
-    expect(pairsOf(found)).toEqual([
+    expect(listPairs(found)).toEqual([
       [0, 0],
       [-1, 0],
     ]);
   });
 
   test('is not reached by two policies of a hundred rules', () => {
-    const policyWith = (level: string) =>
+    const buildLargePolicy = (level: string) =>
       rules(
         ...Array.from({ length: 99 }, (_, i) => ({
           level,
@@ -241,9 +245,9 @@ describe('the limit of work', () => {
         })),
         {},
       );
-    const found = overlaps(policyWith('Metadata'), policyWith('Request'));
+    const found = overlaps(buildLargePolicy('Metadata'), buildLargePolicy('Request'));
     expect(found.undecided).toEqual([]);
-    expect(pairsOf(found)).toEqual(Array.from({ length: 100 }, (_, i) => [i, i]));
+    expect(listPairs(found)).toEqual(Array.from({ length: 100 }, (_, i) => [i, i]));
   });
 
   test('lets a search in two policies of ten thousand rules end', () => {

@@ -4,24 +4,29 @@ import { PolicyPair } from '../../../../src/analysis/request-space/pair.ts';
 import type { RequestPattern } from '../../../../src/analysis/request-space/request-condition.ts';
 import type { AuditPolicy } from '../../../../src/policy/types.ts';
 import { plainPolicy } from '../../support/arbitraries/policies.ts';
-import { served } from './small-world.ts';
+import { validRequest } from './small-world.ts';
 
-const EVERY: RequestPattern = {};
+const ANY_REQUEST: RequestPattern = {};
 
 test('find returns a correct request, and misses no pair of rules that random requests reach', () => {
   fc.assert(
     fc.property(
       plainPolicy,
       plainPolicy,
-      fc.array(served, { minLength: 20, maxLength: 20 }),
+      fc.array(validRequest, { minLength: 20, maxLength: 20 }),
       (before, after, requests) => {
         const pair = new PolicyPair(before, after);
         const [decideBefore, decideAfter] = [compilePolicy(before), compilePolicy(after)];
         const decided = new Set(requests.map((one) => `${decideBefore(one).rule} ${decideAfter(one).rule}`));
-        const places = ({ rules = [] }: AuditPolicy) => [-1, ...rules.keys()];
-        const asked = places(before).flatMap((one) => places(after).map((other) => [one, other] as const));
+        const listRuleIndices = ({ rules = [] }: AuditPolicy) => [-1, ...rules.keys()];
+        const asked = listRuleIndices(before).flatMap((one) =>
+          listRuleIndices(after).map((other) => [one, other] as const),
+        );
         const wrong = asked.filter(([one, other]) => {
-          const found = pair.find({ any: [EVERY] }, (first, second) => first === one && second === other);
+          const found = pair.find(
+            { any: [ANY_REQUEST] },
+            (first, second) => first === one && second === other,
+          );
           if (typeof found !== 'object') return found === 'undecided' || decided.has(`${one} ${other}`);
           const rules = [found.a, found.b];
           const really = [decideBefore(found.request).rule, decideAfter(found.request).rule];
@@ -40,7 +45,7 @@ test('a search in two policies of nine thousand rules ends as undecided', () => 
     users: [`user-${i}`],
     verbs: ['get'],
   }));
-  expect(new PolicyPair({ rules }, { rules }).find({ any: [EVERY] }, () => false)).toBe('undecided');
+  expect(new PolicyPair({ rules }, { rules }).find({ any: [ANY_REQUEST] }, () => false)).toBe('undecided');
 });
 
 test('the search for matching rules counts towards the limit, even without a match', () => {
@@ -49,11 +54,11 @@ test('the search for matching rules counts towards the limit, even without a mat
     verbs: ['get'],
     resources: [{ group: `group-${i}` }],
   }));
-  const ask = (maxTotal: number) =>
+  const search = (maxTotal: number) =>
     new PolicyPair({ rules }, { rules }, { maxTotal }).find(
       { any: [{ verbs: ['list'] }] },
       (a, b) => a !== -1 || b !== -1,
     );
-  expect(ask(100_000)).toBeUndefined();
-  expect(ask(20)).toBe('undecided');
+  expect(search(100_000)).toBeUndefined();
+  expect(search(20)).toBe('undecided');
 });

@@ -7,7 +7,7 @@ import { plainVocabulary, policyOf, request } from '../../support/arbitraries/po
  * Requests that kube-apiserver can receive, so that a finding can show them as examples. It splits a path at every `/`, so no
  * part of a path has one. Its resources have certain verbs, and no account is called `*`.
  */
-export const served = request.filter(
+export const validRequest = request.filter(
   (one) =>
     ![one.resource, one.subresource].some((part) => part.includes('/')) &&
     ![one.user, ...one.groups].includes('*') &&
@@ -16,7 +16,7 @@ export const served = request.filter(
 
 const words = (...choices: string[]) => fc.constantFrom(...choices);
 /** Policies with so few different words that a test can try every sort of request that they distinguish. */
-export const small = policyOf({
+export const smallPolicy = policyOf({
   ...plainVocabulary,
   user: words('alice', 'bob'),
   userGroup: words('dev', 'ops'),
@@ -29,7 +29,7 @@ export const small = policyOf({
 });
 
 /** Returns at least one request of each sort that the policies of `small` can distinguish. */
-export function everyRequest(): RequestAttributes[] {
+export function listAllRequests(): RequestAttributes[] {
   const identities = [
     { user: null, groups: [] },
     ...['alice', 'bob', 'zoe'].flatMap((user) =>

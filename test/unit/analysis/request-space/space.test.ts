@@ -5,14 +5,14 @@ import type { RequestPattern } from '../../../../src/analysis/request-space/requ
 import { RequestSpace } from '../../../../src/analysis/request-space/space.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
 import { plainPolicy } from '../../support/arbitraries/policies.ts';
-import { everyRequest, served, small } from './small-world.ts';
+import { listAllRequests, validRequest, smallPolicy } from './small-world.ts';
 
 const rules = (...list: Partial<PolicyRule>[]): AuditPolicy => ({
   rules: list.map((rule) => ({ level: 'Metadata', ...rule })),
 });
 const reach = (policy: AuditPolicy, rule: number) => new RequestSpace(policy).reach(rule);
 /** Accounts with groups that they can have in kube-apiserver. */
-const EVERYBODY: Pick<RequestAttributes, 'user' | 'groups'>[] = [
+const ALL_REQUESTERS: Pick<RequestAttributes, 'user' | 'groups'>[] = [
   { user: null, groups: [] },
   { user: 'system:anonymous', groups: ['system:unauthenticated'] },
   ...(
@@ -124,40 +124,44 @@ describe('rules that no request can reach', () => {
 
   test('each reachable rule has an example request, and random requests reach no other rule', () => {
     fc.assert(
-      fc.property(plainPolicy, fc.array(served, { minLength: 20, maxLength: 20 }), (policy, requests) => {
-        const space = new RequestSpace(policy);
-        const decide = compilePolicy(policy);
-        const wrong = [...(policy.rules ?? []).keys()].filter((index) => {
-          const { state } = space.reach(index);
-          const witness = space.decidedBy(index, {});
-          if (typeof witness !== 'object')
-            return witness === 'undecided' || requests.some((one) => decide(one).rule === index);
-          return state !== 'reachable' || decide(witness.request).rule !== index || witness.rule !== index;
-        });
-        expect(wrong).toEqual([]);
-      }),
+      fc.property(
+        plainPolicy,
+        fc.array(validRequest, { minLength: 20, maxLength: 20 }),
+        (policy, requests) => {
+          const space = new RequestSpace(policy);
+          const decide = compilePolicy(policy);
+          const wrong = [...(policy.rules ?? []).keys()].filter((index) => {
+            const { state } = space.reach(index);
+            const witness = space.findRequest(index, {});
+            if (typeof witness !== 'object')
+              return witness === 'undecided' || requests.some((one) => decide(one).rule === index);
+            return state !== 'reachable' || decide(witness.request).rule !== index || witness.rule !== index;
+          });
+          expect(wrong).toEqual([]);
+        },
+      ),
       { numRuns: 1000 },
     );
   });
 
   test('the result agrees with evaluating requests one by one', () => {
-    const requests = everyRequest();
+    const requests = listAllRequests();
     fc.assert(
-      fc.property(small, (policy) => {
+      fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
         const decide = compilePolicy(policy);
         const reached = new Set(requests.map((one) => decide(one).rule));
         for (const index of (policy.rules ?? []).keys())
           expect([index, space.reach(index).state === 'reachable']).toEqual([index, reached.has(index)]);
         const isLeft = requests.some((one) => hasVerb(one) && decide(one).rule === -1);
-        expect(space.decidedBy(-1, {}) !== undefined).toBe(isLeft);
+        expect(space.findRequest(-1, {}) !== undefined).toBe(isLeft);
       }),
       { numRuns: 400 },
     );
   });
 
   test('the result agrees with evaluating typical accounts one by one', () => {
-    const [request] = everyRequest();
+    const [request] = listAllRequests();
     const users = ['alice', 'system:anonymous', 'system:apiserver', 'system:node:a', 'system:nodes'];
     const groups = [
       'dev',
@@ -167,18 +171,18 @@ describe('rules that no request can reach', () => {
       'system:nodes',
     ];
     const ofSome = ['serviceaccounts', 'serviceaccounts:a', 'bootstrappers', 'bootstrappers:a'];
-    const some = (words: string[]) => fc.array(fc.constantFrom(...words), { maxLength: 2 });
+    const pickSome = (words: string[]) => fc.array(fc.constantFrom(...words), { maxLength: 2 });
     const rule = fc.record({
       level: fc.constant('Metadata'),
-      users: some([...users, 'system:serviceaccount:a:b']),
-      userGroups: some([...groups, ...ofSome.map((name) => `system:${name}`)]),
+      users: pickSome([...users, 'system:serviceaccount:a:b']),
+      userGroups: pickSome([...groups, ...ofSome.map((name) => `system:${name}`)]),
     });
     fc.assert(
       fc.property(fc.array(rule, { maxLength: 6 }), (list) => {
         const space = new RequestSpace({ rules: list });
         const decide = compilePolicy({ rules: list });
-        const reached = new Set(EVERYBODY.map((who) => decide({ ...request!, ...who }).rule));
-        const found = [...list.keys(), -1].filter((index) => space.decidedBy(index, {}) !== undefined);
+        const reached = new Set(ALL_REQUESTERS.map((who) => decide({ ...request!, ...who }).rule));
+        const found = [...list.keys(), -1].filter((index) => space.findRequest(index, {}) !== undefined);
         expect(new Set(found)).toEqual(reached);
       }),
       { numRuns: 1000 },
@@ -187,18 +191,18 @@ describe('rules that no request can reach', () => {
 
   test('coveredBy names just enough rules to make the rule unreachable', () => {
     fc.assert(
-      fc.property(small, (policy) => {
+      fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
         const wrong = [...(policy.rules ?? []).entries()].filter(([index, rule]) => {
           const answer = space.reach(index);
           if (answer.state !== 'unreachable') return false;
-          const stateBehind = (indices: readonly number[]) =>
+          const getStateAfter = (indices: readonly number[]) =>
             reach({ rules: [...indices.flatMap((one) => policy.rules?.[one] ?? []), rule] }, indices.length)
               .state;
           const { coveredBy } = answer;
-          const isTooMany = (left: number) =>
-            stateBehind(coveredBy.filter((one) => one !== left)) !== 'reachable';
-          return stateBehind(coveredBy) !== 'unreachable' || coveredBy.some(isTooMany);
+          const isRedundant = (left: number) =>
+            getStateAfter(coveredBy.filter((one) => one !== left)) !== 'reachable';
+          return getStateAfter(coveredBy) !== 'unreachable' || coveredBy.some(isRedundant);
         });
         expect(wrong).toEqual([]);
       }),
@@ -216,16 +220,16 @@ describe('requests of a pattern that a rule decides', () => {
   ];
 
   test('the result agrees with evaluating requests one by one', () => {
-    const requests = everyRequest().filter(hasVerb);
+    const requests = listAllRequests().filter(hasVerb);
     fc.assert(
-      fc.property(small, (policy) => {
+      fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
         const decide = compilePolicy(policy);
         for (const pattern of PATTERNS) {
           const isRelevant = compileRule({ level: '', ...pattern });
           const decided = new Set(requests.filter(isRelevant).map((one) => decide(one).rule));
           const wrong = [-1, ...(policy.rules ?? []).keys()].filter((index) => {
-            const witness = space.decidedBy(index, pattern);
+            const witness = space.findRequest(index, pattern);
             if (typeof witness === 'object')
               return !isRelevant(witness.request) || decide(witness.request).rule !== index;
             return witness === 'undecided' || (pattern.hasUser !== true && decided.has(index));
@@ -244,9 +248,9 @@ describe('requests of a pattern that a rule decides', () => {
       {},
     );
     const space = new RequestSpace(policy);
-    expect(space.decidedBy(2, { hasUser: true })).toBeUndefined();
-    expect(space.decidedBy(2, {})).toMatchObject({ request: { user: null }, rule: 2 });
-    expect(space.decidedBy(1, { hasUser: true })).toMatchObject({
+    expect(space.findRequest(2, { hasUser: true })).toBeUndefined();
+    expect(space.findRequest(2, {})).toMatchObject({ request: { user: null }, rule: 2 });
+    expect(space.findRequest(1, { hasUser: true })).toMatchObject({
       request: { user: 'system:anonymous', groups: ['system:unauthenticated'] },
     });
   });
@@ -295,14 +299,14 @@ describe('an example request', () => {
     ],
     ['of a URL', { nonResourceURLs: ['/healthz'] }, { path: '/healthz', isResourceRequest: false }],
   ])('%s', (_, rule, expected) => {
-    const witness = new RequestSpace(rules(rule)).decidedBy(0, {});
+    const witness = new RequestSpace(rules(rule)).findRequest(0, {});
     expect(witness).toMatchObject({ request: expected, rule: 0 });
   });
 });
 
 test('an unsupported verb gives no example request, but the rule stays reachable', () => {
   const space = new RequestSpace(rules({ verbs: ['create'], resources: [{ resources: ['pods/log'] }] }));
-  expect(space.decidedBy(0, {})).toBeUndefined();
+  expect(space.findRequest(0, {})).toBeUndefined();
   expect(space.reach(0)).toEqual({ state: 'reachable' });
 });
 
@@ -314,7 +318,7 @@ describe('the limit of work', () => {
   test('for one question: that question is undecided, and the next question is answered', () => {
     const space = new RequestSpace(many, { maxPerQuestion: 500 });
     expect(space.reach(400)).toEqual({ state: 'undecided' });
-    expect(space.decidedBy(400, {})).toBe('undecided');
+    expect(space.findRequest(400, {})).toBe('undecided');
     expect(space.reach(1).state).toBe('reachable');
   });
 
@@ -323,7 +327,7 @@ describe('the limit of work', () => {
     expect(space.reach(1).state).toBe('reachable');
     expect(space.reach(400).state).toBe('undecided');
     expect(space.reach(2).state).toBe('undecided');
-    expect(space.decidedBy(1, {})).toBe('undecided');
+    expect(space.findRequest(1, {})).toBe('undecided');
   });
 
   test('is not reached by a policy of two hundred rules', () => {

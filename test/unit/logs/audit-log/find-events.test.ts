@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { requestOfEvent } from '../../../../src/analysis/request-parsing/audit-event.ts';
+import { toEventRequest } from '../../../../src/analysis/request-parsing/audit-event.ts';
 import { type EventLine, FIELDS } from '../../../../src/logs/audit-log/event-line.ts';
 import { measureManagedFields } from '../../../../src/logs/simulate/model/managed-fields.ts';
 import { event, type Json } from '../simulate/events.ts';
@@ -20,7 +20,7 @@ const expected = JSON.parse(readFileSync(join(FOLDER, 'expected.json'), 'utf8'))
 
 /** Returns the request of an event with the fields of expected.json. */
 function decodeEvent({ event: found }: EventLine): object {
-  const { request, isAmbiguous } = requestOfEvent(found);
+  const { request, isAmbiguous } = toEventRequest(found);
   const { user, verb, apiGroup, resource, subresource, namespace, name, path, isResourceRequest } = request;
   return {
     user,

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { auditLog } from '../../../../../bench/simulate/cluster/audit-log.ts';
 import { PRESETS } from '../../../../../src/analysis/presets/all.ts';
-import { KUBERNETES_APIS, policyOf } from '../../../../../src/analysis/presets/preset.ts';
+import { KUBERNETES_APIS, toAuditPolicy } from '../../../../../src/analysis/presets/preset.ts';
 import { decodePolicyManifestSpec } from '../../../../../src/policy/decode/manifest.ts';
 import { readPolicyFile } from '../../../../../src/policy/content.ts';
 import { compilePolicy } from '../../../../../src/policy/evaluate.ts';
@@ -28,7 +28,7 @@ const POLICIES: readonly (readonly [name: string, policy: AuditPolicy])[] = [
   ['bodies', loadRecordingPolicy('bodies')],
   ...PRESETS.map((preset) => {
     const built = preset.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] });
-    return [preset.name, policyOf(built)] as const;
+    return [preset.name, toAuditPolicy(built)] as const;
   }),
   ...readdirSync('examples/policies').map((file) => {
     const manifest = parse(readFileSync(`examples/policies/${file}`, 'utf8')) as { spec: unknown };
