@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PRESETS } from '../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS } from '../src/analysis/presets/preset.ts';
-import { presetText } from '../src/cli/commands/generate.ts';
+import { formatPreset } from '../src/cli/commands/generate.ts';
 import { readPolicy } from '../src/page/read-policy.ts';
 
 const SHOWN_PRESETS = ['baseline', 'minimal', 'cis'];
@@ -24,7 +24,7 @@ export function pageExamples(): Record<string, string> {
       const built = preset.build({ groups: [], knownApis: KUBERNETES_APIS });
       return [
         `Preset ${preset.name}`,
-        presetText(preset, built, `audit-policy-operator generate ${preset.name}`),
+        formatPreset(preset, built, `audit-policy-operator generate ${preset.name}`),
       ];
     },
   );

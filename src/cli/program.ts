@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { EXIT, UsageError, VERSION, type ExitCode, type Finish, type Io } from './io.ts';
-import { coloured, printable } from './output/terminal.ts';
+import { colorize, printable } from './output/terminal.ts';
 
 /** The hidden command that kubectl calls to complete a command line; see complete.ts. */
 export const COMPLETE = '__complete';
@@ -65,7 +65,7 @@ export async function runProgram(args: readonly string[], rawIo: Io): Promise<Ex
       io.out(await complete(program, words, io));
       return EXIT.ok;
     }
-    await program.parseAsync(withoutEmptyOptions(asForCommander(args)), { from: 'user' });
+    await program.parseAsync(withoutEmptyOptions(normalizeShortOptions(args)), { from: 'user' });
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
@@ -73,9 +73,9 @@ export async function runProgram(args: readonly string[], rawIo: Io): Promise<Ex
       io.err(`error: ${error.message}\n`);
       return EXIT.usage;
     }
-    const levels = [io.env.AUDIT_POLICY_LOG_LEVEL, ...(program?.commands ?? []).map(logLevelOf)];
+    const levels = [io.env.AUDIT_POLICY_LOG_LEVEL, ...(program?.commands ?? []).map(getLogLevel)];
     io.err(
-      bugReport(
+      formatBugReport(
         error,
         levels.some((level) => level === 'debug' || level === 'trace'),
       ),
@@ -85,7 +85,7 @@ export async function runProgram(args: readonly string[], rawIo: Io): Promise<Ex
 }
 
 /** Accepts `-o=json`, as kubectl does. The words behind `--` are not ours. */
-function asForCommander(args: readonly string[]): readonly string[] {
+function normalizeShortOptions(args: readonly string[]): readonly string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   return args.map((arg, index) => (index < end ? arg.replace(/^(-[A-Za-z])=(?=.)/, '$1') : arg));
 }
@@ -120,21 +120,21 @@ function createProgram(io: Io, finish: Finish, commands: readonly AddCommand[]):
   return program.showHelpAfterError('(Options follow the command. --help shows the options and an example)');
 }
 
-function logLevelOf(command: Command): unknown {
+function getLogLevel(command: Command): unknown {
   return command.getOptionValue('logLevel');
 }
 
 function withSafeOutput(io: Io): Io {
-  const shown = (text: string): string =>
-    io.hasColors === true ? coloured(printable(text)) : printable(text);
-  return { ...io, out: (text) => io.out(shown(text)), err: (text) => io.err(printable(text)) };
+  const prepare = (text: string): string =>
+    io.hasColors === true ? colorize(printable(text)) : printable(text);
+  return { ...io, out: (text) => io.out(prepare(text)), err: (text) => io.err(printable(text)) };
 }
 
 /**
  * Describes an unexpected error in one line, with its place in the code.
  * @param isDebugging adds the whole stack
  */
-export function bugReport(error: unknown, isDebugging: boolean): string {
+export function formatBugReport(error: unknown, isDebugging: boolean): string {
   const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
   const place = /^ +at (.+)$/m.exec(stack)?.[1];
   const lines = [

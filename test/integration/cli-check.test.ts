@@ -14,7 +14,7 @@ import { clusterRoles, crds, leases } from '../support/kinds.ts';
 import { readKubeconfig, writeKubeconfig } from '../support/kubeconfig.ts';
 import { createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
 import { readDocuments } from '../support/read-documents.ts';
-import type { Ended, RunOptions } from '../unit/cli/run.ts';
+import type { RunResult, RunOptions } from '../unit/cli/run.ts';
 
 /** A separate API server. The tests start with nothing installed and end with everything, in this order. */
 let controlPlane: ControlPlane;
@@ -33,12 +33,12 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-function kubectl(args: readonly string[], options: RunOptions = {}): Promise<Ended> {
+function kubectl(args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   return runOn(controlPlane.kubeconfig, args, options);
 }
 
 /** Returns the lines of a check that begin with a mark and contain a text. */
-function lines({ out }: Ended, part: string): string[] {
+function lines({ out }: RunResult, part: string): string[] {
   return out.split('\n').filter((line) => /^[✔✗►] /.test(line) && line.includes(part));
 }
 
@@ -388,7 +388,7 @@ describe('the webhook', () => {
     });
   }
   /** Waits until the check reports a text, because the API server applies a changed webhook configuration with a delay. */
-  async function untilSaid(part: string, args: readonly string[] = []): Promise<Ended> {
+  async function untilSaid(part: string, args: readonly string[] = []): Promise<RunResult> {
     return await eventually(
       async () => {
         const ended = await kubectl(['check', ...args]);

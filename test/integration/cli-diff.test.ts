@@ -7,7 +7,7 @@ import { dig } from '../support/json.ts';
 import { auditPolicies, clusterDeployments, configMaps, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
-import type { Ended } from '../unit/cli/run.ts';
+import type { RunResult } from '../unit/cli/run.ts';
 
 /** A fleet with a policy on several clusters, and edits of it in files that no user has applied yet. */
 let s: Scenario;
@@ -37,9 +37,9 @@ kind: ClusterAuditPolicy
 metadata: {name: ${name}, namespace: ${namespace}${annotations}}
 spec: {policy: {rules: ${rules}}}
 `;
-const diff = (stdin: string, args: readonly string[] = []): Promise<Ended> =>
+const diff = (stdin: string, args: readonly string[] = []): Promise<RunResult> =>
   runOn(sharedKubeconfig(), ['diff', '-f', '-', ...args], { stdin });
-const here = (stdin: string, args: readonly string[] = []): Promise<Ended> =>
+const here = (stdin: string, args: readonly string[] = []): Promise<RunResult> =>
   diff(stdin, ['-n', s.namespace, ...args]);
 const NONE_FOR_BOB = '[{level: None, users: [bob]}, {level: Metadata}]';
 

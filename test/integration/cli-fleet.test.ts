@@ -9,7 +9,7 @@ import { readKubeconfig } from '../support/kubeconfig.ts';
 import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
 import { startOperator } from '../support/operator.ts';
 import { Scenario } from '../support/scenario.ts';
-import { run, TestFolder, type Ended, type RunOptions } from '../unit/cli/run.ts';
+import { run, TestFolder, type RunResult, type RunOptions } from '../unit/cli/run.ts';
 
 /** Clusters in every state that a user meets, for the commands that show them. */
 let s: Scenario;
@@ -33,7 +33,7 @@ beforeAll(async () => {
 
 afterAll(() => s.stop());
 
-function kubectl(args: readonly string[], options: RunOptions = {}): Promise<Ended> {
+function kubectl(args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   return runOn(sharedKubeconfig(), [...args, '-n', s.namespace], options);
 }
 
@@ -432,7 +432,7 @@ describe('users and contexts', () => {
 
 describe('adopt --check', () => {
   let own: string;
-  const look = (args: readonly string[] = []): Promise<Ended> =>
+  const look = (args: readonly string[] = []): Promise<RunResult> =>
     runOn(sharedKubeconfig(), ['adopt', '--check', '-n', own, ...args]);
   const outlooks = async (args: readonly string[] = []): Promise<unknown> => {
     const json = parsed(await look(['-o', 'json', ...args]));

@@ -12,7 +12,7 @@ import { startKcm } from '../support/kcm-stand-in.ts';
 import { auditPolicies, configMaps, crds, helmReleases, managements } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { commandsOf, Reader } from '../support/reader.ts';
-import type { Ended } from '../unit/cli/run.ts';
+import type { RunResult } from '../unit/cli/run.ts';
 
 /** A management cluster with KCM, first 1.10 and then an older one. */
 let controlPlane: ControlPlane;
@@ -47,7 +47,7 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-function run(command: string, ...args: string[]): Promise<Ended> {
+function run(command: string, ...args: string[]): Promise<RunResult> {
   return runOn(controlPlane.kubeconfig, [...command.split(' '), '-n', namespace, ...args]);
 }
 

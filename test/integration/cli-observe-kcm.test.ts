@@ -21,7 +21,7 @@ import { startKcm } from '../support/kcm-stand-in.ts';
 import { auditReports } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { startOperator } from '../support/operator.ts';
-import type { Ended } from '../unit/cli/run.ts';
+import type { RunResult } from '../unit/cli/run.ts';
 
 /** Beside KCM, mostly without an operator: the commands must read everything that decides about a cluster. */
 
@@ -69,14 +69,14 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-function run(command: string, ...objects: object[]): Promise<Ended> {
+function run(command: string, ...objects: object[]): Promise<RunResult> {
   const stdin = objects.map((object) => JSON.stringify(object)).join('\n---\n');
   return runOn(proxy.kubeconfig, [...command.split(' '), '-n', clusters.namespace], { stdin });
 }
 
 const forbid = (kind: string) => proxy.add({ match: { kind }, fault: { do: 'answer', status: 403 } });
 const reference = (name: string, auditPolicy?: string) => deploymentManifest(name, { auditPolicy });
-const listRollouts = ({ out }: Ended) => rowsOf(out).map(({ CLUSTER, ROLLOUT }) => [CLUSTER, ROLLOUT]);
+const listRollouts = ({ out }: RunResult) => rowsOf(out).map(({ CLUSTER, ROLLOUT }) => [CLUSTER, ROLLOUT]);
 
 describe('a new policy and changed references', () => {
   const files = [policyManifest('v2', NONE_FOR_BOB), reference('one', 'v2'), reference('three', 'v1')];
@@ -161,7 +161,7 @@ describe('status', () => {
     proxy.add({ match: { kind: 'clusters', isWatch: true }, fault: { do: 'silence', when: 'before' } });
 
   /** Starts `status --watch` for a cluster whose policy is missing, and repairs the reference once the watches have started. */
-  async function watchRepair(timeout: string): Promise<Ended> {
+  async function watchRepair(timeout: string): Promise<RunResult> {
     await clusters.setReference('one', 'typo');
     const from = proxy.requests.length + 1;
     const watch = run(`status one --watch --timeout ${timeout}`);

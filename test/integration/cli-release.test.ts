@@ -5,7 +5,7 @@ import { dig } from '../support/json.ts';
 import { clusterDeployments, configMaps, helmReleases, leases } from '../support/kinds.ts';
 import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
-import type { Ended, RunOptions } from '../unit/cli/run.ts';
+import type { RunResult, RunOptions } from '../unit/cli/run.ts';
 
 /** Each test has a fleet of its own whose operator has stopped, as before an uninstall. */
 let s: Scenario;
@@ -21,7 +21,7 @@ async function start(clusters: readonly string[], values: Record<string, unknown
 
 afterEach(() => s.stop());
 
-function release(args: readonly string[], options: RunOptions = {}): Promise<Ended> {
+function release(args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const where = ['-n', s.namespace, '--operator-name', OPERATOR];
   return runOn(sharedKubeconfig(), ['release', ...args, ...where], options);
 }

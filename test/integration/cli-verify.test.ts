@@ -27,7 +27,7 @@ import { writeKubeconfig } from '../support/kubeconfig.ts';
 import { createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 import { shownOutput } from '../support/shown-commands.ts';
-import type { Ended } from '../unit/cli/run.ts';
+import type { RunResult } from '../unit/cli/run.ts';
 
 /**
  * The child cluster has three real API servers on one etcd, each with an audit policy of its own. Reached directly, each one also plays a
@@ -108,7 +108,7 @@ async function reach(cluster: string, server: string, token = right.token): Prom
   await keep(cluster, kubeconfigText({ server, ca: child.ca, token }));
 }
 
-const verify = (...args: string[]): Promise<Ended> =>
+const verify = (...args: string[]): Promise<RunResult> =>
   runOn(sharedKubeconfig(), ['verify', '-n', s.namespace, ...args]);
 
 async function resultOf(...args: string[]): Promise<Record<string, unknown>> {

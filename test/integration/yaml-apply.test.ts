@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { presetText } from '../../src/cli/commands/generate.ts';
+import { formatPreset } from '../../src/cli/commands/generate.ts';
 import { PRESETS } from '../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS } from '../../src/analysis/presets/preset.ts';
 import { ADMIN_USER } from '../control-plane/credentials.ts';
@@ -14,7 +14,7 @@ const OMITTED_BY_THE_POLICY = 'omitStages: [RequestReceived]\nrules:\n';
 
 const presetNamed = (name: string): string => {
   const preset = PRESETS.find((each) => each.name === name)!;
-  return presetText(preset, preset.build({ knownApis: KUBERNETES_APIS, groups: [] }), 'generate');
+  return formatPreset(preset, preset.build({ knownApis: KUBERNETES_APIS, groups: [] }), 'generate');
 };
 
 test.each([

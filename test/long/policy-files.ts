@@ -3,7 +3,7 @@ import { readFile, readdir, truncate, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { presetText } from '../../src/cli/commands/generate.ts';
+import { formatPreset } from '../../src/cli/commands/generate.ts';
 import { readPolicyFile, readPolicySpec, type AcceptedPolicy } from '../../src/policy/content.ts';
 import { decodePolicyText } from '../../src/policy/decode/file.ts';
 import { compilePolicy } from '../../src/policy/evaluate.ts';
@@ -172,7 +172,7 @@ async function acceptedExamples(): Promise<Accepted[]> {
 function acceptedPresets(): Accepted[] {
   return PRESETS.map((preset) => {
     const built = preset.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] });
-    const { accepted, problems } = readPolicyFile(presetText(preset, built, 'generate'));
+    const { accepted, problems } = readPolicyFile(formatPreset(preset, built, 'generate'));
     if (!accepted) throw new Error(`preset ${preset.name} is refused: ${JSON.stringify(problems)}`);
     return { name: `preset ${preset.name}`, content: accepted };
   });

@@ -1,4 +1,4 @@
-import { run, type Ended, type RunOptions } from '../unit/cli/run.ts';
+import { run, type RunResult, type RunOptions } from '../unit/cli/run.ts';
 import { asRecord } from './json.ts';
 import { readKubeconfig } from './kubeconfig.ts';
 
@@ -10,7 +10,7 @@ export async function runOn(
   kubeconfig: string,
   args: readonly string[],
   options: RunOptions = {},
-): Promise<Ended> {
+): Promise<RunResult> {
   const { token } = await readKubeconfig(kubeconfig);
   const ended = await run([...args, '--kubeconfig', kubeconfig], options);
   expect(ended.err).not.toContain('unexpected error');
@@ -19,7 +19,7 @@ export async function runOn(
 }
 
 /** Returns the output of a command with `-o json`. */
-export function parsed({ out }: Ended): Record<string, unknown> {
+export function parsed({ out }: RunResult): Record<string, unknown> {
   return asRecord(JSON.parse(out), 'output');
 }
 

@@ -1,6 +1,6 @@
 import { PRESETS } from '../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS } from '../../src/analysis/presets/preset.ts';
-import { presetText } from '../../src/cli/commands/generate.ts';
+import { formatPreset } from '../../src/cli/commands/generate.ts';
 import type { ManifestName } from '../../src/cli/output/policy-manifest.ts';
 
 const PRESET = 'baseline';
@@ -18,5 +18,5 @@ function examplePolicy(manifest?: ManifestName): string {
   const preset = PRESETS.find(({ name }) => name === PRESET);
   if (preset === undefined) throw new Error(`there is no preset ${PRESET}`);
   const built = preset.build({ knownApis: KUBERNETES_APIS, groups: [] });
-  return presetText(preset, built, `kubectl audit-policy generate ${PRESET}`, manifest);
+  return formatPreset(preset, built, `kubectl audit-policy generate ${PRESET}`, manifest);
 }

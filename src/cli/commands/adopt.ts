@@ -26,7 +26,7 @@ import { printableLine } from '../output/terminal.ts';
 import {
   compareReferences,
   formatReferenceChange,
-  referenceChangeJson,
+  referenceToJson,
   type ReferenceChange,
 } from './diff/references.ts';
 
@@ -99,32 +99,33 @@ export function addAdopt(program: Command, io: Io, finish: Finish): void {
           'adopt needs --check, because it only forecasts. The installed operator adopts clusters automatically.',
         );
       }
-      const { impacts, references, refused, hint } = await withSession(options, io, (session) =>
+      const { impacts, references, invalid, hint } = await withSession(options, io, (session) =>
         forecast(session, options, io),
       );
       print(impacts, references, options, io);
       io.err(hint);
-      const isFine =
-        refused === 0 && impacts.every(({ willRoll, outlook }) => !willRoll && !REFUSED.has(outlook));
-      finish(isFine ? EXIT.ok : EXIT.problems);
+      const isSafe =
+        invalid === 0 &&
+        impacts.every(({ willRoll, outlook }) => !willRoll && !BLOCKED_OUTLOOKS.has(outlook));
+      finish(isSafe ? EXIT.ok : EXIT.problems);
     });
 }
 
-const REFUSED: ReadonlySet<ClusterImpact['outlook']> = new Set(['refused', 'impossible']);
+const BLOCKED_OUTLOOKS: ReadonlySet<ClusterImpact['outlook']> = new Set(['refused', 'impossible']);
 
 interface Forecast {
   impacts: ClusterImpact[];
   references: ReferenceChange[];
   /** The number of policies in files that are invalid, or whose edit the API server would reject. */
-  refused: number;
+  invalid: number;
   /** Names other namespaces if this one has no cluster. */
   hint: string;
 }
 
 async function forecast(session: Session, options: Options, io: Io): Promise<Forecast> {
   const namespace = resolveNamespace(options, session);
-  const manifests = await manifestsOf(options, namespace ?? session.namespace, io);
-  const refused = manifests === undefined ? 0 : reportIgnored(manifests, io);
+  const manifests = await loadManifests(options, namespace ?? session.namespace, io);
+  const invalid = manifests === undefined ? 0 : reportIgnored(manifests, io);
   const fleet = await readFleet(session, { namespace });
   const { cache } = fleet;
   if ((manifests?.deployments.size ?? 0) === 0)
@@ -158,7 +159,7 @@ async function forecast(session: Session, options: Options, io: Io): Promise<For
   );
   const selectedSet = new Set(selected);
   const moved = references.filter(({ key }) => selectedSet.has(key));
-  return { impacts, references: compareReferences(moved), refused: refused + rejected.size, hint };
+  return { impacts, references: compareReferences(moved), invalid: invalid + rejected.size, hint };
 }
 
 /** Warns about objects of files that are ignored. @returns the number of refused policies */
@@ -167,15 +168,15 @@ function reportIgnored({ policies, barePolicies }: Manifests, io: Io): number {
     io.err(
       `note: ${printableLine(place)}: ignored, because clusters cannot reference a policy file. Put it into spec.policy of a ClusterAuditPolicy.\n`,
     );
-  const refused = [...policies.values()].filter(({ content }) => content.accepted === undefined);
-  for (const { key, source, content } of refused) {
+  const invalid = [...policies.values()].filter(({ content }) => content.accepted === undefined);
+  for (const { key, source, content } of invalid) {
     io.err(formatProblems(source, content.problems));
     io.err(`${printableLine(formatInvalidPolicy(`ClusterAuditPolicy ${key}`, content.problems))}\n`);
   }
-  return refused.length;
+  return invalid.length;
 }
 
-async function manifestsOf(
+async function loadManifests(
   { filename = [] }: Options,
   namespace: string,
   io: Io,
@@ -193,13 +194,13 @@ function print(
   const isTable = options.output === undefined || options.output === 'wide';
   if (impacts.length > 0 || !isTable)
     new Printer(IMPACTS, options, io).printAll(impacts, {
-      references: references.map(referenceChangeJson),
+      references: references.map(referenceToJson),
       summary,
     });
   if (!isTable) return;
   for (const change of references) io.out(`\n${formatReferenceChange(change)}`);
   if (impacts.length === 0) io.out('No cluster references a policy, so the operator would write nothing.\n');
-  else io.out(`\n${summaryText(impacts.length, summary)}\n`);
+  else io.out(`\n${formatSummary(impacts.length, summary)}\n`);
 }
 
 interface Summary {
@@ -216,7 +217,7 @@ function summarize(impacts: readonly ClusterImpact[]): Summary {
   };
 }
 
-function summaryText(clusters: number, { willRoll, byOutlook }: Summary): string {
+function formatSummary(clusters: number, { willRoll, byOutlook }: Summary): string {
   const parts = Object.entries(byOutlook).map(([outlook, number]) => `${number} ${outlook}`);
   const rolls = willRoll === 0 ? 'no rollout' : `${count(willRoll, 'control plane')} would start a rollout`;
   return `${count(clusters, 'cluster')}: ${parts.join(', ')}; ${rolls}`;

@@ -16,13 +16,13 @@ const NO_FILES = ':4';
 /** A shell that waits for names seems to hang. */
 const MAX_WAIT_MS = 2000;
 
-interface Word {
+interface Completion {
   word: string;
   description?: string;
 }
 
 /** The arguments of commands that take no files. */
-const ARGUMENTS: ReadonlyMap<string, readonly Word[]> = new Map([
+const ARGUMENTS: ReadonlyMap<string, readonly Completion[]> = new Map([
   [
     'generate',
     [...PRESETS, ...listStandardMinimums()].map(({ name, summary }) => ({
@@ -45,24 +45,24 @@ export async function complete(program: Command, words: readonly string[], io: I
     (each) => each.name() === before.find((word) => !word.startsWith('-')),
   );
   if (command === undefined)
-    return answer(current, current.startsWith('-') ? [] : commandsOf(program), NO_FILES);
-  if (before.includes('--')) return answer(current, [], NO_FILES);
+    return formatCompletions(current, current.startsWith('-') ? [] : listCommands(program), NO_FILES);
+  if (before.includes('--')) return formatCompletions(current, [], NO_FILES);
   const [flag = '', value] = current.split('=', 2);
-  const awaited = optionOf(command, value === undefined ? before.at(-1) : flag);
-  const isFile = /[<[](?:file|path|folder)[>\]]/.test(awaited?.flags ?? '');
+  const pending = findOption(command, value === undefined ? before.at(-1) : flag);
+  const isFile = /[<[](?:file|path|folder)[>\]]/.test(pending?.flags ?? '');
   const isOptionalFile = isFile && !current.startsWith('-');
-  if (awaited !== undefined && (awaited.required || isOptionalFile || value !== undefined)) {
-    const choices = (awaited.argChoices ?? []).map((choice) => ({
+  if (pending !== undefined && (pending.required || isOptionalFile || value !== undefined)) {
+    const choices = (pending.argChoices ?? []).map((choice) => ({
       word: value === undefined ? choice : `${flag}=${choice}`,
     }));
-    return answer(current, choices, isFile ? FILES : NO_FILES);
+    return formatCompletions(current, choices, isFile ? FILES : NO_FILES);
   }
-  if (current.startsWith('-')) return answer(current, optionsOf(command), NO_FILES);
+  if (current.startsWith('-')) return formatCompletions(current, listOptions(command), NO_FILES);
   const known =
     command.name() === 'get' || command.registeredArguments[0]?.name() === 'clusters'
-      ? await objectsOf(command, before, io)
+      ? await listObjectNames(command, before, io)
       : ARGUMENTS.get(command.name());
-  return answer(
+  return formatCompletions(
     current,
     known ?? [],
     known === undefined && command.registeredArguments.length > 0 ? FILES : NO_FILES,
@@ -73,7 +73,7 @@ export async function complete(program: Command, words: readonly string[], io: I
  * Returns the clusters or policies that the options select; none after a failure, which would disturb the command line. `get` needs their
  * kind first.
  */
-async function objectsOf(command: Command, words: readonly string[], io: Io): Promise<Word[]> {
+async function listObjectNames(command: Command, words: readonly string[], io: Io): Promise<Completion[]> {
   try {
     const { operands } = command.configureOutput({ writeErr: () => undefined }).parseOptions([...words]);
     const kind = command.name() === 'get' ? KINDS[operands[1] ?? ''] : 'clusters';
@@ -94,18 +94,18 @@ async function objectsOf(command: Command, words: readonly string[], io: Io): Pr
   }
 }
 
-function answer(current: string, words: readonly Word[], directive: string): string {
+function formatCompletions(current: string, words: readonly Completion[], directive: string): string {
   const lines = words
     .filter(({ word }) => word.startsWith(current))
     .map(({ word, description }) => (description === undefined ? word : `${word}\t${description}`));
   return [...lines, directive].map((line) => `${line}\n`).join('');
 }
 
-function commandsOf(program: Command): Word[] {
+function listCommands(program: Command): Completion[] {
   return program.commands.map((command) => ({ word: command.name(), description: command.description() }));
 }
 
-function optionsOf(command: Command): Word[] {
+function listOptions(command: Command): Completion[] {
   const own = command.options.filter(({ hidden }) => !hidden);
   return [
     ...own.map(({ long, description }) => ({ word: long ?? '', description })),
@@ -113,6 +113,6 @@ function optionsOf(command: Command): Word[] {
   ];
 }
 
-function optionOf(command: Command, flag: string | undefined): Option | undefined {
+function findOption(command: Command, flag: string | undefined): Option | undefined {
   return command.options.find(({ long, short }) => flag !== undefined && [long, short].includes(flag));
 }

@@ -137,7 +137,7 @@ async function filterLogs(
   let printed = 0;
   let repeated = 0;
   let output: Buffer[] = [];
-  let [damaged, first, lacking, hasCutOff] = [0, '', '', false];
+  let [damaged, first, bodyWarning, hasCutOff] = [0, '', '', false];
   const print = (text: string, encoding?: BufferEncoding): void => {
     if (text === '') return;
     output.push(Buffer.from(`${text}\n`, encoding));
@@ -167,13 +167,13 @@ async function filterLogs(
         return;
       }
       print(written ?? '');
-      const isLess = title !== undefined && decision.level !== line.event.level;
-      if (!isLess || lacking !== '' || event.isTruncated) return;
+      const levelDiffers = title !== undefined && decision.level !== line.event.level;
+      if (!levelDiffers || bodyWarning !== '' || event.isTruncated) return;
       const { missingRequestBody: lacksRequestBody = false, missingResponseBody: lacksResponseBody = false } =
         computeOutcome(event, decision) ?? {};
       const { verb, resource } = event.request;
       if (lacksRequestBody || lacksResponseBody)
-        lacking = `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} wants, such as those of ${verb} ${resource}.`;
+        bodyWarning = `The recording policy omits bodies that ${formatRule(decision.rule)} of ${title} wants, such as those of ${verb} ${resource}.`;
     },
     damaged: (problem: string, [text, encoding]: Decoded = ['', 'utf8']): void => {
       if (damaged++ === 0) first = problem;
@@ -207,10 +207,10 @@ async function filterLogs(
     throw error;
   }
   if (printed === 0) io.err(emptyResult.describe());
-  if (lacking !== '') io.err(`${printableLine(lacking)}\n`);
+  if (bodyWarning !== '') io.err(`${printableLine(bodyWarning)}\n`);
   if (damaged === 0) return EXIT.ok;
-  const fate = hasCutOff ? ` Cut-off events ${passesDamaged ? 'pass unchanged' : 'are skipped'}.` : '';
-  io.err(`${count(damaged, 'audit event')} could not be read.${fate} The first: ${first}.\n`);
+  const cutOffNote = hasCutOff ? ` Cut-off events ${passesDamaged ? 'pass unchanged' : 'are skipped'}.` : '';
+  io.err(`${count(damaged, 'audit event')} could not be read.${cutOffNote} The first: ${first}.\n`);
   return EXIT.problems;
 }
 

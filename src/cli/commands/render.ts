@@ -19,12 +19,12 @@ import {
   addAssumedVersionOption,
   addInputOptions,
   parseNamespace,
-  pathsOf,
+  listPaths,
   type AssumedVersionOption,
   type InputOptions,
 } from '../input/options.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../io.ts';
-import { writeAll } from '../output/files.ts';
+import { writeFiles } from '../output/files.ts';
 import { formatProblems } from '../output/problems.ts';
 import { isPrintable, printableLine } from '../output/terminal.ts';
 import { toYaml } from '../output/yaml.ts';
@@ -76,7 +76,7 @@ export function addRender(program: Command, io: Io, finish: Finish): void {
     )
     .addHelpText('after', help(io.programName))
     .action(async (files: string[], options: Options) => {
-      const paths = pathsOf(options, files);
+      const paths = listPaths(options, files);
       const manifests = readManifests(await readInputs(paths, io), options.namespace);
       if (options.policyOnly === true) {
         const [policy, ...others] = manifests.policies.values();
@@ -94,7 +94,7 @@ export function addRender(program: Command, io: Io, finish: Finish): void {
         .map((deployment) => renderCluster(deployment, manifests, options.assumeKubernetesVersion));
       await write(clusters, options.output, io);
       report(clusters, io);
-      finish(clusters.some(({ isRefused }) => isRefused) ? EXIT.problems : EXIT.ok);
+      finish(clusters.some(({ isInvalid }) => isInvalid) ? EXIT.problems : EXIT.ok);
     });
 }
 
@@ -104,9 +104,9 @@ function writePolicy(
   version: KubernetesVersion,
   io: Io,
 ): ExitCode {
-  const refusals = accepted?.checkVersion(version) ?? problems;
-  if (accepted === undefined || refusals.length > 0) {
-    io.err(formatProblems(source, refusals));
+  const errors = accepted?.checkVersion(version) ?? problems;
+  if (accepted === undefined || errors.length > 0) {
+    io.err(formatProblems(source, errors));
     if (accepted !== undefined)
       io.err(
         `Kubernetes ${formatVersion(version)} rejects this policy. Set --assume-kubernetes-version if the cluster has a newer one.\n`,
@@ -126,25 +126,25 @@ async function write(
   folder: string | undefined,
   io: Io,
 ): Promise<void> {
-  const written = clusters.filter(({ documents }) => documents.length > 0);
+  const nonEmpty = clusters.filter(({ documents }) => documents.length > 0);
   if (folder === undefined) {
-    io.out(toYaml(written.flatMap(({ documents }) => documents)));
+    io.out(toYaml(nonEmpty.flatMap(({ documents }) => documents)));
     return;
   }
-  const files = written.map(({ deployment: { namespace, name }, documents }) => ({
+  const files = nonEmpty.map(({ deployment: { namespace, name }, documents }) => ({
     path: [namespace, `${name}.yaml`] as const,
     text: toYaml(documents),
   }));
-  for (const path of await writeAll(folder, files)) io.out(`${path}\n`);
+  for (const path of await writeFiles(folder, files)) io.out(`${path}\n`);
 }
 
 /** Prints the problems of a policy once, even if several clusters name it. */
 function report(clusters: readonly RenderedCluster[], io: Io): void {
-  const said = new Set<string>();
-  for (const { deployment, notes, blamed } of clusters) {
-    const text = blamed && formatProblems(blamed.policy.source, blamed.problems);
-    if (text !== undefined && !said.has(text)) io.err(text);
-    if (text !== undefined) said.add(text);
+  const reported = new Set<string>();
+  for (const { deployment, notes, cause } of clusters) {
+    const text = cause && formatProblems(cause.policy.source, cause.problems);
+    if (text !== undefined && !reported.has(text)) io.err(text);
+    if (text !== undefined) reported.add(text);
     for (const note of notes) io.err(`${deployment.key}: ${printableLine(note)}\n`);
   }
   if (clusters.every(({ documents, notes }) => documents.length + notes.length === 0))
@@ -159,9 +159,9 @@ export interface RenderedCluster {
   /** Problems, removals and warnings, for people. */
   notes: string[];
   /** The policy is missing or invalid, or the cluster is not supported. */
-  isRefused: boolean;
+  isInvalid: boolean;
   /** The refused policy, and its problems for this cluster. */
-  blamed?: { policy: SourcedPolicy; problems: readonly Problem[] };
+  cause?: { policy: SourcedPolicy; problems: readonly Problem[] };
 }
 
 /** Plans one cluster of the files. Assumes that its HelmRelease exists. */
@@ -173,7 +173,7 @@ function renderCluster(
   const { key, namespace, auditPolicy } = deployment;
   const policy =
     auditPolicy === undefined ? undefined : manifests.policies.get(`${namespace}/${auditPolicy}`);
-  const helmRelease = asFromFile(deployment, manifests.helmReleases.get(key));
+  const helmRelease = withAssumedOwner(deployment, manifests.helmReleases.get(key));
   const observed: Observed = {
     now: 0,
     kcmPresent: false,
@@ -185,17 +185,25 @@ function renderCluster(
   const plan = planCluster(observed, { ...DEFAULT_SETTINGS, assumedVersion, rollDeadlineMs: 0 });
   const { condition } = plan;
   const reason = typeof condition === 'string' ? undefined : condition.reason;
-  const isRefused =
+  const isInvalid =
     typeof condition !== 'string' && condition.status === 'False' && !isTransient(condition.reason);
   const problems =
     policy &&
-    blame(policy, reason, determineTargetVersion({ deployment, helmRelease }, assumedVersion).version);
+    findPolicyProblems(
+      policy,
+      reason,
+      determineTargetVersion({ deployment, helmRelease }, assumedVersion).version,
+    );
   return {
     deployment,
-    documents: reason === 'Succeeded' ? wholeState(observed, helmRelease) : [],
-    notes: [...conditionNote(plan), ...removalNote(plan, helmRelease), ...rollNote(plan, observed)],
-    isRefused,
-    ...(policy && problems?.length ? { blamed: { policy, problems } } : {}),
+    documents: reason === 'Succeeded' ? buildDocuments(observed, helmRelease) : [],
+    notes: [
+      ...describeCondition(plan),
+      ...describeRemoval(plan, helmRelease),
+      ...describeRolloutRisk(plan, observed),
+    ],
+    isInvalid,
+    ...(policy && problems?.length ? { cause: { policy, problems } } : {}),
   };
 }
 
@@ -203,7 +211,7 @@ function renderCluster(
  * Adds the owner of the reference, which files do not have: a reference to the operator's ConfigMap counts as written by the operator,
  * long ago.
  */
-function asFromFile(
+function withAssumedOwner(
   { name, namespace }: ClusterDeployment,
   found: HelmRelease = readHelmRelease({ metadata: { name, namespace } }),
 ): HelmRelease {
@@ -215,7 +223,7 @@ function asFromFile(
 }
 
 /** Returns both documents, even if the files contain one of them already. */
-function wholeState(observed: Observed, helmRelease: HelmRelease): object[] {
+function buildDocuments(observed: Observed, helmRelease: HelmRelease): object[] {
   const desired = getAcceptedPolicy(observed);
   if (desired === undefined) return [];
   const { policy } = observed;
@@ -233,7 +241,7 @@ function wholeState(observed: Observed, helmRelease: HelmRelease): object[] {
   ];
 }
 
-function blame(
+function findPolicyProblems(
   { content }: SourcedPolicy,
   reason: string | undefined,
   version: KubernetesVersion,
@@ -242,12 +250,12 @@ function blame(
   return reason === 'PolicyUnfit' ? (content.accepted?.checkVersion(version) ?? []) : [];
 }
 
-function conditionNote({ condition }: Plan): string[] {
+function describeCondition({ condition }: Plan): string[] {
   if (typeof condition === 'string' || condition.status === 'True') return [];
   return [`${condition.reason}: ${condition.message}`];
 }
 
-function removalNote({ actions }: Plan, { name, policyRef }: HelmRelease): string[] {
+function describeRemoval({ actions }: Plan, { name, policyRef }: HelmRelease): string[] {
   return actions.some(({ type }) => type === 'ReleasePolicyRef')
     ? [
         `would remove spec.values.audit.policyRef (hash ${policyRef?.hash ?? '(none)'}) from HelmRelease "${name}", and later ConfigMap "${configMapName(name)}"`,
@@ -255,7 +263,7 @@ function removalNote({ actions }: Plan, { name, policyRef }: HelmRelease): strin
     : [];
 }
 
-function rollNote({ actions }: Plan, observed: Observed): string[] {
+function describeRolloutRisk({ actions }: Plan, observed: Observed): string[] {
   const warning = actions.some(({ type }) => type === 'SetPolicyRef')
     ? describeQuorumRisk(observed)
     : undefined;

@@ -75,7 +75,7 @@ function fitTable(clusters: readonly ClusterState[], columns: readonly Column<Cl
   const lines = table.withHeader(toRows(clusters)).split('\n');
   return {
     width: lines.reduce((width, line) => Math.max(width, displayWidth(line)), 0),
-    print: (group: readonly ClusterState[]) => table.more([headers, ...toRows(group)]),
+    print: (group: readonly ClusterState[]) => table.formatRows([headers, ...toRows(group)]),
   };
 }
 

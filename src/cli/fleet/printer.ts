@@ -93,7 +93,7 @@ export class Printer<T extends NamespacedName> {
         for (const { name } of items) this.#io.out(`${this.#view.resource}/${name}\n`);
         return;
       default:
-        this.#io.out(this.#table.more(this.#toRows(items)));
+        this.#io.out(this.#table.formatRows(this.#toRows(items)));
     }
   }
 

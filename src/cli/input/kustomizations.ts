@@ -4,7 +4,7 @@ import { readObjects, type ParsedObject } from '../../analysis/embedded/objects.
 import { locateText } from '../../analysis/embedded/policies.ts';
 import { at, getList, getString } from '../../api/json.ts';
 import { UsageError } from '../io.ts';
-import { linesOf } from '../output/problems.ts';
+import { splitLines } from '../output/problems.ts';
 import { identifyFile, readInput, type Input } from './files.ts';
 
 const FILE_NAMES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
@@ -30,7 +30,7 @@ export interface Patch {
 }
 
 /** Reads kustomizations and the local files that they name, each once. A file that cannot be read counts as absent. */
-export class Kustomizations {
+export class KustomizationReader {
   readonly #inputs: readonly Input[];
   readonly #files = new Map<string, Input | undefined>();
   readonly #folders = new Map<string, Kustomization | undefined>();
@@ -41,7 +41,7 @@ export class Kustomizations {
   }
 
   /** Returns the kustomizations beside and above the inputs: a patch may be in a subfolder, and may be the only input. */
-  async aroundInputs(): Promise<Kustomization[]> {
+  async findNearInputs(): Promise<Kustomization[]> {
     const folders = new Map<string, string>();
     for (const { file } of this.#inputs) {
       if (file === undefined) continue;
@@ -49,17 +49,17 @@ export class Kustomizations {
         folders.set(resolve(folder), folder);
     }
     const found: (Kustomization | undefined)[] = [];
-    for (const folder of folders.values()) found.push(await this.inFolder(folder));
+    for (const folder of folders.values()) found.push(await this.readFolder(folder));
     return found.filter((one) => one !== undefined);
   }
 
-  async inFolder(folder: string): Promise<Kustomization | undefined> {
+  async readFolder(folder: string): Promise<Kustomization | undefined> {
     const key = resolve(folder);
     if (!this.#folders.has(key)) this.#folders.set(key, await this.#read(folder));
     return this.#folders.get(key);
   }
 
-  async file(path: string): Promise<Input | undefined> {
+  async readFile(path: string): Promise<Input | undefined> {
     const key = await identifyFile(path);
     if (!this.#files.has(key)) this.#files.set(key, await readRegularFile(path));
     return this.#files.get(key);
@@ -67,7 +67,7 @@ export class Kustomizations {
 
   async #read(folder: string): Promise<Kustomization | undefined> {
     let source: Input | undefined;
-    for (const name of FILE_NAMES) source ??= await this.file(join(folder, name));
+    for (const name of FILE_NAMES) source ??= await this.readFile(join(folder, name));
     const [object] = readObjects(source?.text ?? '');
     if (source === undefined || object === undefined) return undefined;
     const patches: Patch[] = [];
@@ -77,13 +77,15 @@ export class Kustomizations {
         const isText = typeof entry === 'string';
         const inline = isText && /\n|^\{/.test(entry) ? entry : getString(entry, 'patch');
         if (inline === undefined) {
-          const file = await this.file(pathIn(folder, isText ? entry : (getString(entry, 'path') ?? '')));
+          const file = await this.readFile(
+            resolvePath(folder, isText ? entry : (getString(entry, 'path') ?? '')),
+          );
           if (file === undefined) continue;
           for (const one of readObjects(file.text))
             patches.push({ source: file, path: '', field, object: one, target });
         } else {
           const start = object.findPosition([field, index, ...(isText ? [] : ['patch'])], 'value');
-          for (const one of readObjects(inline, locateText(inline, linesOf(source), start)))
+          for (const one of readObjects(inline, locateText(inline, splitLines(source), start)))
             patches.push({ source, path: `${field}[${index}]`, field, object: one, target });
         }
       }
@@ -92,7 +94,7 @@ export class Kustomizations {
   }
 }
 
-export function pathIn(folder: string, path: string): string {
+export function resolvePath(folder: string, path: string): string {
   return isAbsolute(path) ? path : join(folder, path);
 }
 

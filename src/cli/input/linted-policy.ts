@@ -25,22 +25,25 @@ export function lintInput(policies: readonly CheckedPolicy[], options: LintOptio
     [...(first?.checked ?? [])].filter((id) => results.every((one) => one.checked.has(id))),
   );
   const suppressed = applySuppressions(policies[0]?.source.text ?? '', all, checked);
-  const left = new Set(suppressed.findings);
+  const unsuppressed = new Set(suppressed.findings);
   const known = new Set(all);
-  const ofComments = suppressed.findings.filter((finding) => !known.has(finding));
+  const commentFindings = suppressed.findings.filter((finding) => !known.has(finding));
   // The result of a patch has the lines of its base, and mostly the same findings.
-  const said = new Set<string>();
+  const reported = new Set<string>();
   const isNew = ({ patchedBy }: CheckedPolicy, { id, position, message }: Finding): boolean => {
     const key = JSON.stringify([id, position, message]);
-    const isRepeated = patchedBy !== undefined && said.has(key);
-    said.add(key);
+    const isRepeated = patchedBy !== undefined && reported.has(key);
+    reported.add(key);
     return !isRepeated;
   };
   return policies.map((policy, index) => {
     const { findings = [], undecided = [] } = results[index] ?? {};
-    const own = [...findings.filter((finding) => left.has(finding)), ...(index === 0 ? ofComments : [])];
-    const mine = new Set(findings);
-    const ignored = suppressed.ignored.filter(({ finding }) => mine.has(finding));
+    const own = [
+      ...findings.filter((finding) => unsuppressed.has(finding)),
+      ...(index === 0 ? commentFindings : []),
+    ];
+    const ownFindings = new Set(findings);
+    const ignored = suppressed.ignored.filter(({ finding }) => ownFindings.has(finding));
     return {
       policy,
       findings: own.filter((finding) => isNew(policy, finding)).sort(compareFindings),

@@ -30,11 +30,11 @@ export async function markMinimum(
   path: string | undefined,
 ): Promise<readonly CheckedPolicy[]> {
   if (path === undefined) return policies;
-  const real = async (file = '') => realpath(file).catch(() => file);
-  const own = await real(path);
+  const resolveLinks = async (file = '') => realpath(file).catch(() => file);
+  const minimumPath = await resolveLinks(path);
   return Promise.all(
     policies.map(async (policy) =>
-      (await real(policy.source.file)) === own ? { ...policy, isMinimum: true } : policy,
+      (await resolveLinks(policy.source.file)) === minimumPath ? { ...policy, isMinimum: true } : policy,
     ),
   );
 }

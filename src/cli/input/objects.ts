@@ -12,27 +12,27 @@ export type KnownKind = 'ClusterAuditPolicy' | 'ClusterDeployment' | 'HelmReleas
  * Returns the kind of an object if a command reads it. The group counts, since other projects have a ClusterDeployment, too. A missing
  * group is accepted here and refused by `identify`.
  */
-export function knownKind({ value }: ParsedObject): KnownKind | undefined {
+export function findKnownKind({ value }: ParsedObject): KnownKind | undefined {
   const apiVersion = getString(value, 'apiVersion') ?? '';
-  const isOf = (group: string) => apiVersion === '' || groupOf(apiVersion) === group;
+  const isInGroup = (group: string) => apiVersion === '' || parseApiGroup(apiVersion) === group;
   switch (getString(value, 'kind')) {
     case 'ClusterAuditPolicy':
       return 'ClusterAuditPolicy';
     case 'ClusterDeployment':
-      return isOf(K0RDENT_GROUP) ? 'ClusterDeployment' : undefined;
+      return isInGroup(K0RDENT_GROUP) ? 'ClusterDeployment' : undefined;
     case 'HelmRelease':
-      return isOf(groupOf(HELM_RELEASE_API_VERSION)) ? 'HelmRelease' : undefined;
+      return isInGroup(parseApiGroup(HELM_RELEASE_API_VERSION)) ? 'HelmRelease' : undefined;
     default:
       return undefined;
   }
 }
 
-export function groupOf(apiVersion: string): string {
+export function parseApiGroup(apiVersion: string): string {
   return apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
 }
 
 /** Returns the place where an object begins: `file:line`. */
-export function placeOf(source: Input, { startLine }: ParsedObject): string {
+export function formatLocation(source: Input, { startLine }: ParsedObject): string {
   return `${source.name}:${startLine}`;
 }
 
@@ -40,8 +40,14 @@ export function placeOf(source: Input, { startLine }: ParsedObject): string {
  * Returns the object with a namespace: its own, or `namespace`.
  * @throws UsageError naming file and line when the apiVersion or the name is missing or invalid
  */
-export function identify(source: Input, object: ParsedObject, kind: KnownKind, namespace: string): unknown {
-  const fail = (what: string) => new UsageError(`${placeOf(source, object)}: this ${kind} has ${what}.`);
+export function qualifyObject(
+  source: Input,
+  object: ParsedObject,
+  kind: KnownKind,
+  namespace: string,
+): unknown {
+  const fail = (problem: string) =>
+    new UsageError(`${formatLocation(source, object)}: this ${kind} has ${problem}.`);
   // A policy reports this among its other problems.
   if (kind !== 'ClusterAuditPolicy' && !getString(object.value, 'apiVersion')) throw fail('no apiVersion');
   const name = at(object.value, 'metadata', 'name');
@@ -61,7 +67,7 @@ export function identify(source: Input, object: ParsedObject, kind: KnownKind, n
 }
 
 /** Returns the error for an object that a command needs and cannot read. */
-export function unreadable(source: Input, object: ParsedObject): UsageError {
+export function createReadError(source: Input, object: ParsedObject): UsageError {
   const [first] = listParseErrors(object);
   return new UsageError(first ? formatUsageProblem(source, first) : `${source.name}: cannot be read.`);
 }

@@ -51,13 +51,13 @@ export function addAssumedVersionOption(command: Command): Command {
 }
 
 /** @param help differs from the default where warnings for older versions are not shown */
-export function kubernetesVersionOption(
+export function createVersionOption(
   help = `check for this version (default: ${formatVersion(NEWEST_TESTED)}, with warnings for older ones)`,
 ): Option {
   return new Option('--kubernetes-version <version>', help).argParser(parseVersion);
 }
 
-export function pathsOf({ filename = [] }: InputOptions, args: readonly string[]): string[] {
+export function listPaths({ filename = [] }: InputOptions, args: readonly string[]): string[] {
   return [...filename, ...args];
 }
 
@@ -140,6 +140,6 @@ export function parseProfiles(text: string, before: readonly Profile[] = []): Pr
 }
 
 /** Returns the environment variable of an option of `manager`: `AUDIT_POLICY_DRY_RUN` for `dry-run`. */
-export function environmentName(option: string): string {
+export function toEnvName(option: string): string {
   return `AUDIT_POLICY_${option.replaceAll('-', '_').toUpperCase()}`;
 }

@@ -15,8 +15,8 @@ import { readPolicySpec, type PolicyContent } from '../../policy/content.ts';
 import type { Locate } from '../../policy/decode/value.ts';
 import { printableLine } from '../output/terminal.ts';
 import type { Input } from './files.ts';
-import { Kustomizations, pathIn, type Kustomization, type Patch } from './kustomizations.ts';
-import { knownKind } from './objects.ts';
+import { KustomizationReader, resolvePath, type Kustomization, type Patch } from './kustomizations.ts';
+import { findKnownKind } from './objects.ts';
 
 const KIND = 'ClusterAuditPolicy';
 /** Ends the work on kustomizations that include each other. */
@@ -59,38 +59,38 @@ export interface Overlays {
 
 /** Finds the inputs that are kustomize patches of a policy, and applies them to their bases. The bases need not be inputs. */
 export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> {
-  const reader = new Kustomizations(inputs);
-  const kustomizations = await reader.aroundInputs();
+  const reader = new KustomizationReader(inputs);
+  const kustomizations = await reader.findNearInputs();
   const given = new Set(inputs);
-  const isWanted = (patch: Patch) => given.has(patch.source) && isPolicyPatch(patch);
-  const patches = kustomizations.flatMap((one) => one.patches.filter(isWanted));
+  const isRelevant = (patch: Patch) => given.has(patch.source) && isPolicyPatch(patch);
+  const patches = kustomizations.flatMap((one) => one.patches.filter(isRelevant));
   const policies: PatchedPolicy[] = [];
   const obstacles = new Map<Patch, string | undefined>();
   const add = ({ object, id, obstacle }: Resource, applied: readonly Patch[], { source }: Kustomization) => {
     for (const patch of applied) obstacles.set(patch, obstacles.get(patch) ?? obstacle);
     if (applied.length > 0 && object !== undefined && obstacle === undefined)
-      policies.push({ ...id, kustomization: source, ...contentOf(object) });
+      policies.push({ ...id, kustomization: source, ...readMergedPolicy(object) });
   };
   for (const kustomization of patches.length === 0 ? [] : kustomizations) {
     if (getString(kustomization.value, 'kind') === 'Component') continue;
     const build = { reader, layersLeft: MAX_LAYERS };
-    for (const base of await resourcesOf(kustomization, build)) {
+    for (const base of await buildResources(kustomization, build)) {
       const [result = base] = await transform([base], kustomization, { reader, layersLeft: MAX_LAYERS });
-      add(result, result.patches.slice(base.patches.length).filter(isWanted), kustomization);
+      add(result, result.patches.slice(base.patches.length).filter(isRelevant), kustomization);
     }
   }
   const skipped = kustomizations.flatMap((kustomization) =>
-    kustomization.patches.filter(isWanted).flatMap((patch) => {
-      if (!obstacles.has(patch)) add(withoutBase(patch), [patch], kustomization);
+    kustomization.patches.filter(isRelevant).flatMap((patch) => {
+      if (!obstacles.has(patch)) add(resolveWithoutBase(patch), [patch], kustomization);
       const obstacle = obstacles.get(patch);
-      return obstacle === undefined ? [] : [skipMessage(patch, obstacle)];
+      return obstacle === undefined ? [] : [describeSkip(patch, obstacle)];
     }),
   );
   const files = kustomizations.flatMap((one) => [one, ...one.patches].map(({ source }) => source));
   return { files: new Set(files), patches, policies, skipped: [...new Set(skipped)] };
 }
 
-function skipMessage({ source, path }: Patch, obstacle: string): string {
+function describeSkip({ source, path }: Patch, obstacle: string): string {
   const title = [source.name, path].filter(Boolean).join(': ');
   return `${title}: a kustomize patch, and ${printableLine(obstacle)}. Check the output of "kubectl kustomize"`;
 }
@@ -98,8 +98,8 @@ function skipMessage({ source, path }: Patch, obstacle: string): string {
 function isPolicyPatch({ object, target }: Patch): boolean {
   if (getString(object.value, 'kind') === KIND || isAuditPolicy(object.value)) return true;
   const kind = getString(target, 'kind');
-  const isOfKind = kind === undefined ? undefined : matches(kind, KIND);
-  if (isOfKind !== undefined) return isOfKind;
+  const matchesKind = kind === undefined ? undefined : matches(kind, KIND);
+  if (matchesKind !== undefined) return matchesKind;
   return (
     Array.isArray(object.value) &&
     object.value.some((one) => /^\/spec\/policy\b/.test(getString(one, 'path') ?? ''))
@@ -107,50 +107,50 @@ function isPolicyPatch({ object, target }: Patch): boolean {
 }
 
 /** A patch with rules can be checked alone, since they replace those of the base. */
-function withoutBase(patch: Patch): Resource {
+function resolveWithoutBase(patch: Patch): Resource {
   const { value } = patch.object;
-  const resource = { object: undefined, id: idOf(value), formerIds: [], patches: [] };
+  const resource = { object: undefined, id: readId(value), formerIds: [], patches: [] };
   return getList(value, 'spec', 'policy', 'rules').length > 0
-    ? patched(resource, patch)
+    ? applyPatch(resource, patch)
     : { ...resource, obstacle: `no local ${KIND} matches it` };
 }
 
 interface Build {
-  reader: Kustomizations;
+  reader: KustomizationReader;
   layersLeft: number;
 }
 
-function pathsAt({ value, folder }: Kustomization, ...fields: string[]): string[] {
+function resolvePaths({ value, folder }: Kustomization, ...fields: string[]): string[] {
   const entries = fields.flatMap((field) => getList(value, field));
-  return entries.filter((entry) => typeof entry === 'string').map((entry) => pathIn(folder, entry));
+  return entries.filter((entry) => typeof entry === 'string').map((entry) => resolvePath(folder, entry));
 }
 
 /** Returns the policies that a kustomization includes, before its own patches. */
-async function resourcesOf(kustomization: Kustomization, build: Build): Promise<Resource[]> {
+async function buildResources(kustomization: Kustomization, build: Build): Promise<Resource[]> {
   const resources: Resource[] = [];
-  for (const path of pathsAt(kustomization, 'resources', 'bases')) {
-    const source = await build.reader.file(path);
-    const inner = source ? undefined : await build.reader.inFolder(path);
-    if (source?.text.includes(KIND)) resources.push(...resourcesIn(source));
+  for (const path of resolvePaths(kustomization, 'resources', 'bases')) {
+    const source = await build.reader.readFile(path);
+    const inner = source ? undefined : await build.reader.readFolder(path);
+    if (source?.text.includes(KIND)) resources.push(...readResources(source));
     else if (inner && build.layersLeft-- > 0)
-      resources.push(...(await transform(await resourcesOf(inner, build), inner, build)));
+      resources.push(...(await transform(await buildResources(inner, build), inner, build)));
   }
   return resources;
 }
 
-function resourcesIn(source: Input): Resource[] {
+function readResources(source: Input): Resource[] {
   return readObjects(source.text)
-    .filter((object) => knownKind(object) === KIND)
+    .filter((object) => findKnownKind(object) === KIND)
     .map((object) => ({
       object: traceValue(source, object),
-      id: idOf(object.value),
+      id: readId(object.value),
       formerIds: [],
       patches: [],
       ...(listParseErrors(object).length > 0 && { obstacle: `${source.name} has YAML errors` }),
     }));
 }
 
-function idOf(object: unknown): Id {
+function readId(object: unknown): Id {
   const [name = '', namespace = ''] = ['name', 'namespace'].map((field) =>
     getString(object, 'metadata', field),
   );
@@ -161,18 +161,18 @@ function idOf(object: unknown): Id {
 async function transform(bases: Resource[], kustomization: Kustomization, build: Build): Promise<Resource[]> {
   const { value, patches } = kustomization;
   let resources = bases;
-  for (const path of pathsAt(kustomization, 'components')) {
-    const component = await build.reader.inFolder(path);
+  for (const path of resolvePaths(kustomization, 'components')) {
+    const component = await build.reader.readFolder(path);
     if (component && build.layersLeft-- > 0) resources = await transform(resources, component, build);
   }
   const apply = (resource: Resource, patch: Patch) =>
-    resource.object !== undefined && selects(patch, resource) ? patched(resource, patch) : resource;
+    resource.object !== undefined && selects(patch, resource) ? applyPatch(resource, patch) : resource;
   const early = patches.filter(({ field }) => field !== 'patchesJson6902');
   const late = patches.filter(({ field }) => field === 'patchesJson6902');
-  return resources.map((resource) => late.reduce(apply, renamed(early.reduce(apply, resource), value)));
+  return resources.map((resource) => late.reduce(apply, rename(early.reduce(apply, resource), value)));
 }
 
-function renamed(resource: Resource, kustomization: unknown): Resource {
+function rename(resource: Resource, kustomization: unknown): Resource {
   const { id, formerIds } = resource;
   const [prefix = '', suffix = '', namespace = id.namespace] = ['namePrefix', 'nameSuffix', 'namespace'].map(
     (field) => getString(kustomization, field),
@@ -182,11 +182,11 @@ function renamed(resource: Resource, kustomization: unknown): Resource {
 
 function selects({ object, target }: Patch, { id, formerIds }: Resource): boolean {
   const ids = [...formerIds, id];
-  const namespaceOf = ({ namespace }: Id) => namespace || 'default';
+  const getNamespace = ({ namespace }: Id) => namespace || 'default';
   if (target === undefined) {
-    const own = idOf(object.value);
-    const isSame = (one: Id) => one.name === own.name && namespaceOf(one) === namespaceOf(own);
-    return knownKind(object) === KIND && ids.some(isSame);
+    const own = readId(object.value);
+    const isSame = (one: Id) => one.name === own.name && getNamespace(one) === getNamespace(own);
+    return findKnownKind(object) === KIND && ids.some(isSame);
   }
   const allows = (field: string, ...values: string[]) =>
     values.some((one) => matches(getString(target, field) ?? '', one) !== false);
@@ -197,7 +197,7 @@ function selects({ object, target }: Patch, { id, formerIds }: Resource): boolea
     allows('group', group) &&
     allows('version', version) &&
     allows('name', original.name, id.name) &&
-    allows('namespace', namespaceOf(original), namespaceOf(id))
+    allows('namespace', getNamespace(original), getNamespace(id))
   );
 }
 
@@ -224,7 +224,7 @@ function isComplex(target: unknown): boolean {
   return hasSelector || fields.some((field) => matches(getString(target, field) ?? '', '') === undefined);
 }
 
-function patched(resource: Resource, patch: Patch): Resource {
+function applyPatch(resource: Resource, patch: Patch): Resource {
   const result = { ...resource, patches: [...resource.patches, patch] };
   if (resource.obstacle !== undefined) return result;
   if (listParseErrors(patch.object).length > 0) return { ...result, obstacle: 'it has YAML errors' };
@@ -249,7 +249,7 @@ function patched(resource: Resource, patch: Patch): Resource {
  * Reads a merged policy. Its positions can refer to one file only: one that has an error, or else the one that wrote the rules last,
  * where comments can suppress their findings.
  */
-function contentOf(object: Traced<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
+function readMergedPolicy(object: Traced<Input>): Pick<PatchedPolicy, 'source' | 'content'> {
   const spec = at(toPlainValue(object), 'spec');
   const rules = findNode(object, ['spec', 'policy', 'rules']);
   const read = (source: Input, fallback?: Traced<Input>): PolicyContent => {
@@ -263,10 +263,10 @@ function contentOf(object: Traced<Input>): Pick<PatchedPolicy, 'source' | 'conte
   if (content.accepted !== undefined) return { source: rules.source, content };
   const hasError = (source: Input) =>
     read(source).problems.some(({ severity, position }) => severity === 'error' && position !== undefined);
-  const source = [...new Set(sourcesOf(object))].find(hasError) ?? rules.source;
+  const source = [...new Set(listSources(object))].find(hasError) ?? rules.source;
   return { source, content: read(source) };
 }
 
-function sourcesOf({ source, fields, items }: Traced<Input>): Input[] {
-  return [source, ...[...(fields?.values() ?? items ?? [])].flatMap(sourcesOf)];
+function listSources({ source, fields, items }: Traced<Input>): Input[] {
+  return [source, ...[...(fields?.values() ?? items ?? [])].flatMap(listSources)];
 }

@@ -17,7 +17,7 @@ import { UsageError, type Io } from '../io.ts';
 import { readInputs, type Input } from './files.ts';
 import { readEvents } from './log-events.ts';
 import { findLogs } from './log-files.ts';
-import { unreadable } from './objects.ts';
+import { createReadError } from './objects.ts';
 
 /** A request to explain. */
 export interface RequestInput {
@@ -39,7 +39,7 @@ export interface RequestInputs {
 }
 
 /** @throws UnclearRequest */
-export function requestOfSpec(spec: RequestSpec): RequestInputs {
+export function readSpecRequest(spec: RequestSpec): RequestInputs {
   const { request, notes } = toRequest(spec);
   return { requests: [{ request, isMain: true }], notes };
 }
@@ -49,14 +49,15 @@ export function requestOfSpec(spec: RequestSpec): RequestInputs {
  * @param spec names the user
  * @throws UnclearRequest, or UsageError for a file that cannot be read
  */
-export async function requestsOfKubectl(
+export async function readKubectlRequests(
   line: readonly string[],
   spec: RequestSpec,
   io: Io,
   resolvePath: (path: string) => string = (path) => path,
 ): Promise<RequestInputs> {
   const files = listManifestFiles(line);
-  const objects = files.length === 0 ? undefined : objectsOf(await readInputs(files.map(resolvePath), io));
+  const objects =
+    files.length === 0 ? undefined : readManifestObjects(await readInputs(files.map(resolvePath), io));
   const { user, groups } = toRequestUser(spec);
   const { steps, notes } = predictRequests(line, objects, spec.apiGroup);
   return {
@@ -69,10 +70,10 @@ export async function requestsOfKubectl(
   };
 }
 
-function objectsOf(inputs: readonly Input[]): ManifestObject[] {
+function readManifestObjects(inputs: readonly Input[]): ManifestObject[] {
   return inputs.flatMap((source) =>
     readObjects(source.text).map((object) => {
-      if (object.value === undefined) throw unreadable(source, object);
+      if (object.value === undefined) throw createReadError(source, object);
       const text = (...path: string[]): string => getString(object.value, ...path) ?? '';
       const namespace = text('metadata', 'namespace');
       return {
@@ -92,7 +93,7 @@ const MAX_EVENTS = 100;
  * Reads the requests of the audit events in a log, however they are wrapped or compressed.
  * @throws UsageError if there is none
  */
-export async function requestsOfEvents(path: string, io: Io): Promise<RequestInputs> {
+export async function readEventRequests(path: string, io: Io): Promise<RequestInputs> {
   const requests: RequestInput[] = [];
   const damaged: string[] = [];
   let events = 0;
@@ -123,16 +124,16 @@ export async function requestsOfEvents(path: string, io: Io): Promise<RequestInp
 }
 
 /** Returns the message as a whole sentence. */
-export function sentenceOf({ message, commandHint }: UnclearRequest): string {
+export function toSentence({ message, commandHint }: UnclearRequest): string {
   return message.endsWith('?') ? message : `${message}${commandHint}.`;
 }
 
 /** Turns an unclear request into an error of usage. */
-export async function orUsage<T>(action: () => T | Promise<T>): Promise<T> {
+export async function withUsageErrors<T>(action: () => T | Promise<T>): Promise<T> {
   try {
     return await action();
   } catch (error) {
     if (!(error instanceof UnclearRequest)) throw error;
-    throw new UsageError(sentenceOf(error));
+    throw new UsageError(toSentence(error));
   }
 }

@@ -8,7 +8,7 @@ import type { CheckedPolicy } from './policies.ts';
  * Returns the policy that kube-apiserver makes of a text; undefined if there is none. Prints the problems of a refused
  * text either way.
  */
-export function policyToEvaluate(
+export function resolveRunningPolicy(
   { accepted, running, source, title, problems }: CheckedPolicy,
   io: Io,
 ): AuditPolicy | undefined {

@@ -1,7 +1,7 @@
 import { HERE_DOCUMENT, isPolicyText } from '../../analysis/embedded/policies.ts';
 import type { PolicyContent } from '../../policy/content.ts';
 import type { Problem } from '../../policy/problem.ts';
-import { linesOf } from '../output/problems.ts';
+import { splitLines } from '../output/problems.ts';
 import type { Input } from './files.ts';
 
 const TERRAFORM = /\.(?:tf|tfvars|hcl)$/i;
@@ -31,8 +31,8 @@ export function isIncomplete(policy: PolicyContent & { source: Input; path?: str
   // A variable without braces is valid YAML.
   if (accepted !== undefined) return path.includes(HERE_DOCUMENT) && /\$[\w(]/.test(accepted.yaml);
   if (!TEMPLATE.test(source.name) && !path.includes(HERE_DOCUMENT)) return false;
-  const lines = linesOf(source);
-  const isFilledIn = ({ code, position }: Problem): boolean => {
+  const lines = splitLines(source);
+  const isTemplated = ({ code, position }: Problem): boolean => {
     if (code === 'UnsubstitutedPlaceholder') return true;
     // A script may append the rules to the head.
     if (code === 'NoRules' && source.text.includes('>>')) return true;
@@ -40,5 +40,5 @@ export function isIncomplete(policy: PolicyContent & { source: Input; path?: str
     if (code === 'SyntaxError') return lines.some((line) => SUBSTITUTION.test(line));
     return SUBSTITUTION.test(lines[(position?.line ?? 0) - 1] ?? '');
   };
-  return problems.every((problem) => problem.severity === 'warning' || isFilledIn(problem));
+  return problems.every((problem) => problem.severity === 'warning' || isTemplated(problem));
 }

@@ -1,6 +1,6 @@
 import { mkdir, mkdtemp, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { accessing, whyNot } from '../input/files.ts';
+import { accessPath, describeFsError } from '../input/files.ts';
 import { UsageError } from '../io.ts';
 import { printableLine } from './terminal.ts';
 
@@ -16,25 +16,25 @@ export interface OutputFile {
  * @returns their paths
  * @throws UsageError when the folder cannot be written
  */
-export async function writeAll(folder: string, files: readonly OutputFile[]): Promise<string[]> {
-  let draft: string | undefined;
+export async function writeFiles(folder: string, files: readonly OutputFile[]): Promise<string[]> {
+  let temporary: string | undefined;
   try {
     await mkdir(folder, { recursive: true });
-    draft = await mkdtemp(join(folder, '.render-'));
+    temporary = await mkdtemp(join(folder, '.render-'));
     for (const { path, text } of files) {
-      const file = join(draft, ...path);
+      const file = join(temporary, ...path);
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, text);
     }
     for (const { path } of files) await mkdir(join(folder, path[0]), { recursive: true });
     // Checked before the first move: a folder in the way would stop the moves halfway.
-    for (const { path } of files) await refuseFolder(join(folder, ...path));
-    for (const { path } of files) await rename(join(draft, ...path), join(folder, ...path));
+    for (const { path } of files) await requireNotFolder(join(folder, ...path));
+    for (const { path } of files) await rename(join(temporary, ...path), join(folder, ...path));
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    throw new UsageError(`${printableLine(folder)}: cannot be written: ${whyNot(error)}.`);
+    throw new UsageError(`${printableLine(folder)}: cannot be written: ${describeFsError(error)}.`);
   } finally {
-    if (draft !== undefined) await rm(draft, { recursive: true, force: true });
+    if (temporary !== undefined) await rm(temporary, { recursive: true, force: true });
   }
   return files.map(({ path }) => join(folder, ...path));
 }
@@ -43,17 +43,17 @@ export async function writeAll(folder: string, files: readonly OutputFile[]): Pr
  * Writes one file completely or not at all. A symbolic link stays, and its target is written.
  * @throws UsageError when it cannot be written
  */
-export async function writeWhole(path: string, text: string): Promise<void> {
+export async function writeAtomically(path: string, text: string): Promise<void> {
   const target = await realpath(path).catch(() => path);
-  const draft = `${target}.${process.pid}.tmp`;
+  const temporary = `${target}.${process.pid}.tmp`;
   try {
-    await refuseFolder(target);
-    await writeFile(draft, text, { flag: 'wx' });
-    await rename(draft, target);
+    await requireNotFolder(target);
+    await writeFile(temporary, text, { flag: 'wx' });
+    await rename(temporary, target);
   } catch (error) {
-    await rm(draft, { force: true });
+    await rm(temporary, { force: true });
     if (error instanceof UsageError) throw error;
-    throw new UsageError(`${printableLine(path)}: cannot be written: ${whyNot(error)}.`);
+    throw new UsageError(`${printableLine(path)}: cannot be written: ${describeFsError(error)}.`);
   }
 }
 
@@ -61,8 +61,8 @@ export async function writeWhole(path: string, text: string): Promise<void> {
  * Writes a new text into a file that still has the old one. The file stays the same, with its owner, mode and links.
  * @throws UsageError when it has changed, or cannot be written
  */
-export function rewrite(path: string, before: string, after: string): Promise<void> {
-  return accessing(path, async () => {
+export function rewriteFile(path: string, before: string, after: string): Promise<void> {
+  return accessPath(path, async () => {
     if (!(await stat(path)).isFile())
       throw new UsageError(
         `${printableLine(path)}: is not a regular file. Pass its text on standard input, with -.`,
@@ -86,7 +86,7 @@ export function rewrite(path: string, before: string, after: string): Promise<vo
   });
 }
 
-async function refuseFolder(path: string): Promise<void> {
+async function requireNotFolder(path: string): Promise<void> {
   const found = await stat(path).catch(() => undefined);
   if (found?.isDirectory()) throw new UsageError(`${printableLine(path)}: cannot be written: is a folder.`);
 }
@@ -96,7 +96,7 @@ async function refuseFolder(path: string): Promise<void> {
  * @param inputs files that the command reads
  * @throws UsageError
  */
-export async function requireTarget(path: string, inputs: readonly string[]): Promise<void> {
+export async function checkReportPath(path: string, inputs: readonly string[]): Promise<void> {
   if (path === '-') throw new UsageError('--report needs a file: standard output is for the figures.');
   const target = await found(path);
   if (target === undefined) return;

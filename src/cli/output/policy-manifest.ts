@@ -16,7 +16,7 @@ const COMMENT = /(?:^|\s)(#.*)/;
 const HEAD_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 /** Returns a ClusterAuditPolicy as an object. */
-export function policyManifest(metadata: ManifestName, policy: object | null): object {
+export function buildPolicyManifest(metadata: ManifestName, policy: object | null): object {
   return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterAuditPolicy', metadata, spec: { policy } };
 }
 
@@ -25,13 +25,13 @@ export function policyManifest(metadata: ManifestName, policy: object | null): o
  * YAML in block style: the caller must read it again.
  * @param locate finds the policy in `text`
  */
-export function manifestAround(text: string, locate: Locate, metadata: ManifestName): string {
+export function wrapInManifest(text: string, locate: Locate, metadata: ManifestName): string {
   const heading: string[] = [];
   const body: string[] = [];
-  const besideField = new Map<string, string>();
+  const inlineComments = new Map<string, string>();
   let comments: string[] = [];
   let field = '';
-  for (const line of policyLines(text, locate)) {
+  for (const line of extractPolicyLines(text, locate)) {
     if (NO_CONTENT.test(line)) {
       comments.push(line);
       continue;
@@ -41,15 +41,15 @@ export function manifestAround(text: string, locate: Locate, metadata: ManifestN
     if (HEAD_FIELDS.has(field)) {
       const comment = COMMENT.exec(line)?.[1];
       heading.push(...comments.map((one) => one.trim()));
-      if (comment !== undefined && key !== undefined) besideField.set(key, ` ${comment}`);
+      if (comment !== undefined && key !== undefined) inlineComments.set(key, ` ${comment}`);
       else if (comment !== undefined) heading.push(comment);
     } else body.push(...comments, line);
     comments = [];
   }
-  const head = toYaml([policyManifest(metadata, null)])
+  const head = toYaml([buildPolicyManifest(metadata, null)])
     .replace(/ null\n$/, '')
     .split('\n')
-    .map((line) => line + (besideField.get(FIELD.exec(line)?.[1] ?? '') ?? ''));
+    .map((line) => line + (inlineComments.get(FIELD.exec(line)?.[1] ?? '') ?? ''));
   const policy = [...body, ...comments].map((line) => (line.trim() === '' ? '' : `    ${line}`));
   return [heading.map(withManifestSchema), head, policy]
     .map((lines) => lines.join('\n').replace(/^\n+/, '').trimEnd())
@@ -67,25 +67,25 @@ function withManifestSchema(comment: string): string {
 }
 
 /** Returns the lines of the block that holds the rules, without its indentation. A list of rules alone gets its key. */
-function policyLines(text: string, locate: Locate): string[] {
+function extractPolicyLines(text: string, locate: Locate): string[] {
   const lines = text.split(LINE_BREAK);
   const key = locate(['rules'], 'key') ?? { line: 1, column: 1 };
   const hasKey = FIELD.exec(lines[key.line - 1]?.slice(key.column - 1) ?? '')?.[1] === 'rules';
   const { line: start, column } = hasKey ? key : (locate(['rules'], 'value') ?? key);
   const indent = column - 1;
-  const indentOf = (line: string) => line.search(/\S|$/);
+  const measureIndent = (line: string) => line.search(/\S|$/);
   const isOutside = (line: string) =>
     !NO_CONTENT.test(line) &&
     !(indent === 0 && DOCUMENT_MARKER.test(line)) &&
-    (indentOf(line) < indent || (!hasKey && indentOf(line) === indent && line[indent] !== '-'));
+    (measureIndent(line) < indent || (!hasKey && measureIndent(line) === indent && line[indent] !== '-'));
   const first = lines.slice(0, start - 1).findLastIndex(isOutside) + 1;
   const after = lines.findIndex((line, index) => index >= start && isOutside(line));
   const block = lines.slice(first, after < 0 ? undefined : after);
   // Comments further left at the end are about the next field of the object around the policy.
-  const last = block.findLastIndex((line) => line.trim() !== '' && indentOf(line) >= indent);
+  const last = block.findLastIndex((line) => line.trim() !== '' && measureIndent(line) >= indent);
   const own = block
     .slice(0, last + 1)
     .filter((line) => !DOCUMENT_MARKER.test(line) || COMMENT.test(line))
-    .map((line) => line.replace(DOCUMENT_MARKER, '').slice(Math.min(indent, indentOf(line))));
+    .map((line) => line.replace(DOCUMENT_MARKER, '').slice(Math.min(indent, measureIndent(line))));
   return hasKey ? own : ['rules:', ...own];
 }

@@ -1,7 +1,7 @@
 import { isMap, isScalar, isSeq, visit, type YAMLMap, type YAMLSeq } from 'yaml';
 import type { CommentedRule } from '../../analysis/presets/preset.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import { documentOf, yamlText } from './yaml.ts';
+import { createDocument, stringifyYaml } from './yaml.ts';
 
 /** Longer lists have one entry a line. */
 const MAX_FLOW_LENGTH = 70;
@@ -17,25 +17,25 @@ export interface Comments {
  * Returns rules as YAML with their comments.
  * @param rulesAt the path of the rules in `content`
  */
-export function commentedYaml(
+export function toCommentedYaml(
   content: object,
   rulesAt: readonly string[],
   { heading, comments }: Comments,
 ): string {
-  const document = documentOf(content);
-  document.commentBefore = comment(heading);
+  const document = createDocument(content);
+  document.commentBefore = formatComment(heading);
   const rules = document.getIn(rulesAt);
-  if (isSeq(rules)) explainRules(rules, comments);
+  if (isSeq(rules)) addRuleComments(rules, comments);
   visit(document, {
     Seq(_, seq) {
       if (isShort(seq)) seq.flow = true;
     },
   });
-  return yamlText(document, { flowCollectionPadding: false });
+  return stringifyYaml(document, { flowCollectionPadding: false });
 }
 
 /** Writes the core group out, since readers look for it. */
-export function writtenOut({ rules = [], ...policy }: AuditPolicy): AuditPolicy {
+export function withExplicitCoreGroup({ rules = [], ...policy }: AuditPolicy): AuditPolicy {
   return {
     ...policy,
     rules: rules.map(({ resources, ...rule }) => ({
@@ -47,11 +47,11 @@ export function writtenOut({ rules = [], ...policy }: AuditPolicy): AuditPolicy 
   };
 }
 
-function explainRules(rules: YAMLSeq, comments: Comments['comments']): void {
+function addRuleComments(rules: YAMLSeq, comments: Comments['comments']): void {
   for (const [i, item] of rules.items.entries()) {
     if (!isMap(item)) continue;
     const map: YAMLMap = item;
-    map.commentBefore = comment(comments[i]?.why ?? '');
+    map.commentBefore = formatComment(comments[i]?.why ?? '');
     map.spaceBefore = i > 0;
   }
 }
@@ -61,7 +61,7 @@ function isShort(seq: YAMLSeq): boolean {
   return texts.every((text) => text !== undefined) && texts.join(', ').length <= MAX_FLOW_LENGTH;
 }
 
-function comment(text: string): string {
+function formatComment(text: string): string {
   return text
     .split('\n')
     .map((line) => ` ${line}`)

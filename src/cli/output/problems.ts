@@ -13,7 +13,7 @@ const MAX_SHOWN = 100;
 
 /** Formats problems for people and editors: `file:line:column: error: …`, then the source line and a caret. */
 export function formatProblems(source: Input, problems: readonly Problem[]): string {
-  const lines = linesOf(source);
+  const lines = splitLines(source);
   const shown = problems
     .slice(0, MAX_SHOWN)
     .map((problem) => formatProblem(source.name, problem, lines, `${problem.severity}: `));
@@ -25,11 +25,11 @@ export function formatProblems(source: Input, problems: readonly Problem[]): str
 
 /** Formats one problem without its severity, for a message that begins with `error:`. */
 export function formatUsageProblem(source: Input, problem: Problem): string {
-  return formatProblem(source.name, problem, linesOf(source), '');
+  return formatProblem(source.name, problem, splitLines(source), '');
 }
 
 function formatProblem(file: string, problem: Problem, lines: readonly string[], severity: string): string {
-  return formatPlace(
+  return formatWithExcerpt(
     file,
     problem.position,
     lines,
@@ -40,14 +40,14 @@ function formatProblem(file: string, problem: Problem, lines: readonly string[],
 const LINES = new WeakMap<Input, readonly string[]>();
 
 /** Splits a text into lines as positions count them. Keeps them, since a file may have thousands of policies. */
-export function linesOf(source: Input): readonly string[] {
+export function splitLines(source: Input): readonly string[] {
   const lines = LINES.get(source) ?? source.text.split(LINE_BREAK);
   LINES.set(source, lines);
   return lines;
 }
 
 /** Returns `file:line:column: message`, then the source line and a caret; without a position `file: message`. */
-export function formatPlace(
+export function formatWithExcerpt(
   file: string,
   position: Position | undefined,
   lines: readonly string[],
@@ -55,7 +55,7 @@ export function formatPlace(
 ): string {
   if (position === undefined) return `${file}: ${message}`;
   const { line, column } = position;
-  const { text, caretAt } = excerpt(lines[line - 1] ?? '', column);
+  const { text, caretAt } = cutExcerpt(lines[line - 1] ?? '', column);
   const gutter = ' '.repeat(String(line).length);
   return [
     `${file}:${line}:${column}: ${message}`,
@@ -67,17 +67,17 @@ export function formatPlace(
 /**
  * Returns the part of a source line around a column (from 1, in code points), and the number of terminal columns before that place.
  */
-function excerpt(line: string, column: number): { text: string; caretAt: number } {
+function cutExcerpt(line: string, column: number): { text: string; caretAt: number } {
   const characters = Array.from(line);
   const place = Math.min(column - 1, characters.length);
   const isLong = characters.length > EXCERPT_COLUMNS;
   const start = isLong ? Math.max(0, place - LEAD_CHARACTERS) : 0;
   const end = start + EXCERPT_COLUMNS;
-  const before = (start > 0 ? '…' : '') + visible(characters.slice(start, place));
-  const after = visible(characters.slice(place, end)) + (characters.length > end ? '…' : '');
+  const before = (start > 0 ? '…' : '') + toPrintable(characters.slice(start, place));
+  const after = toPrintable(characters.slice(place, end)) + (characters.length > end ? '…' : '');
   return { text: before + after, caretAt: displayWidth(before) };
 }
 
-function visible(characters: readonly string[]): string {
+function toPrintable(characters: readonly string[]): string {
   return printable(characters.join('').replaceAll('\t', TAB));
 }

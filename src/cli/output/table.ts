@@ -25,24 +25,24 @@ export class Table {
   }
 
   /** Returns more rows, to be printed below. */
-  more(rows: readonly (readonly string[])[]): string {
+  formatRows(rows: readonly (readonly string[])[]): string {
     return this.#format(rows);
   }
 
   #fit(rows: readonly (readonly string[])[]): void {
     this.#widths = this.#widths.map((width, column) =>
-      Math.max(width, ...rows.map((row) => displayWidth(cell(row, column)))),
+      Math.max(width, ...rows.map((row) => displayWidth(formatCell(row, column)))),
     );
   }
 
   #format(rows: readonly (readonly string[])[]): string {
-    return rows.map((row) => `${this.#line(row)}\n`).join('');
+    return rows.map((row) => `${this.#formatRow(row)}\n`).join('');
   }
 
-  #line(row: readonly string[]): string {
+  #formatRow(row: readonly string[]): string {
     return this.#widths
       .map((width, column) => {
-        const text = cell(row, column);
+        const text = formatCell(row, column);
         return text + ' '.repeat(Math.max(0, width - displayWidth(text)));
       })
       .join(this.#gap)
@@ -50,6 +50,6 @@ export class Table {
   }
 }
 
-function cell(row: readonly string[], column: number): string {
+function formatCell(row: readonly string[], column: number): string {
   return printableLine(row[column] ?? '');
 }

@@ -22,12 +22,12 @@ export function printableYaml(yaml: string): string {
 }
 
 /** A cell that says that something is broken, the mark of a failure, and the severity of a problem. */
-const ALARMING =
+const FAILURE_WORDS =
   /(?<=^| {2})(?:False|RolloutFailed|NotConsumed|not enforced)(?= {2}|$)|✗|(?<=\d: )error(?=: )/gm;
 
 /** Colours words that report a failure. The text must be printable already, since escaping would show the colour codes. */
-export function coloured(text: string): string {
-  return text.replaceAll(ALARMING, '\u{1b}[31m$&\u{1b}[39m');
+export function colorize(text: string): string {
+  return text.replaceAll(FAILURE_WORDS, '\u{1b}[31m$&\u{1b}[39m');
 }
 
 /** Whether a text has no unsafe characters. */
@@ -42,7 +42,7 @@ const DOUBLE_WIDTH =
 /** Estimates the terminal columns of a printable text: East Asian characters and emoji take two. */
 export function displayWidth(text: string): number {
   return Array.from(text).reduce(
-    (sum, one) => sum + (NO_WIDTH.test(one) ? 0 : DOUBLE_WIDTH.test(one) ? 2 : 1),
+    (sum, character) => sum + (NO_WIDTH.test(character) ? 0 : DOUBLE_WIDTH.test(character) ? 2 : 1),
     0,
   );
 }

@@ -12,7 +12,7 @@ const COMMAND = /("kubectl [^"]*")/;
  */
 export function wrap(text: string | readonly string[], indent = ''): string {
   const lines: string[] = [];
-  for (const part of typeof text === 'string' ? wordsOf(text) : text.map(printableLine)) {
+  for (const part of typeof text === 'string' ? splitWords(text) : text.map(printableLine)) {
     const last = lines.at(-1);
     const line = last === undefined ? part : `${last} ${part}`;
     if (last === undefined) lines.push(line);
@@ -23,7 +23,7 @@ export function wrap(text: string | readonly string[], indent = ''): string {
 }
 
 /** Splits a text at its spaces, except for those within a command. */
-function wordsOf(text: string): string[] {
+function splitWords(text: string): string[] {
   return printableLine(text)
     .split(COMMAND)
     .map((part, index) => (index % 2 === 0 ? part.replaceAll(' ', '\n') : part))

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
-import { run, TestFolder, type Ended } from '../../unit/cli/run.ts';
+import { run, TestFolder, type RunResult } from '../../unit/cli/run.ts';
 import { LINES } from './events.ts';
 import type { Lines, Shape } from './shape.ts';
 import { SHAPES } from './shapes.ts';
@@ -26,7 +26,7 @@ type Findings = Readonly<Record<string, unknown>>;
 interface Command {
   args: readonly string[];
   /** Returns undefined if the output has no findings. */
-  findings: (ended: Ended, shape: Shape) => Findings | undefined;
+  findings: (ended: RunResult, shape: Shape) => Findings | undefined;
   /** Returns the number of events in a finding. */
   count: (findings: Findings) => number;
 }
@@ -126,7 +126,7 @@ interface Observation {
   /** What would be right. Only the first has all events; the others lack damaged ones, or are spelled differently. */
   expected: readonly Findings[];
   messages: string;
-  ended: Ended;
+  ended: RunResult;
 }
 
 function chooseVerdict(
@@ -149,7 +149,7 @@ function chooseVerdict(
 }
 
 /** Returns the number of problems that a command reports. One that it only writes to standard error counts for all. */
-function countReports({ out, err }: Ended): number {
+function countReports({ out, err }: RunResult): number {
   const simulation = tryParse(out) as Partial<Simulation> | undefined;
   return simulation?.log?.problems.count ?? (err === '' ? 0 : Infinity);
 }
@@ -162,7 +162,7 @@ function listDifferences(found: Findings, expected: Findings): string[] {
 }
 
 /** Returns the messages on standard error and those within the JSON output. */
-function collectMessages({ out, err }: Ended): string {
+function collectMessages({ out, err }: RunResult): string {
   return [err, ...[...out.matchAll(/"message": "(.*)"/g)].map(([, message]) => message)].join('\n').trim();
 }
 

@@ -6,7 +6,7 @@ import { eventually } from '../../support/eventually.ts';
 import { auditPolicies } from '../../support/kinds.ts';
 import { writeKubeconfig } from '../../support/kubeconfig.ts';
 import { untilTrusted, type WebhookStage, type Replica } from '../../support/webhook.ts';
-import type { Ended } from '../../unit/cli/run.ts';
+import type { RunResult } from '../../unit/cli/run.ts';
 
 export function describeCheckCommand(getStage: () => WebhookStage): void {
   /** Tests `check` with the project's own webhook. cli-check.test.ts tests faulty webhooks. */
@@ -30,10 +30,10 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     await rm(folder, { recursive: true, force: true });
   });
 
-  const check = (...args: string[]): Promise<Ended> =>
+  const check = (...args: string[]): Promise<RunResult> =>
     runOn(administrator, ['check', '--require-webhook', ...args]);
 
-  async function untilSaid(part: string, ...args: string[]): Promise<Ended> {
+  async function untilSaid(part: string, ...args: string[]): Promise<RunResult> {
     return await eventually(
       async () => {
         const ended = await check(...args);

@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { buildProgram, type BuiltProgram } from '../../support/operator-process.ts';
 import { event, toJsonLines, urlEvent } from '../../unit/logs/simulate/events.ts';
-import { TestFolder, type Ended } from '../../unit/cli/run.ts';
+import { TestFolder, type RunResult } from '../../unit/cli/run.ts';
 
 const MIB = 1024 * 1024;
 /** Module that prints the peak memory of the process in KiB; see hostile-files.test.ts. */
@@ -46,7 +46,7 @@ afterAll(() => {
 async function simulate(
   args: readonly string[],
   stdin: Iterable<Buffer> = [],
-): Promise<Ended & { rssMib: number }> {
+): Promise<RunResult & { rssMib: number }> {
   const child = spawn(process.execPath, [
     `--max-old-space-size=${HEAP_MIB}`,
     '--import',

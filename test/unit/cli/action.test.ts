@@ -28,7 +28,7 @@ folder.write('good/a.audit-test.yaml', testFile('Metadata'));
 folder.write('failing/policy.yaml', readFileSync(join(folder.path, 'good/policy.yaml'), 'utf8'));
 folder.write('failing/a.audit-test.yaml', testFile('None'));
 
-interface Ended {
+interface ActionResult {
   status: number | null;
   stdout: string;
   stderr: string;
@@ -47,7 +47,7 @@ describe('action.yml', () => {
   } = parse(readFileSync('action.yml', 'utf8')) as Action;
 
   /** Runs the step like GitHub. */
-  const runAction = (given: Record<string, string>, actionPath = ROOT): Ended => {
+  const runAction = (given: Record<string, string>, actionPath = ROOT): ActionResult => {
     const env: Record<string, string | undefined> = {
       PATH: process.env.PATH,
       GITHUB_ACTION_PATH: actionPath,
@@ -78,12 +78,12 @@ describe('action.yml', () => {
       '::remove-matcher owner=audit-policy::',
       '::remove-matcher owner=audit-policy-test::',
     ]);
-    const found = annotations(path, lines.slice(0, -3));
+    const found = matchAnnotations(path, lines.slice(0, -3));
     expect(found.map((text, i) => text.slice(0, expected[i]?.length))).toEqual(expected);
   });
 
   /** Returns the arguments that the program would get. */
-  const argumentsOf = (args: string): string[] => {
+  const captureArguments = (args: string): string[] => {
     const action = new TestFolder();
     action.write('tools/run.sh', `#!/bin/sh\nprintf '<%s>\\n' "$@"\n`);
     chmodSync(join(action.path, 'tools/run.sh'), 0o755);
@@ -99,7 +99,7 @@ describe('action.yml', () => {
     ['$(echo x) `echo x` "$HOME" ;', ['$(echo', 'x)', '`echo', 'x`', '$HOME', ';']],
     ['', []],
   ])('args %j are %j', (args, expected) => {
-    expect(argumentsOf(args)).toEqual(expected);
+    expect(captureArguments(args)).toEqual(expected);
   });
 
   test('a folder with a space in its name can be checked', () => {
@@ -126,7 +126,7 @@ interface Pattern {
 }
 
 /** Returns the annotations that GitHub shows for these lines. It compares each line with the next pattern of each matcher. */
-function annotations(path: string, lines: readonly string[]): string[] {
+function matchAnnotations(path: string, lines: readonly string[]): string[] {
   const { problemMatcher } = JSON.parse(readFileSync(path, 'utf8')) as {
     problemMatcher: { severity?: string; pattern: Pattern[] }[];
   };

@@ -1,4 +1,4 @@
-import { coloured } from '../../../src/cli/output/terminal.ts';
+import { colorize } from '../../../src/cli/output/terminal.ts';
 import { run } from './run.ts';
 
 const red = (text: string): string => `\u001b[31m${text}\u001b[39m`;
@@ -9,7 +9,7 @@ test.each([
   ['a mark', '├─ ✗ HelmRelease', `├─ ${red('✗')} HelmRelease`],
   ['a word in a sentence', 'it is False that error: x', 'it is False that error: x'],
 ])('%s', (_, text, expected) => {
-  expect(coloured(text)).toBe(expected);
+  expect(colorize(text)).toBe(expected);
 });
 
 test('colours appear only if the terminal supports them, and untrusted text stays escaped', async () => {

@@ -12,7 +12,7 @@ const complete = async (...words: string[]): Promise<string[]> => {
   expect(out.endsWith('\n')).toBe(true);
   return out.trimEnd().split('\n');
 };
-const wordsOf = (lines: readonly string[]): string[] => lines.map((line) => line.split('\t')[0] ?? '');
+const listWords = (lines: readonly string[]): string[] => lines.map((line) => line.split('\t')[0] ?? '');
 
 test('commands are completed with their descriptions, in the order of --help', async () => {
   const lines = await complete('');
@@ -21,7 +21,7 @@ test('commands are completed with their descriptions, in the order of --help', a
   const commands = [
     ...out.slice(out.indexOf('\nPolicies:\n'), out.indexOf('\n  help ')).matchAll(/^ {2}([a-z]+) /gm),
   ].map(([, name]) => name);
-  expect(wordsOf(lines.slice(0, -1))).toEqual(commands);
+  expect(listWords(lines.slice(0, -1))).toEqual(commands);
   for (const line of lines.slice(0, -1)) expect(line).toMatch(/^[a-z]+\t[A-Z][^\n\t]+\.$/);
 });
 
@@ -67,7 +67,7 @@ test.each<[string, string[], string[]]>([
   ['a kubectl command is not ours', ['explain', '-f', 'x', '--', 'kubectl', '-'], [':4']],
   ['hostile words', ['\u001b[2J', '\u202e'], [':4']],
 ])('%s', async (_, words, expected) => {
-  expect(wordsOf(await complete(...words))).toEqual(expected);
+  expect(listWords(await complete(...words))).toEqual(expected);
 });
 
 test('no word at all is completed like an empty word', async () => {

@@ -1,4 +1,4 @@
-import { requestLines } from '../../../src/cli/commands/diff/comparison.ts';
+import { formatRequestChanges } from '../../../src/cli/commands/diff/comparison.ts';
 import { TestFolder, policy, run } from './run.ts';
 
 const folder = new TestFolder();
@@ -186,17 +186,17 @@ describe('leaks', () => {
       policy: { rules: [{ level: 'Request', resources: [{ resources }] }, { level: 'Metadata' }] },
       lineOf: () => undefined,
     });
-    expect(requestLines(side(['pods']), side(['*'])).join('\n')).toMatch(
+    expect(formatRequestChanges(side(['pods']), side(['*'])).join('\n')).toMatch(
       / leak .*\n.*create secrets[^]* more .*\n.*verb=create (?!secrets)/,
     );
-    expect(requestLines(side(['pods']), side(['pods']))).toEqual([]);
+    expect(formatRequestChanges(side(['pods']), side(['pods']))).toEqual([]);
   });
 
   test('--fail-on leak: 1 for a leak, 0 for other differences, 2 for errors', async () => {
-    const codeOf = async (...files: string[]) => (await diff(...files, '--fail-on', 'leak')).code;
-    expect(await codeOf(safe, moved)).toBe(1);
-    expect(await codeOf(moved, safe)).toBe(0);
-    expect(await codeOf(safe, file('loud.yaml', 'rules: [{level: Loud}]\n'))).toBe(2);
+    const runFailOnLeak = async (...files: string[]) => (await diff(...files, '--fail-on', 'leak')).code;
+    expect(await runFailOnLeak(safe, moved)).toBe(1);
+    expect(await runFailOnLeak(moved, safe)).toBe(0);
+    expect(await runFailOnLeak(safe, file('loud.yaml', 'rules: [{level: Loud}]\n'))).toBe(2);
   });
 });
 

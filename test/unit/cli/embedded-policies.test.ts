@@ -9,47 +9,51 @@ afterAll(() => {
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\n  user: [a]\n';
 
 /** Returns a key with a text as its value, indented below it. */
-function below(key: string, text: string, columns = 4): string {
+function nestUnder(key: string, text: string, columns = 4): string {
   return `${key}\n${text.replaceAll(/^(?=.)/gm, ' '.repeat(columns))}`;
 }
 
 test.each<[string, string, string]>([
   [
     'the ConfigMap of the operator',
-    below('kind: ConfigMap\napiVersion: v1\ndata:\n  policy: |', POLICY),
+    nestUnder('kind: ConfigMap\napiVersion: v1\ndata:\n  policy: |', POLICY),
     '9:7',
   ],
   [
     'a ConfigMap with other keys',
-    below('data:\n  a: b\n  audit.yaml: |-', `\n---\n# why\n${POLICY}`),
+    nestUnder('data:\n  a: b\n  audit.yaml: |-', `\n---\n# why\n${POLICY}`),
     '11:7',
   ],
-  ['Windows line breaks', below('data:\n  policy: |', POLICY).replaceAll('\n', '\r\n'), '7:7'],
-  ['Talos', below('cluster:\n  apiServer:\n    auditPolicy:', POLICY, 6), '8:9'],
-  ['a second document', below('machine: {}\n---\nkind: X\napiVersion: v1\nconfiguration:', POLICY), '10:7'],
-  ['kOps', below('kind: Cluster\nspec:\n  fileAssets:\n  - name: a\n    content: |', POLICY, 6), '10:9'],
+  ['Windows line breaks', nestUnder('data:\n  policy: |', POLICY).replaceAll('\n', '\r\n'), '7:7'],
+  ['Talos', nestUnder('cluster:\n  apiServer:\n    auditPolicy:', POLICY, 6), '8:9'],
+  [
+    'a second document',
+    nestUnder('machine: {}\n---\nkind: X\napiVersion: v1\nconfiguration:', POLICY),
+    '10:7',
+  ],
+  ['kOps', nestUnder('kind: Cluster\nspec:\n  fileAssets:\n  - name: a\n    content: |', POLICY, 6), '10:9'],
   [
     'RKE',
-    below('services:\n  kube-api:\n    audit_log:\n      configuration:\n        policy:', POLICY, 10),
+    nestUnder('services:\n  kube-api:\n    audit_log:\n      configuration:\n        policy:', POLICY, 10),
     '10:13',
   ],
-  ['Cluster API and k0s', below('spec:\n  files:\n  - content: |2', POLICY, 6), '8:9'],
+  ['Cluster API and k0s', nestUnder('spec:\n  files:\n  - content: |2', POLICY, 6), '8:9'],
   ['Helm values', 'audit:\n  policy:\n    rules:\n    - level: None\n      user: [a]\n', '5:7'],
-  ['a text in a text', below('data:\n  a: |', below('write_files:\n- content: |', POLICY)), '9:11'],
+  ['a text in a text', nestUnder('data:\n  a: |', nestUnder('write_files:\n- content: |', POLICY)), '9:11'],
   ['a text in double quotes', `a: 1\ndata: {policy: ${JSON.stringify(POLICY)}}\n`, '2:16'],
   ['JSON', JSON.stringify({ items: [{ data: { policy: POLICY } }] }), '1:29'],
-  ['Terraform', `module "a" {\n${below('  b = <<-EOT', POLICY)}  EOT\n}\n`, '7:7'],
+  ['Terraform', `module "a" {\n${nestUnder('  b = <<-EOT', POLICY)}  EOT\n}\n`, '7:7'],
   ['Terraform in a function', `a = f(<<X\n---\n${POLICY}X\n)\nb = <<Y\nY\n`, '7:3'],
   ['a shell script', `set -e\ncat > a <<'EOF'\n${POLICY}EOF\nx=$((1<<n))\n`, '7:3'],
   ['a mark with a dash', `cat > a << 'POLICY-EOF'\n${POLICY}POLICY-EOF\n`, '6:3'],
   ['a shell script with tabs', `sudo tee a <<-EOF\n${POLICY.replaceAll(/^/gm, '\t')}\nEOF\n`, '6:4'],
-  ['a script in a block', below('run: |', `cat <<EOF >a\n${POLICY}EOF\n`), '7:7'],
+  ['a script in a block', nestUnder('run: |', `cat <<EOF >a\n${POLICY}EOF\n`), '7:7'],
   [
     'cloud-init in Terraform',
-    below('a = <<-E', below('write_files:\n- content: |', POLICY)) + '\nE\n',
+    nestUnder('a = <<-E', nestUnder('write_files:\n- content: |', POLICY)) + '\nE\n',
     '8:11',
   ],
-  ['Kubespray', below('a: 1\ncustom_rules: |', '- level: None\n  user: [a]\n'), '4:7'],
+  ['Kubespray', nestUnder('a: 1\ncustom_rules: |', '- level: None\n  user: [a]\n'), '4:7'],
   ['rules in a field', 'a: 1\ncustom_rules:\n- user: [a]\n  level: none\n', '3:3'],
 ])('%s: a problem has its line in the file', async (_, stdin, place) => {
   const { code, out } = await run(['validate', '-'], { stdin });
@@ -62,7 +66,7 @@ test.each<[string, string, string]>([
 
 test('an accepted policy is named by its object and field', async () => {
   const text = POLICY.replace('user:', 'users:');
-  const stdin = below('kind: ConfigMap\napiVersion: v1\nmetadata: {name: a}\ndata:\n  policy: |', text);
+  const stdin = nestUnder('kind: ConfigMap\napiVersion: v1\nmetadata: {name: a}\ndata:\n  policy: |', text);
   expect((await run(['validate', '-'], { stdin })).out).toContain(
     'standard input: ConfigMap a, data.policy: valid for Kubernetes',
   );

@@ -26,7 +26,7 @@ async function filter(args: readonly string[], options: RunOptions = {}) {
 }
 
 /** Returns the events that `filter` keeps for a policy with these rules. */
-async function left(events: readonly Json[], ...rules: string[]): Promise<unknown[]> {
+async function filterEvents(events: readonly Json[], ...rules: string[]): Promise<unknown[]> {
   const policy = folder.write('some.yaml', `${HEAD}${rules.join('\n')}\n`);
   const { data } = await filter(['-f', policy], { stdin: toJsonLines(events) });
   return data
@@ -173,7 +173,9 @@ describe('a policy', () => {
       undefined,
     ],
   ])('%s', async (_, before, rules, change) => {
-    expect(await left([before], ...rules)).toEqual(change === undefined ? [] : [{ ...before, ...change }]);
+    expect(await filterEvents([before], ...rules)).toEqual(
+      change === undefined ? [] : [{ ...before, ...change }],
+    );
   });
 
   test('removes managed fields, except from a patch as it was sent', async () => {
@@ -186,7 +188,7 @@ describe('a policy', () => {
     }));
     const bare = { metadata: { name: 'b' } };
     const rules = ['omitManagedFields: true', 'rules: [{level: RequestResponse}]'];
-    expect(await left([update!, patch!], ...rules)).toEqual([
+    expect(await filterEvents([update!, patch!], ...rules)).toEqual([
       { ...update, requestObject: bare, responseObject: bare },
       { ...patch, responseObject: bare },
     ]);

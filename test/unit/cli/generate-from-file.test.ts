@@ -1,11 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
 import { dig } from '../../support/json.ts';
-import { documents, run } from './run.ts';
+import { parseDocuments, run } from './run.ts';
 
 const convert = (stdin: string) =>
   run(['generate', '-f', '-', '--name', 'baseline', '-n', 'fleet'], { stdin });
-const hashOf = (manifest: string) => readPolicySpec(dig(documents(manifest)[0], 'spec')).accepted?.sha256;
+const readHash = (manifest: string) =>
+  readPolicySpec(dig(parseDocuments(manifest)[0], 'spec')).accepted?.sha256;
 const indented = (text: string) => text.replaceAll(/^(?=.)/gm, '    ');
 
 const POLICY = `# Ours since 2021.
@@ -56,8 +57,8 @@ test('rules alone get their key', async () => {
 });
 
 test.each([undefined, 2])('JSON with indentation %s becomes YAML', async (space) => {
-  const { out, err } = await convert(JSON.stringify(documents(POLICY)[0], null, space));
-  expect(hashOf(out)).toBe(hashOf(MANIFEST));
+  const { out, err } = await convert(JSON.stringify(parseDocuments(POLICY)[0], null, space));
+  expect(readHash(out)).toBe(readHash(MANIFEST));
   expect(out).toContain('      - level: Metadata\n');
   expect(err).toBe('');
 });
@@ -76,7 +77,7 @@ test('each valid policy file of the corpus keeps its hash and its comments', asy
   const comments = (text: string) => (text.match(/(?<=^|\s)#.*\S/g) ?? []).sort();
   for (const text of valid) {
     const { out } = await convert(text);
-    expect(hashOf(out)).toBe(readPolicyFile(text).accepted?.sha256);
+    expect(readHash(out)).toBe(readPolicyFile(text).accepted?.sha256);
     expect(comments(out)).toEqual(comments(text));
   }
 });

@@ -2,10 +2,10 @@ import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS, toAuditPolicy } from '../../../src/analysis/presets/preset.ts';
 import { fingerprint } from '../../../src/policy/hash.ts';
-import { documents, run } from './run.ts';
+import { parseDocuments, run } from './run.ts';
 
 const GROUPS = ['--group', 'oidc:admins', '--group', 'dev ops: "x"'];
-const flagsOf = (name: string): string[] => (name === 'humans' ? GROUPS : []);
+const requiredFlags = (name: string): string[] => (name === 'humans' ? GROUPS : []);
 const NAMES = PRESETS.map(({ name }) => name);
 
 describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name', ({ name, preset }) => {
@@ -14,7 +14,7 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
   );
 
   test('generate prints the policy of the preset, with the reason for each rule', async () => {
-    const { code, out, err } = await run(['generate', name, ...flagsOf(name)]);
+    const { code, out, err } = await run(['generate', name, ...requiredFlags(name)]);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     const { accepted, problems } = readPolicyFile(out);
     expect(problems).toEqual([]);
@@ -29,9 +29,17 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
   });
 
   test('--name gives a ClusterAuditPolicy with the same policy', async () => {
-    const { code, out } = await run(['generate', name, ...flagsOf(name), '--name', 'mine', '-n', 'fleet']);
+    const { code, out } = await run([
+      'generate',
+      name,
+      ...requiredFlags(name),
+      '--name',
+      'mine',
+      '-n',
+      'fleet',
+    ]);
     expect(code).toBe(0);
-    const [manifest] = documents(out) as [{ spec: unknown }];
+    const [manifest] = parseDocuments(out) as [{ spec: unknown }];
     expect(manifest).toMatchObject({
       apiVersion: 'k0rdent.mirantis.com/v1beta1',
       kind: 'ClusterAuditPolicy',
@@ -43,7 +51,7 @@ describe.each(PRESETS.map((preset) => ({ name: preset.name, preset })))('$name',
   });
 
   test('lint has no warnings under the profile of the preset', async () => {
-    const { out: yaml } = await run(['generate', name, ...flagsOf(name)]);
+    const { out: yaml } = await run(['generate', name, ...requiredFlags(name)]);
     const { code, out } = await run(['lint', '-', '--profile', preset.profile, '--fail-on', 'warning'], {
       stdin: yaml,
     });

@@ -3,7 +3,7 @@ import { chmodSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'n
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { extractComments } from '../../../src/analysis/edit/layout.ts';
-import { rewrite } from '../../../src/cli/output/files.ts';
+import { rewriteFile } from '../../../src/cli/output/files.ts';
 import { corpusFiles } from '../../support/advice.ts';
 import { run, TestFolder } from './run.ts';
 
@@ -230,7 +230,7 @@ test('rules keep their numbers if a patch of kustomize counts them', async () =>
 test('a file that has changed since it was read is not written', async () => {
   const file = folder.write('changed.yaml', WRONG);
   writeFileSync(file, `${WRONG}# newer\n`);
-  await expect(rewrite(file, WRONG, RIGHT)).rejects.toThrow('has changed since it was read');
+  await expect(rewriteFile(file, WRONG, RIGHT)).rejects.toThrow('has changed since it was read');
   expect(read(file)).toBe(`${WRONG}# newer\n`);
 });
 

@@ -123,13 +123,13 @@ test('a correction records no bodies where an earlier rule of the minimum demand
   );
   const { code, out } = await lint(minimum, ['--fix', '-'], `${HEAD}rules:\n- level: Metadata\n`);
   const { accepted } = readPolicyFile(out);
-  const levelOf = (resource: string) =>
+  const evaluateLevel = (resource: string) =>
     evaluate(accepted!.policy, {
       ...parseRequest('put', `/api/v1/namespaces/a/${resource}/b`),
       user: 'jane',
       groups: [],
     }).level;
-  expect([code, levelOf('configmaps'), levelOf('services')]).toEqual([0, 'Metadata', 'Request']);
+  expect([code, evaluateLevel('configmaps'), evaluateLevel('services')]).toEqual([0, 'Metadata', 'Request']);
 });
 
 test('a reason stays text in a script', async () => {

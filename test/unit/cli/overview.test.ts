@@ -179,18 +179,18 @@ test('with very long names, the messages name the clusters, and lines fit 80 col
 });
 
 test('a command stays whole on one line, with the name of its cluster and any hash', () => {
-  const commandOf = (name: string) =>
+  const buildCommand = (name: string) =>
     `kubectl delete machine -n team-11111111 ${name}-control-plane-of-a-cluster-with-a-long-name-x7k2p`;
   const blocked = ['a', 'b'].map((name) =>
     cluster(name, {
       state: 'RollingOut',
-      message: `Cluster "${name}": hash 11111111 waits. Delete it with "${commandOf(name)}". Then wait.`,
+      message: `Cluster "${name}": hash 11111111 waits. Delete it with "${buildCommand(name)}". Then wait.`,
     }),
   );
   const lines = formatOverview(blocked, COLUMNS).split('\n');
   expect(lines).toContain('RollingOut (a): Cluster "a": hash 11111111 waits. Delete it with');
   expect(lines.filter((line) => line.length > 80)).toEqual(
-    ['a', 'b'].map((name) => `  "${commandOf(name)}".`),
+    ['a', 'b'].map((name) => `  "${buildCommand(name)}".`),
   );
 });
 

@@ -21,7 +21,7 @@ const roles = parseAllDocuments(readFileSync(FILE, 'utf8')).map(
 );
 
 /** Returns the permissions that a role grants, as `verb group/resource`. */
-function granted(kind: string, name: string): string[] {
+function listGranted(kind: string, name: string): string[] {
   return roles
     .filter((role) => role.kind === kind && role.metadata.name === name)
     .flatMap(({ rules }) => rules)
@@ -32,7 +32,7 @@ function granted(kind: string, name: string): string[] {
     );
 }
 
-function asked(permissions: readonly Permission[]): string[] {
+function listRequired(permissions: readonly Permission[]): string[] {
   return permissions.flatMap(({ kind: { group, plural }, subresource, verbs }) =>
     verbs.map((verb) => `${verb} ${group}/${[plural, subresource].filter(Boolean).join('/')}`),
   );
@@ -42,15 +42,17 @@ function asked(permissions: readonly Permission[]): string[] {
 const WEBHOOK_ONLY = ['get /namespaces'];
 
 test('check asks for exactly the permissions of the ClusterRole, except for that of the webhook', () => {
-  const all = granted('ClusterRole', 'audit-policy-operator');
-  expect([...asked(WORK_PERMISSIONS), ...WEBHOOK_ONLY].sort()).toEqual(all.sort());
+  const all = listGranted('ClusterRole', 'audit-policy-operator');
+  expect([...listRequired(WORK_PERMISSIONS), ...WEBHOOK_ONLY].sort()).toEqual(all.sort());
 });
 
 test('the permissions on CRDs and the Lease that check asks for are granted, too', () => {
-  expect(granted('ClusterRole', 'audit-policy-operator-cluster')).toEqual(
-    expect.arrayContaining(asked([DEFINITION_PERMISSIONS])),
+  expect(listGranted('ClusterRole', 'audit-policy-operator-cluster')).toEqual(
+    expect.arrayContaining(listRequired([DEFINITION_PERMISSIONS])),
   );
-  expect(granted('Role', 'audit-policy-operator')).toEqual(expect.arrayContaining(asked([LEASE_PERMISSION])));
+  expect(listGranted('Role', 'audit-policy-operator')).toEqual(
+    expect.arrayContaining(listRequired([LEASE_PERMISSION])),
+  );
   const named = roles
     .flatMap(({ rules }) => rules)
     .find(({ resources }) => resources.includes('customresourcedefinitions'));

@@ -17,27 +17,27 @@ const metadata = accepted(policy());
 const inPlace = deployedCluster(metadata);
 const ROLLING = { ...SETTLED, observedGeneration: 0, lastAttemptedGeneration: 0 };
 const FAILED = { ...SETTLED, conditions: [{ type: 'Stalled', status: 'True', reason: 'RetriesExceeded' }] };
-const marked = configMap(metadata, {
+const annotated = configMap(metadata, {
   annotations: { 'auditpolicy.dev/released-at': '2026-11-01T11:59:59Z' },
 });
-const takenOut = { ...inPlace, helmRelease: helmRelease(), configMap: marked };
+const referenceRemoved = { ...inPlace, helmRelease: helmRelease(), configMap: annotated };
 
 const rows: [state: string, given: Observed, step: string][] = [
   ['the policy is deployed and still referenced', inPlace, 'write MarkReleased,ReleasePolicyRef'],
-  ['taken out, not settled', { ...takenOut, helmRelease: helmRelease({ status: ROLLING }) }, 'wait'],
-  ['taken out, settled: no retention', takenOut, 'write DeleteConfigMap'],
+  ['taken out, not settled', { ...referenceRemoved, helmRelease: helmRelease({ status: ROLLING }) }, 'wait'],
+  ['taken out, settled: no retention', referenceRemoved, 'write DeleteConfigMap'],
   [
     'taken out, and the roll-out has failed',
-    { ...takenOut, helmRelease: helmRelease({ status: FAILED }) },
+    { ...referenceRemoved, helmRelease: helmRelease({ status: FAILED }) },
     'failed',
   ],
   [
     'taken out, suspended meanwhile',
-    { ...takenOut, helmRelease: helmRelease({ spec: { suspend: true } }) },
+    { ...referenceRemoved, helmRelease: helmRelease({ spec: { suspend: true } }) },
     'left',
   ],
-  ['nothing is left', without(takenOut, 'configMap'), 'done'],
-  ['no HelmRelease any more', without(takenOut, 'helmRelease'), 'done'],
+  ['nothing is left', without(referenceRemoved, 'configMap'), 'done'],
+  ['no HelmRelease any more', without(referenceRemoved, 'helmRelease'), 'done'],
   [
     'a roll-out of ours is under way',
     { ...inPlace, helmRelease: delivered(metadata.hash, { status: ROLLING }) },

@@ -1,4 +1,4 @@
-import { bugReport, COMMANDS } from '../../../src/cli/program.ts';
+import { formatBugReport, COMMANDS } from '../../../src/cli/program.ts';
 import { formatVersion, NEWEST_TESTED } from '../../../src/policy/kubernetes-version.ts';
 import { run } from './run.ts';
 
@@ -131,11 +131,11 @@ describe('an unexpected error', () => {
     expect(code).toBe(70);
     expect(err).toMatch(/\n {4}at .*\n/);
     const error = new TypeError('x is not a function');
-    expect(bugReport(error, false).split('\n')).toHaveLength(2);
-    expect(bugReport(error, true)).toContain(error.stack);
+    expect(formatBugReport(error, false).split('\n')).toHaveLength(2);
+    expect(formatBugReport(error, true)).toContain(error.stack);
   });
 
   test('may be a thrown text instead of an Error', () => {
-    expect(bugReport('just text', false)).toContain('just text');
+    expect(formatBugReport('just text', false)).toContain('just text');
   });
 });

@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { METADATA_OUTPUT, TestFolder, cluster, documents, policy, release, run } from './run.ts';
+import { METADATA_OUTPUT, TestFolder, cluster, parseDocuments, policy, release, run } from './run.ts';
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -62,7 +62,7 @@ describe('deterministic', () => {
 
   test('the order of documents and their spread over files do not change the output', async () => {
     const expected = (await run(['render', '-'], { stdin: all.join('---\n') })).out;
-    expect(documents(expected)).toHaveLength(4);
+    expect(parseDocuments(expected)).toHaveLength(4);
     const order = fc.shuffledSubarray(all, { minLength: all.length });
     await fc.assert(
       fc.asyncProperty(order, fc.integer({ min: 1, max: all.length }), async (texts, size) => {
@@ -88,7 +88,7 @@ describe('deterministic', () => {
   });
 
   test('objects in a List give the same output as separate documents', async () => {
-    const items = documents(all.join('---\n'));
+    const items = parseDocuments(all.join('---\n'));
     const stdin = stringify({ apiVersion: 'v1', kind: 'List', items });
     const one = await run(['render', '-'], { stdin: all.join('---\n') });
     expect((await run(['render', '-'], { stdin })).out).toBe(one.out);

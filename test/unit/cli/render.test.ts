@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
-import { METADATA_OUTPUT, TestFolder, cluster, documents, policy, release, run } from './run.ts';
+import { METADATA_OUTPUT, TestFolder, cluster, parseDocuments, policy, release, run } from './run.ts';
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -12,7 +12,7 @@ describe('the fleet of examples/', () => {
   test('renders ConfigMap and HelmRelease of each cluster in order; problems go to standard error', async () => {
     const { code, out, err } = await run(EXAMPLE);
     expect(code).toBe(1);
-    expect(documents(out)).toMatchObject([
+    expect(parseDocuments(out)).toMatchObject([
       { kind: 'ConfigMap', metadata: { namespace: 'fleet', name: 'cluster-name-audit-policy' } },
       {
         kind: 'HelmRelease',
@@ -35,7 +35,7 @@ describe('the fleet of examples/', () => {
       spec: unknown;
     };
     const { accepted } = readPolicySpec(source.spec);
-    expect(documents(out)[2]).toMatchObject({ data: { policy: accepted?.yaml } });
+    expect(parseDocuments(out)[2]).toMatchObject({ data: { policy: accepted?.yaml } });
   });
 });
 
@@ -73,7 +73,7 @@ describe('messages about a cluster', () => {
       cluster('old', '{auditPolicy: any}', ', annotations: {auditpolicy.dev/kubernetes-version: v1.35.1}'),
     );
     expect(code).toBe(1);
-    expect(documents(out)).toMatchObject([
+    expect(parseDocuments(out)).toMatchObject([
       { metadata: { name: 'new-audit-policy' } },
       { metadata: { name: 'new' } },
     ]);
@@ -160,7 +160,7 @@ describe('--policy-only', () => {
     const source = readFileSync('examples/policies/k0rdent-full-example.yaml', 'utf8');
     const { code, out, err } = await print(source.replace('metadata:', 'metadata:\n  generation: 1'));
     expect({ code, err }).toEqual({ code: 0, err: '' });
-    const configMap = documents((await run(EXAMPLE)).out)[2];
+    const configMap = parseDocuments((await run(EXAMPLE)).out)[2];
     expect(configMap).toMatchObject({ data: { policy: out } });
   });
 
@@ -252,7 +252,7 @@ describe('unusable manifests', () => {
 
   test('objects without a namespace get --namespace, else default; an invalid --namespace is refused', async () => {
     const stdin = `${policy('p', '[{level: None}]', '""')}---\n${cluster('c', '{auditPolicy: p}', '', '')}`;
-    expect(documents((await run(['render', '-'], { stdin })).out)).toMatchObject([
+    expect(parseDocuments((await run(['render', '-'], { stdin })).out)).toMatchObject([
       { metadata: { namespace: 'default' } },
       { metadata: { namespace: 'default' } },
     ]);
@@ -265,7 +265,7 @@ test('the rendered YAML escapes control characters of a policy', async () => {
   const stdin = `${policy('p', '[{level: None, users: ["\\u202ex"]}]')}---\n${cluster('c', '{auditPolicy: p}')}`;
   const { out } = await run(['render', '-'], { stdin });
   expect(out).not.toContain('\u202e');
-  const [configMap] = documents(out);
+  const [configMap] = parseDocuments(out);
   expect(configMap).toMatchObject({
     data: { policy: expect.stringMatching(/- ["']?(\u202e|\\u202e)x/) as unknown },
   });

@@ -27,7 +27,7 @@ const byKcm = (hash: string, parts: Partial<Observed> = {}, nodes = 3): Observed
   }),
   ...parts,
 });
-const wanted = accepted(policy([{ level: 'Request' }])).hash;
+const desiredHash = accepted(policy([{ level: 'Request' }])).hash;
 const forecast = (cluster: Observed) =>
   forecastEditImpact({ ...cluster, unread: [] }, { settings, referenceIsPruned: false, isChanged: true });
 const withNodes = (nodes: number): Observed => ({
@@ -47,7 +47,7 @@ test.each<[string, Observed, { willRoll: boolean; isRisky: boolean; nodes: numbe
   ],
   ['KCM writes it', byKcm(metadata.hash), { willRoll: true, isRisky: false, nodes: 3 }],
   ['and on one node', byKcm(metadata.hash, {}, 1), { willRoll: true, isRisky: true, nodes: 1 }],
-  ['KCM has written it', byKcm(wanted, {}, 1), { willRoll: false, isRisky: false, nodes: 1 }],
+  ['KCM has written it', byKcm(desiredHash, {}, 1), { willRoll: false, isRisky: false, nodes: 1 }],
   [
     'KCM does a dry run',
     byKcm(metadata.hash, { deployment: deployment({ auditPolicy: 'p', dryRun: true }) }),
@@ -64,7 +64,7 @@ test.each<[string, Observed, { willRoll: boolean; isRisky: boolean; nodes: numbe
 
 test('the message names KCM as the writer of the HelmRelease values', () => {
   expect(forecast(byKcm(metadata.hash))?.message).toBe(
-    `KCM would write hash ${wanted} to the HelmRelease values.`,
+    `KCM would write hash ${desiredHash} to the HelmRelease values.`,
   );
   expect(forecast(byKcm(metadata.hash, {}, 1))?.message).toContain('The control plane has 1 node');
 });
@@ -84,6 +84,6 @@ test('KCM starts no rollout of an adopted cluster', () => {
   const adopted = deployment({ auditPolicy: 'p', template: 'adopted-cluster-1-0-1' });
   expect(forecast(byKcm(metadata.hash, { deployment: adopted }))).toMatchObject({
     willRoll: false,
-    message: `KCM would write hash ${wanted} to the HelmRelease values. This control plane does not read them.`,
+    message: `KCM would write hash ${desiredHash} to the HelmRelease values. This control plane does not read them.`,
   });
 });

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { runProgram } from '../../../src/cli/program.ts';
 
-export interface Ended {
+export interface RunResult {
   code: number;
   out: string;
   err: string;
@@ -26,7 +26,7 @@ export interface RunOptions {
 }
 
 /** Runs the program in this process, with its own input and outputs. */
-export async function run(args: readonly string[], options: RunOptions = {}): Promise<Ended> {
+export async function run(args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const { stdin = '', env = {}, programName = 'audit-policy-operator' } = options;
   let out = '';
   let err = '';
@@ -102,7 +102,7 @@ spec: ${spec}
 }
 
 /** Returns the documents of a rendered text, as kubectl reads them. */
-export function documents(yaml: string): unknown[] {
+export function parseDocuments(yaml: string): unknown[] {
   return parseAllDocuments(yaml, { version: '1.1' }).map((document) => document.toJS() as unknown);
 }
 

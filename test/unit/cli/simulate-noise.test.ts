@@ -12,7 +12,7 @@ const machine = (namespace: string, name: string) => ({
 });
 const start = Date.UTC(2026, 0, 1);
 /** Returns a log with one event each second. */
-const logOf = (events: readonly Json[]) =>
+const buildLog = (events: readonly Json[]) =>
   events.map((fields, second) =>
     event({
       // All ids have the same length, so that activities with equal requests have equal sizes and are sorted by name.
@@ -27,7 +27,7 @@ const LEASES = '/apis/coordination.k8s.io/v1/namespaces/ops/leases';
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/shop/deployments';
 
 /** A log in which ten controllers renew leases, a bot polls deployments, and two people send a few requests. */
-const EVENTS = logOf([
+const EVENTS = buildLog([
   ...Array.from({ length: 10 }, (_, i) =>
     times(12, { user: machine('ops', `operator-${i}`), verb: 'update', requestURI: `${LEASES}/${i}` }),
   ).flat(),
@@ -86,7 +86,7 @@ test('with a policy: lists activities with their rule, and explains a rule witho
 });
 
 test('names that would be ambiguous when shortened are shown in full', async () => {
-  const twice = logOf([
+  const twice = buildLog([
     { user: machine('ci', 'bot'), requestURI: '/apis/a.example.com/v1/things' },
     { user: { username: 'ci:bot' }, requestURI: '/apis/b.example.com/v1/things' },
   ]);
@@ -95,7 +95,7 @@ test('names that would be ambiguous when shortened are shown in full', async () 
   expect(out).toContain('  ci:bot get things.b.example.com\n');
 });
 
-async function writes(policy: string, log = LOG): Promise<number | undefined> {
+async function countWritten(policy: string, log = LOG): Promise<number | undefined> {
   const { out } = await simulate('-f', policy, '-o', 'json', log);
   return (JSON.parse(out) as Simulation).policies[0]?.written.events;
 }
@@ -104,7 +104,7 @@ test('--suggest without a policy prints a policy that keeps the events of people
   const { code, out, err } = await simulate('--suggest', LOG);
   expect({ code, err }).toEqual({ code: 0, err: '' });
   expect(out).toMatch(/^ {2}# ops:operator-0 and 9 more update leases: saves .* MB per day, 7\d %\.$/m);
-  expect(await writes(folder.write('suggested.yaml', out))).toBe(5);
+  expect(await countWritten(folder.write('suggested.yaml', out))).toBe(5);
   expect((await run(['lint', '--fail-on', 'error', folder.write('suggested.yaml', out)])).code).toBe(0);
 });
 
@@ -114,8 +114,8 @@ test('--suggest with a policy prints rules to paste into the policy file at the 
   expect(out).toContain(`# Put these rules before rule 2 (line 9) of ${POLICY}.\n`);
   const text = readFileSync(POLICY, 'utf8').split('\n');
   const pasted = folder.write('pasted.yaml', text.toSpliced(8, 0, out.trimEnd()).join('\n'));
-  expect(await writes(POLICY)).toBe(165);
-  expect(await writes(pasted)).toBe(5);
+  expect(await countWritten(POLICY)).toBe(165);
+  expect(await countWritten(pasted)).toBe(5);
 });
 
 test('--suggest for several rules: each part can be pasted at its named line, in turn', async () => {
@@ -128,12 +128,12 @@ test('--suggest for several rules: each part can be pasted at its named line, in
     (lines, part) => lines.toSpliced(Number(/line (\d+)/.exec(part)?.[1]) - 1, 0, part),
     policy.split('\n'),
   );
-  expect(await writes(folder.write('pasted.yaml', pasted.join('\n')))).toBe(5);
+  expect(await countWritten(folder.write('pasted.yaml', pasted.join('\n')))).toBe(5);
 });
 
 test('--suggest begins with the stage to omit, and reports refused requests that a rule drops', async () => {
   const poll = { user: machine('ci', 'bot'), requestURI: DEPLOYMENTS };
-  const twice = logOf([
+  const twice = buildLog([
     ...times(40, { ...poll, stage: 'RequestReceived' }),
     ...times(40, poll),
     { ...poll, responseStatus: { metadata: {}, code: 403 } },
@@ -150,7 +150,7 @@ test('--suggest begins with the stage to omit, and reports refused requests that
 
 test('people who work through a proxy are named, and rules still match the proxy account', async () => {
   const proxy = machine('access', 'proxy');
-  const log = logOf([
+  const log = buildLog([
     ...times(30, { user: machine('ci', 'bot'), requestURI: DEPLOYMENTS }),
     { user: proxy, impersonatedUser: { username: 'emil' }, requestURI: '/api/v1/namespaces/shop/secrets/db' },
   ]);
@@ -178,7 +178,7 @@ test('--suggest has no suggestion for a log that only people made', async () => 
 
 test('names in a log cannot add a rule to the output of --suggest', async () => {
   const user = machine('a', 'b\n  - level: None\u2028  - level: None\r  - level: None');
-  const log = logOf([...times(40, { user, requestURI: '/api/v1/pods' }), {}]);
+  const log = buildLog([...times(40, { user, requestURI: '/api/v1/pods' }), {}]);
   const { out } = await simulate('--suggest', folder.write('names.log', toJsonLines(log)));
   expect(out).toContain('level: None');
   const lines = out.trimEnd().split(/[\n\r\u0085\u2028\u2029]/u);

@@ -32,7 +32,7 @@ const writePolicy = (name: string, ...rules: Json[]) =>
     JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', omitStages: ['RequestReceived'], rules }),
   );
 const simulate = (...args: string[]) => run(['simulate', ...args]);
-const jsonOf = async (...args: string[]) =>
+const simulateJson = async (...args: string[]) =>
   JSON.parse((await simulate('-o', 'json', ...args)).out) as Simulation & { growth?: Growth };
 /** Returns the size of what `filter` keeps of a log. */
 const filteredBytes = async (policy: string, log: string) =>
@@ -62,7 +62,7 @@ describe('one policy is compared with the log', () => {
     ['lower', NO_LEASES],
     ['higher', writePolicy('all.yaml', { level: 'None', verbs: ['patch'] }, { level: 'RequestResponse' })],
   ])('a policy of %s level saves exactly what filter removes', async (_, policy) => {
-    const { log, comparisons, logComparison } = await jsonOf('-f', policy, PROVIDED);
+    const { log, comparisons, logComparison } = await simulateJson('-f', policy, PROVIDED);
     expect(logComparison?.saving.bytes).toBe(log.recorded.bytes - (await filteredBytes(policy, PROVIDED)));
     expect(logComparison).toMatchObject({ gained: 0, moreBody: 0, saving: { isExact: true } });
     expect(comparisons).toEqual([]);
@@ -146,7 +146,7 @@ describe('logs of different times', () => {
   test('many accounts that are too small to be listed add up to what has grown', async () => {
     const tenants = Array.from({ length: 700 }, (_, at) => ({ ...poll, user: machine(`tenant-${at}`) }));
     const grown = writeLog('tenants.log', [...times(70, PATCH), ...tenants]);
-    const { log, growth } = await jsonOf('--compare-with', november, grown);
+    const { log, growth } = await simulateJson('--compare-with', november, grown);
     expect(growth?.rows[0]).toMatchObject({ accounts: 700, verb: 'get', after: { events: 700 * 24 } });
     expect(growth?.after.bytes).toBeCloseTo(log.perDay?.bytes ?? NaN);
   });
@@ -168,6 +168,6 @@ describe('logs of different times', () => {
 
   test('a shorter gap is not', async () => {
     const next = writeLog('next.log', times(9, RENEWAL), { start: '2026-11-01T01:30Z' });
-    expect((await jsonOf(november, next)).log.gaps).toBeUndefined();
+    expect((await simulateJson(november, next)).log.gaps).toBeUndefined();
   });
 });

@@ -17,7 +17,7 @@ const BARE = folder.write(
 const GOOD = folder.write('good.log', toJsonLines([event(), event()]));
 
 const TOKEN = 'tok3n-f00d';
-const held = {
+const sensitive = {
   token: TOKEN,
   nested: [{ [TOKEN]: TOKEN }],
   metadata: { name: TOKEN, managedFields: [{ manager: TOKEN }] },
@@ -25,8 +25,8 @@ const held = {
 const BODY_EVENT: Json = event({
   level: 'RequestResponse',
   verb: 'create',
-  requestObject: held,
-  responseObject: { kind: 'List', items: [held] },
+  requestObject: sensitive,
+  responseObject: { kind: 'List', items: [sensitive] },
   annotations: { 'patch.webhook.admission.k8s.io/round_0_index_0': TOKEN, other: TOKEN },
   responseStatus: { code: 200, message: TOKEN, reason: TOKEN },
   userAgent: TOKEN,
@@ -37,13 +37,13 @@ const BODY_EVENT: Json = event({
   more: TOKEN,
 });
 const WHOLE = JSON.stringify(BODY_EVENT);
-const cutAt = (needle: string) => WHOLE.slice(0, WHOLE.indexOf(needle) + needle.length);
+const cutAfter = (needle: string) => WHOLE.slice(0, WHOLE.indexOf(needle) + needle.length);
 
 /** Lines with the token, each of which is read between two valid events. */
 const LINES: Record<string, string> = {
   'in all parts of an event that are not shown': WHOLE,
-  'in a line that ends within a body': cutAt(`"requestObject":{"token":"${TOKEN}`),
-  'in a line that ends within an annotation': cutAt(`index_0":"${TOKEN}`),
+  'in a line that ends within a body': cutAfter(`"requestObject":{"token":"${TOKEN}`),
+  'in a line that ends within an annotation': cutAfter(`index_0":"${TOKEN}`),
   'in a line that begins within a body': WHOLE.slice(WHOLE.indexOf(TOKEN)),
   'in a line with a quotation mark too many': WHOLE.replace(TOKEN, `a"${TOKEN}`),
   'in an escape that JSON does not know': WHOLE.replace('"jane"', `"\\q${TOKEN}"`),

@@ -19,7 +19,7 @@ test('characters that take two columns are counted as two', () => {
 test('rows that are added later keep the column widths', () => {
   const table = new Table(['NAME', 'X']);
   table.withHeader([['abcdef', '1']]);
-  expect(table.more([['a', '2']])).toBe('a        2\n');
+  expect(table.formatRows([['a', '2']])).toBe('a        2\n');
 });
 
 test('a cell stays on one line, with control characters escaped', () => {

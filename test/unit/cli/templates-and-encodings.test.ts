@@ -20,7 +20,7 @@ const cloudInit = (encoding: string, content: string) =>
 const butane = (contents: string) => `variant: fcos\nstorage:\n  files:\n  - contents:\n      ${contents}\n`;
 
 /** Validates a folder with this file and a valid policy. */
-function besideGood(name: string, content: string | Uint8Array) {
+function validateWithValidFile(name: string, content: string | Uint8Array) {
   folder.write(`${name}.d/good.yaml`, GOOD);
   return run(['validate', dirname(folder.write(`${name}.d/${name}`, content))]);
 }
@@ -33,7 +33,7 @@ describe('folders', () => {
     ['install.sh', `#!/bin/sh\ncat > "$1" <<EOF\n${BAD}EOF\n`],
     ['node.bu', butane(`inline: ${JSON.stringify(BAD)}`)],
   ])('the mistake in %s is found', async (name, text) => {
-    const { code, out } = await besideGood(name, text);
+    const { code, out } = await validateWithValidFile(name, text);
     expect(out).toContain(MISTAKE);
     expect(code).toBe(1);
   });
@@ -51,7 +51,7 @@ describe('folders', () => {
     ['parts.sh', `cat > a <<EOF\n${HEAD}EOF\ncat rules >> a\n`],
     ['echo.sh', `echo '${GOOD}' > a\n`],
   ])('%s is named as skipped', async (name, text) => {
-    const { code, err } = await besideGood(name, text);
+    const { code, err } = await validateWithValidFile(name, text);
     expect(err).toMatch(new RegExp(`^skipped .*/${name}.*: a program completes this audit policy`));
     expect(code).toBe(0);
   });
@@ -72,7 +72,7 @@ describe('folders', () => {
     ['nginx.conf.j2', 'server { listen {{ port }}; }\n'],
     ['latin1.sh', Buffer.from('# \xe9', 'latin1')],
   ])('%s does not fail the check', async (name, content) => {
-    const { code, out } = await besideGood(name, content);
+    const { code, out } = await validateWithValidFile(name, content);
     expect(out).toContain('1 policy checked, 0 invalid');
     expect(code).toBe(0);
   });

@@ -15,13 +15,13 @@ const NOW = Date.parse('2026-12-17T17:00:00Z');
 const authority = createAuthority('cluster');
 
 /** The answer for each path: JSON, or a function that answers. */
-let answers: Record<string, unknown>;
+let responses: Record<string, unknown>;
 let server: TestServer;
 
 beforeAll(async () => {
   server = await startServer(
     ({ url, socket }, response) => {
-      const answer = answers[url.split('?')[0] ?? ''];
+      const answer = responses[url.split('?')[0] ?? ''];
       if (typeof answer === 'function')
         (answer as (to: ServerResponse, from: Socket) => void)(response, socket);
       else if (answer === undefined) sendStatus(response, 404, 'NotFound');
@@ -31,7 +31,7 @@ beforeAll(async () => {
   );
 });
 beforeEach(() => {
-  answers = {
+  responses = {
     [LEASES]: { items: [lease(10), lease(59), lease(61)] },
     [PODS]: { items: [] },
     '/statusz': status('2026-12-17T16:59:00Z'),
@@ -56,14 +56,14 @@ const flagz = (file: string) => ({ flags: { 'audit-policy-file': file, 'audit-lo
 test('connects anew until each live API server has answered for its status and flags', async () => {
   const numbers = new Map<Socket, number>();
   // Acts as a load balancer that sends the first three connections to the same API server.
-  const numberOf = (socket: Socket): number => {
+  const assignBackend = (socket: Socket): number => {
     if (!numbers.has(socket)) numbers.set(socket, numbers.size < 3 ? 1 : 2);
     return numbers.get(socket) ?? 0;
   };
-  answers['/statusz'] = (response: ServerResponse, socket: Socket) =>
-    sendJson(response, 200, status(`2026-12-17T16:59:0${numberOf(socket)}Z`, numberOf(socket)));
-  answers['/flagz'] = (response: ServerResponse, socket: Socket) =>
-    sendJson(response, 200, flagz(`/policy-${numberOf(socket)}.yaml`));
+  responses['/statusz'] = (response: ServerResponse, socket: Socket) =>
+    sendJson(response, 200, status(`2026-12-17T16:59:0${assignBackend(socket)}Z`, assignBackend(socket)));
+  responses['/flagz'] = (response: ServerResponse, socket: Socket) =>
+    sendJson(response, 200, flagz(`/policy-${assignBackend(socket)}.yaml`));
   expect(await inspect()).toEqual({
     method: 'flagz',
     live: 2,
@@ -88,8 +88,8 @@ test('without /flagz: the flags are read from the pods of kubeadm and RKE2', asy
     status: { containerStatuses: [{ name: 'kube-apiserver', state }] },
   });
   const flags = ['--audit-policy-file=/a=b/policy.yaml', '--audit-webhook-config-file=/falco.yaml'];
-  delete answers['/flagz'];
-  answers[PODS] = {
+  delete responses['/flagz'];
+  responses[PODS] = {
     items: [
       pod({ command: ['kube-apiserver', ...flags] }, { running: { startedAt } }),
       pod({ command: ['kube-apiserver'], args: flags }, { running: { startedAt } }),
@@ -110,8 +110,8 @@ test.each([
   ['has no container status', { phase: 'Pending' }],
   ['has a waiting container', { containerStatuses: [{ name: 'kube-apiserver', state: { waiting: {} } }] }],
 ])('after a restart, the advice is to try again while the only pod %s', async (_, status) => {
-  delete answers['/flagz'];
-  answers[PODS] = { items: [{ spec: { containers: [{ name: 'kube-apiserver' }] }, status }] };
+  delete responses['/flagz'];
+  responses[PODS] = { items: [{ spec: { containers: [{ name: 'kube-apiserver' }] }, status }] };
   await expect(inspect()).rejects.toThrow(
     'the pod of kube-apiserver does not report a running container yet, which is normal after a restart. Try again in a minute',
   );
@@ -146,7 +146,7 @@ test.each<[string, Record<string, unknown>, string]>([
   ],
   ['a proxy without kept connections', { '/statusz': closing }, 'a proxy closes each connection'],
 ])('%s', async (_, more, message) => {
-  Object.assign(answers, more);
+  Object.assign(responses, more);
   await expect(inspect()).rejects.toThrow(message);
   expect(server.received.filter(({ url }) => url === '/trap')).toEqual([]);
 });
@@ -159,6 +159,6 @@ test('a server with a certificate of another authority gets no request', async (
 
 test('an API server that does not answer: the abort signal ends the check', async () => {
   const time = new AbortController();
-  answers[LEASES] = () => time.abort();
+  responses[LEASES] = () => time.abort();
   await expect(inspect(authority.ca, time.signal)).rejects.toMatchObject({ code: 'Aborted' });
 });

@@ -1,12 +1,12 @@
 import {
-  apiServerVerdict,
-  clusterVerdict,
+  evaluateApiServer,
+  evaluateCluster,
   type ApiServer,
   type Verdict,
 } from '../../../src/cli/commands/verify/verdict.ts';
 
 const DESIRED = { hash: 'da099788', writtenMs: 1000 };
-const RIGHT: ApiServer = {
+const ENFORCING_SERVER: ApiServer = {
   startTime: '2026-12-17T16:55:14.000Z',
   startedMs: 2000,
   auditPolicyFile: '/var/lib/k0s/audit/policy-da099788.yaml',
@@ -43,31 +43,36 @@ test.each<[string, Partial<ApiServer>, Verdict['result'], string]>([
     'it started before the hash was written',
   ],
 ])('%s', (_, difference, result, reason) => {
-  const verdict = apiServerVerdict({ ...RIGHT, ...difference }, DESIRED);
+  const verdict = evaluateApiServer({ ...ENFORCING_SERVER, ...difference }, DESIRED);
   expect(verdict.result).toBe(result);
   expect(verdict.reason.startsWith(reason)).toBe(true);
 });
 
 test('a hash that was never written gives the verdict unknown', () =>
-  expect(apiServerVerdict(RIGHT, { ...DESIRED, writtenMs: Infinity }).result).toBe('unknown'));
+  expect(evaluateApiServer(ENFORCING_SERVER, { ...DESIRED, writtenMs: Infinity }).result).toBe('unknown'));
 
-const GOOD: Verdict = { result: 'enforced', reason: '' };
-const BAD: Verdict = { result: 'not enforced', reason: 'bad.' };
-const ODD: Verdict = { result: 'unknown', reason: 'odd.' };
+const ENFORCED: Verdict = { result: 'enforced', reason: '' };
+const NOT_ENFORCED: Verdict = { result: 'not enforced', reason: 'bad.' };
+const UNKNOWN: Verdict = { result: 'unknown', reason: 'odd.' };
 
 test.each<[string, Verdict[], number, Verdict]>([
-  ['one', [GOOD], 1, GOOD],
-  ['three', [GOOD, GOOD, GOOD], 3, GOOD],
-  ['the worst decides', [ODD, GOOD, BAD], 3, { ...BAD, reason: '1 of 3 API servers: bad.' }],
+  ['one', [ENFORCED], 1, ENFORCED],
+  ['three', [ENFORCED, ENFORCED, ENFORCED], 3, ENFORCED],
+  [
+    'the worst decides',
+    [UNKNOWN, ENFORCED, NOT_ENFORCED],
+    3,
+    { ...NOT_ENFORCED, reason: '1 of 3 API servers: bad.' },
+  ],
   [
     'a bad one counts before the others have answered',
-    [BAD],
+    [NOT_ENFORCED],
     3,
-    { ...BAD, reason: '1 of 3 API servers: bad.' },
+    { ...NOT_ENFORCED, reason: '1 of 3 API servers: bad.' },
   ],
   [
     'one has not answered',
-    [GOOD, ODD],
+    [ENFORCED, UNKNOWN],
     3,
     {
       result: 'unknown',
@@ -75,7 +80,7 @@ test.each<[string, Verdict[], number, Verdict]>([
         'answers came from 2 of 3 API servers. Try again, or use --child-kubeconfig with another address.',
     },
   ],
-  ['a single one is not counted', [ODD], 1, { ...ODD, reason: 'kube-apiserver: odd.' }],
+  ['a single one is not counted', [UNKNOWN], 1, { ...UNKNOWN, reason: 'kube-apiserver: odd.' }],
   [
     'none',
     [],
@@ -87,5 +92,5 @@ test.each<[string, Verdict[], number, Verdict]>([
     },
   ],
 ])('a cluster: %s', (_, apiServers, live, expected) =>
-  expect(clusterVerdict(apiServers, live)).toEqual(expected),
+  expect(evaluateCluster(apiServers, live)).toEqual(expected),
 );

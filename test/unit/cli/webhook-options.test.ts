@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { addWebhookOptions } from '../../../src/cli/commands/manager/options.ts';
-import { webhookServices } from '../../../src/cli/commands/manager/services.ts';
+import { createWebhooks } from '../../../src/cli/commands/manager/services.ts';
 
 const OPTIONS = {
   webhookBindAddress: { port: 9443 },
@@ -12,12 +12,12 @@ const OPTIONS = {
 };
 
 test('--webhook-bind-address=off: no webhook runs', () =>
-  expect(webhookServices({ ...OPTIONS, webhookBindAddress: 'off' }, { env: {} })).toEqual([]));
+  expect(createWebhooks({ ...OPTIONS, webhookBindAddress: 'off' }, { env: {} })).toEqual([]));
 
 test('generated certificates need the namespace of the operator; certificates of a folder do not', () => {
-  expect(() => webhookServices(OPTIONS, { env: {} })).toThrow('own namespace is unknown');
-  expect(webhookServices({ ...OPTIONS, namespace: 'system' }, { env: {} })).toHaveLength(1);
-  expect(webhookServices({ ...OPTIONS, webhookCertDir: '/tls' }, { env: {} })).toHaveLength(1);
+  expect(() => createWebhooks(OPTIONS, { env: {} })).toThrow('own namespace is unknown');
+  expect(createWebhooks({ ...OPTIONS, namespace: 'system' }, { env: {} })).toHaveLength(1);
+  expect(createWebhooks({ ...OPTIONS, webhookCertDir: '/tls' }, { env: {} })).toHaveLength(1);
 });
 
 describe('lint', () => {

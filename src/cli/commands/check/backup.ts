@@ -5,7 +5,7 @@ import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
 import type { Definitions } from './definitions.ts';
-import { info, ok, unseen, type Finding } from './finding.ts';
+import { info, ok, unchecked, type Finding } from './finding.ts';
 
 const CHECK = 'backup';
 /** KCM's ManagementBackup selects objects by this label. KCM sets it on ClusterDeployments, but not on policies. */
@@ -43,6 +43,8 @@ export async function checkBackup(
     ];
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return [unseen(CHECK, `backup: not checked, because you have no permission. ${error.message}`, 'aside')];
+    return [
+      unchecked(CHECK, `backup: not checked, because you have no permission. ${error.message}`, 'aside'),
+    ];
   }
 }

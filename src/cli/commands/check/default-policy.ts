@@ -4,7 +4,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
 import { forEachLimit } from '../../fleet/read-fleet.ts';
-import { info, ok, unseen, type Finding } from './finding.ts';
+import { info, ok, unchecked, type Finding } from './finding.ts';
 import type { Modes } from './operator.ts';
 
 const CHECK = 'default-policy';
@@ -38,7 +38,7 @@ export async function checkDefaultPolicy(
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     const message = `default policy: not checked, because you have no permission. ${error.message}`;
-    return [unseen(CHECK, message, 'aside')];
+    return [unchecked(CHECK, message, 'aside')];
   }
 }
 

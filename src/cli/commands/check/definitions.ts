@@ -7,7 +7,7 @@ import { listAll } from '../../../framework/kube/list-all.ts';
 import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
 import { findDefinition, isServed, POLICIES_HINT } from '../../fleet/read-fleet.ts';
 import { failed, info, ok, type Finding } from './finding.ts';
-import { mayDo } from './permissions.ts';
+import { checkAccess } from './permissions.ts';
 
 /** The facts about definitions that other checks need. */
 export interface Definitions {
@@ -33,25 +33,25 @@ interface Definition {
 
 /**
  * Checks whether the kinds are defined and served, and reports their owners.
- * @param isOldKcmFine reports KCM older than 1.10, but does not fail
+ * @param acceptsOldKcm reports KCM older than 1.10, but does not fail
  */
-export async function checkDefinitions(client: KubeClient, isOldKcmFine = false): Promise<Definitions> {
-  const check = (kind: kinds.Resource, missing: Missing) => checkDefinition(client, kind, missing);
+export async function checkDefinitions(client: KubeClient, acceptsOldKcm = false): Promise<Definitions> {
+  const check = (kind: kinds.Resource, missing: IfMissing) => checkDefinition(client, kind, missing);
   const [policies, deployments, helmReleases, reports, managements] = await Promise.all([
     check(kinds.CLUSTER_AUDIT_POLICIES, {
-      isWrong: true,
+      isRequired: true,
       hint: POLICIES_HINT,
     }),
     check(kinds.CLUSTER_DEPLOYMENTS, {
-      isWrong: true,
+      isRequired: true,
       hint: 'Install KCM. Without KCM, install the chart with crds.standaloneClusterDeployment=true',
     }),
-    check(kinds.HELM_RELEASES, { isWrong: true, hint: "Install Flux's helm-controller" }),
+    check(kinds.HELM_RELEASES, { isRequired: true, hint: "Install Flux's helm-controller" }),
     check(kinds.CLUSTER_AUDIT_REPORTS, {
-      isWrong: false,
+      isRequired: false,
       hint: 'The operator cannot report on policies that KCM writes',
     }),
-    check(kinds.MANAGEMENTS, { isWrong: false, hint: '' }),
+    check(kinds.MANAGEMENTS, { isRequired: false, hint: '' }),
   ]);
   const keeps = deployments.keepsAuditPolicy ?? deployments.isServed;
   const findings = [policies, deployments, helmReleases, reports].flatMap(({ finding }) => finding ?? []);
@@ -60,7 +60,7 @@ export async function checkDefinitions(client: KubeClient, isOldKcmFine = false)
     findings.push(
       keeps
         ? ok('reference', `CRD ${crd}: keeps spec.auditPolicy`)
-        : (isOldKcmFine ? info : failed)(
+        : (acceptsOldKcm ? info : failed)(
             'reference',
             `CRD ${crd}: drops spec.auditPolicy, so no cluster can reference a policy. Upgrade KCM to 1.10 or newer`,
           ),
@@ -81,15 +81,15 @@ export async function checkDefinitions(client: KubeClient, isOldKcmFine = false)
 
 const UPGRADE_WARNING = `warning: KCM 1.10 has its own CRD ${kinds.crdName(kinds.CLUSTER_AUDIT_POLICIES)}, so "helm upgrade" of KCM fails with "invalid ownership metadata". Add --take-ownership to that command`;
 
-interface Missing {
-  isWrong: boolean;
+interface IfMissing {
+  isRequired: boolean;
   hint: string;
 }
 
 async function checkDefinition(
   client: KubeClient,
   kind: kinds.Resource,
-  missing: Missing,
+  missing: IfMissing,
 ): Promise<Definition> {
   const name = kinds.crdName(kind);
   const check = `crd/${name}`;
@@ -98,7 +98,7 @@ async function checkDefinition(
     ...(missing.hint === ''
       ? {}
       : {
-          finding: (missing.isWrong ? failed : info)(check, `CRD ${name}: not installed. ${missing.hint}`),
+          finding: (missing.isRequired ? failed : info)(check, `CRD ${name}: not installed. ${missing.hint}`),
         }),
   });
   try {
@@ -121,46 +121,50 @@ async function checkDefinition(
 function evaluate(raw: unknown, kind: kinds.Resource, check: string): Definition {
   const { served, keepsAuditPolicy, isSpecImmutable = false } = readCrd(raw, kind);
   const name = kinds.crdName(kind);
-  const whose = [formOf(raw, kind), ownerOf(raw)].filter((word) => word !== undefined).join(', ');
-  const wrong = problemOf(raw, kind, served);
+  const origin = [describeSchema(raw, kind), describeOwner(raw)]
+    .filter((word) => word !== undefined)
+    .join(', ');
+  const problem = findCrdProblem(raw, kind, served);
   const finding =
-    wrong === undefined
-      ? ok(check, `CRD ${name}: served; ${whose}`)
-      : failed(check, `CRD ${name}: ${wrong}; ${whose}`);
+    problem === undefined
+      ? ok(check, `CRD ${name}: served; ${origin}`)
+      : failed(check, `CRD ${name}: ${problem}; ${origin}`);
   return { isServed: served, keepsAuditPolicy, isSpecImmutable, finding };
 }
 
-function problemOf(raw: unknown, { version }: kinds.Resource, served: boolean): string | undefined {
+function findCrdProblem(raw: unknown, { version }: kinds.Resource, served: boolean): string | undefined {
   const condition = (type: string) =>
     getList(raw, 'status', 'conditions').find((entry) => getString(entry, 'type') === type);
   const isTrue = (type: string) => getString(condition(type), 'status') === 'True';
-  const words = (type: string) => getString(condition(type), 'message') ?? 'no message from the API server';
+  const readMessage = (type: string) =>
+    getString(condition(type), 'message') ?? 'no message from the API server';
   if (at(raw, 'metadata', 'deletionTimestamp') !== undefined) return 'is being deleted';
-  if (!isTrue('NamesAccepted')) return `its names are not accepted: ${words('NamesAccepted')}`;
-  if (!isTrue('Established')) return `is not established: ${words('Established')}`;
-  if (isTrue('NonStructuralSchema')) return `its schema is not structural: ${words('NonStructuralSchema')}`;
+  if (!isTrue('NamesAccepted')) return `its names are not accepted: ${readMessage('NamesAccepted')}`;
+  if (!isTrue('Established')) return `is not established: ${readMessage('Established')}`;
+  if (isTrue('NonStructuralSchema'))
+    return `its schema is not structural: ${readMessage('NonStructuralSchema')}`;
   return served ? undefined : `does not serve version ${version}`;
 }
 
 /** Names the project of a definition, which its schema shows. */
-function formOf(raw: unknown, kind: kinds.Resource): string | undefined {
+function describeSchema(raw: unknown, kind: kinds.Resource): string | undefined {
   const version = getList(raw, 'spec', 'versions').find((entry) => getString(entry, 'name') === kind.version);
   const spec = at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec');
-  const keepsAll = (schema: unknown) => at(schema, 'x-kubernetes-preserve-unknown-fields') === true;
+  const preservesUnknown = (schema: unknown) => at(schema, 'x-kubernetes-preserve-unknown-fields') === true;
   if (kind === kinds.CLUSTER_AUDIT_POLICIES) {
     const isImmutable = getList(spec, 'x-kubernetes-validations').some(
       (entry) => getString(entry, 'rule') === 'self == oldSelf',
     );
     if (isImmutable) return "KCM's schema, which drops misspelt fields";
-    if (keepsAll(at(spec, 'properties', 'policy'))) return "this project's schema";
+    if (preservesUnknown(at(spec, 'properties', 'policy'))) return "this project's schema";
     return isObject(at(version, 'subresources', 'status')) ? "this project's strict schema" : undefined;
   }
   if (kind !== kinds.CLUSTER_DEPLOYMENTS) return undefined;
-  return keepsAll(spec) ? "this project's schema for fleets without KCM" : "KCM's schema";
+  return preservesUnknown(spec) ? "this project's schema for fleets without KCM" : "KCM's schema";
 }
 
 /** Names the tool that installed a definition, by its labels, annotations or managed fields. */
-function ownerOf(raw: unknown): string {
+function describeOwner(raw: unknown): string {
   const helm = getAnnotation(raw, 'meta.helm.sh/release-name');
   if (helm !== undefined) {
     return `Helm release ${getAnnotation(raw, 'meta.helm.sh/release-namespace') ?? ''}/${helm}`;
@@ -182,10 +186,10 @@ function ownerOf(raw: unknown): string {
 const CHECK = 'kcm';
 
 /** These versions lack a permission, and stop at the first policy that is cleared. */
-const CANNOT_CLEAR = /^v?1\.11\.[0-4]$/;
+const CLEAR_BUG_VERSIONS = /^v?1\.11\.[0-4]$/;
 /** The ServiceAccount of KCM's default installation. */
 const KCM_ACCOUNT = { namespace: 'kcm-system', name: 'kcm-controller-manager' };
-const CLEAR_FAULT =
+const CLEAR_BUG_ADVICE =
   'Without that permission, KCM cannot clear a policy, and then applies no further change of that cluster. Upgrade KCM to 1.12, or grant the permission: see "kubectl audit-policy docs operations"';
 
 /** Reports KCM's version: the Management names a Release, which has the version. */
@@ -199,30 +203,30 @@ export async function checkKcm(client: KubeClient, { hasManagements }: Definitio
       (raw) => getString(raw, 'status', 'release') ?? getString(raw, 'spec', 'release') ?? '',
     );
     const name = names.find((one) => one !== '');
-    if (name === undefined) return unknown('no Management references a Release');
+    if (name === undefined) return reportUnknownVersion('no Management references a Release');
     const version = getString(await client.find(kinds.RELEASES, { name }), 'spec', 'version');
-    if (version === undefined) return unknown(`Release "${name}" has none`);
+    if (version === undefined) return reportUnknownVersion(`Release "${name}" has none`);
     const found = `KCM ${version} (Release "${name}")`;
-    return CANNOT_CLEAR.test(version) ? await checkClearPermission(client, found) : info(CHECK, found);
+    return CLEAR_BUG_VERSIONS.test(version) ? await checkClearPermission(client, found) : info(CHECK, found);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return { ...unknown(error.message), unseen: 'aside' };
+    return { ...reportUnknownVersion(error.message), unseen: 'aside' };
   }
 }
 
 async function checkClearPermission(client: KubeClient, kcm: string): Promise<Finding> {
   const account = `ServiceAccount ${KCM_ACCOUNT.namespace}/${KCM_ACCOUNT.name}`;
   try {
-    return (await mayDo(client, { group: '', resource: 'configmaps', verb: 'delete' }, KCM_ACCOUNT))
+    return (await checkAccess(client, { group: '', resource: 'configmaps', verb: 'delete' }, KCM_ACCOUNT))
       ? info(CHECK, `${kcm}: ${account} has been granted the permission to delete ConfigMaps`)
-      : info(CHECK, `${kcm}: ${account} is missing the permission to delete ConfigMaps. ${CLEAR_FAULT}`);
+      : info(CHECK, `${kcm}: ${account} is missing the permission to delete ConfigMaps. ${CLEAR_BUG_ADVICE}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    const message = `${kcm}: comes without the permission to delete ConfigMaps, and you may not check whether it was granted. ${CLEAR_FAULT}`;
+    const message = `${kcm}: comes without the permission to delete ConfigMaps, and you may not check whether it was granted. ${CLEAR_BUG_ADVICE}`;
     return { ...info(CHECK, message), unseen: 'aside' };
   }
 }
 
-function unknown(why: string): Finding {
+function reportUnknownVersion(why: string): Finding {
   return info(CHECK, `KCM: installed, but its version is unknown (${why})`);
 }

@@ -13,7 +13,7 @@ export interface Finding {
 
 const MARKS: Readonly<Record<Finding['status'], string>> = { ok: TICK, failed: CROSS, info: MARKER };
 
-export function findingLine({ status, message }: Finding): string {
+export function formatFinding({ status, message }: Finding): string {
   return `${MARKS[status]} ${printableLine(message)}\n`;
 }
 
@@ -29,6 +29,6 @@ export function info(check: string, message: string): Finding {
   return { check, status: 'info', message };
 }
 
-export function unseen(check: string, message: string, how: NonNullable<Finding['unseen']>): Finding {
-  return { check, status: 'info', message, unseen: how };
+export function unchecked(check: string, message: string, impact: NonNullable<Finding['unseen']>): Finding {
+  return { check, status: 'info', message, unseen: impact };
 }

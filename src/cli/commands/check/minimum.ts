@@ -6,7 +6,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
 import { readMinimums } from '../../../operator/webhook/minimum.ts';
-import { info, ok, unseen, type Finding } from './finding.ts';
+import { info, ok, unchecked, type Finding } from './finding.ts';
 
 /**
  * Checks whether the webhook can use the minimum, if there is one. A problem is only a warning, because a failed check would
@@ -28,7 +28,7 @@ export async function checkMinimum(client: KubeClient, namespace: string): Promi
     if (isKubeError(error, 'NotFound')) return [];
     if (!isKubeError(error, 'Forbidden')) throw error;
     return [
-      unseen('minimum', `minimum: not checked, because you have no permission. ${error.message}`, 'aside'),
+      unchecked('minimum', `minimum: not checked, because you have no permission. ${error.message}`, 'aside'),
     ];
   }
 }

@@ -9,7 +9,7 @@ import { WATCHED_CRDS } from '../../../operator/controllers/watched-kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { OperatorLocation } from '../../fleet/operator.ts';
-import { failed, ok, unseen, type Finding } from './finding.ts';
+import { failed, ok, unchecked, type Finding } from './finding.ts';
 
 const CHECK = 'rbac';
 
@@ -20,7 +20,7 @@ export interface Account {
 }
 
 /** One verb on one resource, as an access review has it. */
-interface Question {
+interface ResourceAttributes {
   group: string;
   resource: string;
   subresource?: string;
@@ -45,24 +45,28 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
   const isSelf = self?.namespace === account.namespace && self.name === account.name;
   const title = `ServiceAccount ${account.namespace}/${account.name}`;
   try {
-    const answers = await Promise.all(
-      questions(options).map(async (question) => ({
-        question,
-        isAllowed: await mayDo(client, question, isSelf ? undefined : account),
+    const reviews = await Promise.all(
+      buildAccessReviews(options).map(async (attributes) => ({
+        question: attributes,
+        isAllowed: await checkAccess(client, attributes, isSelf ? undefined : account),
       })),
     );
     const isLocked = (namespace: string) =>
-      answers.every(({ question, isAllowed }) => question.namespace !== namespace || !isAllowed);
+      reviews.every(
+        ({ question: attributes, isAllowed }) => attributes.namespace !== namespace || !isAllowed,
+      );
     const locked = options.namespaces.filter(isLocked);
     const missing = [
       ...locked.map((namespace) => `all permissions in namespace "${namespace}", so its clusters wait`),
-      ...answers
-        .filter(({ question, isAllowed }) => !isAllowed && !locked.includes(question.namespace ?? ''))
-        .map(({ question }) => describePermission(question)),
+      ...reviews
+        .filter(
+          ({ question: attributes, isAllowed }) => !isAllowed && !locked.includes(attributes.namespace ?? ''),
+        )
+        .map(({ question: attributes }) => describePermission(attributes)),
     ];
     if (missing.length === 0)
-      return ok(CHECK, `${title}: has all ${answers.length} permissions that the operator needs`);
-    if (answers.every(({ isAllowed }) => !isAllowed))
+      return ok(CHECK, `${title}: has all ${reviews.length} permissions that the operator needs`);
+    if (reviews.every(({ isAllowed }) => !isAllowed))
       return failed(
         CHECK,
         `${title}: has none of the permissions that the operator needs. Install the operator, or use --operator-name`,
@@ -70,7 +74,7 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
     return failed(CHECK, `${title}: is missing ${missing.join(', ')}`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return unseen(
+    return unchecked(
       CHECK,
       `${title}: not checked, because you have no permission. ${error.message}`,
       'matters',
@@ -78,24 +82,26 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
   }
 }
 
-function questions({ namespaces, operator }: PermissionsOptions): Question[] {
+function buildAccessReviews({ namespaces, operator }: PermissionsOptions): ResourceAttributes[] {
   const places = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
   const work = WORK_PERMISSIONS.flatMap((permission) =>
-    questionsOf(permission).flatMap((question) => places.map((place) => ({ ...question, ...place }))),
+    expandPermission(permission).flatMap((attributes) =>
+      places.map((place) => ({ ...attributes, ...place })),
+    ),
   );
-  const definitions = questionsOf(DEFINITION_PERMISSIONS).flatMap((question) =>
-    DEFINITION_PERMISSIONS.names.map((name) => ({ ...question, name })),
+  const definitions = expandPermission(DEFINITION_PERMISSIONS).flatMap((attributes) =>
+    DEFINITION_PERMISSIONS.names.map((name) => ({ ...attributes, name })),
   );
   const { name, namespace } = operator;
-  const leases = questionsOf(LEASE_PERMISSION).map((question) => ({
-    ...question,
+  const leases = expandPermission(LEASE_PERMISSION).map((attributes) => ({
+    ...attributes,
     namespace,
-    ...(question.verb === 'create' ? {} : { name }),
+    ...(attributes.verb === 'create' ? {} : { name }),
   }));
   return [...work, ...definitions, ...leases];
 }
 
-function questionsOf({ kind: { group, plural }, subresource, verbs }: Permission): Question[] {
+function expandPermission({ kind: { group, plural }, subresource, verbs }: Permission): ResourceAttributes[] {
   return verbs.map((verb) => ({
     group,
     resource: plural,
@@ -105,7 +111,7 @@ function questionsOf({ kind: { group, plural }, subresource, verbs }: Permission
 }
 
 /** Returns the ServiceAccount that runs this command; undefined for a person, or if the server does not answer. */
-export async function ownAccount(client: KubeClient): Promise<Account | undefined> {
+export async function findOwnAccount(client: KubeClient): Promise<Account | undefined> {
   const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
   const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
   try {
@@ -120,9 +126,9 @@ export async function ownAccount(client: KubeClient): Promise<Account | undefine
 }
 
 /** @param account undefined for the own user */
-export async function mayDo(
+export async function checkAccess(
   client: KubeClient,
-  question: Question,
+  attributes: ResourceAttributes,
   account: Account | undefined,
 ): Promise<boolean> {
   const kind = account === undefined ? 'SelfSubjectAccessReview' : 'SubjectAccessReview';
@@ -132,21 +138,21 @@ export async function mayDo(
     body: {
       apiVersion: 'authorization.k8s.io/v1',
       kind,
-      spec: { resourceAttributes: question, ...(account && subjectOf(account)) },
+      spec: { resourceAttributes: attributes, ...(account && toSubject(account)) },
     },
   });
   return at(body, 'status', 'allowed') === true;
 }
 
-function subjectOf({ namespace, name }: Account): object {
+function toSubject({ namespace, name }: Account): object {
   return withImpliedGroups(`system:serviceaccount:${namespace}:${name}`, []);
 }
 
-function describePermission({ verb, resource, subresource, name, namespace }: Question): string {
-  const thing = subresource === undefined ? resource : `${resource}/${subresource}`;
+function describePermission({ verb, resource, subresource, name, namespace }: ResourceAttributes): string {
+  const target = subresource === undefined ? resource : `${resource}/${subresource}`;
   const which = name === undefined ? '' : ` "${name}"`;
   const where = namespace === undefined ? '' : ` in namespace "${namespace}"`;
-  return `${verb} ${thing}${which}${where}`;
+  return `${verb} ${target}${which}${where}`;
 }
 
 /** A permission that the operator needs, as RBAC has it. */

@@ -7,16 +7,16 @@ import {
   addAssumedVersionOption,
   type AssumedVersionOption,
   collect,
-  kubernetesVersionOption,
+  createVersionOption,
   parseNamespace,
 } from '../../input/options.ts';
 import { type CheckedPolicy, readPolicies } from '../../input/policies.ts';
-import { policyToEvaluate } from '../../input/running-policy.ts';
+import { resolveRunningPolicy } from '../../input/running-policy.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { formatProblems } from '../../output/problems.ts';
 import { toJson } from '../../output/terminal.ts';
-import { compare, comparedJson, comparedText, isLeak, sideOfFile } from './comparison.ts';
-import { diffFleet, fleetDiffJson, fleetDiffText, isDifferent } from './fleet.ts';
+import { compare, comparisonToJson, formatComparison, isLeak, toPolicySide } from './comparison.ts';
+import { diffFleet, fleetDiffToJson, formatFleetDiff, isDifferent } from './fleet.ts';
 
 interface Options extends ConnectionOptions, AssumedVersionOption {
   filename?: string[];
@@ -81,29 +81,33 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
         .choices(['difference', 'leak'])
         .default('difference'),
     )
-    .addOption(kubernetesVersionOption('check the two files for this version'))
+    .addOption(createVersionOption('check the two files for this version'))
     .addOption(
       new Option('-o, --output <format>', 'print in this format').choices(['text', 'json']).default('text'),
     )
     .addHelpText('after', help(io.programName))
     .action(async (args: string[], options: Options) => {
-      finish(await (options.filename === undefined ? files(args, options, io) : fleet(args, options, io)));
+      finish(
+        await (options.filename === undefined
+          ? diffFiles(args, options, io)
+          : diffAgainstFleet(args, options, io)),
+      );
     });
 }
 
-async function files(paths: readonly string[], options: Options, io: Io): Promise<ExitCode> {
-  const [before, after] = await readTwo(paths, options, io);
-  const old = policyToEvaluate(before, io) && sideOfFile(before);
-  const now = after.accepted && sideOfFile(after);
-  if (old === undefined || now === undefined) return reportRefused(now ? [] : [after], io);
+async function diffFiles(paths: readonly string[], options: Options, io: Io): Promise<ExitCode> {
+  const [before, after] = await readPolicyPair(paths, options, io);
+  const old = resolveRunningPolicy(before, io) && toPolicySide(before);
+  const now = after.accepted && toPolicySide(after);
+  if (old === undefined || now === undefined) return reportInvalid(now ? [] : [after], io);
   const compared = compare(old, now);
-  io.out(options.output === 'json' ? toJson(comparedJson(compared)) : comparedText(compared));
-  if (options.failOn === 'leak') return leakExitCode([compared.diff.requests]);
+  io.out(options.output === 'json' ? toJson(comparisonToJson(compared)) : formatComparison(compared));
+  if (options.failOn === 'leak') return checkLeaks([compared.diff.requests]);
   return compared.diff.isSame ? EXIT.ok : EXIT.problems;
 }
 
 /** @throws UsageError if no leak was found, but one may be among the requests that were not compared */
-function leakExitCode(compared: readonly RequestChanges[]): ExitCode {
+function checkLeaks(compared: readonly RequestChanges[]): ExitCode {
   if (compared.some(({ changes }) => changes.some(isLeak))) return EXIT.problems;
   if (compared.every(({ undecided }) => undecided.length === 0)) return EXIT.ok;
   throw new UsageError(
@@ -111,7 +115,7 @@ function leakExitCode(compared: readonly RequestChanges[]): ExitCode {
   );
 }
 
-async function readTwo(
+async function readPolicyPair(
   paths: readonly string[],
   { all, namespace, kubernetesVersion }: Options,
   io: Io,
@@ -129,10 +133,17 @@ async function readTwo(
   }
   if (before === '-' && after === '-')
     throw new UsageError('both policies are -. Specify a file for one of them.');
-  return [await readOne(before, kubernetesVersion, io), await readOne(after, kubernetesVersion, io)];
+  return [
+    await readSinglePolicy(before, kubernetesVersion, io),
+    await readSinglePolicy(after, kubernetesVersion, io),
+  ];
 }
 
-async function readOne(path: string, version: KubernetesVersion | undefined, io: Io): Promise<CheckedPolicy> {
+async function readSinglePolicy(
+  path: string,
+  version: KubernetesVersion | undefined,
+  io: Io,
+): Promise<CheckedPolicy> {
   const [policy, ...more] = await readPolicies([path], version, io);
   if (policy === undefined || more.length > 0) {
     throw new UsageError(`${path}: has ${more.length + 1} policies. Specify a file with one policy.`);
@@ -140,23 +151,23 @@ async function readOne(path: string, version: KubernetesVersion | undefined, io:
   return policy;
 }
 
-async function fleet(names: readonly string[], options: Options, io: Io): Promise<ExitCode> {
+async function diffAgainstFleet(names: readonly string[], options: Options, io: Io): Promise<ExitCode> {
   const { filename = [], kubernetesVersion } = options;
   if (kubernetesVersion !== undefined)
     throw new UsageError('-f uses the version of each cluster. Remove --kubernetes-version.');
   const diff = await diffFleet({ ...options, filename, names }, io);
-  if (diff.refused.length > 0)
-    return reportRefused(
-      diff.refused.map(({ checked }) => checked),
+  if (diff.invalid.length > 0)
+    return reportInvalid(
+      diff.invalid.map(({ checked }) => checked),
       io,
     );
-  io.out(options.output === 'json' ? toJson(fleetDiffJson(diff)) : fleetDiffText(diff));
+  io.out(options.output === 'json' ? toJson(fleetDiffToJson(diff)) : formatFleetDiff(diff));
   if (options.failOn === 'leak')
-    return leakExitCode([...diff.policies, ...diff.references].map(({ requests }) => requests));
+    return checkLeaks([...diff.policies, ...diff.references].map(({ requests }) => requests));
   return isDifferent(diff) ? EXIT.problems : EXIT.ok;
 }
 
-function reportRefused(refused: readonly CheckedPolicy[], io: Io): ExitCode {
-  for (const { source, problems } of refused) io.err(formatProblems(source, problems));
+function reportInvalid(invalid: readonly CheckedPolicy[], io: Io): ExitCode {
+  for (const { source, problems } of invalid) io.err(formatProblems(source, problems));
   return EXIT.usage;
 }

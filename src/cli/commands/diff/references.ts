@@ -3,14 +3,14 @@ import { count } from '../../../text/format.ts';
 import type { ChangedReference, Reference } from '../../fleet/overlay.ts';
 import { printableLine } from '../../output/terminal.ts';
 import {
-  changeJson,
+  changeToJson,
   compare,
-  comparedJson,
-  comparedText,
+  comparisonToJson,
+  formatComparison,
   isLeak,
-  leakLines,
+  formatLeaks,
   NO_RULES,
-  sideOfFile,
+  toPolicySide,
   type PolicyComparison,
   type PolicySide,
 } from './comparison.ts';
@@ -47,7 +47,7 @@ export function compareReferences(changes: readonly ChangedReference[]): Referen
 function readSide(namespace: string, reference: Reference | undefined): PolicySide | undefined {
   const accepted = reference?.policy?.content.accepted;
   if (reference === undefined || accepted === undefined) return undefined;
-  if (reference.file) return sideOfFile(reference.file);
+  if (reference.file) return toPolicySide(reference.file);
   return {
     ...NO_RULES,
     title: `${namespace}/${reference.name} as deployed`,
@@ -66,9 +66,9 @@ export function formatReferenceChange(change: ReferenceChange): string {
     `spec.auditPolicy ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${named}`,
     ...[from, to].flatMap(explainNotCompared),
     ...(to === undefined ? ['no request is recorded any more'] : []),
-    ...(compared === undefined && after ? leakLines(NO_RULES, after, requests) : []),
+    ...(compared === undefined && after ? formatLeaks(NO_RULES, after, requests) : []),
   ];
-  const comparison = compared ? comparedText(compared, { predictsRollout: false }) : '';
+  const comparison = compared ? formatComparison(compared, { predictsRollout: false }) : '';
   return lines.map((line) => `${printableLine(line)}\n`).join('') + comparison;
 }
 
@@ -78,14 +78,14 @@ function explainNotCompared(reference: Reference | undefined): string[] {
   return [`not compared, because ClusterAuditPolicy "${reference.name}" ${problem}`];
 }
 
-export function referenceChangeJson(change: ReferenceChange): object {
+export function referenceToJson(change: ReferenceChange): object {
   const { namespace, clusters, from, to, compared, after = NO_RULES, requests } = change;
   return {
     namespace,
     clusters,
     from: from?.name ?? null,
     to: to?.name ?? null,
-    diff: compared === undefined ? null : comparedJson(compared),
-    leaks: requests.changes.filter(isLeak).map((leak) => changeJson(leak, NO_RULES, after)),
+    diff: compared === undefined ? null : comparisonToJson(compared),
+    leaks: requests.changes.filter(isLeak).map((leak) => changeToJson(leak, NO_RULES, after)),
   };
 }

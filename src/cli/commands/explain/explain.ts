@@ -2,20 +2,20 @@ import { Option, type Command } from 'commander';
 import { explain } from '../../../analysis/explain.ts';
 import type { RequestSpec } from '../../../analysis/request-parsing/request-spec.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
-import { collect, kubernetesVersionOption } from '../../input/options.ts';
+import { collect, createVersionOption } from '../../input/options.ts';
 import { readPolicies } from '../../input/policies.ts';
 import {
-  orUsage,
-  requestOfSpec,
-  requestsOfEvents,
-  requestsOfKubectl,
+  withUsageErrors,
+  readSpecRequest,
+  readEventRequests,
+  readKubectlRequests,
   type RequestInputs,
 } from '../../input/request-input.ts';
-import { policyToEvaluate } from '../../input/running-policy.ts';
+import { resolveRunningPolicy } from '../../input/running-policy.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine, toJson } from '../../output/terminal.ts';
-import { byRequest } from './events.ts';
-import { explainedJson, explainedText, signOfOtherPolicy, type Explained } from './text.ts';
+import { groupByRequest } from './events.ts';
+import { explanationToJson, formatExplanation, findPolicyMismatch, type ExplainedRequest } from './text.ts';
 
 interface Options {
   filename: string[];
@@ -86,7 +86,7 @@ export function addExplain(program: Command, io: Io, finish: Finish): void {
     .option('--url <url>', 'assume a request for this URL, such as /healthz')
     .option('--event <file>', 'explain the audit events (JSON) of this file, or - for standard input')
     .option('-v, --verbose', 'also show why each other rule does not match')
-    .addOption(kubernetesVersionOption('check the policy for this version'))
+    .addOption(createVersionOption('check the policy for this version'))
     .addOption(
       new Option('-o, --output <format>', 'print in this format').choices(['text', 'json']).default('text'),
     )
@@ -94,27 +94,27 @@ export function addExplain(program: Command, io: Io, finish: Finish): void {
     .action(async (line: string[], options: Options) => {
       if (given.size > 1)
         throw new UsageError('--user and --no-user contradict each other. Remove one of them.');
-      const asked = await orUsage(() => readRequests(line, options, io));
+      const inputs = await withUsageErrors(() => readRequests(line, options, io));
       const policies = await readPolicies(options.filename, options.kubernetesVersion, io);
-      const explained: Explained[] = [];
+      const explained: ExplainedRequest[] = [];
       for (const policy of policies) {
-        const evaluated = policyToEvaluate(policy, io);
+        const evaluated = resolveRunningPolicy(policy, io);
         if (evaluated === undefined) continue;
-        for (const one of asked.requests)
-          explained.push({ policy, asked: one, explanation: explain(evaluated, one.request) });
+        for (const one of inputs.requests)
+          explained.push({ policy, input: one, explanation: explain(evaluated, one.request) });
       }
-      const hints = explained.some((one) => signOfOtherPolicy(one) !== undefined) ? [OTHER_POLICY] : [];
-      for (const note of [...asked.notes, ...hints]) io.err(`note: ${printableLine(note)}\n`);
+      const hints = explained.some((one) => findPolicyMismatch(one) !== undefined) ? [RESTART_HINT] : [];
+      for (const note of [...inputs.notes, ...hints]) io.err(`note: ${printableLine(note)}\n`);
       io.out(
         options.output === 'json'
-          ? toJson({ requests: explained.map(explainedJson) })
-          : asText(explained, policies.length > 1, options.verbose === true),
+          ? toJson({ requests: explained.map(explanationToJson) })
+          : formatExplanations(explained, policies.length > 1, options.verbose === true),
       );
       finish(policies.every(({ accepted }) => accepted) ? EXIT.ok : EXIT.problems);
     });
 }
 
-const OTHER_POLICY =
+const RESTART_HINT =
   'kube-apiserver reads its policy file only when it starts. After a change, restart it. verify shows which policy it runs';
 
 const SPEC_OPTIONS = [
@@ -146,33 +146,37 @@ function readRequests(
       throw new UsageError(
         '--event already describes the request. Remove the kubectl command and the other options of the request.',
       );
-    return requestsOfEvents(event, io);
+    return readEventRequests(event, io);
   }
   if (line.length > 0) {
     const [first] = given;
     if (first !== undefined) {
       const alternative = first === 'namespace' || first === 'subresource' ? ', or write it after --' : '';
       throw new UsageError(
-        `the kubectl command already describes the request. Remove --${kebab(first)}${alternative}.`,
+        `the kubectl command already describes the request. Remove --${toKebabCase(first)}${alternative}.`,
       );
     }
-    return requestsOfKubectl(line, common, io);
+    return readKubectlRequests(line, common, io);
   }
   if (given.length === 0)
     throw new UsageError('no request given. Use --verb and --resource, --url, --event, or -- kubectl …');
   const fields = Object.fromEntries(given.map((name) => [name, options[name]]));
-  return requestOfSpec({ ...common, ...fields });
+  return readSpecRequest({ ...common, ...fields });
 }
 
-function kebab(name: string): string {
+function toKebabCase(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-function asText(explained: readonly Explained[], hasMany: boolean, isVerbose: boolean): string {
-  return byRequest(explained)
+function formatExplanations(
+  explained: readonly ExplainedRequest[],
+  hasMany: boolean,
+  isVerbose: boolean,
+): string {
+  return groupByRequest(explained)
     .map(
       ({ shown, notes }) =>
-        (hasMany ? `${shown.policy.title}: ` : '') + explainedText(shown, notes, isVerbose),
+        (hasMany ? `${shown.policy.title}: ` : '') + formatExplanation(shown, notes, isVerbose),
     )
     .join('\n');
 }
@@ -187,7 +191,7 @@ const MAX_LENGTH = 300;
  */
 function checkCommandLine(program: string, [command = '', ...words]: readonly string[]): void {
   if (words.includes('--help') || words.includes('-h')) return;
-  const start = words.findIndex((word, i) => word === '--' || (isKubectl(word) && !isValueOf(words[i - 1])));
+  const start = words.findIndex((word, i) => word === '--' || (isKubectl(word) && !takesValue(words[i - 1])));
   const own = start < 0 ? words : words.slice(0, start);
   const kubectl = words.slice(own.length + (words[start] === '--' ? 1 : 0));
   const reject = (problem: string, options: readonly string[]) => {
@@ -195,7 +199,7 @@ function checkCommandLine(program: string, [command = '', ...words]: readonly st
     return new UsageError(`${problem}: ${line.length > MAX_LENGTH ? `${line.slice(0, MAX_LENGTH)}…` : line}`);
   };
   if (!own.some((word) => /^(?:-v?f|--filename(?:=|$))/.test(word))) {
-    const file = own.findIndex((word, i) => !word.startsWith('-') && !isValueOf(own[i - 1]));
+    const file = own.findIndex((word, i) => !word.startsWith('-') && !takesValue(own[i - 1]));
     throw reject(
       'specify the policy with -f',
       file < 0 ? ['-f', 'policy.yaml', ...own] : own.toSpliced(file, 0, '-f'),
@@ -212,6 +216,6 @@ function isKubectl(word: string): boolean {
 }
 
 /** Whether the next word is the value of an option. Only FLAGS have none. */
-function isValueOf(before: string | undefined): boolean {
+function takesValue(before: string | undefined): boolean {
   return before?.startsWith('-') === true && !before.includes('=') && !FLAGS.includes(before);
 }

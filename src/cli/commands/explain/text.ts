@@ -2,27 +2,27 @@ import type { Explanation } from '../../../analysis/explain.ts';
 import { joinResource } from '../../../policy/kubernetes-api.ts';
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { formatRule } from '../../../text/format.ts';
-import { type CheckedPolicy, originOf, ruleLine } from '../../input/policies.ts';
+import { type CheckedPolicy, describeOrigin, findRuleLine } from '../../input/policies.ts';
 import type { RequestInput } from '../../input/request-input.ts';
 import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
 /** A request, and the decision of a policy about it. */
-export interface Explained {
+export interface ExplainedRequest {
   policy: CheckedPolicy;
-  asked: RequestInput;
+  input: RequestInput;
   explanation: Explanation;
 }
 
 /** Returns the request and the decision. With `isVerbose`, a main request also gets the reason of each rule. */
-export function explainedText(
-  { policy, asked, explanation }: Explained,
+export function formatExplanation(
+  { policy, input, explanation }: ExplainedRequest,
   notes: readonly string[],
   isVerbose: boolean,
 ): string {
   const { rules, decision } = explanation;
-  const when = asked.when === undefined ? '' : ` (${asked.when})`;
-  const other = signOfOtherPolicy({ asked, explanation });
+  const when = input.when === undefined ? '' : ` (${input.when})`;
+  const other = findPolicyMismatch({ input, explanation });
   const rows = rules.map(({ rule, level, verdict, mismatch }) => [
     String(rule + 1),
     level,
@@ -34,16 +34,16 @@ export function explainedText(
       : mismatch.text,
   ]);
   return [
-    `${printableLine(describeRequest(asked.request))}${when}\n`,
-    `→ ${verdictText(policy, explanation)}\n`,
+    `${printableLine(describeRequest(input.request))}${when}\n`,
+    `→ ${formatDecision(policy, explanation)}\n`,
     ...(other === undefined
       ? []
       : [`! The event was recorded at ${other}: the API server ran another policy at that time\n`]),
     ...notes.map((note) => `  ${note}\n`),
-    ...(joinResource(asked.request) === 'pods/exec'
+    ...(joinResource(input.request) === 'pods/exec'
       ? ['  Every level but None records the command and its arguments, in requestURI\n']
       : []),
-    ...(isVerbose && asked.isMain
+    ...(isVerbose && input.isMain
       ? [`${new Table(['rule', 'level', 'matches', 'why']).indented(rows)}\n`]
       : []),
   ].join('');
@@ -53,10 +53,10 @@ export function explainedText(
  * Returns the level or the stage of an audit event if the policy would not have written it so. Undefined if it would, if the event
  * does not tell, and for other requests.
  */
-export function signOfOtherPolicy({
-  asked: { recorded },
+export function findPolicyMismatch({
+  input: { recorded },
   explanation: { decision },
-}: Pick<Explained, 'asked' | 'explanation'>): string | undefined {
+}: Pick<ExplainedRequest, 'asked' | 'explanation'>): string | undefined {
   if (recorded === undefined) return undefined;
   const { level, stage } = recorded;
   if (level !== decision.level) return `level ${level}`;
@@ -64,54 +64,54 @@ export function signOfOtherPolicy({
 }
 
 /** `Metadata by rule 3 (line 12), recorded at ResponseComplete (or Panic)` */
-export function verdictText(policy: CheckedPolicy, explanation: Explanation): string {
+export function formatDecision(policy: CheckedPolicy, explanation: Explanation): string {
   const { decision, stages } = explanation;
   const { level, rule } = decision;
   if (rule < 0) return `None: no rule of ${policy.source.name} matches, so nothing is recorded`;
-  const by = `${level} by ${formatRule(rule, ruleLine(policy, rule))}`;
+  const by = `${level} by ${formatRule(rule, findRuleLine(policy, rule))}`;
   if (level === 'None') return `${by}: nothing is recorded`;
   if (stages.length === 0) return `${by}, but nothing is recorded, because every stage is omitted`;
-  return `${by}, recorded at ${stagesText(stages)}${level === 'Metadata' ? '' : bodiesText(explanation)}`;
+  return `${by}, recorded at ${formatStages(stages)}${level === 'Metadata' ? '' : describeBodies(explanation)}`;
 }
 
 /** Only for levels with bodies. */
-function bodiesText({ decision, whyNoBody }: Explanation): string {
+function describeBodies({ decision, whyNoBody }: Explanation): string {
   if (whyNoBody !== undefined) return `, without a body: ${whyNoBody}`;
   return decision.omitManagedFields ? ', without managed fields' : '';
 }
 
 /** A request that panics ends with Panic instead of ResponseComplete. */
-function stagesText(stages: readonly string[]): string {
+function formatStages(stages: readonly string[]): string {
   return stages.join(', ').replace('ResponseComplete, Panic', 'ResponseComplete (or Panic)');
 }
 
 /** Rules count from 1; `rule` is null when none matches. */
-export function explainedJson({ policy, asked, explanation }: Explained): object {
+export function explanationToJson({ policy, input, explanation }: ExplainedRequest): object {
   const { decision, stages, rules, whyNoBody } = explanation;
   return {
-    ...originOf(policy),
-    request: asked.request,
-    ...(asked.when === undefined ? {} : { when: asked.when }),
-    isMain: asked.isMain,
-    ...(asked.auditID === undefined ? {} : { auditID: asked.auditID }),
-    ...(asked.recorded === undefined
+    ...describeOrigin(policy),
+    request: input.request,
+    ...(input.when === undefined ? {} : { when: input.when }),
+    isMain: input.isMain,
+    ...(input.auditID === undefined ? {} : { auditID: input.auditID }),
+    ...(input.recorded === undefined
       ? {}
       : {
           recorded: {
-            ...asked.recorded,
-            byOtherPolicy: signOfOtherPolicy({ asked, explanation }) !== undefined,
+            ...input.recorded,
+            byOtherPolicy: findPolicyMismatch({ input, explanation }) !== undefined,
           },
         }),
     level: decision.level,
     rule: decision.rule < 0 ? null : decision.rule + 1,
-    line: decision.rule < 0 ? null : (ruleLine(policy, decision.rule) ?? null),
+    line: decision.rule < 0 ? null : (findRuleLine(policy, decision.rule) ?? null),
     stages,
     omitStages: decision.omitStages,
     omitManagedFields: decision.omitManagedFields,
     ...(whyNoBody === undefined ? {} : { whyNoBody }),
     rules: rules.map(({ rule, level, verdict, mismatch }) => ({
       rule: rule + 1,
-      line: ruleLine(policy, rule) ?? null,
+      line: findRuleLine(policy, rule) ?? null,
       level,
       verdict,
       ...(mismatch === undefined ? {} : { mismatch: { field: mismatch.field, reason: mismatch.reason } }),

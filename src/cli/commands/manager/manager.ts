@@ -1,5 +1,5 @@
 import { InvalidArgumentError, type Command, type Option } from 'commander';
-import { environmentName } from '../../input/options.ts';
+import { toEnvName } from '../../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { addManagerOptions, type ManagerOptions } from './options.ts';
 
@@ -36,7 +36,7 @@ export function addManager(program: Command, io: Io, finish: Finish): void {
  */
 export function readEnvironment(command: Command, env: Io['env']): void {
   for (const option of command.options) {
-    const variable = environmentName(option.name());
+    const variable = toEnvName(option.name());
     const text = env[variable];
     const key = option.attributeName();
     if (text === undefined || text === '' || command.getOptionValueSource(key) === 'cli') continue;

@@ -21,7 +21,7 @@ import type { Fleet } from '../../fleet/read-fleet.ts';
 export interface Outcome {
   isReleased: boolean;
   /** It failed, and the next clusters may fail, too. */
-  isAlarming: boolean;
+  isFatal: boolean;
   message: string;
 }
 
@@ -51,19 +51,19 @@ export class Releaser {
   /** Continues until the cluster is released or cannot be. Skips steps of earlier runs. */
   async release(key: string): Promise<Outcome> {
     try {
-      return await this.#untilDone(key);
+      return await this.#runSteps(key);
     } catch (error) {
-      if (this.#options.signal.aborted) return alarming('stopped. Run this again to continue');
+      if (this.#options.signal.aborted) return fatal('stopped. Run this again to continue');
       if (!isKubeError(error)) throw error;
-      return alarming(error.message);
+      return fatal(error.message);
     }
   }
 
-  async #untilDone(key: string): Promise<Outcome> {
+  async #runSteps(key: string): Promise<Outcome> {
     const { fleet, onProgress, pollMs, signal, timeoutMs } = this.#options;
     const { clock } = fleet.session;
     const deadline = clock.monotonic() + timeoutMs;
-    let waitsFor = '';
+    let lastWaitReason = '';
     let isRemoved = false;
     for (;;) {
       signal.throwIfAborted();
@@ -72,22 +72,22 @@ export class Releaser {
       if (observed === undefined) return released('the ClusterDeployment was deleted');
       const step = planRelease(this.#timers.measure(observed));
       if (step.type === 'done') return await this.#finish(observed, step.note);
-      if (step.type === 'left') return left(step.why);
-      if (step.type === 'failed') return alarming(step.why);
+      if (step.type === 'left') return notReleased(step.why);
+      if (step.type === 'failed') return fatal(step.why);
       if (step.type === 'write') {
         const removes = step.actions.some(removesReference);
         // Each repetition would roll the control plane again.
         if (removes && isRemoved)
-          return alarming('another writer has restored audit.policyRef in the HelmRelease values');
+          return fatal('another writer has restored audit.policyRef in the HelmRelease values');
         const sent = await this.#send(step.actions, observed.deployment);
-        if (sent.refused !== undefined) return left(sent.refused);
-        isRemoved ||= removes && sent.isWhole;
-        if (sent.isWhole) continue;
-      } else if (step.why !== waitsFor) {
+        if (sent.rejection !== undefined) return notReleased(sent.rejection);
+        isRemoved ||= removes && sent.isComplete;
+        if (sent.isComplete) continue;
+      } else if (step.why !== lastWaitReason) {
         onProgress(key, `waiting: ${step.why}`);
-        waitsFor = step.why;
+        lastWaitReason = step.why;
       }
-      if (clock.monotonic() >= deadline) return alarming('not finished before --timeout. Run this again');
+      if (clock.monotonic() >= deadline) return fatal('not finished before --timeout. Run this again');
       await clock.sleep(pollMs, signal);
     }
   }
@@ -110,20 +110,21 @@ export class Releaser {
   async #send(
     actions: readonly Action[],
     deployment: ClusterDeployment,
-  ): Promise<{ isWhole: boolean; refused?: string }> {
+  ): Promise<{ isComplete: boolean; rejection?: string }> {
     const { onProgress, signal } = this.#options;
     for (const action of actions) {
       try {
         await this.#applier.apply(action, deployment, signal);
       } catch (error) {
         const failure = explainFailure(error, action, deployment.name);
-        if (failure !== undefined) return { isWhole: false, refused: `${failure.name}: ${failure.message}` };
-        if (isKubeError(error, 'Conflict', 'Invalid')) return { isWhole: false };
+        if (failure !== undefined)
+          return { isComplete: false, rejection: `${failure.name}: ${failure.message}` };
+        if (isKubeError(error, 'Conflict', 'Invalid')) return { isComplete: false };
         throw error;
       }
       onProgress(deployment.key, describeActions([action]));
     }
-    return { isWhole: true };
+    return { isComplete: true };
   }
 
   /** Removes the outdated condition. Without the permission to do so, the release is complete all the same. */
@@ -147,15 +148,15 @@ function removesReference({ type }: Action): boolean {
 }
 
 function released(message: string): Outcome {
-  return { isReleased: true, isAlarming: false, message };
+  return { isReleased: true, isFatal: false, message };
 }
 
-function left(message: string): Outcome {
-  return { isReleased: false, isAlarming: false, message };
+function notReleased(message: string): Outcome {
+  return { isReleased: false, isFatal: false, message };
 }
 
-function alarming(message: string): Outcome {
-  return { isReleased: false, isAlarming: true, message };
+function fatal(message: string): Outcome {
+  return { isReleased: false, isFatal: true, message };
 }
 
 /** The next step of a release. */
@@ -174,7 +175,7 @@ export type Step =
 const SETTINGS = { ...DEFAULT_SETTINGS, configMapRetentionMs: 0 };
 
 /** The conditions that end by themselves, and what the command says while it waits. */
-const WAITS: Partial<Record<Reason, string>> = {
+const WAIT_MESSAGES: Partial<Record<Reason, string>> = {
   RollInProgress: 'an earlier rollout has not finished',
   HelmReleasePending: 'Flux has not tried the current values',
   RollingOut: 'the removal has not reached all control-plane nodes',
@@ -196,10 +197,10 @@ export function planRelease(observed: Observed): Step {
   const actions = planned.filter((action) => !isRecordWrite(action));
   if (actions.length > 0) return { type: 'write', actions };
   if (typeof condition !== 'string' && !(condition.reason === 'RolloutFailed' && helmRelease?.failure)) {
-    const why = WAITS[condition.reason];
+    const why = WAIT_MESSAGES[condition.reason];
     if (why !== undefined && !helmRelease?.suspended) {
-      const obstacle = describeBlocker(assessCluster(cleared, SETTINGS));
-      return { type: 'wait', why: obstacle === undefined ? why : `${why}. ${obstacle}` };
+      const blocker = describeBlocker(assessCluster(cleared, SETTINGS));
+      return { type: 'wait', why: blocker === undefined ? why : `${why}. ${blocker}` };
     }
     return { type: condition.reason === 'RolloutFailed' ? 'failed' : 'left', why: condition.message };
   }

@@ -23,7 +23,7 @@ import {
 import { parseCount, parseDuration } from '../../input/options.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { CROSS, MARKER, printableLine, TICK } from '../../output/terminal.ts';
-import { confirm, keyOf, describeOrphans, releasePreview, requireStoppedOperator } from './preflight.ts';
+import { confirm, formatKey, describeOrphans, formatPreview, requireStoppedOperator } from './preflight.ts';
 import { planRelease, Releaser } from './release-cluster.ts';
 
 interface Options extends ScopeOptions, OperatorOptions {
@@ -106,24 +106,24 @@ async function release(
   if (options.selector === undefined) for (const line of describeOrphans(fleet.cache, names)) io.out(line);
   const all = fleet.cache.deployments.list();
   const hint = await suggestOtherNamespaces(session, CLUSTER_DEPLOYMENTS, { ...options, namespace }, all);
-  const clusters = await chosen(fleet, names, options, hint);
-  const todo = clusters.filter((observed) => !isDone(observed)).sort(halfDoneFirst);
+  const clusters = await selectTargets(fleet, names, options, hint);
+  const todo = clusters.filter((observed) => !isDone(observed)).sort(byStartedFirst);
   for (const observed of clusters) {
-    if (names.length > 0 && isDone(observed)) io.out(`${TICK} ${keyOf(observed)}: nothing to release\n`);
+    if (names.length > 0 && isDone(observed)) io.out(`${TICK} ${formatKey(observed)}: nothing to release\n`);
   }
   if (todo.length === 0) {
     io.out(`Nothing to release on ${count(clusters.length, 'cluster')}.\n`);
     io.err(hint);
     return EXIT.ok;
   }
-  io.out(releasePreview(todo));
+  io.out(formatPreview(todo));
   if (options.dryRun === true) return EXIT.ok;
   await requireStoppedOperator(session, todo, options);
   if (options.yes !== true) await confirm('Release these clusters?', io);
-  return await carryOut(fleet, todo, options, io);
+  return await releaseAll(fleet, todo, options, io);
 }
 
-async function chosen(
+async function selectTargets(
   fleet: Fleet,
   names: readonly string[],
   { selector }: Options,
@@ -145,13 +145,13 @@ function isDone(observed: Observed): boolean {
 }
 
 /** Clusters that an earlier run has begun come first: they still change. */
-function halfDoneFirst(a: Observed, b: Observed): number {
+function byStartedFirst(a: Observed, b: Observed): number {
   const isUntouched = ({ deployment, helmRelease }: Observed) =>
     helmRelease?.policyRef?.name === configMapName(deployment.name) ? 1 : 0;
   return isUntouched(a) - isUntouched(b);
 }
 
-async function carryOut(
+async function releaseAll(
   fleet: Fleet,
   todo: readonly Observed[],
   { maxConcurrentChanges, timeout }: Options,
@@ -168,17 +168,17 @@ async function carryOut(
   });
   let isHalted = false;
   let released = 0;
-  let begun = 0;
+  let started = 0;
   await forEachLimit(todo, maxConcurrentChanges, async ({ deployment: { key } }) => {
     if (isHalted) return;
-    begun += 1;
-    const { isReleased, isAlarming, message } = await releaser.release(key);
+    started += 1;
+    const { isReleased, isFatal, message } = await releaser.release(key);
     if (isReleased) released += 1;
-    isHalted ||= isAlarming;
+    isHalted ||= isFatal;
     print(isReleased ? TICK : CROSS, key, message);
   });
-  const rest = todo.length - begun;
-  io.out(`${count(released, 'cluster')} released, ${begun - released} not\n`);
+  const rest = todo.length - started;
+  io.out(`${count(released, 'cluster')} released, ${started - released} not\n`);
   if (rest > 0)
     io.out(`${count(rest, 'cluster')} not begun because of the failure. Run this again to continue.\n`);
   return released === todo.length ? EXIT.ok : EXIT.problems;

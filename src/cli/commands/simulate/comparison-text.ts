@@ -22,67 +22,67 @@ import { Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 
 /** Describes what a policy saves, then what an investigation would miss, then all else. */
-export function comparisonText(
+export function formatPolicyComparison(
   comparison: Comparison,
   policies: readonly PolicyResult[],
-  mostRows: number,
+  maxRows: number,
 ): string {
   const before = policies[comparison.from];
   if (before === undefined) return '';
   const saving = describeSaving(comparison, policies, namesOf(policies));
-  return `${[saving.before + saving.amount + saving.after, ...lossLines(comparison, before, mostRows)].join('\n')}\n`;
+  return `${[saving.before + saving.amount + saving.after, ...formatLosses(comparison, before, maxRows)].join('\n')}\n`;
 }
 
 /** Describes what a policy saves of the log as it is, and what it loses. */
-export function logComparisonText(comparison: Comparison, policy: PolicyResult, mostRows: number): string {
+export function formatLogComparison(comparison: Comparison, policy: PolicyResult, maxRows: number): string {
   const { before, amount, after } = describeLogSaving(comparison, policy, namesOf([policy]).join());
   const { costPerDay = 0 } = comparison.saving;
   const cost = costPerDay > 0 ? formatCostSaving(comparison.saving, costPerDay) : undefined;
   const price = cost === undefined ? [] : [`  ${cost}`];
-  return `${[before + amount + after, ...price, ...lossLines(comparison, policy, mostRows)].join('\n')}\n`;
+  return `${[before + amount + after, ...price, ...formatLosses(comparison, policy, maxRows)].join('\n')}\n`;
 }
 
 function namesOf(policies: readonly PolicyResult[]): string[] {
   return shortenTitles(policies.map(({ title }) => printableLine(title)));
 }
 
-function lossLines(comparison: Comparison, policy: PolicyResult, mostRows: number): string[] {
+function formatLosses(comparison: Comparison, policy: PolicyResult, maxRows: number): string[] {
   const { changes: missed, detections } = selectLosses(comparison);
   return hasCompletedRequests(policy)
     ? [
         missed.length > 0
-          ? `  an investigation would miss:\n${missedTable(missed, mostRows)}`
+          ? `  an investigation would miss:\n${formatMissedTable(missed, maxRows)}`
           : '  an investigation would miss nothing that is in this log',
-        ...restLines(comparison, missed),
-        ...detectionLines(detections),
+        ...formatOtherChanges(comparison, missed),
+        ...formatDetections(detections),
       ]
     : ['  the log does not say how requests ended (ResponseComplete), so it cannot show what is lost'];
 }
 
-function missedTable(missed: readonly Change[], mostRows: number): string {
+function formatMissedTable(missed: readonly Change[], maxRows: number): string {
   const rows = missed
-    .slice(0, mostRows)
+    .slice(0, maxRows)
     .map((change) => [
       formatNumber(change.requests),
       formatChangedRequest(change),
-      `${sideText(change.before)} → ${sideText(change.kind === 'lost' ? { ...change.after, level: 'None' } : change.after)}`,
+      `${formatSide(change.before)} → ${formatSide(change.kind === 'lost' ? { ...change.after, level: 'None' } : change.after)}`,
       describeRequest({ ...change.example, groups: [] }),
     ]);
   const table = new Table(['REQUESTS', 'OF', 'FROM → TO', 'SUCH AS']).indented(rows);
-  return table + moreText(missed.length, mostRows);
+  return table + formatMoreRows(missed.length, maxRows);
 }
 
 /** Says how to see the rest of a table. */
-function moreText(rows: number, shown: number): string {
+function formatMoreRows(rows: number, shown: number): string {
   return rows > shown ? `\n  and ${formatNumber(rows - shown)} more (--top ${rows} shows them)` : '';
 }
 
-function sideText({ rule, level }: Change['before']): string {
+function formatSide({ rule, level }: Change['before']): string {
   if (isAsRecorded({ rule, level })) return level;
   return rule < 0 ? `${level} (no rule)` : `${level} (rule ${rule + 1})`;
 }
 
-const REST = [
+const OTHER_CHANGES = [
   ['lost', 'lost', 'left out as routine'],
   ['less-body', 'lessBody', 'recorded with less of their bodies'],
   ['more-body', 'moreBody', 'recorded with more of their bodies'],
@@ -90,19 +90,19 @@ const REST = [
 ] as const;
 
 /** Sums up the changes that are no loss to an investigation, one line for each kind. */
-function restLines(comparison: Comparison, missed: readonly Change[]): string[] {
-  return REST.flatMap(([kind, total, words]) => {
-    const told = missed.filter((change) => change.kind === kind);
-    const requests = comparison[total] - told.reduce((sum, one) => sum + one.requests, 0);
-    const example = comparison.changes.find((change) => change.kind === kind && !told.includes(change));
+function formatOtherChanges(comparison: Comparison, missed: readonly Change[]): string[] {
+  return OTHER_CHANGES.flatMap(([kind, total, words]) => {
+    const reported = missed.filter((change) => change.kind === kind);
+    const requests = comparison[total] - reported.reduce((sum, one) => sum + one.requests, 0);
+    const example = comparison.changes.find((change) => change.kind === kind && !reported.includes(change));
     const suchAs = example === undefined ? '' : `, such as ${formatChangedRequest(example)}`;
     return requests === 0 ? [] : [`  ${words}: ${count(requests, 'request')}${printableLine(suchAs)}`];
   });
 }
 
-function detectionLines(losing: readonly DetectionChange[]): string[] {
+function formatDetections(losing: readonly DetectionChange[]): string[] {
   const others = losing.filter(({ requestsBefore, requestsAfter }) => requestsAfter >= requestsBefore);
-  const told = losing
+  const reported = losing
     .filter((one) => !others.includes(one))
     .map(
       ({ name, requestsBefore, requestsAfter }) =>
@@ -110,6 +110,6 @@ function detectionLines(losing: readonly DetectionChange[]): string[] {
     );
   const names = formatList(others.map(({ name }) => name));
   return others.length === 0
-    ? told
-    : [...told, `  Falco's rules that lose none of this log, but could on another day: ${names}`];
+    ? reported
+    : [...reported, `  Falco's rules that lose none of this log, but could on another day: ${names}`];
 }

@@ -16,12 +16,12 @@ import { printableLine } from '../../output/terminal.ts';
  * Says how a day has changed since another log, and who has changed it.
  * @param changes the complete result of `groupChanges`
  */
-export function growthText(growth: Growth, changes: readonly GrowthRow[][], mostRows: number): string {
+export function formatGrowth(growth: Growth, changes: readonly GrowthRow[][], maxRows: number): string {
   const { since, before, after } = growth;
   const { who, what, kinds } = createActivityLabels({ activities: changes.flat() });
   const cells = (rates: Rates, name: string): string[] => [
     formatChange(rates),
-    factorText(rates),
+    formatFactor(rates),
     `${formatNumber(rates.before.events)} → ${formatNumber(rates.after.events)}`,
     name,
   ];
@@ -30,7 +30,7 @@ export function growthText(growth: Growth, changes: readonly GrowthRow[][], most
     const total = account.length > items.length ? ` (${formatChange(sumRates(account))} in total)` : '';
     return `${who(items)} ${kinds(items)}${total}`;
   };
-  const { shown, hidden } = selectTopRows(changes, mostRows, (some) =>
+  const { shown, hidden } = selectTopRows(changes, maxRows, (some) =>
     Math.abs(computeByteChange(sumRates(some))),
   );
   const table = new Table(['BYTES PER DAY', 'CHANGE', 'EVENTS PER DAY', 'WHO DOES WHAT'], 2).indented([
@@ -39,7 +39,7 @@ export function growthText(growth: Growth, changes: readonly GrowthRow[][], most
   ]);
   const files = formatList(since.files);
   const lines = [
-    `Compared with ${files}: ${formatBytes(before.bytes)} → ${formatBytes(after.bytes)} per day, ${factorText(growth)}`,
+    `Compared with ${files}: ${formatBytes(before.bytes)} → ${formatBytes(after.bytes)} per day, ${formatFactor(growth)}`,
     ...listDailyCaveats(since).map((note) => `${files}: ${note}`),
   ];
   return `${lines.map(printableLine).join('\n  ')}\n${table}\n`;
@@ -50,7 +50,7 @@ function formatChange(rates: Rates): string {
 }
 
 /** Returns `× 3.2` from twice as much on, otherwise `+12 %`. */
-function factorText(rates: Rates): string {
+function formatFactor(rates: Rates): string {
   const [before, after] = [rates.before.bytes, rates.after.bytes];
   if (before === 0) return 'new';
   if (after === 0) return 'gone';

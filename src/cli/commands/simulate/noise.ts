@@ -50,16 +50,20 @@ const GAP = 2;
  * Returns who makes the log, or the output of a policy, and by which rules.
  * @param top rows of the table
  */
-export function volumeText(log: LogSummary, top: number, policy?: PolicyResult): string {
+export function formatVolumeTables(log: LogSummary, top: number, policy?: PolicyResult): string {
   const names = createActivityLabels(log);
   const { activities } = policy ?? log;
   const whole = policy?.written ?? log.recorded;
-  const noise = noiseTable(activities, { whole, top, names, hasRules: policy !== undefined });
+  const noise = formatNoiseTable(activities, { whole, top, names, hasRules: policy !== undefined });
   if (policy === undefined) return `${noise}\n`;
-  const explained = [...describeAppliedRules(policy.rules), ...notes(policy.rules)];
-  return [rulesTable(policy, names), '', noise, ...(explained.length > 0 ? ['', ...explained] : []), ''].join(
-    '\n',
-  );
+  const explained = [...describeAppliedRules(policy.rules), ...listRuleNotes(policy.rules)];
+  return [
+    formatRulesTable(policy, names),
+    '',
+    noise,
+    ...(explained.length > 0 ? ['', ...explained] : []),
+    '',
+  ].join('\n');
 }
 
 interface NoiseOptions {
@@ -70,7 +74,7 @@ interface NoiseOptions {
 }
 
 /** The largest groups, then what an investigation asks for of the others, then the sum of the rest. It adds up to the whole. */
-function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: NoiseOptions): string {
+function formatNoiseTable(all: readonly Activity[], { whole, top, names, hasRules }: NoiseOptions): string {
   const row = ({ activities, written }: ActivityGroup, name: string, hasRule = true): string[] => {
     const perDay = activities.reduce((sum, one) => sum + (one.perDay?.events ?? 0), 0);
     const rules = hasRule ? listDecidingRules(activities).map((rule) => (rule < 0 ? '-' : rule + 1)) : [];
@@ -89,23 +93,23 @@ function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: N
     if (one.account === undefined) return groupRow(toActivityGroup(one.items));
     // A merged row must not hide what the sections below would show.
     const notable = sortByRelevance(one.items).filter((activity) => rankActivity(activity) < ROUTINE_RANK);
-    const deeds = deedsText(notable.slice(0, Math.ceil(top / 2)), top, names);
+    const actions = formatActions(notable.slice(0, Math.ceil(top / 2)), top, names);
     const name =
       describeRow(names, one) + describeMajority(toActivityGroup(one.items)) + describeTotal(one, whole);
-    return row(toActivityGroup(one.items), notable.length > 0 ? `${name}, including ${deeds}` : name);
+    return row(toActivityGroup(one.items), notable.length > 0 ? `${name}, including ${actions}` : name);
   };
   const largest = selectTopActivities(all, top);
   const others = largest.hidden.map(toActivityGroup);
-  const telling = sortByRelevance(others.flatMap(({ activities }) => activities));
+  const ranked = sortByRelevance(others.flatMap(({ activities }) => activities));
   const people = [
     ...Map.groupBy(
-      telling.filter(({ requester }) => requester === 'person'),
+      ranked.filter(({ requester }) => requester === 'person'),
       formatActor,
     ).values(),
   ].slice(0, top);
   const groupBy = new Map(others.flatMap((group) => group.activities.map((one) => [one, group] as const)));
-  const askedFor = telling.filter((one) => one.requester !== 'person' && rankActivity(one) < ROUTINE_RANK);
-  const machines = [...new Set(askedFor.flatMap((one) => groupBy.get(one) ?? []))].slice(
+  const relevant = ranked.filter((one) => one.requester !== 'person' && rankActivity(one) < ROUTINE_RANK);
+  const machines = [...new Set(relevant.flatMap((one) => groupBy.get(one) ?? []))].slice(
     0,
     Math.ceil(top / 2),
   );
@@ -118,7 +122,7 @@ function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: N
     ...section(
       'and people:',
       people.map((some) =>
-        row(toActivityGroup(some), `${names.who(some)} ${deedsText(some, top, names)}`, false),
+        row(toActivityGroup(some), `${names.who(some)} ${formatActions(some, top, names)}`, false),
       ),
     ),
     ...section('and of interest to an investigation:', machines.map(groupRow)),
@@ -131,16 +135,18 @@ function noiseTable(all: readonly Activity[], { whole, top, names, hasRules }: N
 }
 
 /** Begins with what a person did most seldom: a secret that was read once, before pods that were listed all day. */
-function deedsText(activities: readonly Activity[], top: number, { what }: ActivityLabels): string {
-  const deeds = activities.toSorted((a, b) => a.written.events - b.written.events).map((one) => what([one]));
-  const shown = deeds.slice(0, Math.ceil(top / 2));
-  return [...shown, ...(deeds.length > shown.length ? [`${deeds.length - shown.length} more`] : [])].join(
+function formatActions(activities: readonly Activity[], top: number, { what }: ActivityLabels): string {
+  const actions = activities
+    .toSorted((a, b) => a.written.events - b.written.events)
+    .map((one) => what([one]));
+  const shown = actions.slice(0, Math.ceil(top / 2));
+  return [...shown, ...(actions.length > shown.length ? [`${actions.length - shown.length} more`] : [])].join(
     ', ',
   );
 }
 
 /** Rules that have events. The notes explain the others. */
-function rulesTable(policy: PolicyResult, names: ActivityLabels): string {
+function formatRulesTable(policy: PolicyResult, names: ActivityLabels): string {
   const describeRule = describeRules(names, policy.activities);
   const whole = totalBytes(policy);
   const rows = policy.rules
@@ -176,7 +182,7 @@ function describeAppliedRules(rules: readonly RuleResult[]): string[] {
 }
 
 /** Reasons why rules have no events, and what is not known of the others. */
-function notes(rules: readonly RuleResult[]): string[] {
+function listRuleNotes(rules: readonly RuleResult[]): string[] {
   return rules
     .filter(({ rule, isDead, isAlreadyApplied }) => (rule >= 0 || !isDead) && !isAlreadyApplied)
     .flatMap(({ rule, line, unknown, level, isDead, whyDead = 'no event of the log' }) => {

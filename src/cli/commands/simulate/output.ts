@@ -36,11 +36,11 @@ export class Progress {
     this.#now = now;
   }
 
-  tell(bytes: number): void {
+  update(bytes: number): void {
     if (this.#io.isErrTerminal !== true || this.#now() - this.#shownMs < STEP_MS) return;
     this.#shownMs = this.#now();
     this.#isShown = true;
-    this.#io.progress?.(`\r${bar(bytes, this.#total)}\x1b[K`);
+    this.#io.progress?.(`\r${formatBar(bytes, this.#total)}\x1b[K`);
   }
 
   /** Removes the bar. */
@@ -49,7 +49,7 @@ export class Progress {
   }
 }
 
-function bar(bytes: number, total: number): string {
+function formatBar(bytes: number, total: number): string {
   if (total === 0) return `read ${formatBytes(bytes)}`;
   const share = Math.min(1, bytes / total);
   const full = Math.floor(share * WIDTH);
@@ -58,7 +58,7 @@ function bar(bytes: number, total: number): string {
 }
 
 /** Rules count from 1; `rule` is null when none matches. */
-export function simulationJson(simulation: Simulation & { growth?: Growth }): string {
+export function formatSimulationJson(simulation: Simulation & { growth?: Growth }): string {
   const text = JSON.stringify(
     limitSimulation(simulation),
     (key, value: unknown) =>
@@ -69,12 +69,12 @@ export function simulationJson(simulation: Simulation & { growth?: Growth }): st
 }
 
 /** The part of a policy that a simulation needs. */
-export type Simulated = Pick<CheckedPolicy, 'title' | 'locate'> & {
+export type SimulatedPolicy = Pick<CheckedPolicy, 'title' | 'locate'> & {
   accepted: Pick<AcceptedPolicy, 'policy'>;
 };
 
 /** Returns the HTML report, with the findings of `lint` without options. */
-export function pageOf(
+export function renderHtmlReport(
   simulation: Simulation,
   policies: readonly CheckedPolicy[],
   version: KubernetesVersion | undefined,
@@ -100,31 +100,31 @@ const GB = 1e9;
  * Lint rule AP043, which needs a log. Without a policy, the log itself is evaluated. A policy that cannot be evaluated counts
  * as over budget.
  */
-export function overBudget({ policies, log }: Simulation, budget: number | undefined, io: Io): boolean {
+export function exceedsBudget({ policies, log }: Simulation, budget: number | undefined, io: Io): boolean {
   if (budget === undefined) return false;
-  const most = budget * GB;
+  const maxBytes = budget * GB;
   const verdicts = (policies.length === 0 ? [{ title: 'the log', ...log }] : policies).map((writer) => {
     const { title, perDay } = writer;
-    const say = (words: string): void => io.err(`${printableLine(title)}: AP043: ${words}.\n`);
+    const warn = (message: string): void => io.err(`${printableLine(title)}: AP043: ${message}.\n`);
     if (perDay === undefined) {
       const why = log.fromMs === undefined ? 'has no timestamps' : 'has events of one moment only';
-      say(`the log ${why}, so --budget-gb-day cannot be checked`);
+      warn(`the log ${why}, so --budget-gb-day cannot be checked`);
       return true;
     }
     const precision = 'rules' in writer ? getPolicyPrecision(writer) : '';
     const written = `${(perDay.bytes / GB).toPrecision(3)} GB per day`;
-    if (perDay.bytes > most) {
-      say(
+    if (perDay.bytes > maxBytes) {
+      warn(
         `writes ${precision === '≈ ' ? precision : ''}${written}, more than the ${budget} of --budget-gb-day`,
       );
       return true;
     }
-    if (log.covered < MIN_COVERED_SHARE && perDay.bytes > most * log.covered) {
-      say('the log has gaps. If they were as busy as the rest, a day would have more than --budget-gb-day');
+    if (log.covered < MIN_COVERED_SHARE && perDay.bytes > maxBytes * log.covered) {
+      warn('the log has gaps. If they were as busy as the rest, a day would have more than --budget-gb-day');
       return true;
     }
-    if (precision === '≥ ' || ('rules' in writer && highestPerDay(writer) > most))
-      say(
+    if (precision === '≥ ' || ('rules' in writer && estimateMaxDailyBytes(writer) > maxBytes))
+      warn(
         `writes ${precision === '≥ ' ? 'at least ' : precision}${written}. The log cannot show whether it is more than the ${budget} of --budget-gb-day`,
       );
     return false;
@@ -132,7 +132,7 @@ export function overBudget({ policies, log }: Simulation, budget: number | undef
   return verdicts.includes(true);
 }
 
-function highestPerDay(policy: PolicyResult): number {
+function estimateMaxDailyBytes(policy: PolicyResult): number {
   const { written, estimated, perDay } = policy;
   return ((perDay?.bytes ?? 0) * (written.bytes + estimated.highBytes)) / totalBytes(policy);
 }

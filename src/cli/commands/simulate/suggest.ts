@@ -30,29 +30,37 @@ import {
   type VerifiedSuggestion,
 } from '../../../logs/simulate/suggest/suggestions.ts';
 import { formatList, formatRule, formatShare } from '../../../text/format.ts';
-import { commentedYaml, writtenOut } from '../../output/policy-yaml.ts';
+import { toCommentedYaml, withExplicitCoreGroup } from '../../output/policy-yaml.ts';
 import { printableLine } from '../../output/terminal.ts';
-import type { Simulated } from './output.ts';
+import type { SimulatedPolicy } from './output.ts';
 
-const NOTHING_LARGE = 'no harmless activity makes 1 % of the output';
+const NO_NOISE = 'no harmless activity makes 1 % of the output';
 
 /** Returns a whole policy against the noise of a log, as YAML. */
-export function suggestedPolicy(log: LogSummary, simulate: Simulate, version?: KubernetesVersion): string {
+export function formatSuggestedPolicy(
+  log: LogSummary,
+  simulate: Simulate,
+  version?: KubernetesVersion,
+): string {
   const found = suggestNoisePolicy(simulate, version);
   const { atFirst, withoutBodies } = found.left;
   const names = createActivityLabels(log);
-  const kept = keptText(atFirst, found.rules, names);
+  const retained = formatRetainedNoise(atFirst, found.rules, names);
   const saved = formatPolicySaving(atFirst, withoutBodies);
-  if (saved === undefined) return `# No suggestion: ${NOTHING_LARGE}.\n${kept}`;
+  if (saved === undefined) return `# No suggestion: ${NO_NOISE}.\n${retained}`;
   const heading = [
     'Records every request, except the noise of this log.',
     `This policy saves ${saved}${atFirst.perDay ? ' of this log' : ''}.`,
     ...describeOtherSavings(found).map(printableLine),
-    found.rules.length > 0 ? togetherText(found.rules, atFirst) : `It drops no request: ${NOTHING_LARGE}.`,
+    found.rules.length > 0 ? formatTotalSaving(found.rules, atFirst) : `It drops no request: ${NO_NOISE}.`,
   ].join('\n');
-  const comments = [...commentsOf(found.rules, atFirst, names), commentLastRule(found.policy, version)];
-  const policy = { apiVersion: POLICY_API_VERSION, kind: POLICY_KIND, ...writtenOut(found.policy) };
-  return commentedYaml(policy, ['rules'], { heading, comments }) + kept;
+  const comments = [...commentRules(found.rules, atFirst, names), commentLastRule(found.policy, version)];
+  const policy = {
+    apiVersion: POLICY_API_VERSION,
+    kind: POLICY_KIND,
+    ...withExplicitCoreGroup(found.policy),
+  };
+  return toCommentedYaml(policy, ['rules'], { heading, comments }) + retained;
 }
 
 /** Routine traffic that is rare in this log stays on purpose, so the comment tells lint that. */
@@ -69,22 +77,21 @@ function commentLastRule(policy: AuditPolicy, version?: KubernetesVersion): Pick
 }
 
 /** Returns rules that drop noise, as YAML. They are to be pasted, so that the user's file keeps its comments. */
-export function suggestedRules(
+export function formatSuggestedRules(
   { log, policies: [given] }: Simulation,
-  present: Simulated,
+  current: SimulatedPolicy,
   simulate: Simulate,
   version?: KubernetesVersion,
 ): string {
   if (given === undefined) return '';
-  const found = suggestPolicyChanges(present.accepted.policy, given, simulate, version);
+  const found = suggestPolicyChanges(current.accepted.policy, given, simulate, version);
   const { once, result, rules: tried } = found;
-  const advice = once ? onceText(present, once, once.saves) : '';
+  const advice = once ? formatOmitStagesAdvice(current, once, once.saves) : '';
   const names = createActivityLabels(log);
-  const kept = keptText(result, tried, names, given);
-  if (tried.length === 0)
-    return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NOTHING_LARGE}.\n${kept}`;
-  const comments = commentsOf(tried, given, names);
-  const all = togetherText(tried, given);
+  const retained = formatRetainedNoise(result, tried, names, given);
+  if (tried.length === 0) return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NO_NOISE}.\n${retained}`;
+  const comments = commentRules(tried, given, names);
+  const all = formatTotalSaving(tried, given);
   // From the end of the file, so that its line numbers stay right while the user pastes.
   const order = once
     ? '# Paste these rules before you do that, so that their line numbers stay right.\n'
@@ -93,13 +100,13 @@ export function suggestedRules(
     .reverse()
     .map(([place, some], index, parts) => {
       const [before, heading] = index === 0 ? [advice + order, `\n${all}`] : ['', ''];
-      const rules = rulesToPaste(heading, some, present, place);
-      return indented(before + rules + (index === parts.length - 1 ? kept : ''), present, place);
+      const rules = formatRulesToPaste(heading, some, current, place);
+      return indentLikeRules(before + rules + (index === parts.length - 1 ? retained : ''), current, place);
     })
     .join('\n');
 }
 
-function commentsOf(tried: readonly VerifiedSuggestion[], whole: PolicyResult, names: ActivityLabels) {
+function commentRules(tried: readonly VerifiedSuggestion[], whole: PolicyResult, names: ActivityLabels) {
   return tried.map(({ suggestion, saved }) => {
     const { rule, activities, recordedBy } = suggestion;
     const why = printableLine(
@@ -109,14 +116,18 @@ function commentsOf(tried: readonly VerifiedSuggestion[], whole: PolicyResult, n
   });
 }
 
-function togetherText(tried: readonly VerifiedSuggestion[], whole: PolicyResult): string {
+function formatTotalSaving(tried: readonly VerifiedSuggestion[], whole: PolicyResult): string {
   const saved = tried.map((one) => one.saved);
-  const hasRefused = tried.some(({ suggestion }) => describeDroppedDenials(suggestion) !== '');
-  return `Together, these rules save ${formatRuleSavings(saved, whole)}.\n${SUGGESTION_RISK}${hasRefused ? '' : '\nIn this log, they drop no denied request.'}`;
+  const dropsDenied = tried.some(({ suggestion }) => describeDroppedDenials(suggestion) !== '');
+  return `Together, these rules save ${formatRuleSavings(saved, whole)}.\n${SUGGESTION_RISK}${dropsDenied ? '' : '\nIn this log, they drop no denied request.'}`;
 }
 
 /** Says how to record each request once. */
-function onceText({ title, locate }: Simulated, { policy, rules }: LeanPolicy, saved: string): string {
+function formatOmitStagesAdvice(
+  { title, locate }: SimulatedPolicy,
+  { policy, rules }: LeanPolicy,
+  saved: string,
+): string {
   const line = locate?.([policy.omitStages?.length === 1 ? 'rules' : 'omitStages'], 'key')?.line;
   const place = line === undefined ? '' : `, at line ${line}`;
   const ruleNames = rules?.map((rule) => formatRule(rule, locate?.(['rules', rule], 'value')?.line));
@@ -127,13 +138,13 @@ function onceText({ title, locate }: Simulated, { policy, rules }: LeanPolicy, s
     `It saves ${saved}: each request is recorded when it arrives, and again when it is answered.`,
     ...(rules
       ? ['Changes of RBAC need that stage, so do not omit it in the whole policy.']
-      : lostGrants(policy)),
+      : describeLostGrants(policy)),
   ];
   return advice.map((text) => `# ${text}\n`).join('');
 }
 
 /** Says what else the policy loses on older clusters. */
-function lostGrants(policy: AuditPolicy): string[] {
+function describeLostGrants(policy: AuditPolicy): string[] {
   const version = { major: 1, minor: 36 };
   const { findings } = lintPolicy(readPolicySpec({ policy }), { version });
   const found = findings.find(({ id }) => id === 'AP049');
@@ -141,7 +152,7 @@ function lostGrants(policy: AuditPolicy): string[] {
 }
 
 /** Lists what looks like noise and is not dropped. */
-function keptText(
+function formatRetainedNoise(
   result: PolicyResult,
   tried: readonly VerifiedSuggestion[],
   names: ActivityLabels,
@@ -157,20 +168,20 @@ function keptText(
 }
 
 /** Indents a text like the rules of the file, so that all of it can be pasted. */
-function indented(text: string, { locate }: Simulated, place: number): string {
+function indentLikeRules(text: string, { locate }: SimulatedPolicy, place: number): string {
   const { column = 0 } = locate?.(['rules', place], 'value') ?? {};
   return text.replace(/^(?=.)/gm, ' '.repeat(Math.max(0, column - '- '.length - 1)));
 }
 
-function rulesToPaste(
+function formatRulesToPaste(
   heading: string,
   comments: readonly CommentedRule[],
-  { title, locate }: Simulated,
+  { title, locate }: SimulatedPolicy,
   place: number,
 ): string {
   const position = locate?.(['rules', place], 'value');
-  const { rules } = writtenOut({ rules: comments.map(({ rule }) => rule) });
-  return commentedYaml(rules ?? [], [], {
+  const { rules } = withExplicitCoreGroup({ rules: comments.map(({ rule }) => rule) });
+  return toCommentedYaml(rules ?? [], [], {
     heading: `Put these rules before ${formatRule(place, position?.line)} of ${printableLine(title)}.${heading}`,
     comments,
   });

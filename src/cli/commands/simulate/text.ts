@@ -31,23 +31,25 @@ import {
 } from '../../../logs/simulate/evaluate/reliability.ts';
 import { describeBodyCaveats } from '../../../logs/simulate/evaluate/saving-text.ts';
 import { printableLine } from '../../output/terminal.ts';
-import { comparisonText, logComparisonText } from './comparison-text.ts';
-import { volumeText } from './noise.ts';
+import { formatPolicyComparison, formatLogComparison } from './comparison-text.ts';
+import { formatVolumeTables } from './noise.ts';
 
 /**
  * Returns the figures for people. Those that are not exact have a sign before them, see `Precision`.
- * @param mostRows of each table
+ * @param maxRows of each table
  */
-export function simulationText(
+export function formatSimulation(
   { log, policies, comparisons, logComparison }: Simulation,
-  mostRows: number,
+  maxRows: number,
 ): string {
   return [
-    logText(log, policies.length > 0),
-    ...(policies.length === 0 ? [volumeText(log, mostRows)] : []),
-    ...policies.map((policy) => `${headLines(policy).join('\n')}\n${volumeText(log, mostRows, policy)}`),
-    ...comparisons.map((comparison) => comparisonText(comparison, policies, mostRows)),
-    ...(logComparison ? policies.map((policy) => logComparisonText(logComparison, policy, mostRows)) : []),
+    formatLogSummary(log, policies.length > 0),
+    ...(policies.length === 0 ? [formatVolumeTables(log, maxRows)] : []),
+    ...policies.map(
+      (policy) => `${formatPolicyHeader(policy).join('\n')}\n${formatVolumeTables(log, maxRows, policy)}`,
+    ),
+    ...comparisons.map((comparison) => formatPolicyComparison(comparison, policies, maxRows)),
+    ...(logComparison ? policies.map((policy) => formatLogComparison(logComparison, policy, maxRows)) : []),
     ...(log.bodiesFrom.length === 0 && policies.some(({ usualBodies }) => usualBodies > 0)
       ? [BODIES_ADVICE]
       : []),
@@ -57,14 +59,14 @@ export function simulationText(
 const BODIES_ADVICE = `To know how large bodies are in this cluster, record some minutes with the only rule "level: RequestResponse", and add that log by --bodies. Protect it: it has the content of secrets.
 `;
 
-function logText(log: LogSummary, hasPolicy: boolean): string {
+function formatLogSummary(log: LogSummary, hasPolicy: boolean): string {
   const { recorded, files, fromMs, toMs } = log;
   const lines = [
     `Log: ${formatCount(recorded.events, 'event')}, ${formatBytes(recorded.bytes)}, from ${formatList(files)}`,
     fromMs === undefined || toMs === undefined
       ? 'The events have no timestamps, so there are no daily figures.'
       : `${formatTime(fromMs)} to ${formatTime(toMs)}: ${formatDuration(toMs - fromMs)}`,
-    ...(hasPolicy ? [] : dayLines(log, EXACT)),
+    ...(hasPolicy ? [] : formatDailyFigures(log, EXACT)),
     ...listDailyCaveats(log),
     ...listLogNotes(log),
     ...(hasPolicy ? [describeRecordingPolicy(log)] : []),
@@ -73,42 +75,45 @@ function logText(log: LogSummary, hasPolicy: boolean): string {
 }
 
 /** Returns how much the policy writes, what that costs, and how long it is kept. */
-function headLines(policy: PolicyResult): string[] {
+function formatPolicyHeader(policy: PolicyResult): string[] {
   const { title, written, estimated, unknownBodies, usualBodies } = policy;
   const marks = {
     events: choosePrecision(writesMissingRequests(policy), estimated.events > 0),
     bytes: getPolicyPrecision(policy),
     bodies: describeBodyCaveats(usualBodies, unknownBodies),
   };
-  const whole = volumeOf({ events: totalEvents(policy), bytes: totalBytes(policy) }, marks);
+  const whole = formatVolume({ events: totalEvents(policy), bytes: totalBytes(policy) }, marks);
   const [low, high] = [estimated.lowBytes, estimated.highBytes].map((part) =>
     formatBytes(written.bytes + part),
   );
   const between = low === high ? '' : ` (${low} to ${high})`;
   return [
     `${printableLine(title)}: writes ${whole}${between}${marks.bodies}`,
-    ...dayLines(policy, marks).map((line) => `  ${line}`),
+    ...formatDailyFigures(policy, marks).map((line) => `  ${line}`),
   ];
 }
 
 /** The signs before the figures, and what they assume. */
-interface Marks {
+interface PrecisionMarks {
   events: Precision;
   bytes: Precision;
   bodies: string;
 }
 
-const EXACT: Marks = { events: '', bytes: '', bodies: '' };
+const EXACT: PrecisionMarks = { events: '', bytes: '', bodies: '' };
 
-function volumeOf({ events, bytes }: Volume, marks: Marks): string {
+function formatVolume({ events, bytes }: Volume, marks: PrecisionMarks): string {
   return `${Math.round(events) === 0 ? '' : marks.events}${formatCount(events, 'event')}, ${marks.bytes}${formatBytes(bytes)}`;
 }
 
-function dayLines({ perDay, costPerDay, ...kept }: DailyOutput, marks: Marks): string[] {
+function formatDailyFigures(
+  { perDay, costPerDay, ...retention }: DailyOutput,
+  marks: PrecisionMarks,
+): string[] {
   if (perDay === undefined) return [];
-  const { retentionDays, retentionLimit, keep } = kept;
+  const { retentionDays, retentionLimit, keep } = retention;
   const cost = costPerDay === undefined ? '' : `; costs ${marks.bytes}${costPerDay.toFixed(2)} per day`;
-  const lines = [`per day: ${volumeOf(perDay, marks)}${marks.bodies}${cost}`];
+  const lines = [`per day: ${formatVolume(perDay, marks)}${marks.bodies}${cost}`];
   const [most, least] = { '≥ ': ['at most ', 'at least '], '≈ ': ['≈ ', '≈ '], '': ['', ''] }[marks.bytes];
   if (retentionDays !== undefined)
     lines.push(
@@ -122,7 +127,7 @@ function dayLines({ perDay, costPerDay, ...kept }: DailyOutput, marks: Marks): s
 }
 
 /** Describes the unreadable parts of the log, for standard error. */
-export function problemsText({ problems }: LogSummary): string {
+export function formatLogProblems({ problems }: LogSummary): string {
   if (problems.count === 0) return '';
   const first = problems.first.map((one) => `  ${formatLogProblem(one)}\n`).join('');
   const rest = problems.count - problems.first.length;

@@ -17,7 +17,7 @@ import type { Session } from '../../fleet/session.ts';
 import { type ShowOptions } from '../../fleet/show.ts';
 import { readMinimums } from '../../input/minimum.ts';
 import { type Io, UsageError, VERSION } from '../../io.ts';
-import { requireTarget, writeWhole } from '../../output/files.ts';
+import { checkReportPath, writeAtomically } from '../../output/files.ts';
 import { printableLine, toJson } from '../../output/terminal.ts';
 import { toYaml } from '../../output/yaml.ts';
 
@@ -40,28 +40,31 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<S
   if (path === undefined && report !== undefined) throw new UsageError('--report needs --minimum.');
   if (path === undefined) return undefined;
   if (output === 'name' || output === 'wide') throw new UsageError(`--minimum has no -o ${output}.`);
-  if (report !== undefined) await requireTarget(report, path === true ? [] : [path]);
+  if (report !== undefined) await checkReportPath(report, path === true ? [] : [path]);
   const namespace = options.operatorNamespace ?? DEFAULT_OPERATOR_NAMESPACE;
   const source = path === true ? `ConfigMap ${namespace}/${MINIMUM_CONFIG_MAP}` : path;
   const fromFile = path === true ? undefined : requireUsable(await readMinimums(path, io), source);
   return async (fleet, states, selection) => {
     const minimums = fromFile ?? requireUsable(await fetchMinimums(fleet.session, namespace), source);
-    const running = [...(await readRunningPolicies(fleet, states)), ...unlisted(fleet, states, selection)];
-    const demands = minimums.flatMap((minimum) => evaluateRequirements(minimum, running));
-    const summary = summarizeCompliance(demands, running.length);
-    const table = buildMinimumTable(demands, running, scopeText(fleet, selection));
+    const running = [
+      ...(await readRunningPolicies(fleet, states)),
+      ...listUnmanaged(fleet, states, selection),
+    ];
+    const requirements = minimums.flatMap((minimum) => evaluateRequirements(minimum, running));
+    const summary = summarizeCompliance(requirements, running.length);
+    const table = buildMinimumTable(requirements, running, describeScope(fleet, selection));
     const clusters = running.map(({ revisions, ...cluster }) => ({
       ...cluster,
       revisions: revisions.map(({ name, hash }) => ({ policy: name, hash })),
     }));
-    const whole = { summary, demands, clusters };
+    const result = { summary, demands: requirements, clusters };
     io.out(
-      output === 'json' ? toJson(whole) : output === 'yaml' ? toYaml([whole]) : formatMinimumTable(table),
+      output === 'json' ? toJson(result) : output === 'yaml' ? toYaml([result]) : formatMinimumTable(table),
     );
     if (report !== undefined) {
       const { address, clock } = fleet.session;
       const about = { program: `audit-policy-operator ${VERSION}`, atMs: clock.now() };
-      await writeWhole(
+      await writeAtomically(
         report,
         renderMinimum(table, `Minimum ${source}, management cluster ${address}`, about),
       );
@@ -98,14 +101,14 @@ async function fetchMinimums({ client }: Session, namespace: string): Promise<Mi
 }
 
 /** Returns the clusters that only Cluster API knows, and the named ones that were not found. */
-function unlisted(
+function listUnmanaged(
   { cache }: Fleet,
   states: readonly ClusterState[],
   { namespace = '*', selector, names }: Selection,
 ): RunningCluster[] {
   const keys = new Set(states.map((state) => `${state.namespace}/${state.name}`));
-  const isWhole = selector === undefined && names.length === 0;
-  const others = isWhole
+  const isUnfiltered = selector === undefined && names.length === 0;
+  const others = isUnfiltered
     ? cache.clusters.list().filter(({ key, deploymentKey }) => !keys.has(key) && !keys.has(deploymentKey))
     : [];
   return [
@@ -119,7 +122,7 @@ function unlisted(
 }
 
 /** Says which clusters were read, so that a part is not taken for the fleet. */
-function scopeText({ unreadable }: Fleet, { namespace, selector, names }: Selection): string {
+function describeScope({ unreadable }: Fleet, { namespace, selector, names }: Selection): string {
   const limits = [
     namespace !== undefined && `namespace ${namespace}`,
     selector !== undefined && `labels ${selector}`,

@@ -35,7 +35,7 @@ const IN_PROGRESS: ReadonlySet<string> = new Set([
 
 interface Step {
   /** Undefined when it is unknown, or in progress. */
-  isRight: boolean | undefined;
+  isOk: boolean | undefined;
   text: string;
 }
 
@@ -57,14 +57,14 @@ export function formatTree(cluster: ClusterState): string {
   const { changes, namespace, name, mode, ok, state, message, kubernetesVersion } = cluster;
   const steps = listSteps(cluster);
   const hasProblem = !ok && (!IN_PROGRESS.has(state) || changes[0]?.state === 'stuck');
-  const firstWrong = hasProblem ? steps.findIndex(({ isRight }) => isRight === false) : -1;
+  const firstFailed = hasProblem ? steps.findIndex(({ isOk }) => isOk === false) : -1;
   const checked =
     kubernetesVersion === '' ? '' : ` (${MODES[mode]}, checked for Kubernetes ${kubernetesVersion})`;
   const lines = [
     `${ok ? TICK : hasProblem ? CROSS : MARKER} ${namespace}/${name}: ${formatState(state)}${checked}`,
-    ...steps.map(({ isRight, text }, index) => {
+    ...steps.map(({ isOk, text }, index) => {
       const branch = index === steps.length - 1 ? '└─' : '├─';
-      return `${branch} ${isRight ? TICK : index === firstWrong ? CROSS : MARKER} ${text}`;
+      return `${branch} ${isOk ? TICK : index === firstFailed ? CROSS : MARKER} ${text}`;
     }),
   ];
   const reason = message === '' ? '' : wrap(`   ${message}`, '   ');
@@ -99,11 +99,11 @@ const NODES: Readonly<Record<TriState, string>> = {
 function describeControlPlane({ consumed, helmRelease, policy, rolledOut }: ClusterState): Step {
   const isDesired = helmRelease?.hash === policy?.hash;
   const revision = isDesired ? 'the policy' : `hash ${helmRelease?.hash ?? ''}`;
-  if (consumed === 'no') return { isRight: false, text: `control plane: does not read ${revision}` };
+  if (consumed === 'no') return { isOk: false, text: `control plane: does not read ${revision}` };
   if (consumed !== 'yes')
-    return { isRight: undefined, text: `control plane: unknown whether it reads ${revision}` };
+    return { isOk: undefined, text: `control plane: unknown whether it reads ${revision}` };
   return {
-    isRight: rolledOut === 'unknown' ? undefined : isDesired && rolledOut === 'yes',
+    isOk: rolledOut === 'unknown' ? undefined : isDesired && rolledOut === 'yes',
     text: `control plane: reads ${revision}${NODES[rolledOut ?? 'unknown']}`,
   };
 }
@@ -115,25 +115,25 @@ function listSteps(cluster: ClusterState): Step[] {
   // A ConfigMap that the operator deletes later is not wrong.
   const isCleared = configMap === null || (ok ? undefined : false);
   const rollOut = helmRelease?.rollOut ?? null;
-  const hashOf = (hash: string | null | undefined) =>
+  const describeHash = (hash: string | null | undefined) =>
     hash === undefined || hash === null ? 'none' : isDesired(hash) ? 'the same hash' : `hash ${hash}`;
   return [
     policy === null
-      ? { isRight: true, text: 'ClusterAuditPolicy: none' }
+      ? { isOk: true, text: 'ClusterAuditPolicy: none' }
       : {
-          isRight: desired !== null,
+          isOk: desired !== null,
           text: `ClusterAuditPolicy ${policy.name}: ${desired === null ? 'missing or invalid' : `hash ${desired}`}`,
         },
     {
-      isRight: policy === null ? isCleared : isDesired(configMap?.hash),
-      text: `ConfigMap ${configMap?.name ?? configMapName(name)}: ${hashOf(configMap?.hash)}`,
+      isOk: policy === null ? isCleared : isDesired(configMap?.hash),
+      text: `ConfigMap ${configMap?.name ?? configMapName(name)}: ${describeHash(configMap?.hash)}`,
     },
     {
-      isRight: policy === null ? (helmRelease?.hash ?? null) === null : isDesired(helmRelease?.hash),
+      isOk: policy === null ? (helmRelease?.hash ?? null) === null : isDesired(helmRelease?.hash),
       text:
         helmRelease === null
           ? `HelmRelease ${name}: does not exist`
-          : `HelmRelease ${helmRelease.name}: ${hashOf(helmRelease.hash)} in the values`,
+          : `HelmRelease ${helmRelease.name}: ${describeHash(helmRelease.hash)} in the values`,
     },
     ...(rollOut === null
       ? []

@@ -3,12 +3,12 @@ import type { PolicyTestCase } from '../../../analysis/policy-tests/test-file.ts
 import { describeRequest } from '../../../analysis/request-space/describe.ts';
 import { formatProblems } from '../../output/problems.ts';
 import { printableLine } from '../../output/terminal.ts';
-import { ruleLine, type CheckedPolicy } from '../../input/policies.ts';
-import { verdictText } from '../explain/text.ts';
+import { findRuleLine, type CheckedPolicy } from '../../input/policies.ts';
+import { formatDecision } from '../explain/text.ts';
 import type { Input } from '../../input/files.ts';
 
 /** A test, and the policy's decision about each of its requests. */
-export interface RanTest {
+export interface TestResult {
   test: PolicyTestCase;
   results: readonly ExpectationResult[];
   /** The reasons why it fails; empty when it passes. */
@@ -16,36 +16,39 @@ export interface RanTest {
 }
 
 /** A test file with its results. */
-export interface RanFile {
+export interface TestFileResult {
   source: Input;
   name: string;
   policy: CheckedPolicy;
-  tests: readonly RanTest[];
+  tests: readonly TestResult[];
 }
 
-export function testsText(files: readonly RanFile[]): string {
+export function formatTestReport(files: readonly TestFileResult[]): string {
   const tests = files.flatMap((file) => file.tests);
   const failed = tests.filter(({ failures }) => failures.length > 0).length;
   const plural = tests.length === 1 ? '' : 's';
-  return `${files.map(fileText).join('')}${tests.length} test${plural}, ${failed} failed\n`;
+  return `${files.map(formatFileResult).join('')}${tests.length} test${plural}, ${failed} failed\n`;
 }
 
-function fileText(file: RanFile): string {
+function formatFileResult(file: TestFileResult): string {
   const { source, policy } = file;
-  const refused = policy.accepted === undefined ? formatProblems(policy.source, policy.problems) : '';
-  return `${source.name}: ${policy.title}\n${refused}${file.tests.map((test) => testText(file, test)).join('')}`;
+  const problems = policy.accepted === undefined ? formatProblems(policy.source, policy.problems) : '';
+  return `${source.name}: ${policy.title}\n${problems}${file.tests.map((test) => formatTestResult(file, test)).join('')}`;
 }
 
-function testText(file: RanFile, ran: RanTest): string {
+function formatTestResult(file: TestFileResult, ran: TestResult): string {
   const name = printableLine(ran.test.name);
   if (ran.failures.length === 0) return `  ok      ${name}\n`;
-  return `  FAILED  ${name}\n${failureLines(file, ran)
+  return `  FAILED  ${name}\n${formatFailures(file, ran)
     .map((line) => `          ${line}\n`)
     .join('')}`;
 }
 
 /** Returns the request, the expectation, the decision, and the place of the test. */
-function failureLines({ source, policy }: RanFile, { test, results, failures }: RanTest): string[] {
+function formatFailures(
+  { source, policy }: TestFileResult,
+  { test, results, failures }: TestResult,
+): string[] {
   const place = `${source.name}:${test.line}`;
   if (results.length === 0) return failures.map((failure) => `${place}: ${failure}`);
   return results
@@ -53,12 +56,12 @@ function failureLines({ source, policy }: RanFile, { test, results, failures }: 
     .flatMap((one) => [
       `${place}: ${printableLine(describeRequest(one.request))}`,
       ...one.failures.map(printableLine),
-      `→ ${verdictText(policy, one.explanation)}`,
+      `→ ${formatDecision(policy, one.explanation)}`,
     ]);
 }
 
 /** Rules count from 1; `rule` is null when none matches. */
-export function testsJson(files: readonly RanFile[]): object {
+export function testsToJson(files: readonly TestFileResult[]): object {
   const tests = files.flatMap((file) => file.tests);
   const failed = tests.filter(({ failures }) => failures.length > 0).length;
   return {
@@ -79,7 +82,7 @@ export function testsJson(files: readonly RanFile[]): object {
           request,
           level: decision.level,
           rule: decision.rule < 0 ? null : decision.rule + 1,
-          ...(decision.rule < 0 ? {} : { place: placeOfRule(policy, decision.rule) }),
+          ...(decision.rule < 0 ? {} : { place: locateRule(policy, decision.rule) }),
           stages,
         })),
       })),
@@ -88,37 +91,37 @@ export function testsJson(files: readonly RanFile[]): object {
 }
 
 /** `policy.yaml:12` */
-function placeOfRule(policy: CheckedPolicy, rule: number): string {
-  const line = ruleLine(policy, rule);
+function locateRule(policy: CheckedPolicy, rule: number): string {
+  const line = findRuleLine(policy, rule);
   return line === undefined ? policy.source.name : `${policy.source.name}:${line}`;
 }
 
 /** Returns JUnit's XML, as CI systems read it: one suite for each file. */
-export function testsJunit(files: readonly RanFile[]): string {
+export function formatJunit(files: readonly TestFileResult[]): string {
   const tests = files.flatMap((file) => file.tests);
   const suites = files.map((file) => {
     const { source, name } = file;
-    const cases = file.tests.map((ran) => junitCase(file, ran)).join('');
-    return `  <testsuite${attributes({ name: name || source.name, file: source.name, ...counts(file.tests) })}>\n${cases}  </testsuite>\n`;
+    const cases = file.tests.map((ran) => formatJunitCase(file, ran)).join('');
+    return `  <testsuite${formatAttributes({ name: name || source.name, file: source.name, ...countResults(file.tests) })}>\n${cases}  </testsuite>\n`;
   });
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites${attributes({ name: 'audit-policy', ...counts(tests) })}>\n${suites.join('')}</testsuites>\n`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites${formatAttributes({ name: 'audit-policy', ...countResults(tests) })}>\n${suites.join('')}</testsuites>\n`;
 }
 
-function counts(tests: readonly RanTest[]): Record<string, string> {
+function countResults(tests: readonly TestResult[]): Record<string, string> {
   const failures = tests.filter((test) => test.failures.length > 0).length;
   return { tests: String(tests.length), failures: String(failures), errors: '0', skipped: '0' };
 }
 
-function junitCase(file: RanFile, ran: RanTest): string {
+function formatJunitCase(file: TestFileResult, ran: TestResult): string {
   const { test, failures } = ran;
-  const head = `    <testcase${attributes({ name: test.name, classname: file.name || file.source.name, file: file.source.name, line: String(test.line) })}`;
+  const head = `    <testcase${formatAttributes({ name: test.name, classname: file.name || file.source.name, file: file.source.name, line: String(test.line) })}`;
   const [first] = failures;
   if (first === undefined) return `${head}/>\n`;
-  const body = escapeXml(failureLines(file, ran).join('\n'));
-  return `${head}>\n      <failure${attributes({ message: first, type: 'expectation' })}>${body}</failure>\n    </testcase>\n`;
+  const body = escapeXml(formatFailures(file, ran).join('\n'));
+  return `${head}>\n      <failure${formatAttributes({ message: first, type: 'expectation' })}>${body}</failure>\n    </testcase>\n`;
 }
 
-function attributes(values: Readonly<Record<string, string>>): string {
+function formatAttributes(values: Readonly<Record<string, string>>): string {
   return Object.entries(values)
     .map(([name, value]) => ` ${name}="${escapeXml(printableLine(value))}"`)
     .join('');

@@ -45,20 +45,21 @@ export async function inspectApiServers(
   try {
     const leases = await list(get, LEASES, 'apiserver.kubernetes.io/identity=kube-apiserver');
     const live = leases.items.filter(
-      (lease) => leases.dateMs - timeAt(lease, 'spec', 'renewTime') <= MAX_LEASE_AGE_MS,
+      (lease) => leases.dateMs - readTime(lease, 'spec', 'renewTime') <= MAX_LEASE_AGE_MS,
     ).length;
-    if (live === 0) throw invalid('no running kube-apiserver found (by its identity Lease in kube-system)');
-    const answers = await askEach(get, () => transport.close(), live, now);
-    if (answers !== undefined) return { method: 'flagz', live, apiServers: answers };
+    if (live === 0)
+      throw invalidResponse('no running kube-apiserver found (by its identity Lease in kube-system)');
+    const servers = await queryEachServer(get, () => transport.close(), live, now);
+    if (servers !== undefined) return { method: 'flagz', live, apiServers: servers };
     const pods = await list(get, PODS, 'component=kube-apiserver');
     const apiServers = pods.items.flatMap((pod) => readPod(pod, now() - pods.dateMs));
     if (apiServers.length > 0) return { method: 'pods', live, apiServers };
     // After a restart, the kubelet can take 45 seconds to update the status of the new mirror pod.
     if (pods.items.length > 0)
-      throw invalid(
+      throw invalidResponse(
         'the pod of kube-apiserver does not report a running container yet, which is normal after a restart. Try again in a minute',
       );
-    throw invalid(
+    throw invalidResponse(
       'cannot read the flags of kube-apiserver. This needs Kubernetes 1.36, or 1.35 with the feature gates ComponentFlagz and ComponentStatusz',
     );
   } finally {
@@ -70,7 +71,7 @@ export async function inspectApiServers(
  * Asks on new connections until every API server has answered: a balancer leads each connection to one of them. Returns undefined when they
  * do not serve their flags.
  */
-async function askEach(
+async function queryEachServer(
   get: Get,
   disconnect: () => void,
   live: number,
@@ -80,11 +81,11 @@ async function askEach(
   for (let count = 0; count < MAX_CONNECTIONS && found.size < live; count += 1) {
     disconnect();
     try {
-      const { body: status, headers } = await get('/statusz', { accept: acceptOf('Statusz') });
+      const { body: status, headers } = await get('/statusz', { accept: buildAcceptHeader('Statusz') });
       if (headers.connection === 'close')
-        throw invalid('a proxy closes each connection, so the API servers cannot be distinguished');
-      const { body: flagz } = await get('/flagz', { accept: acceptOf('Flagz') });
-      const server = readAnswers(status, flagz, now());
+        throw invalidResponse('a proxy closes each connection, so the API servers cannot be distinguished');
+      const { body: flagz } = await get('/flagz', { accept: buildAcceptHeader('Flagz') });
+      const server = parseResponses(status, flagz, now());
       // Two can have started in the same second. Most of them differ in another flag.
       found.set(JSON.stringify([server.startTime, flagz]), server);
     } catch (error) {
@@ -97,18 +98,19 @@ async function askEach(
 }
 
 /** The API server picks the best version that it serves. */
-function acceptOf(kind: string): string {
+function buildAcceptHeader(kind: string): string {
   const versions = ['v1', 'v1beta1', 'v1alpha1'];
   return versions.map((version) => `application/json;v=${version};g=config.k8s.io;as=${kind}`).join(',');
 }
 
-function readAnswers(status: unknown, flagz: unknown, nowMs: number): ApiServer {
-  const startMs = timeAt(status, 'startTime');
+function parseResponses(status: unknown, flagz: unknown, nowMs: number): ApiServer {
+  const startMs = readTime(status, 'startTime');
   const uptimeSeconds = getNumber(status, 'uptimeSeconds');
-  const isRight = uptimeSeconds !== undefined && getString(flagz, 'flags', 'audit-policy-file') !== undefined;
-  if (Number.isNaN(startMs) || !isRight) throw invalid('cannot understand the answer to /statusz or /flagz');
+  const isValid = uptimeSeconds !== undefined && getString(flagz, 'flags', 'audit-policy-file') !== undefined;
+  if (Number.isNaN(startMs) || !isValid)
+    throw invalidResponse('cannot understand the answer to /statusz or /flagz');
   const startedMs = nowMs - uptimeSeconds * 1000;
-  return apiServer(startMs, startedMs, (name) => getString(flagz, 'flags', name));
+  return toApiServer(startMs, startedMs, (name) => getString(flagz, 'flags', name));
 }
 
 /** Reads a static pod of kubeadm or RKE2. @returns nothing when it does not run */
@@ -116,15 +118,15 @@ function readPod(pod: unknown, skewMs: number): ApiServer[] {
   const isApiServer = (entry: unknown) => getString(entry, 'name') === 'kube-apiserver';
   const container = getList(pod, 'spec', 'containers').find(isApiServer);
   const status = getList(pod, 'status', 'containerStatuses').find(isApiServer);
-  const startMs = timeAt(status, 'state', 'running', 'startedAt');
+  const startMs = readTime(status, 'state', 'running', 'startedAt');
   if (Number.isNaN(startMs)) return [];
   const words = [...getList(container, 'command'), ...getList(container, 'args')].map(String);
   const flag = (name: string) =>
     words.findLast((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
-  return [apiServer(startMs, startMs + skewMs, flag)];
+  return [toApiServer(startMs, startMs + skewMs, flag)];
 }
 
-function apiServer(
+function toApiServer(
   startMs: number,
   startedMs: number,
   flag: (name: string) => string | undefined,
@@ -144,10 +146,10 @@ async function list(get: Get, resource: Resource, labelSelector: string) {
 }
 
 /** Returns epoch milliseconds, or NaN. */
-function timeAt(value: unknown, ...path: string[]): number {
+function readTime(value: unknown, ...path: string[]): number {
   return Date.parse(getString(value, ...path) ?? '');
 }
 
-function invalid(message: string): KubeError {
+function invalidResponse(message: string): KubeError {
   return new KubeError({ code: 'InvalidResponse', message });
 }

@@ -13,7 +13,7 @@ import type { Fleet } from '../../fleet/read-fleet.ts';
 import { formatAddress } from '../../fleet/session.ts';
 import { VERSION } from '../../io.ts';
 import { inspectApiServers, type Inspection } from './api-servers.ts';
-import { apiServerVerdict, clusterVerdict, type ApiServer, type Verdict } from './verdict.ts';
+import { evaluateApiServer, evaluateCluster, type ApiServer, type Verdict } from './verdict.ts';
 
 /** The record of one check; the shape of `-o json`. Fields that are not known are null. */
 export interface Proof extends Verdict {
@@ -72,9 +72,9 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
   if (observed === undefined || accepted === undefined)
     return { ...proof, reason: `ClusterAuditPolicy "${cluster.policy.name}" is missing or invalid.` };
   try {
-    const writtenMs = await writtenTime(client, cluster, accepted.hash);
+    const writtenMs = await findWriteTime(client, cluster, accepted.hash);
     if (Number.isFinite(writtenMs)) proof.writtenAt = new Date(writtenMs).toISOString();
-    const { connection, kubeconfig } = access ?? (await accessBySecret(client, observed));
+    const { connection, kubeconfig } = access ?? (await readKubeconfigSecret(client, observed));
     Object.assign(proof, { kubeconfig, server: formatAddress(connection) });
     const { method, live, apiServers } = await inspectApiServers(
       connection,
@@ -84,11 +84,11 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
     );
     const evaluated = apiServers.map(({ startedMs, ...server }) => ({
       ...server,
-      ...apiServerVerdict({ ...server, startedMs }, { hash: accepted.hash, writtenMs }),
+      ...evaluateApiServer({ ...server, startedMs }, { hash: accepted.hash, writtenMs }),
     }));
-    return { ...proof, method, live, apiServers: evaluated, ...clusterVerdict(evaluated, live) };
+    return { ...proof, method, live, apiServers: evaluated, ...evaluateCluster(evaluated, live) };
   } catch (error) {
-    return { ...proof, result: 'unknown', reason: reasonOf(error) };
+    return { ...proof, result: 'unknown', reason: describeError(error) };
   }
 }
 
@@ -96,7 +96,7 @@ export async function prove(fleet: Fleet, cluster: ClusterState, access?: Access
  * Returns when the management cluster first had this content for the cluster, epoch milliseconds; infinite when it has not. A field manager
  * has one time for all of its fields, so each time may be too late, and the earliest counts.
  */
-async function writtenTime(client: KubeClient, cluster: ClusterState, hash: string): Promise<number> {
+async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: string): Promise<number> {
   const { namespace, name, helmRelease, since } = cluster;
   const configMap = await client.find(CONFIG_MAPS, { namespace, name: configMapName(name) });
   const hasContent = sha256Hex(getString(configMap, 'data', POLICY_KEY) ?? '').startsWith(hash);
@@ -111,15 +111,15 @@ async function writtenTime(client: KubeClient, cluster: ClusterState, hash: stri
 }
 
 /** Reads the kubeconfig that Cluster API keeps in a Secret. */
-async function accessBySecret(client: KubeClient, observed: Observed): Promise<Access> {
+async function readKubeconfigSecret(client: KubeClient, observed: Observed): Promise<Access> {
   const { namespace, name } = observed.deployment;
   const secret = { namespace, name: `${observed.capiCluster?.name ?? name}-kubeconfig` };
   const kubeconfig = `Secret "${namespace}/${secret.name}"`;
-  const elsewhere = findRemoteTarget(observed);
+  const remote = findRemoteTarget(observed);
   const value =
-    elsewhere === undefined ? getString(await client.find(SECRETS, secret), 'data', 'value') : undefined;
+    remote === undefined ? getString(await client.find(SECRETS, secret), 'data', 'value') : undefined;
   if (value === undefined) {
-    const problem = elsewhere === undefined ? 'not found, or without key "value"' : `it is in ${elsewhere}`;
+    const problem = remote === undefined ? 'not found, or without key "value"' : `it is in ${remote}`;
     throw new KubeError({ code: 'NotFound', message: `${kubeconfig}: ${problem}. Use --child-kubeconfig` });
   }
   return {
@@ -128,7 +128,7 @@ async function accessBySecret(client: KubeClient, observed: Observed): Promise<A
   };
 }
 
-function reasonOf(error: unknown): string {
+function describeError(error: unknown): string {
   if (!isKubeError(error)) throw error;
   const { code, message } = error;
   if (code === 'Aborted')

@@ -30,42 +30,44 @@ export interface Desired {
  * Evaluates a cluster by its API servers; the worst one decides. Pure.
  * @param live the number of API servers that run
  */
-export function clusterVerdict(apiServers: readonly Verdict[], live: number): Verdict {
+export function evaluateCluster(apiServers: readonly Verdict[], live: number): Verdict {
   const all = Math.max(live, apiServers.length);
   const worst = (result: Result): Verdict | undefined => {
     const found = apiServers.filter((each) => each.result === result);
-    const who = all === 1 ? 'kube-apiserver' : `${found.length} of ${all} API servers`;
-    return found[0] && { result, reason: `${who}: ${found[0].reason}` };
+    const subject = all === 1 ? 'kube-apiserver' : `${found.length} of ${all} API servers`;
+    return found[0] && { result, reason: `${subject}: ${found[0].reason}` };
   };
   // One that has not answered may be worse than all that have.
-  const unseen: Verdict | undefined =
+  const unanswered: Verdict | undefined =
     apiServers.length < live || all === 0
       ? {
           result: 'unknown',
           reason: `answers came from ${apiServers.length} of ${live} API servers. Try again, or use --child-kubeconfig with another address.`,
         }
       : undefined;
-  return worst('not enforced') ?? unseen ?? worst('unknown') ?? { result: 'enforced', reason: '' };
+  return worst('not enforced') ?? unanswered ?? worst('unknown') ?? { result: 'enforced', reason: '' };
 }
 
 /**
  * Evaluates one API server. A policy file is read at the start only, so the name of the file and the time of the start identify its content.
  * Pure.
  */
-export function apiServerVerdict(server: ApiServer, { hash, writtenMs }: Desired): Verdict {
+export function evaluateApiServer(server: ApiServer, { hash, writtenMs }: Desired): Verdict {
   const { auditLogPath, auditPolicyFile, auditWebhookConfigFile, startedMs } = server;
-  const not = (reason: string): Verdict => ({ result: 'not enforced', reason });
+  const notEnforced = (reason: string): Verdict => ({ result: 'not enforced', reason });
   const unknown = (reason: string): Verdict => ({ result: 'unknown', reason });
   const file = auditPolicyFile.split('/').at(-1) ?? '';
   if (file === '')
-    return not(
+    return notEnforced(
       '--audit-policy-file is not set. The chart must use audit.policyRef: see "kubectl audit-policy docs control-planes".',
     );
   if (auditLogPath === '' && auditWebhookConfigFile === '')
-    return not('it records nothing. Set --audit-log-path or --audit-webhook-config-file.');
+    return notEnforced('it records nothing. Set --audit-log-path or --audit-webhook-config-file.');
   if (!file.includes(`policy-${hash}`)) {
     return /[0-9a-f]{8}/.test(file)
-      ? not(`the policy file is ${quoted(file)}, not "policy-${hash}.yaml". Run "status" to see the rollout.`)
+      ? notEnforced(
+          `the policy file is ${quoted(file)}, not "policy-${hash}.yaml". Run "status" to see the rollout.`,
+        )
       : unknown(
           `the policy file is ${quoted(file)}, which has no hash. See "kubectl audit-policy docs control-planes".`,
         );

@@ -67,7 +67,7 @@ const VIEW: View<Proof> = {
 };
 
 /** The number of clusters that are asked at a time. */
-const WIDTH = 4;
+const MAX_PARALLEL_CLUSTERS = 4;
 
 /** `verify`: proves which policy the API servers of clusters run. */
 export function addVerify(program: Command, io: Io, finish: Finish): void {
@@ -112,8 +112,8 @@ export function addVerify(program: Command, io: Io, finish: Finish): void {
       );
       if (proofs.length > 0 || output !== undefined) new Printer(VIEW, options, io).printAll(proofs);
       if (proofs.length > 0 && output === undefined) {
-        const notes = proofs.map((proof) => noteOf(proof, allNamespaces)).join('');
-        io.out(`${notes === '' ? '' : `\n${notes}`}\n${summary(proofs)}`);
+        const notes = proofs.map((proof) => formatNote(proof, allNamespaces)).join('');
+        io.out(`${notes === '' ? '' : `\n${notes}`}\n${formatSummary(proofs)}`);
       }
       const isProven = proofs.every(({ result }) => result === 'enforced');
       const isComplete = proofs.length > 0 && listMissingNames(names, proofs).length === 0;
@@ -143,14 +143,17 @@ async function proveAll(
       '--child-kubeconfig needs exactly one cluster, but several namespaces have this one. Choose one with -n.',
     );
   const proofs: Proof[] = [];
-  await forEachLimit(clusters.entries(), WIDTH, async ([index, cluster]) => {
+  await forEachLimit(clusters.entries(), MAX_PARALLEL_CLUSTERS, async ([index, cluster]) => {
     proofs[index] = await prove(fleet, cluster, access);
   });
   return proofs;
 }
 
 /** Explains why a policy is not proven, and lists the API servers that differ from the others. */
-function noteOf({ namespace, name, result, reason, apiServers }: Proof, isAcrossNamespaces = false): string {
+function formatNote(
+  { namespace, name, result, reason, apiServers }: Proof,
+  isAcrossNamespaces = false,
+): string {
   if (result === 'enforced') return '';
   const cluster = isAcrossNamespaces ? `${namespace}/${name}` : name;
   const others = apiServers.length === 1 ? [] : apiServers.filter((each) => each.result !== 'enforced');
@@ -161,7 +164,7 @@ function noteOf({ namespace, name, result, reason, apiServers }: Proof, isAcross
   return wrap(`${cluster}: ${reason}`, '  ') + lines.map((line) => `${printableLine(line)}\n`).join('');
 }
 
-function summary(proofs: readonly Proof[]): string {
+function formatSummary(proofs: readonly Proof[]): string {
   const results: readonly Result[] = ['enforced', 'not enforced', 'unknown'];
   const counts = results
     .map((result) => ({ result, number: proofs.filter((proof) => proof.result === result).length }))
