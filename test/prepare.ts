@@ -3,7 +3,7 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBundle } from '../tools/demo/bundle.ts';
 import { ensureBinaries } from './control-plane/build.ts';
-import { upstreamCrds } from './control-plane/crds.ts';
+import { fetchUpstreamCrds } from './control-plane/crds.ts';
 import { REPO_ROOT } from './control-plane/paths.ts';
 import { ensureChromium } from './support/chromium.ts';
 import { ensureTools } from './tools/build.ts';
@@ -30,7 +30,7 @@ export async function prepareIntegration(): Promise<void> {
   await prepareBundle();
   const locks = globSync('test/crds*.lock', { cwd: REPO_ROOT });
   await step('fetching the CRDs of other projects', () =>
-    Promise.all(locks.map((lock) => upstreamCrds(join(REPO_ROOT, lock)))),
+    Promise.all(locks.map((lock) => fetchUpstreamCrds(join(REPO_ROOT, lock)))),
   );
   await ensurePromtool(log);
   await ensureBinaries({ log });

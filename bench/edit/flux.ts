@@ -1,5 +1,5 @@
 import type { Api, KubeObject } from '../../test/support/api.ts';
-import { nextStatus, type Outcome } from '../../test/support/flux-status.ts';
+import { computeNextStatus, type Outcome } from '../../test/support/flux-status.ts';
 import { dig } from '../../test/support/json.ts';
 import { helmReleases } from '../../test/support/kinds.ts';
 import { asObject } from '../../test/support/kube-object.ts';
@@ -38,7 +38,7 @@ export async function startFlux(
 async function reconcile(api: Api, release: KubeObject): Promise<void> {
   const { namespace = '', name } = release.metadata;
   const report = (current: KubeObject, outcome: Outcome): Promise<KubeObject> =>
-    api.patchStatus(helmReleases(namespace, name), nextStatus(current, outcome, new Date()), {
+    api.patchStatus(helmReleases(namespace, name), computeNextStatus(current, outcome, new Date()), {
       fieldManager: 'helm-controller',
     });
   const isInstalled = dig(release, 'status', 'history') !== undefined;

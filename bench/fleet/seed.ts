@@ -1,5 +1,5 @@
 import type { Api, KubeObject } from '../../test/support/api.ts';
-import { nextStatus } from '../../test/support/flux-status.ts';
+import { computeNextStatus } from '../../test/support/flux-status.ts';
 import { auditPolicies, clusterDeployments, helmReleases, namespaces } from '../../test/support/kinds.ts';
 import { IN_FLIGHT, inFlight } from '../in-flight.ts';
 import { clusterDeploymentBody, clusterDeploymentStatus } from './cluster-deployment.ts';
@@ -60,7 +60,7 @@ export async function seedFleet(
 /** Writes the status that helm-controller leaves when it has rolled the release out. */
 async function settle(api: Api, release: KubeObject, now: Date): Promise<KubeObject> {
   const { namespace = '', name } = release.metadata;
-  const status = nextStatus(release, 'succeeded', now);
+  const status = computeNextStatus(release, 'succeeded', now);
   return await api.patchStatus(helmReleases(namespace, name), status, { fieldManager: 'helm-controller' });
 }
 

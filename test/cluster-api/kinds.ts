@@ -21,11 +21,11 @@ export interface Reference {
 }
 
 /** Returns the API path of an object, or of the collection if there is no name. */
-export function pathOf(kind: Kind, namespace: string, name?: string): string {
+export function resourcePath(kind: Kind, namespace: string, name?: string): string {
   const [apiVersion, plural] = KINDS[kind];
   return `/apis/${apiVersion}/namespaces/${namespace}/${plural}${name === undefined ? '' : `/${name}`}`;
 }
 
-export function referenceTo(kind: Kind, name: string): Reference {
+export function buildReference(kind: Kind, name: string): Reference {
   return { apiVersion: KINDS[kind][0], kind, name };
 }

@@ -3,7 +3,7 @@ import { parse, parseAllDocuments, stringify } from 'yaml';
 import { type Api, createApi, type KubeObject } from '../support/api.ts';
 import { asString, dig } from '../support/json.ts';
 import { configMaps, secrets } from '../support/kinds.ts';
-import { pathOf } from './kinds.ts';
+import { resourcePath } from './kinds.ts';
 
 /** A policy with this word keeps kube-apiserver from starting. It stands for any fault that validation cannot find. */
 export const FATAL = 'fatal';
@@ -15,7 +15,7 @@ const KUBEADM_CONFIG = configMaps('kube-system', 'kubeadm-config');
 export const NEVER = '1000h';
 
 /** The spec of a DevMachineTemplate whose Machines do not start until KubeadmStandIn lets them. */
-export const WAITING_MACHINE = machineSpec({ node: NEVER, apiServer: NEVER });
+export const WAITING_MACHINE = buildMachineSpec({ node: NEVER, apiServer: NEVER });
 
 /** The configuration with which a control-plane Machine has booted. */
 export interface Node {
@@ -68,7 +68,9 @@ export class KubeadmStandIn {
   /** Calls `use` with a client for the in-memory API server of a cluster. */
   async withWorkloadApi<T>(cluster: string, use: (api: Api) => Promise<T>): Promise<T> {
     const endpoint = dig(parse(await this.#secret(`${cluster}-kubeconfig`)), 'clusters', 0, 'cluster');
-    const ca = decoded(asString(dig(endpoint, 'certificate-authority-data'), 'certificate-authority-data'));
+    const ca = decodeBase64(
+      asString(dig(endpoint, 'certificate-authority-data'), 'certificate-authority-data'),
+    );
     // An in-memory API server asks for no credentials.
     const api = createApi(asString(dig(endpoint, 'server'), 'server'), ca, '');
     try {
@@ -79,11 +81,12 @@ export class KubeadmStandIn {
   }
 
   async #run(): Promise<void> {
-    const remember = (error: unknown): undefined => void (this.lastError = error);
+    const recordError = (error: unknown): undefined => void (this.lastError = error);
     while (!this.#isStopped) {
-      const machines = (await this.#api.list(pathOf('Machine', this.#namespace)).catch(remember)) ?? [];
+      const machines =
+        (await this.#api.list(resourcePath('Machine', this.#namespace)).catch(recordError)) ?? [];
       const waiting = machines.filter(({ metadata }) => !this.nodes.has(metadata.name));
-      await Promise.all(waiting.map((machine) => this.#boot(machine).catch(remember)));
+      await Promise.all(waiting.map((machine) => this.#boot(machine).catch(recordError)));
       await sleep(POLL_MS);
     }
   }
@@ -96,13 +99,13 @@ export class KubeadmStandIn {
     const dataSecret = dig(spec, 'bootstrap', 'dataSecretName');
     if (typeof dataSecret !== 'string') return;
     const cluster = asString(spec?.clusterName, 'clusterName');
-    const files = filesOf(parse(await this.#secret(dataSecret)) as CloudConfig);
-    const initial = initialConfiguration(files);
-    const node = nodeOf(files, initial ?? (await this.#download(cluster)));
+    const files = decodeFiles(parse(await this.#secret(dataSecret)) as CloudConfig);
+    const initial = findClusterConfiguration(files);
+    const node = buildNode(files, initial ?? (await this.#download(cluster)));
     if (node.fault === undefined) {
       const devMachine = asString(dig(spec, 'infrastructureRef', 'name'), 'infrastructureRef.name');
-      await this.#api.mergePatch(pathOf('DevMachine', this.#namespace, devMachine), {
-        spec: machineSpec({ node: '1s', apiServer: '1s' }),
+      await this.#api.mergePatch(resourcePath('DevMachine', this.#namespace, devMachine), {
+        spec: buildMachineSpec({ node: '1s', apiServer: '1s' }),
       });
       if (initial !== undefined) await this.#upload(cluster, initial);
     }
@@ -121,32 +124,35 @@ export class KubeadmStandIn {
   }
 
   async #secret(name: string): Promise<string> {
-    return decoded(asString((await this.#api.get(secrets(this.#namespace, name))).data?.value, name));
+    return decodeBase64(asString((await this.#api.get(secrets(this.#namespace, name))).data?.value, name));
   }
 }
 
 /** Returns the spec of a DevMachine whose parts take these times to start. */
-export function machineSpec(durations: Partial<Record<'vm' | 'node' | 'apiServer', string>>): object {
+export function buildMachineSpec(durations: Partial<Record<'vm' | 'node' | 'apiServer', string>>): object {
   const parts = Object.entries(durations).map(
     ([part, startupDuration]) => [part, { provisioning: { startupDuration } }] as const,
   );
   return { backend: { inMemory: Object.fromEntries(parts) } };
 }
 
-function filesOf({ write_files: files }: CloudConfig): Node['files'] {
+function decodeFiles({ write_files: files }: CloudConfig): Node['files'] {
   return Object.fromEntries(
-    files.map(({ path, content, encoding }) => [path, encoding === 'base64' ? decoded(content) : content]),
+    files.map(({ path, content, encoding }) => [
+      path,
+      encoding === 'base64' ? decodeBase64(content) : content,
+    ]),
   );
 }
 
 /** Returns the configuration for `kubeadm init`, which only the first Machine of a cluster has. */
-function initialConfiguration(files: Node['files']): ClusterConfiguration | undefined {
+function findClusterConfiguration(files: Node['files']): ClusterConfiguration | undefined {
   return parseAllDocuments(files['/run/kubeadm/kubeadm.yaml'] ?? '')
     .find((document) => document.get('kind') === 'ClusterConfiguration')
     ?.toJS() as ClusterConfiguration | undefined;
 }
 
-function nodeOf(files: Node['files'], { apiServer = {} }: ClusterConfiguration): Node {
+function buildNode(files: Node['files'], { apiServer = {} }: ClusterConfiguration): Node {
   const { extraArgs = [], extraVolumes = [] } = apiServer;
   const flags = extraArgs.map(({ name, value }) => `--${name}=${value}`);
   const path = extraArgs.findLast(({ name }) => name === 'audit-policy-file')?.value;
@@ -157,6 +163,6 @@ function nodeOf(files: Node['files'], { apiServer = {} }: ClusterConfiguration):
   return { files, flags, policy, fault: policy.includes(FATAL) ? `its policy is "${FATAL}"` : undefined };
 }
 
-function decoded(base64: string): string {
+function decodeBase64(base64: string): string {
   return Buffer.from(base64, 'base64').toString();
 }

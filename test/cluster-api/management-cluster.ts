@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBinaries } from '../control-plane/build.ts';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../support/api.ts';
@@ -27,7 +27,7 @@ export interface ManagementCluster {
 
 /** Downloads and compiles all that `startManagementCluster` needs, which itself runs without a network. */
 export async function prepareManagementCluster(): Promise<void> {
-  await Promise.all([upstreamCrds(), upstreamCrds(FLUX_CRDS)]);
+  await Promise.all([fetchUpstreamCrds(), fetchUpstreamCrds(FLUX_CRDS)]);
   await ensureBinaries();
   await ensureTools();
   await ensureClusterApi();
@@ -40,7 +40,7 @@ export async function startManagementCluster(dataDir: string): Promise<Managemen
   await Promise.all([
     installCrds(api),
     installRbac(api),
-    installCrdFiles(api, await upstreamCrds(FLUX_CRDS)),
+    installCrdFiles(api, await fetchUpstreamCrds(FLUX_CRDS)),
   ]);
   await installAdmissionPolicy(api);
 

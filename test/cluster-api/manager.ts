@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Daemon, logPath, startDaemon } from '../control-plane/daemon.ts';
-import { freePorts } from '../control-plane/ports.ts';
+import { findFreePorts } from '../control-plane/ports.ts';
 import { waitUntilReady } from '../control-plane/ready.ts';
 import type { ControlPlane } from '../control-plane/start.ts';
 import type { Api } from '../support/api.ts';
@@ -34,7 +34,7 @@ export async function installManager(
 ): Promise<Manager> {
   if (!isIsolated()) throw new Error('Cluster API listens on all addresses. Call isolate() first.');
   const name = `cluster-api-${files.name}`;
-  const [webhookPort = 0, healthPort = 0] = await freePorts(2);
+  const [webhookPort = 0, healthPort = 0] = await findFreePorts(2);
   const certDir = join(dir, name);
   const caBundle = await writeCertificate(certDir);
   const clientConfig = (path: string): object => ({

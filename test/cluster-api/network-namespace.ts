@@ -13,7 +13,7 @@ export function isIsolated(): boolean {
 }
 
 /** Returns why this machine cannot make a network namespace, or undefined if it can. */
-export function whyNotIsolable(): string | undefined {
+export function findIsolationProblem(): string | undefined {
   if (process.platform !== 'linux') return `Only Linux has them, and this is ${process.platform}.`;
   const { status, stderr } = spawnSync('/usr/bin/env', [...UNSHARE, 'true'], { encoding: 'utf8' });
   if (status === 0) return undefined;
@@ -25,7 +25,7 @@ export function whyNotIsolable(): string | undefined {
 }
 
 /** Replaces this process by the same command in a network namespace that has only loopback. */
-export function isolate(): never {
+export function rerunIsolated(): never {
   const command = [...UNSHARE, process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   return process.execve!('/usr/bin/env', ['env', ...command], { ...process.env, [MARKER]: '1' });
 }

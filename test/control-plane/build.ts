@@ -6,7 +6,12 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { fillCache } from './cache.ts';
 import { CONDA_FOLDER, installFromConda } from './conda.ts';
-import { archiveFolder, downloadArchive, lockedArchive, setupEnvtestFolder } from './envtest.ts';
+import {
+  resolveArchiveFolder,
+  downloadArchive,
+  findLockedArchive,
+  findSetupEnvtestFolder,
+} from './envtest.ts';
 import { go, goBuild } from './go.ts';
 import { generateModule, GENERATOR_VERSION } from './module.ts';
 import { cacheRoot, DEFAULT_VERSION, GO_DIR } from './paths.ts';
@@ -43,22 +48,22 @@ export async function ensureBinaries(options: BuildOptions = {}): Promise<Binari
   const { version, allowConda = false, log = toStderr } = options;
   const assets = process.env.KUBEBUILDER_ASSETS;
   if (assets !== undefined && assets !== '') {
-    const binaries = await binariesIn(assets);
+    const binaries = await findBinaries(assets);
     if (version === undefined) return binaries;
-    if ((await versionOf(binaries.kubeApiserver)) === normalizeVersion(version)) return binaries;
+    if ((await readVersion(binaries.kubeApiserver)) === normalizeVersion(version)) return binaries;
   }
   const wanted = normalizeVersion(version ?? DEFAULT_VERSION);
   const minor = wanted.slice(0, wanted.lastIndexOf('.') + 1);
-  const isWanted = (other: string): boolean =>
+  const matchesVersion = (other: string): boolean =>
     version === undefined ? other.startsWith(minor) : other === wanted;
-  const compiled = await compiledFolder(wanted);
-  const archive = await lockedArchive(isWanted);
+  const compiled = await resolveBuildFolder(wanted);
+  const archive = await findLockedArchive(matchesVersion);
   const isCondaAllowed = allowConda && version === undefined;
   const folder =
-    cached(compiled) ??
-    (archive && cached(archiveFolder(archive))) ??
-    (await setupEnvtestFolder(isWanted)) ??
-    (isCondaAllowed ? cached(CONDA_FOLDER) : undefined) ??
+    findInCache(compiled) ??
+    (archive && findInCache(resolveArchiveFolder(archive))) ??
+    (await findSetupEnvtestFolder(matchesVersion)) ??
+    (isCondaAllowed ? findInCache(CONDA_FOLDER) : undefined) ??
     (archive && process.env.AUDIT_POLICY_OFFLINE !== '1' ? await downloadArchive(archive, log) : undefined) ??
     (isCondaAllowed ? await installFromConda(log) : undefined) ??
     (await compile(wanted, compiled, log));
@@ -73,17 +78,17 @@ export function normalizeVersion(version: string): string {
 }
 
 /** Returns the version that a kube-apiserver binary reports, such as `v1.36.3`. */
-export async function versionOf(kubeApiserver: string): Promise<string> {
+export async function readVersion(kubeApiserver: string): Promise<string> {
   const { stdout } = await promisify(execFile)(kubeApiserver, ['--version']);
   return stdout.trim().replace(/^Kubernetes /, '');
 }
 
-function cached(name: string): string | undefined {
+function findInCache(name: string): string | undefined {
   const folder = join(cacheRoot(), name);
   return existsSync(folder) ? folder : undefined;
 }
 
-async function binariesIn(dir: string): Promise<Binaries> {
+async function findBinaries(dir: string): Promise<Binaries> {
   const [kubeApiserver, etcd] = [join(dir, 'kube-apiserver'), join(dir, 'etcd')];
   for (const path of [kubeApiserver, etcd]) {
     await access(path, constants.X_OK).catch(() => {
@@ -98,10 +103,10 @@ function isPinned(version: string): boolean {
 }
 
 /** Returns the name of the cache folder for the binaries that Go compiles from the current sources. */
-async function compiledFolder(version: string): Promise<string> {
+async function resolveBuildFolder(version: string): Promise<string> {
   const hash = isPinned(version)
-    ? await hashOf([...MAINS, version], '')
-    : await hashOf([...MAINS], GENERATOR_VERSION);
+    ? await hashFolders([...MAINS, version], '')
+    : await hashFolders([...MAINS], GENERATOR_VERSION);
   return join('bin', `kubernetes-${version}-${process.platform}-${process.arch}-${hash.slice(0, 12)}`);
 }
 
@@ -135,7 +140,7 @@ function buildFlags(version: string): string[] {
   return [isPinned(version) ? '-mod=readonly' : '-mod=mod', `-ldflags=-s -w ${ldflags.join(' ')}`];
 }
 
-async function hashOf(dirs: string[], salt: string): Promise<string> {
+async function hashFolders(dirs: string[], salt: string): Promise<string> {
   const hash = createHash('sha256').update(salt);
   for (const dir of dirs) {
     for (const name of (await readdir(join(GO_DIR, dir))).sort()) {

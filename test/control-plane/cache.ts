@@ -65,7 +65,7 @@ export async function fillOnce(
  * costs a second build, but causes no error, because the rename is atomic.
  */
 async function lock(path: string, done: () => boolean, onWait: () => void): Promise<() => Promise<void>> {
-  let told = false;
+  let hasNotified = false;
   while (!done()) {
     try {
       const file = await open(path, 'wx');
@@ -89,8 +89,8 @@ async function lock(path: string, done: () => boolean, onWait: () => void): Prom
       await rm(aside, { force: true });
       continue;
     }
-    if (!told) onWait();
-    told = true;
+    if (!hasNotified) onWait();
+    hasNotified = true;
     await sleep(POLL_MS);
   }
   return () => Promise.resolve();

@@ -4,7 +4,7 @@ import { copyFile, rm } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { fillCache } from './cache.ts';
-import { PLATFORM, reasonOf } from './fetch-file.ts';
+import { PLATFORM, describeError } from './fetch-file.ts';
 
 const KUBERNETES_VERSION = '1.34.3';
 const ETCD_VERSION = '3.4.16';
@@ -35,7 +35,7 @@ export async function installFromConda(log: (line: string) => void): Promise<str
     const { stderr = '' } = error as { stderr?: string };
     // The first error is the cause. General advice follows it.
     const cause = stderr.split('\n').find((line) => /error|critical/i.test(line));
-    log(`${manager} failed: ${cause?.trim() ?? reasonOf(error)}`);
+    log(`${manager} failed: ${cause?.trim() ?? describeError(error)}`);
     return undefined;
   }
 }

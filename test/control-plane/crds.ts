@@ -20,7 +20,7 @@ export interface LockedFile {
  * and verified at each call. Rejects with GoMissingError when a file must be downloaded and there is no Go, and when a
  * sha256 differs.
  */
-export async function upstreamCrds(
+export async function fetchUpstreamCrds(
   lockFile: string = join(REPO_ROOT, 'test', 'crds.lock'),
 ): Promise<string[]> {
   const files = parseLock(await readFile(lockFile, 'utf8'));

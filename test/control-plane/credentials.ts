@@ -67,7 +67,7 @@ export interface KubeconfigParts {
 }
 
 /** Returns a kubeconfig that refers to no other files. It is JSON, which is YAML. */
-export function kubeconfigText({ server, ca, token, namespace }: KubeconfigParts): string {
+export function renderKubeconfig({ server, ca, token, namespace }: KubeconfigParts): string {
   const name = 'control-plane';
   const config = {
     apiVersion: 'v1',

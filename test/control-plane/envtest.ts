@@ -5,14 +5,14 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { fillCache } from './cache.ts';
-import { fetchFile, PLATFORM, reasonOf } from './fetch-file.ts';
+import { fetchFile, PLATFORM, describeError } from './fetch-file.ts';
 
 const LOCK = join(import.meta.dirname, 'envtest.lock');
 const RELEASES = 'https://github.com/kubernetes-sigs/controller-tools/releases/download';
 const PROGRAMS = ['kube-apiserver', 'etcd'];
 
 /** Whether a version, such as `v1.36.2`, is acceptable. */
-export type IsWanted = (version: string) => boolean;
+export type VersionFilter = (version: string) => boolean;
 
 /** An official archive of kube-apiserver and etcd. */
 export interface Archive {
@@ -22,18 +22,21 @@ export interface Archive {
 }
 
 /** Returns the newest acceptable archive for this platform that envtest.lock pins. */
-export async function lockedArchive(isWanted: IsWanted, lockFile = LOCK): Promise<Archive | undefined> {
+export async function findLockedArchive(
+  matchesVersion: VersionFilter,
+  lockFile = LOCK,
+): Promise<Archive | undefined> {
   const lines = (await readFile(lockFile, 'utf8')).matchAll(
     /^([0-9a-f]{128}) {2}(envtest-(v[\d.]+)-(.+)\.tar\.gz)$/gm,
   );
   const archives = [...lines]
     .filter(([, , , , platform]) => platform === PLATFORM)
     .map(([, sha512 = '', file = '', version = '']) => ({ version, file, sha512 }));
-  return newest(archives, isWanted);
+  return findNewest(archives, matchesVersion);
 }
 
 /** Returns the folder where `setup-envtest` keeps the newest acceptable version. */
-export async function setupEnvtestFolder(isWanted: IsWanted): Promise<string | undefined> {
+export async function findSetupEnvtestFolder(matchesVersion: VersionFilter): Promise<string | undefined> {
   const home =
     process.platform === 'darwin'
       ? 'Library/Application Support/io.kubebuilder.envtest'
@@ -45,11 +48,11 @@ export async function setupEnvtestFolder(isWanted: IsWanted): Promise<string | u
     .filter((name) => name.endsWith(`-${PLATFORM}`))
     .map((name) => ({ version: `v${name.slice(0, -PLATFORM.length - 1)}`, folder: join(store, name) }))
     .filter(({ folder }) => PROGRAMS.every((program) => existsSync(join(folder, program))));
-  return newest(releases, isWanted)?.folder;
+  return findNewest(releases, matchesVersion)?.folder;
 }
 
 /** Returns the name of an archive's folder in the project's cache. */
-export function archiveFolder({ version, sha512 }: Archive): string {
+export function resolveArchiveFolder({ version, sha512 }: Archive): string {
   return join('bin', `envtest-${version}-${PLATFORM}-${sha512.slice(0, 12)}`);
 }
 
@@ -66,7 +69,7 @@ export async function downloadArchive(
   const url = `${mirror === '' ? RELEASES : mirror.replace(/\/$/, '')}/envtest-${version}/${file}`;
   try {
     return await fillCache(
-      archiveFolder(archive),
+      resolveArchiveFolder(archive),
       async (dir) => {
         log(`downloading kube-apiserver ${version} and etcd from ${new URL(url).host}`);
         const packed = join(dir, file);
@@ -78,14 +81,17 @@ export async function downloadArchive(
       () => log(`waiting for another process that downloads kube-apiserver ${version}`),
     );
   } catch (error) {
-    log(`the download failed: ${reasonOf(error)}`);
+    log(`the download failed: ${describeError(error)}`);
     return undefined;
   }
 }
 
-function newest<T extends { version: string }>(releases: T[], isWanted: IsWanted): T | undefined {
+function findNewest<T extends { version: string }>(
+  releases: T[],
+  matchesVersion: VersionFilter,
+): T | undefined {
   return releases
-    .filter(({ version }) => isWanted(version))
+    .filter(({ version }) => matchesVersion(version))
     .sort((a, b) => a.version.localeCompare(b.version, 'en', { numeric: true }))
     .at(-1);
 }

@@ -1,8 +1,8 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Daemon, logPath, startDaemon } from './daemon.ts';
-import { etcdArgs } from './flags.ts';
-import { freePorts } from './ports.ts';
+import { buildEtcdArgs } from './flags.ts';
+import { findFreePorts } from './ports.ts';
 import { waitUntilReady } from './ready.ts';
 
 const PORT_ATTEMPTS = 3;
@@ -87,7 +87,7 @@ export class Etcd {
 }
 
 async function launch(path: string, dir: string, url: string, peerPort: number): Promise<Daemon> {
-  const daemon = await startDaemon('etcd', path, etcdArgs(join(dir, 'etcd'), url, peerPort), dir);
+  const daemon = await startDaemon('etcd', path, buildEtcdArgs(join(dir, 'etcd'), url, peerPort), dir);
   await waitUntilReady(daemon, 'etcd', {
     // The etcd of conda-forge has no /readyz.
     url: `${url}/health`,
@@ -105,7 +105,7 @@ export async function withFreePorts<T>(
 ): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await start(await freePorts(count));
+      return await start(await findFreePorts(count));
     } catch (error) {
       const taken = error instanceof Error && error.message.includes('address already in use');
       if (!taken || attempt === PORT_ATTEMPTS) throw error;

@@ -31,13 +31,13 @@ export async function fetchFile(
     if (!ok || body === null) throw new Error(`the server answered ${status}`);
     const algorithm = sum?.length === 128 ? 'sha512' : 'sha256';
     const hash = createHash(algorithm);
-    const hashing = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const hashChunks = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
       for await (const chunk of chunks) {
         hash.update(chunk);
         yield chunk;
       }
     };
-    await pipeline(body, hashing, createWriteStream(path));
+    await pipeline(body, hashChunks, createWriteStream(path));
     if (sum !== undefined && hash.digest('hex') !== sum)
       throw new Error(`the ${algorithm} is not the one in the lock file`);
   } finally {
@@ -46,9 +46,9 @@ export async function fetchFile(
 }
 
 /** Returns the first line of the innermost cause, because undici's own message is only `fetch failed`. */
-export function reasonOf(error: unknown): string {
+export function describeError(error: unknown): string {
   const { cause, message = '', code = '' } = error as { cause?: unknown; message?: string; code?: string };
-  if (cause !== undefined) return reasonOf(cause);
+  if (cause !== undefined) return describeError(cause);
   const [line = ''] = message.split('\n');
   return line === '' ? code : line;
 }

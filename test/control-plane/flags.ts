@@ -12,7 +12,7 @@ export interface ApiserverOptions {
   serviceAccountAdmission?: boolean;
 }
 
-interface ApiserverPlace {
+interface ApiserverSetup {
   etcdUrl: string;
   port: number;
   credentials: Credentials;
@@ -20,13 +20,13 @@ interface ApiserverPlace {
 }
 
 /** Returns the flags of the kube-apiserver. */
-export function apiserverArgs(place: ApiserverPlace, options: ApiserverOptions): string[] {
-  const { credentials } = place;
+export function buildApiserverArgs(setup: ApiserverSetup, options: ApiserverOptions): string[] {
+  const { credentials } = setup;
   const args = {
-    'etcd-servers': options.etcdUrl ?? place.etcdUrl,
+    'etcd-servers': options.etcdUrl ?? setup.etcdUrl,
     'bind-address': '127.0.0.1',
     'advertise-address': '127.0.0.1',
-    'secure-port': String(place.port),
+    'secure-port': String(setup.port),
     // The reconciler refuses a loopback address, and would log that every ten seconds.
     'endpoint-reconciler-type': 'none',
     'cert-dir': credentials.certDir,
@@ -41,7 +41,7 @@ export function apiserverArgs(place: ApiserverPlace, options: ApiserverOptions):
     ...(options.serviceAccountAdmission ? {} : { 'disable-admission-plugins': 'ServiceAccount' }),
     ...(options.auditPolicyFile === undefined
       ? {}
-      : { 'audit-policy-file': options.auditPolicyFile, 'audit-log-path': place.auditLog }),
+      : { 'audit-policy-file': options.auditPolicyFile, 'audit-log-path': setup.auditLog }),
   };
   return [...Object.entries(args).map(([name, value]) => `--${name}=${value}`), ...(options.extraArgs ?? [])];
 }
@@ -50,7 +50,7 @@ export function apiserverArgs(place: ApiserverPlace, options: ApiserverOptions):
  * Returns the flags of etcd: one member on loopback, without authentication. It uses no fsync, because the data need
  * not survive a crash of the machine.
  */
-export function etcdArgs(dataDir: string, clientUrl: string, peerPort: number): string[] {
+export function buildEtcdArgs(dataDir: string, clientUrl: string, peerPort: number): string[] {
   const peerUrl = `http://127.0.0.1:${String(peerPort)}`;
   const args = {
     name: 'default',

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { hasCode } from './error-code.ts';
 
-const whatToInstall = (version = '1.26'): string =>
+const formatInstallHint = (version = '1.26'): string =>
   `Install Go ${version} or newer (https://go.dev/dl/) and put it on PATH.`;
 const PROGRESS_MS = 30_000;
 
@@ -58,16 +58,16 @@ export async function goBuild({ packages, module, target, flags = [], log }: GoB
 /** Runs `go ARGS` and returns its stdout. Rejects with the end of its stderr; GoMissingError when there is no Go. */
 export async function go(args: string[], options: GoOptions = {}): Promise<string> {
   const { status, stdout, stderr } = await runGo(args, options);
-  if (status === 'missing') throw new GoMissingError(`go is not on PATH. ${whatToInstall()}`);
+  if (status === 'missing') throw new GoMissingError(`go is not on PATH. ${formatInstallHint()}`);
   if (status === 0) return stdout;
   // Skips the names of packages, which -v prints between the errors.
   const lines = stderr.split('\n').filter((line) => /\s/.test(line));
   const said = lines.slice(-20).join('\n');
   if (/requires go >= |invalid go version|unknown directive: (toolchain|godebug)/.test(said)) {
     const required = /requires go >= (\d+\.\d+)/.exec(said)?.[1];
-    throw new GoMissingError(`This Go is too old: ${said}\n${whatToInstall(required)}`);
+    throw new GoMissingError(`This Go is too old: ${said}\n${formatInstallHint(required)}`);
   }
-  throw new Error(`go ${args.join(' ')} failed (${String(status)}):\n${said}${stdoutOf(stdout)}`);
+  throw new Error(`go ${args.join(' ')} failed (${String(status)}):\n${said}${extractGoError(stdout)}`);
 }
 
 interface GoResult {
@@ -105,7 +105,7 @@ async function runGo(args: string[], options: GoOptions): Promise<GoResult> {
 }
 
 /** Returns the error that `go mod download -json` writes to stdout. */
-function stdoutOf(stdout: string): string {
+function extractGoError(stdout: string): string {
   const match = /"Error": "(.*)"/.exec(stdout);
   return match?.[1] === undefined ? '' : `\n${match[1]}`;
 }

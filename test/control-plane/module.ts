@@ -11,7 +11,7 @@ export const GENERATOR_VERSION = '1';
  */
 export async function generateModule(version: string, dir: string): Promise<void> {
   const kubernetes = await downloadModule('k8s.io/kubernetes', version);
-  await writeFile(join(dir, 'go.mod'), goModFor(version, await readFile(kubernetes.goMod, 'utf8')));
+  await writeFile(join(dir, 'go.mod'), renderGoMod(version, await readFile(kubernetes.goMod, 'utf8')));
 }
 
 /**
@@ -19,7 +19,7 @@ export async function generateModule(version: string, dir: string): Promise<void
  * (`k8s.io/api` ...) by a folder of the repository. This one uses the published module instead, whose version is
  * v0.MINOR.PATCH. Throws when Kubernetes' go.mod does not look as expected.
  */
-export function goModFor(version: string, upstream: string): string {
+export function renderGoMod(version: string, upstream: string): string {
   const staging = [...upstream.matchAll(/^\s*(k8s\.io\/[\w-]+) => \.\/staging\//gm)].map(
     ([, path]) => path ?? '',
   );

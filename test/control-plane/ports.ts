@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:net';
 
 /** Returns different TCP ports that are free on 127.0.0.1 at this moment. */
-export async function freePorts(count: number): Promise<number[]> {
+export async function findFreePorts(count: number): Promise<number[]> {
   // All ports stay open until the last one is found, so that none is returned twice.
   const servers = await Promise.all(Array.from({ length: count }, listen));
   const ports = servers.map((server) => {

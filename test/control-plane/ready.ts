@@ -22,18 +22,20 @@ interface Readiness {
 export async function waitUntilReady(daemon: Daemon, name: string, probe: Readiness): Promise<void> {
   const deadline = performance.now() + probe.timeoutMs;
   while (daemon.isRunning()) {
-    if (await answers(probe)) return;
+    if (await isResponding(probe)) return;
     if (performance.now() > deadline) {
       await daemon.stop('SIGKILL');
       const seconds = String(probe.timeoutMs / 1000);
-      throw new Error(`${name} is not ready after ${seconds} s; its log ends:\n${await tail(probe.log)}`);
+      throw new Error(
+        `${name} is not ready after ${seconds} s; its log ends:\n${await readLogTail(probe.log)}`,
+      );
     }
     await sleep(POLL_MS);
   }
-  throw new Error(`${name} ended while starting; its log ends:\n${await tail(probe.log)}`);
+  throw new Error(`${name} ended while starting; its log ends:\n${await readLogTail(probe.log)}`);
 }
 
-async function answers({ url, token, caFile }: Readiness): Promise<boolean> {
+async function isResponding({ url, token, caFile }: Readiness): Promise<boolean> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   try {
     const ca = caFile === undefined ? {} : { ca: await readFile(caFile) };
@@ -52,7 +54,7 @@ async function answers({ url, token, caFile }: Readiness): Promise<boolean> {
   }
 }
 
-async function tail(path: string): Promise<string> {
+async function readLogTail(path: string): Promise<string> {
   const text = await readFile(path, 'utf8').catch(() => '(no log)');
   return text.trimEnd().split('\n').slice(-LOG_LINES).join('\n');
 }

@@ -2,11 +2,11 @@ import type { ChildProcess } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { type BuildOptions, ensureBinaries, versionOf } from './build.ts';
-import { type Credentials, kubeconfigText, type TokenUser, writeCredentials } from './credentials.ts';
+import { type BuildOptions, ensureBinaries, readVersion } from './build.ts';
+import { type Credentials, renderKubeconfig, type TokenUser, writeCredentials } from './credentials.ts';
 import { type Daemon, logPath, startDaemon, startWatchdog } from './daemon.ts';
 import { Etcd, READY_TIMEOUT_MS, withFreePorts } from './etcd.ts';
-import { apiserverArgs, type ApiserverOptions } from './flags.ts';
+import { buildApiserverArgs, type ApiserverOptions } from './flags.ts';
 import { waitUntilReady } from './ready.ts';
 
 export interface ControlPlaneOptions extends BuildOptions, ApiserverOptions {
@@ -63,8 +63,8 @@ export interface ControlPlane {
  */
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
   const binaries = await ensureBinaries(options);
-  const version = await versionOf(binaries.kubeApiserver);
-  const dir = options.dataDir === undefined ? await temporaryDir() : resolve(options.dataDir);
+  const version = await readVersion(binaries.kubeApiserver);
+  const dir = options.dataDir === undefined ? await createTempDir() : resolve(options.dataDir);
   await mkdir(dir, { recursive: true });
   const watchdog = startWatchdog(dir, options.dataDir === undefined ? dir : undefined);
   let etcd: Etcd | undefined;
@@ -74,7 +74,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
     await apiserver?.stop('SIGKILL');
     await etcd?.stop(options.dataDir === undefined ? 'SIGKILL' : 'SIGTERM');
     if (options.dataDir === undefined) await rm(dir, { recursive: true, force: true, maxRetries: 5 });
-    dismiss(watchdog);
+    stopWatchdog(watchdog);
   };
   try {
     const credentials = await writeCredentials(dir, options.users);
@@ -90,7 +90,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
     const url = `https://127.0.0.1:${String(port)}`;
     const kubeconfig = join(dir, 'kubeconfig');
     const ca = await readFile(credentials.caFile, 'utf8');
-    await writeFile(kubeconfig, kubeconfigText({ server: url, ca, token: credentials.token }), {
+    await writeFile(kubeconfig, renderKubeconfig({ server: url, ca, token: credentials.token }), {
       mode: 0o600,
     });
     let stopped: Promise<void> | undefined;
@@ -131,11 +131,11 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
   }
 }
 
-async function temporaryDir(): Promise<string> {
+async function createTempDir(): Promise<string> {
   return await mkdtemp(join(tmpdir(), 'audit-policy-control-plane-'));
 }
 
-function dismiss(watchdog: ChildProcess): void {
+function stopWatchdog(watchdog: ChildProcess): void {
   watchdog.kill('SIGKILL');
   watchdog.stdin?.destroy();
 }
@@ -154,7 +154,10 @@ async function startApiserver(
 ): Promise<{ daemon: Daemon; port: number }> {
   const log = logPath(dir, 'kube-apiserver');
   const start = async (port: number): Promise<{ daemon: Daemon; port: number }> => {
-    const args = apiserverArgs({ etcdUrl, port, credentials, auditLog: join(dir, 'audit.log') }, options);
+    const args = buildApiserverArgs(
+      { etcdUrl, port, credentials, auditLog: join(dir, 'audit.log') },
+      options,
+    );
     const daemon = await startDaemon('kube-apiserver', path, args, dir);
     await waitUntilReady(daemon, 'kube-apiserver', {
       url: `https://127.0.0.1:${String(port)}/readyz`,

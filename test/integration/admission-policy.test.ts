@@ -3,7 +3,7 @@ import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, releaseManifest } from '../support/fleet.ts';
 import { OPERATOR_NAME, OPERATOR_NAMESPACE } from '../support/install-rbac.ts';
 import { configMaps, controllerRevisions, helmReleases, roleBindings, roles } from '../support/kinds.ts';
-import { serviceAccountToken } from '../support/namespace.ts';
+import { createToken } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /** Tests which requests with the operator's own token the admission policy allows, and which it refuses. */
@@ -11,7 +11,7 @@ let s: Scenario;
 let thief: Api;
 beforeAll(async () => {
   s = await Scenario.start('admission-policy');
-  thief = s.api.as(await serviceAccountToken(s.api, OPERATOR_NAMESPACE, OPERATOR_NAME));
+  thief = s.api.as(await createToken(s.api, OPERATOR_NAMESPACE, OPERATOR_NAME));
   await s.fleet.createPolicy('metadata', METADATA_RULES);
   await s.deliver('c', 'metadata', {
     audit: { logMaxAge: 7 },
@@ -40,7 +40,7 @@ const revision = (name: string, labels: object = OURS) => ({
   revision: 1,
 });
 
-async function expectRefused(request: Promise<unknown>, message: string): Promise<void> {
+async function expectDenied(request: Promise<unknown>, message: string): Promise<void> {
   const error: unknown = await request.catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(ApiError);
   expect(error).toMatchObject({ status: 403, reason: 'Forbidden' });
@@ -75,7 +75,7 @@ describe.each([
   });
 
   test.each([...others])('the operator may not create %s, even with the label', async (name) => {
-    await expectRefused(thief.create(collection(), manifest(name)), 'may write only ConfigMaps named');
+    await expectDenied(thief.create(collection(), manifest(name)), 'may write only ConfigMaps named');
     expect(await s.api.find(path(s.namespace, name))).toBeUndefined();
   });
 
@@ -83,17 +83,17 @@ describe.each([
     'the operator may not delete %s of another writer, even with the label',
     async (name) => {
       await s.api.create(collection(), manifest(name));
-      await expectRefused(thief.delete(path(s.namespace, name)), 'may write only ConfigMaps named');
+      await expectDenied(thief.delete(path(s.namespace, name)), 'may write only ConfigMaps named');
       expect(await s.api.find(path(s.namespace, name))).toBeDefined();
     },
   );
 
   test('the operator may not create an object without the label', async () => {
-    await expectRefused(
+    await expectDenied(
       thief.create(collection(), manifest(own, {})),
       'may write only objects with the label',
     );
-    await expectRefused(
+    await expectDenied(
       thief.create(collection(), manifest(own, { 'app.kubernetes.io/managed-by': 'Helm' })),
       'may write only objects with the label',
     );
@@ -101,7 +101,7 @@ describe.each([
 
   test('the operator may not delete an object without the label', async () => {
     await s.api.create(collection(), manifest(own, {}));
-    await expectRefused(thief.delete(path(s.namespace, own)), 'may write only objects with the label');
+    await expectDenied(thief.delete(path(s.namespace, own)), 'may write only objects with the label');
     await s.api.delete(path(s.namespace, own));
   });
 });
@@ -111,7 +111,7 @@ describe('an update of a ConfigMap', () => {
 
   test('the operator may not change a ConfigMap with another name', async () => {
     await s.api.create(configMaps(s.namespace), configMap('settings'));
-    await expectRefused(
+    await expectDenied(
       thief.mergePatch(path('settings'), { data: { policy: 'y' } }),
       'may write only ConfigMaps named',
     );
@@ -119,12 +119,12 @@ describe('an update of a ConfigMap', () => {
 
   test('the operator may add the label, but neither omit nor remove it', async () => {
     await s.api.create(configMaps(s.namespace), configMap('b-audit-policy', {}));
-    await expectRefused(
+    await expectDenied(
       thief.mergePatch(path('b-audit-policy'), { data: { policy: 'y' } }),
       'may write only objects with the label',
     );
     await thief.mergePatch(path('b-audit-policy'), { metadata: { labels: OURS } });
-    await expectRefused(
+    await expectDenied(
       thief.mergePatch(path('b-audit-policy'), { metadata: { labels: null } }),
       'may write only objects with the label',
     );
@@ -182,7 +182,7 @@ describe('a HelmRelease', () => {
     ],
   ])('a patch by the operator is refused: %s', async (_, patch, message) => {
     const before = await s.api.get(path());
-    await expectRefused(thief.mergePatch(path(), patch), message);
+    await expectDenied(thief.mergePatch(path(), patch), message);
     expect((await s.api.get(path())).metadata.resourceVersion).toBe(before.metadata.resourceVersion);
   });
 
@@ -247,8 +247,8 @@ describe('a HelmRelease', () => {
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'more-permissions' },
       subjects: [{ kind: 'ServiceAccount', name: OPERATOR_NAME, namespace: OPERATOR_NAMESPACE }],
     });
-    await eventually(() => expectRefused(thief.delete(path()), 'neither create nor delete'));
-    await expectRefused(
+    await eventually(() => expectDenied(thief.delete(path()), 'neither create nor delete'));
+    await expectDenied(
       thief.create(helmReleases(s.namespace), releaseManifest('new')),
       'neither create nor delete',
     );

@@ -57,19 +57,19 @@ test('the audit log of kube-apiserver omits response bodies of aggregated API se
       .trim()
       .split('\n')
       .map((line): unknown => JSON.parse(line));
-    const answered = (uri: string) =>
+    const findCompletedEvents = (uri: string) =>
       events.filter(
         (event) =>
           dig(event, 'requestURI') === uri &&
           dig(event, 'stage') === 'ResponseComplete' &&
           dig(event, 'responseStatus', 'code') === 200,
       );
-    expect(answered(PATH).map((event) => [dig(event, 'level'), dig(event, 'responseObject')])).toEqual([
-      ['RequestResponse', undefined],
-    ]);
-    expect(answered('/api/v1/nodes').map((event) => dig(event, 'responseObject', 'kind'))).toEqual([
-      'NodeList',
-    ]);
+    expect(
+      findCompletedEvents(PATH).map((event) => [dig(event, 'level'), dig(event, 'responseObject')]),
+    ).toEqual([['RequestResponse', undefined]]);
+    expect(findCompletedEvents('/api/v1/nodes').map((event) => dig(event, 'responseObject', 'kind'))).toEqual(
+      ['NodeList'],
+    );
   } finally {
     await controlPlane.stop();
     await metrics.close();

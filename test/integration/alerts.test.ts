@@ -13,7 +13,7 @@ import {
   type Series,
   SILENT_STATES,
 } from '../support/alert-cases.ts';
-import { NAMESPACE, only, RELEASE, set, template } from '../support/chart.ts';
+import { NAMESPACE, findOnly, RELEASE, set, renderChart } from '../support/chart.ts';
 import { asArray, dig } from '../support/json.ts';
 import { ensurePromtool } from '../tools/promtool.ts';
 
@@ -35,7 +35,7 @@ beforeAll(async () => {
     'metrics.prometheusRule.enabled': true,
     'metrics.prometheusRule.renderMode': 'alwaysRender',
   };
-  const rendered = only(await template(set(values)), 'PrometheusRule');
+  const rendered = findOnly(await renderChart(set(values)), 'PrometheusRule');
   const page = await readFile('docs/operations.md', 'utf8');
   const [, documented = ''] = /```yaml\n(apiVersion: monitoring.*?)```/s.exec(page) ?? [];
   const groups = [rendered, parse(documented) as unknown].flatMap((each) =>
@@ -86,7 +86,8 @@ async function runPromtool(
 
 /** Counts the firing alerts, so that an alert that fires once for each replica gives 2. */
 const FIRING = `count by (alertname, ${NAMING_LABELS.join()}) (ALERTS{alertstate="firing"})`;
-const firedWithin = (minutes: number): string => `count_over_time(ALERTS{alertstate="firing"}[${minutes}m])`;
+const buildFiringQuery = (minutes: number): string =>
+  `count_over_time(ALERTS{alertstate="firing"}[${minutes}m])`;
 
 test('every alert has a firing case and a near miss', () => {
   const tested = Object.entries(ALERT_CASES)
@@ -109,7 +110,9 @@ describe.each(Object.entries(ALERT_CASES))('%s', (alertname, { fires, isSilent }
   });
 
   test.each(isSilent)('is silent when $when', async (each) => {
-    expect(await runPromtool(each, firedWithin(each.minutes - (each.silentFrom ?? 0)), [])).toBe('SUCCESS');
+    expect(await runPromtool(each, buildFiringQuery(each.minutes - (each.silentFrom ?? 0)), [])).toBe(
+      'SUCCESS',
+    );
   });
 });
 
@@ -133,6 +136,6 @@ describe('the states of clusters', () => {
     const series = Object.fromEntries(
       CLUSTER_STATES.map((state) => [clusters(state), state in SILENT_STATES ? '1x200' : '0x200']),
     );
-    expect(await runPromtool({ series, minutes: 180 }, firedWithin(180), [], '5m')).toBe('SUCCESS');
+    expect(await runPromtool({ series, minutes: 180 }, buildFiringQuery(180), [], '5m')).toBe('SUCCESS');
   });
 });

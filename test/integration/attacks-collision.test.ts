@@ -24,14 +24,14 @@ beforeAll(async () => {
 });
 afterAll(() => s.stop());
 
-const rendered = (rules: unknown) => readPolicySpec({ policy: { rules } }).accepted;
-const content = async (cluster: string) => (await s.configMap(cluster))?.data?.policy;
-const revisions = async () =>
+const renderRules = (rules: unknown) => readPolicySpec({ policy: { rules } }).accepted;
+const readContent = async (cluster: string) => (await s.configMap(cluster))?.data?.policy;
+const listRevisions = async () =>
   (await s.api.list(controllerRevisions(s.namespace))).map(({ metadata }) => metadata.name);
 
 test('the two test policies have the same short hash', () => {
-  expect(rendered(FIRST)).toMatchObject({ hash: HASH, sha256: SHA256.first });
-  expect(rendered(SECOND)).toMatchObject({ hash: HASH, sha256: SHA256.second });
+  expect(renderRules(FIRST)).toMatchObject({ hash: HASH, sha256: SHA256.first });
+  expect(renderRules(SECOND)).toMatchObject({ hash: HASH, sha256: SHA256.second });
 });
 
 test('a second policy with the same short hash is refused, and the condition names both digests', async () => {
@@ -43,7 +43,7 @@ test('a second policy with the same short hash is refused, and the condition nam
   await s.waitForEvents('late', ['Warning ClusterAuditPolicyError']);
   expect(await s.configMap('late')).toBeUndefined();
   expect(await s.hash('late')).toBeUndefined();
-  expect(await revisions()).toEqual([`audit-policy-${SHA256.first}`]);
+  expect(await listRevisions()).toEqual([`audit-policy-${SHA256.first}`]);
 });
 
 test('a reference changed to the colliding policy leaves the ConfigMap unchanged', async () => {
@@ -52,7 +52,7 @@ test('a reference changed to the colliding policy leaves the ConfigMap unchanged
   await s.waitFor('victim', 'False', 'HashCollision', `Hash ${HASH} stays deployed.`);
   await s.settledWrites();
   expect((await s.configMap('victim'))?.metadata).toEqual(before?.metadata);
-  expect(await content('victim')).toContain('u17870');
+  expect(await readContent('victim')).toContain('u17870');
 });
 
 test.each([
@@ -70,9 +70,9 @@ test.each([
   await s.settledWrites();
   await s.api.mergePatch(configMaps(s.namespace, 'victim-audit-policy'), {
     metadata: { annotations: { 'auditpolicy.dev/sha256': SHA256.second } },
-    data: { policy: rendered(SECOND)?.yaml },
+    data: { policy: renderRules(SECOND)?.yaml },
   });
-  await eventually(async () => expect(await content('victim')).toContain('u17870'));
+  await eventually(async () => expect(await readContent('victim')).toContain('u17870'));
   expect((await s.configMap('victim'))?.metadata.annotations?.['auditpolicy.dev/sha256']).toBe(SHA256.first);
   expect(await s.hash('victim')).toBe(HASH);
 });

@@ -3,14 +3,14 @@ import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { auditPolicies, configMaps } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
-import { asTenant } from '../support/tenant.ts';
+import { createTenantApi } from '../support/tenant.ts';
 
 /** A tenant who may write ConfigMaps in the namespace of the clusters attacks the ConfigMap with the audit policy. */
 let s: Scenario;
 let tenant: Api;
 beforeAll(async () => {
   s = await Scenario.start('attacks-config-map');
-  tenant = await asTenant(s.api, s.namespace);
+  tenant = await createTenantApi(s.api, s.namespace);
   await s.fleet.createPolicy('metadata', METADATA_RULES);
 });
 afterAll(async () => {
@@ -24,7 +24,7 @@ const BLIND = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
 
 /** Checks everything that an attack could damage in the operator's ConfigMap, and returns the ConfigMap. */
-async function expectWhole(cluster: string): Promise<KubeObject> {
+async function expectIntact(cluster: string): Promise<KubeObject> {
   const release = await s.fleet.release(cluster);
   const deployment = await s.fleet.deployment(cluster);
   const found = await s.configMap(cluster);
@@ -63,7 +63,7 @@ async function expectRepaired(
   const generation = (await s.fleet.release(cluster)).metadata.generation;
   await tamper();
   const start = performance.now();
-  const whole = await eventually(() => expectWhole(cluster), { intervalMs: 5 });
+  const whole = await eventually(() => expectIntact(cluster), { intervalMs: 5 });
   process.stdout.write(`      ${what}: repaired after ${Math.round(performance.now() - start)} ms\n`);
   expect((await s.fleet.release(cluster)).metadata.generation).toBe(generation);
   expect(await s.hash(cluster)).toBe(METADATA_HASH);
@@ -73,7 +73,7 @@ async function expectRepaired(
 describe('a foreign ConfigMap has the name that the operator needs', () => {
   const foreign = { policy: 'theirs', other: 'too' };
 
-  async function place(cluster: string): Promise<KubeObject> {
+  async function createForeignConfigMap(cluster: string): Promise<KubeObject> {
     return await tenant.create(configMaps(s.namespace), {
       apiVersion: 'v1',
       kind: 'ConfigMap',
@@ -89,7 +89,7 @@ describe('a foreign ConfigMap has the name that the operator needs', () => {
   }
 
   test('before the first delivery: NameConflict, and the operator never changes the foreign ConfigMap', async () => {
-    const before = await place('first');
+    const before = await createForeignConfigMap('first');
     await s.fleet.createRelease('first');
     await s.fleet.createDeployment('first', { auditPolicy: 'metadata' });
     await s.waitFor('first', 'False', 'NameConflict', '"first-audit-policy"');
@@ -107,7 +107,7 @@ describe('a foreign ConfigMap has the name that the operator needs', () => {
     await s.deliver('later', 'metadata');
     await s.fleet.setReference('later', null);
     await eventually(async () => expect(await s.configMap('later')).toBeUndefined());
-    const before = await place('later');
+    const before = await createForeignConfigMap('later');
     await s.fleet.setReference('later', 'metadata');
     await s.waitFor('later', 'False', 'NameConflict');
     await s.fleet.setReference('later', null);
@@ -149,7 +149,7 @@ describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
     ['the controller', { controller: true }],
     ['a block on its deletion', { blockOwnerDeletion: true }],
   ])('the owner, with %s', async (what, change) => {
-    const [owner] = (await expectWhole('edited')).metadata.ownerReferences ?? [];
+    const [owner] = (await expectIntact('edited')).metadata.ownerReferences ?? [];
     const ownerReferences = [{ ...owner, ...change }];
     await expectRepaired('edited', what, () =>
       tenant.mergePatch(path('edited'), { metadata: { ownerReferences } }),
@@ -201,41 +201,41 @@ describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
 });
 
 describe('a tampered ConfigMap is restored while no new policy can be deployed', () => {
-  async function deliverOwn(cluster: string): Promise<void> {
+  async function deliverOwnPolicy(cluster: string): Promise<void> {
     await s.fleet.createPolicy(cluster, METADATA_RULES);
     await s.deliver(cluster, cluster);
   }
-  const blind = (cluster: string) =>
+  const tamperWithPolicy = (cluster: string) =>
     expectRepaired(cluster, cluster, () => tenant.mergePatch(path(cluster), { data: { policy: BLIND } }));
 
   test('the policy is refused', async () => {
-    await deliverOwn('refused');
+    await deliverOwnPolicy('refused');
     await s.fleet.editPolicy('refused', [{ level: 'Nothing' }]);
     await s.waitFor('refused', 'False', 'PolicyRefused');
-    await blind('refused');
+    await tamperWithPolicy('refused');
   });
 
   test('the policy is deleted', async () => {
-    await deliverOwn('orphaned');
+    await deliverOwnPolicy('orphaned');
     await s.api.delete(auditPolicies(s.namespace, 'orphaned'));
     await s.waitFor('orphaned', 'False', 'PolicyNotFound');
-    await blind('orphaned');
+    await tamperWithPolicy('orphaned');
   });
 
   test('a change waits: the deployed policy is restored, not the desired policy', async () => {
-    await deliverOwn('waiting');
+    await deliverOwnPolicy('waiting');
     await s.suspend('waiting');
     await s.fleet.editPolicy('waiting', REQUEST_RULES);
     await s.waitFor('waiting', 'False', 'HelmReleaseSuspended');
-    await blind('waiting');
+    await tamperWithPolicy('waiting');
   });
 
   test('a cleared reference waits for a suspended HelmRelease', async () => {
-    await deliverOwn('leaving');
+    await deliverOwnPolicy('leaving');
     await s.suspend('leaving');
     await s.fleet.setReference('leaving', null);
     await s.waitFor('leaving', 'False', 'HelmReleaseSuspended');
-    await blind('leaving');
+    await tamperWithPolicy('leaving');
   });
 });
 
@@ -254,7 +254,7 @@ describe('a tenant deletes our ConfigMap and makes another', () => {
 
   test('the ConfigMap is repaired, with a Warning Event', async () => {
     await s.deliver('swapped', 'metadata');
-    const before = await expectWhole('swapped');
+    const before = await expectIntact('swapped');
     // Either the tenant or the operator creates the ConfigMap again, whichever is faster.
     const after = await expectRepaired('swapped', 'deleted and made anew', () =>
       replace('swapped').catch(() => undefined),
@@ -265,7 +265,7 @@ describe('a tenant deletes our ConfigMap and makes another', () => {
 
   test('a new ConfigMap with copies of all our metadata is repaired, too', async () => {
     await s.deliver('copied', 'metadata');
-    const { labels, annotations, ownerReferences } = (await expectWhole('copied')).metadata;
+    const { labels, annotations, ownerReferences } = (await expectIntact('copied')).metadata;
     await expectRepaired('copied', 'made anew with our marks', () =>
       replace('copied', { labels, annotations, ownerReferences }).catch(() => undefined),
     );
@@ -280,7 +280,7 @@ describe('a tenant deletes our ConfigMap and makes another', () => {
     async (_, isMarked) => {
       const name = isMarked ? 'down-marked' : 'down-bare';
       await s.deliver(name, 'metadata');
-      const { labels, annotations, ownerReferences } = (await expectWhole(name)).metadata;
+      const { labels, annotations, ownerReferences } = (await expectIntact(name)).metadata;
       await s.operator.stop();
       const planted = await replace(name, isMarked ? { labels, annotations, ownerReferences } : {});
       await s.restartOperator();

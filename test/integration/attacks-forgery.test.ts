@@ -3,7 +3,7 @@ import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES } from '../support/fleet.ts';
 import { configMaps, helmReleases } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
-import { asTenant } from '../support/tenant.ts';
+import { createTenantApi } from '../support/tenant.ts';
 
 /**
  * A tenant may write ConfigMaps and read everything that the operator's metadata is made of. With forged metadata, the tenant tries to make the
@@ -13,7 +13,7 @@ let s: Scenario;
 let tenant: Api;
 beforeAll(async () => {
   s = await Scenario.start('attacks-forgery');
-  tenant = await asTenant(s.api, s.namespace);
+  tenant = await createTenantApi(s.api, s.namespace);
   await s.fleet.createPolicy('metadata', METADATA_RULES);
 });
 afterAll(async () => {
@@ -27,7 +27,7 @@ const THEIRS = { policy: 'theirs', other: 'too' };
 const LABELS = { 'app.kubernetes.io/managed-by': 'audit-policy-operator' };
 
 /** Returns every mark that the operator leaves, as a tenant can copy it. */
-async function forgedMarks(cluster: string, sha256 = '0'.repeat(64)) {
+async function buildForgedMetadata(cluster: string, sha256 = '0'.repeat(64)) {
   const deployment = await s.fleet.deployment(cluster);
   const release = await s.fleet.release(cluster);
   return {
@@ -55,7 +55,7 @@ async function forgedMarks(cluster: string, sha256 = '0'.repeat(64)) {
   };
 }
 
-function forge(name: string, metadata: object, data: object = THEIRS): Promise<KubeObject> {
+function forgeConfigMap(name: string, metadata: object, data: object = THEIRS): Promise<KubeObject> {
   const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, ...metadata }, data };
   return tenant.create(configMaps(s.namespace), body);
 }
@@ -87,48 +87,51 @@ async function expectConflict(cluster: string, before: KubeObject): Promise<void
 describe('forged metadata on a foreign ConfigMap, which the operator leaves unchanged', () => {
   test('the label of the operator', async () => {
     await prepare('label');
-    await expectConflict('label', await forge('label-audit-policy', { labels: LABELS }));
+    await expectConflict('label', await forgeConfigMap('label-audit-policy', { labels: LABELS }));
   });
 
   test("KCM's label", async () => {
     await prepare('kcm');
     const labels = { 'k0rdent.mirantis.com/managed': 'true' };
-    await expectConflict('kcm', await forge('kcm-audit-policy', { labels }));
+    await expectConflict('kcm', await forgeConfigMap('kcm-audit-policy', { labels }));
   });
 
   test('label, digest and owner, with the uid of another ClusterDeployment', async () => {
     await prepare('uid');
-    const { annotations, ...marks } = await forgedMarks('uid');
+    const { annotations, ...marks } = await buildForgedMetadata('uid');
     const other = { ...annotations, 'auditpolicy.dev/cluster-deployment-uid': 'another' };
-    await expectConflict('uid', await forge('uid-audit-policy', { ...marks, annotations: other }));
+    await expectConflict('uid', await forgeConfigMap('uid-audit-policy', { ...marks, annotations: other }));
   });
 
   test('all metadata with the right uid: the ConfigMap is not overwritten', async () => {
     await prepare('all');
-    await expectConflict('all', await forge('all-audit-policy', await forgedMarks('all')));
+    await expectConflict('all', await forgeConfigMap('all-audit-policy', await buildForgedMetadata('all')));
   });
 
   test('all metadata and the digest of a kept policy: the ConfigMap is not overwritten', async () => {
     await s.deliver('kept', 'metadata');
     const annotations = (await s.configMap('kept'))?.metadata.annotations;
     await prepare('digest');
-    const marks = await forgedMarks('digest', annotations?.['auditpolicy.dev/sha256']);
-    await expectConflict('digest', await forge('digest-audit-policy', marks));
+    const marks = await buildForgedMetadata('digest', annotations?.['auditpolicy.dev/sha256']);
+    await expectConflict('digest', await forgeConfigMap('digest-audit-policy', marks));
   });
 
   test('all metadata and an expired retention: the ConfigMap is not deleted', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await prepare('due');
-    const marks = await forgedMarks('due');
+    const marks = await buildForgedMetadata('due');
     const annotations = { ...marks.annotations, 'auditpolicy.dev/released-at': '2020-01-01T00:00:00Z' };
-    await expectUntouched(await forge('due-audit-policy', { ...marks, annotations }));
+    await expectUntouched(await forgeConfigMap('due-audit-policy', { ...marks, annotations }));
     await s.restartOperator();
   });
 
   test('all metadata on a ConfigMap that belongs to no cluster', async () => {
     await prepare('some');
-    const marks = await forgedMarks('some');
-    const found = [await forge('nobody-audit-policy', marks), await forge('unrelated', marks)];
+    const marks = await buildForgedMetadata('some');
+    const found = [
+      await forgeConfigMap('nobody-audit-policy', marks),
+      await forgeConfigMap('unrelated', marks),
+    ];
     for (const each of found) await expectUntouched(each);
   });
 
@@ -145,9 +148,13 @@ describe('forged metadata on a ConfigMap with the right policy gives the tenant 
     await s.deliver('model', 'metadata');
     await prepare('adopted');
     const theirs = { apiVersion: 'v1', kind: 'ConfigMap', name: 'theirs', uid: 'theirs' };
-    const marks = await forgedMarks('adopted');
+    const marks = await buildForgedMetadata('adopted');
     const data = (await s.configMap('model'))?.data ?? {};
-    const before = await forge('adopted-audit-policy', { ...marks, ownerReferences: [theirs] }, data);
+    const before = await forgeConfigMap(
+      'adopted-audit-policy',
+      { ...marks, ownerReferences: [theirs] },
+      data,
+    );
     await s.fleet.setReference('adopted', 'metadata');
     await s.waitFor('adopted', 'True', 'Succeeded');
     const after = await s.configMap('adopted');
@@ -180,10 +187,10 @@ test('a forged count of reverts stops a waiting first delivery, and the conditio
   await s.settledWrites();
   await s.fleet.setReference('counted', 'metadata');
   await s.waitFor('counted', 'False', 'HelmReleaseSuspended');
-  const marks = await forgedMarks('counted', made?.metadata.annotations?.['auditpolicy.dev/sha256']);
+  const marks = await buildForgedMetadata('counted', made?.metadata.annotations?.['auditpolicy.dev/sha256']);
   const count = `${marks.ownerReferences[0]?.uid ?? ''}/9`;
   const annotations = { ...marks.annotations, 'auditpolicy.dev/reverted': count };
-  await forge('counted-audit-policy', { ...marks, annotations }, made?.data);
+  await forgeConfigMap('counted-audit-policy', { ...marks, annotations }, made?.data);
   await s.api.mergePatch(helmReleases(s.namespace, 'counted'), { spec: { suspend: false } });
   await s.waitFor('counted', 'False', 'Reverted', 'auditpolicy.dev/reverted');
   await s.waitForEvents('counted', ['Warning AuditPolicyConfigMapError']);

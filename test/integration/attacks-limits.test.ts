@@ -7,7 +7,7 @@ import { asRecord } from '../support/json.ts';
 import { auditPolicies, configMaps } from '../support/kinds.ts';
 import { readDocuments } from '../support/read-documents.ts';
 import { Scenario } from '../support/scenario.ts';
-import { asTenant } from '../support/tenant.ts';
+import { createTenantApi } from '../support/tenant.ts';
 
 const METADATA_HASH = 'da099788';
 const REQUEST_HASH = '61d03756';
@@ -18,7 +18,7 @@ let s: Scenario;
 let tenant: Api;
 beforeAll(async () => {
   s = await Scenario.start('attacks-limits');
-  tenant = await asTenant(s.api, s.namespace);
+  tenant = await createTenantApi(s.api, s.namespace);
   await s.fleet.createPolicy('metadata', METADATA_RULES);
 });
 afterAll(async () => {

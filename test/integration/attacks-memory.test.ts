@@ -27,7 +27,7 @@ beforeAll(async () => {
   program = buildProgram();
   api = await sharedApi();
   namespace = await createNamespace(api, 'memory');
-  for (let i = 0; i < OBJECTS; i += 1) await fill(`c${i}`);
+  for (let i = 0; i < OBJECTS; i += 1) await createLargeObject(`c${i}`);
 }, 120_000);
 afterAll(() => {
   api.close();
@@ -38,7 +38,7 @@ const LABELS = { 'app.kubernetes.io/managed-by': 'audit-policy-operator' };
 const TEXT = 'x'.repeat(1_200_000);
 
 /** Creates one object of each kind, with a megabyte in a field that the operator reads. */
-function fill(name: string): Promise<unknown> {
+function createLargeObject(name: string): Promise<unknown> {
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name, uid: TEXT }];
   const metadata = { name: `${name}-audit-policy`, labels: LABELS, ownerReferences };
   const values = { audit: { policyRef: { hash: TEXT } } };

@@ -116,12 +116,12 @@ describe('a reference that is not an object name', () => {
 });
 
 describe('names at their limits', () => {
-  const long = (length: number) => `${'a'.repeat(62)}.`.repeat(5).slice(0, length - 1) + 'z';
+  const buildLongName = (length: number) => `${'a'.repeat(62)}.`.repeat(5).slice(0, length - 1) + 'z';
 
   test.each([239, 240])(
     'a ClusterDeployment name of %i characters: the policy is deployed and cleared',
     async (length) => {
-      const name = long(length);
+      const name = buildLongName(length);
       await s.deliver(name, 'metadata');
       expect((await s.configMap(name))?.metadata.name).toHaveLength(length + '-audit-policy'.length);
       expect(await s.hash(name)).toBe(METADATA_HASH);
@@ -135,7 +135,7 @@ describe('names at their limits', () => {
   test.each([241, 253])(
     'a ClusterDeployment name of %i characters is refused: the ConfigMap name would be too long',
     async (length) => {
-      const name = long(length);
+      const name = buildLongName(length);
       await s.fleet.createRelease(name);
       await s.fleet.createDeployment(name, { auditPolicy: 'metadata' });
       await s.waitFor(name, 'False', 'InvalidReference', `would have ${length + 13} characters`);
@@ -145,10 +145,10 @@ describe('names at their limits', () => {
   );
 
   test('a policy whose name has 253 characters is deployed', async () => {
-    await s.fleet.createPolicy(long(253), METADATA_RULES);
-    await s.deliver('long-policy', long(253));
+    await s.fleet.createPolicy(buildLongName(253), METADATA_RULES);
+    await s.deliver('long-policy', buildLongName(253));
     expect((await s.configMap('long-policy'))?.metadata.annotations?.['auditpolicy.dev/policy']).toBe(
-      long(253),
+      buildLongName(253),
     );
   });
 
@@ -161,11 +161,11 @@ describe('names at their limits', () => {
       metadata: { name: 'labelled', labels: { 'helm.toolkit.fluxcd.io/name': name } },
       spec: { controlPlaneEndpoint: { host: '127.0.0.1', port: 6443 } },
     });
-    const ownerUids = async (deployment: string) =>
+    const readOwnerUids = async (deployment: string) =>
       (await s.configMap(deployment))?.metadata.ownerReferences?.map(({ uid }) => uid);
-    await eventually(async () => expect(await ownerUids(name)).toEqual([cluster.metadata.uid]));
+    await eventually(async () => expect(await readOwnerUids(name)).toEqual([cluster.metadata.uid]));
     await s.deliver(`${name}l`, 'metadata');
-    expect(await ownerUids(`${name}l`)).toEqual([
+    expect(await readOwnerUids(`${name}l`)).toEqual([
       (await s.fleet.release(`${name}l`)).metadata.uid,
       (await s.fleet.deployment(`${name}l`)).metadata.uid,
     ]);
@@ -199,7 +199,7 @@ describe('names at their limits', () => {
 
 describe('a cluster has the name of the ConfigMap of another cluster', () => {
   const PAIR = ['a', 'a-audit-policy', 'a-audit-policy-audit-policy'];
-  const stored = (name: string) => s.api.find(configMaps(s.namespace, name));
+  const findConfigMap = (name: string) => s.api.find(configMaps(s.namespace, name));
 
   test('each cluster has its own ConfigMap, which stays when the other cluster is cleared', async () => {
     for (const [i, name] of PAIR.entries()) await s.deliver(name, i === 1 ? 'request' : 'metadata');
@@ -212,10 +212,10 @@ describe('a cluster has the name of the ConfigMap of another cluster', () => {
     ]);
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await s.fleet.setReference('a-audit-policy', null);
-    await eventually(async () => expect(await stored('a-audit-policy-audit-policy')).toBeUndefined());
+    await eventually(async () => expect(await findConfigMap('a-audit-policy-audit-policy')).toBeUndefined());
     await s.settledWrites();
-    expect((await stored('a-audit-policy'))?.metadata.uid).toBe(uids[0]);
-    expect((await stored('a-audit-policy-audit-policy-audit-policy'))?.metadata.uid).toBe(uids[2]);
+    expect((await findConfigMap('a-audit-policy'))?.metadata.uid).toBe(uids[0]);
+    expect((await findConfigMap('a-audit-policy-audit-policy-audit-policy'))?.metadata.uid).toBe(uids[2]);
     expect(await s.hash('a')).toBe(METADATA_HASH);
     await s.restartOperator();
   });
@@ -246,7 +246,7 @@ describe('a cluster has the name of the ConfigMap of another cluster', () => {
     await s.fleet.createRelease('b-audit-policy');
     await s.fleet.createDeployment('b-audit-policy', { auditPolicy: 'metadata' });
     await s.waitFor('b-audit-policy', 'False', 'NameConflict', `"${name}"`);
-    expect((await stored(name))?.metadata).toEqual(before.metadata);
+    expect((await findConfigMap(name))?.metadata).toEqual(before.metadata);
     expect(await s.hash('b')).toBe(METADATA_HASH);
   });
 });

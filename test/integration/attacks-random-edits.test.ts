@@ -4,7 +4,7 @@ import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES } from '../support/fleet.ts';
 import { configMaps } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
-import { asTenant } from '../support/tenant.ts';
+import { createTenantApi } from '../support/tenant.ts';
 
 /** A tenant changes the operator's ConfigMap in random ways. In the end it must be as before, without a rollout. */
 let s: Scenario;
@@ -13,7 +13,7 @@ let whole: KubeObject;
 let path: string;
 beforeAll(async () => {
   s = await Scenario.start('attacks-mixture');
-  tenant = await asTenant(s.api, s.namespace);
+  tenant = await createTenantApi(s.api, s.namespace);
   await s.fleet.createPolicy('metadata', METADATA_RULES);
   await s.deliver('c', 'metadata');
   whole = await s.waitForContent('c', 'level: Metadata');
@@ -61,7 +61,7 @@ const step = fc.oneof(
 );
 
 /** Returns the parts that must be as before. Counts of reverts are left out, because they start again with a new ConfigMap. */
-function essence(found: KubeObject | undefined) {
+function pickManagedFields(found: KubeObject | undefined) {
   const metadata = found?.metadata;
   const marks = ['cluster-deployment-uid', 'policy', 'sha256', 'released-at'];
   const annotations = marks.map((name) => metadata?.annotations?.[`auditpolicy.dev/${name}`]);
@@ -83,7 +83,9 @@ test('the operator repairs its ConfigMap after any mixture of edits and deletion
         await (each === 'delete' ? tenant.delete(path) : tenant.mergePatch(path, each)).catch(
           () => undefined,
         );
-      await eventually(async () => expect(essence(await s.configMap('c'))).toEqual(essence(whole)));
+      await eventually(async () =>
+        expect(pickManagedFields(await s.configMap('c'))).toEqual(pickManagedFields(whole)),
+      );
     }),
     { numRuns: 60, endOnFailure: true },
   );

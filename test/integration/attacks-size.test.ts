@@ -2,7 +2,7 @@ import { MAX_STORED_BYTES } from '../../src/policy/content.ts';
 import { REQUEST_RULES } from '../support/fleet.ts';
 import { auditPolicies, configMaps, controllerRevisions } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
-import { rulesOfJsonSize, rulesOfSize } from '../support/sized-policy.ts';
+import { buildRulesWithJsonSize, buildRulesWithSize } from '../support/sized-policy.ts';
 
 /** Policies that fit into their own object, but hardly or not at all into a ConfigMap. */
 let s: Scenario;
@@ -14,7 +14,7 @@ afterAll(() => s.stop());
 const MIB = 1024 * 1024;
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
 
-async function kept(cluster: string): Promise<string> {
+async function readStoredRevision(cluster: string): Promise<string> {
   const sha256 = (await s.configMap(cluster))?.metadata.annotations?.['auditpolicy.dev/sha256'] ?? '';
   const revision = await s.api.get(controllerRevisions(s.namespace, `audit-policy-${sha256}`));
   return revision.data?.policy ?? '';
@@ -25,11 +25,11 @@ test.each([
   ['just 1 MiB', MIB],
 ])('a rendered policy of %s is delivered, kept, and restored from the kept copy', async (_, bytes) => {
   const name = `fits-${bytes}`;
-  await s.fleet.createPolicy(name, rulesOfSize(bytes));
+  await s.fleet.createPolicy(name, buildRulesWithSize(bytes));
   await s.deliver(name, name);
   const content = (await s.configMap(name))?.data?.policy ?? '';
   expect(Buffer.byteLength(content)).toBe(bytes);
-  expect(await kept(name)).toBe(content);
+  expect(await readStoredRevision(name)).toBe(content);
   await s.api.delete(auditPolicies(s.namespace, name));
   await s.waitFor(name, 'False', 'PolicyNotFound');
   await s.api.delete(path(name));
@@ -43,7 +43,7 @@ test.each([
   ['1.4 MiB', Math.floor(1.4 * MIB)],
 ])('a rendered policy of %s is refused with its size, and nothing is deployed', async (_, bytes) => {
   const name = `too-large-${bytes}`;
-  await s.fleet.createPolicy(name, rulesOfSize(bytes));
+  await s.fleet.createPolicy(name, buildRulesWithSize(bytes));
   await s.fleet.createRelease(name);
   await s.fleet.createDeployment(name, { auditPolicy: name });
   const from = s.operator.writes.length;
@@ -67,21 +67,21 @@ test('an edit with far too many fields is refused, and the deployed policy stays
 test('an edit beyond the size limit leaves the last accepted policy deployed', async () => {
   await s.fleet.createPolicy('grows', REQUEST_RULES);
   await s.deliver('grows', 'grows');
-  await s.fleet.editPolicy('grows', rulesOfSize(MIB + 1));
+  await s.fleet.editPolicy('grows', buildRulesWithSize(MIB + 1));
   await s.waitFor('grows', 'False', 'PolicyRefused', 'Hash 61d03756 stays deployed.');
   expect((await s.configMap('grows'))?.data?.policy).toContain('level: Request\n');
 });
 
 test('a policy whose kept copy has exactly the maximum size is delivered', async () => {
-  await s.fleet.createPolicy('quoted', rulesOfJsonSize(MAX_STORED_BYTES));
+  await s.fleet.createPolicy('quoted', buildRulesWithJsonSize(MAX_STORED_BYTES));
   await s.deliver('quoted', 'quoted');
-  const content = await kept('quoted');
+  const content = await readStoredRevision('quoted');
   expect(Buffer.byteLength(JSON.stringify(content))).toBe(MAX_STORED_BYTES);
   expect((await s.configMap('quoted'))?.data).toEqual({ policy: content });
 });
 
 test('a policy whose kept copy is one byte too large is refused with its size', async () => {
-  await s.fleet.createPolicy('quoted-more', rulesOfJsonSize(MAX_STORED_BYTES + 1));
+  await s.fleet.createPolicy('quoted-more', buildRulesWithJsonSize(MAX_STORED_BYTES + 1));
   await s.fleet.createRelease('quoted-more');
   await s.fleet.createDeployment('quoted-more', { auditPolicy: 'quoted-more' });
   await s.waitFor('quoted-more', 'False', 'PolicyRefused', `has ${MAX_STORED_BYTES + 1} bytes as JSON`);
@@ -89,7 +89,7 @@ test('a policy whose kept copy is one byte too large is refused with its size', 
 });
 
 test('a tenant cannot make our ConfigMap too large to be repaired', async () => {
-  await s.fleet.createPolicy('large', rulesOfSize(MIB - 1));
+  await s.fleet.createPolicy('large', buildRulesWithSize(MIB - 1));
   await s.deliver('large', 'large');
   const uid = '0'.repeat(250);
   const ownerReferences = Array.from({ length: 3_800 }, (_, i) => ({

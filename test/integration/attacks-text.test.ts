@@ -27,7 +27,7 @@ afterAll(async () => {
   await s.stop();
 });
 
-async function named(cluster: string, auditPolicy: string): Promise<void> {
+async function createCluster(cluster: string, auditPolicy: string): Promise<void> {
   await s.fleet.createRelease(cluster);
   await s.fleet.createDeployment(cluster, { auditPolicy });
 }
@@ -37,13 +37,13 @@ const annotate = (path: string, annotations: Record<string, string>) =>
 
 /** Rows of cluster name, reason of the condition that quotes the hostile text, and function that writes the text. */
 const ROWS: [string, string, (cluster: string) => Promise<unknown>][] = [
-  ['reference', 'InvalidReference', (cluster) => named(cluster, NASTY)],
+  ['reference', 'InvalidReference', (cluster) => createCluster(cluster, NASTY)],
   [
     'level',
     'PolicyRefused',
     async (cluster) => {
       await s.fleet.createPolicy('nasty-level', [{ level: NASTY }]);
-      await named(cluster, 'nasty-level');
+      await createCluster(cluster, 'nasty-level');
     },
   ],
   [
@@ -51,7 +51,7 @@ const ROWS: [string, string, (cluster: string) => Promise<unknown>][] = [
     'PolicyRefused',
     async (cluster) => {
       await s.fleet.createPolicy('nasty-field', [{ level: 'None', [NASTY]: NASTY }]);
-      await named(cluster, 'nasty-field');
+      await createCluster(cluster, 'nasty-field');
     },
   ],
   [
@@ -59,14 +59,14 @@ const ROWS: [string, string, (cluster: string) => Promise<unknown>][] = [
     'PolicyRefused',
     async (cluster) => {
       await s.fleet.createPolicy('long-level', [{ level: NASTY.repeat(2_000) }]);
-      await named(cluster, 'long-level');
+      await createCluster(cluster, 'long-level');
     },
   ],
   [
     'version',
     'Succeeded',
     async (cluster) => {
-      await named(cluster, 'metadata');
+      await createCluster(cluster, 'metadata');
       await annotate(clusterDeployments(s.namespace, cluster), {
         'auditpolicy.dev/kubernetes-version': NASTY,
       });
@@ -79,7 +79,7 @@ const ROWS: [string, string, (cluster: string) => Promise<unknown>][] = [
     'region',
     'RemoteTargetUnsupported',
     async (cluster) => {
-      await named(cluster, 'metadata');
+      await createCluster(cluster, 'metadata');
       await s.api.patchStatus(clusterDeployments(s.namespace, cluster), { region: NASTY.repeat(2_000) });
     },
   ],
@@ -88,7 +88,7 @@ const ROWS: [string, string, (cluster: string) => Promise<unknown>][] = [
     'ChangeHeld',
     async (cluster) => {
       await s.fleet.createPolicy('nasty-hold', METADATA_RULES);
-      await named(cluster, 'nasty-hold');
+      await createCluster(cluster, 'nasty-hold');
       await s.waitFor(cluster, 'True', 'Succeeded');
       await annotate(auditPolicies(s.namespace, 'nasty-hold'), { 'auditpolicy.dev/propagation': NASTY });
       await s.fleet.editPolicy('nasty-hold', [{ level: 'None' }]);

@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => s.stop());
 
-async function cluster(name: string, version: string | undefined, auditPolicy?: string): Promise<void> {
+async function createCluster(name: string, version: string | undefined, auditPolicy?: string): Promise<void> {
   await s.fleet.createRelease(name);
   await s.waitUntilSettled(name);
   await s.fleet.createDeployment(name);
@@ -25,10 +25,10 @@ async function cluster(name: string, version: string | undefined, auditPolicy?: 
 }
 
 test('a policy that needs the newest Kubernetes is deployed there, and refused for older clusters', async () => {
-  await cluster('v1-34', 'v1.34.4', 'newest');
-  await cluster('v1-35', 'v1.35.4+k0s.0', 'newest');
-  await cluster('v1-36', 'v1.36.3', 'newest');
-  await cluster('unknown', undefined, 'newest');
+  await createCluster('v1-34', 'v1.34.4', 'newest');
+  await createCluster('v1-35', 'v1.35.4+k0s.0', 'newest');
+  await createCluster('v1-36', 'v1.36.3', 'newest');
+  await createCluster('unknown', undefined, 'newest');
   await s.waitFor('v1-36', 'True', 'Succeeded', 'Checked for Kubernetes 1.36.');
   await s.waitFor('v1-34', 'False', 'PolicyUnfit', 'not supported by kube-apiserver 1.34');
   await s.waitFor('v1-35', 'False', 'PolicyUnfit', 'not supported by kube-apiserver 1.35');
@@ -45,8 +45,8 @@ test('a policy that needs the newest Kubernetes is deployed there, and refused f
 });
 
 test('an edit that needs the newest Kubernetes: older clusters keep the deployed policy', async () => {
-  await cluster('stays', 'v1.35.0', 'edited');
-  await cluster('follows', 'v1.36.0', 'edited');
+  await createCluster('stays', 'v1.35.0', 'edited');
+  await createCluster('follows', 'v1.36.0', 'edited');
   for (const name of ['stays', 'follows']) {
     await s.waitFor(name, 'True', 'Succeeded');
     await s.waitUntilSettled(name);

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { PlanSettings } from '../../src/operator/plan/types.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { dig } from '../support/json.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts';
@@ -15,7 +15,7 @@ const REQUEST = '61d03756';
 
 const time = new TimeLapse();
 
-const names = (count: number): string[] =>
+const clusterNames = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => `c-${String(i).padStart(2, '0')}`);
 
 async function start(
@@ -29,7 +29,7 @@ async function start(
     settings: { maxConcurrentChanges, ...settings },
   });
   await s.fleet.createPolicy('p', METADATA_RULES);
-  await Promise.all(names(clusters).map((name) => s.deliver(name, 'p')));
+  await Promise.all(clusterNames(clusters).map((name) => s.deliver(name, 'p')));
   return s;
 }
 
@@ -51,7 +51,7 @@ test('an edit rolls out to one cluster first, then to at most three at a time, u
   const s = await start('bounded', 3, 14);
   try {
     await s.pauseFlux();
-    const flux = fluxStandIn(s.api).run({ namespace: s.namespace, intervalMs: 30, upgradeMs: 150 });
+    const flux = createFluxStandIn(s.api).run({ namespace: s.namespace, intervalMs: 30, upgradeMs: 150 });
     const writes = s.operator.writes.length;
     await s.fleet.editPolicy('p', REQUEST_RULES);
     let most = 0;
@@ -65,9 +65,9 @@ test('an edit rolls out to one cluster first, then to at most three at a time, u
       { intervalMs: 10 },
     );
     expect(most).toBe(3);
-    for (const name of names(14)) await s.waitFor(name, 'True', 'Succeeded');
+    for (const name of clusterNames(14)) await s.waitFor(name, 'True', 'Succeeded');
     const applied = s.writesSince(writes).filter((write) => write.startsWith('apply HelmRelease/'));
-    expect(applied.toSorted()).toEqual(names(14).map((name) => `apply HelmRelease/${name}`));
+    expect(applied.toSorted()).toEqual(clusterNames(14).map((name) => `apply HelmRelease/${name}`));
     await flux.stop();
   } finally {
     await s.stop();
@@ -81,22 +81,22 @@ describe('while the limit of concurrent changes is reached', () => {
     await s.pauseFlux();
     await s.fleet.editPolicy('p', REQUEST_RULES);
     await eventually(async () => {
-      if ((await waiting()).length !== 2) throw new Error('not two wait yet');
+      if ((await listWaiting()).length !== 2) throw new Error('not two wait yet');
     });
   });
   afterAll(() => s.stop());
 
-  const waiting = async (reasonsOf = ['ChangeQueued']): Promise<string[]> => {
+  const listWaiting = async (waitReasons = ['ChangeQueued']): Promise<string[]> => {
     const reasons = await Promise.all(
-      names(3).map(async (name) =>
-        reasonsOf.includes((await s.condition(name))?.reason ?? '') ? [name] : [],
+      clusterNames(3).map(async (name) =>
+        waitReasons.includes((await s.condition(name))?.reason ?? '') ? [name] : [],
       ),
     );
     return reasons.flat();
   };
 
   test('a restarted operator still respects the limit', async () => {
-    const [name = ''] = await waiting();
+    const [name = ''] = await listWaiting();
     await s.restartOperator();
     const from = await s.settledWrites();
     expect(s.writesSince(from)).toEqual([]);
@@ -104,12 +104,12 @@ describe('while the limit of concurrent changes is reached', () => {
   });
 
   test('a failed rollout halts that policy, while another policy may roll out', async () => {
-    const [first = '', second = ''] = await waiting();
-    const failed = names(3).find((name) => name !== first && name !== second) ?? '';
+    const [first = '', second = ''] = await listWaiting();
+    const failed = clusterNames(3).find((name) => name !== first && name !== second) ?? '';
     const planes = new ControlPlanes(s.api, s.namespace);
     await planes.create(failed, 'OtherControlPlane');
-    await planes.down(failed);
-    await time.until(s, failed, 'RolloutFailed');
+    await planes.takeDown(failed);
+    await time.skipUntil(s, failed, 'RolloutFailed');
     await s.waitFor(failed, 'False', 'RolloutFailed', 'its API server has not answered since');
     for (const name of [first, second]) await s.waitFor(name, 'False', 'ChangeHalted', `"${failed}"`);
     await s.fleet.createPolicy('other', NONE_FOR_BOB);
@@ -119,8 +119,8 @@ describe('while the limit of concurrent changes is reached', () => {
   });
 
   test('a rollout stays halted after the failed cluster is deleted, until the policy is edited', async () => {
-    const second = (await waiting(['ChangeHalted']))[0] ?? '';
-    const failed = (await waiting(['RolloutFailed']))[0] ?? '';
+    const second = (await listWaiting(['ChangeHalted']))[0] ?? '';
+    const failed = (await listWaiting(['RolloutFailed']))[0] ?? '';
     await s.api.delete(clusterDeployments(s.namespace, failed));
     await s.settledWrites();
     await s.waitFor(second, 'False', 'ChangeHalted');
@@ -159,11 +159,13 @@ test('a half-written change is reverted, and does not count towards the limit', 
     await s.waitForContent('c-11', 'level: Metadata');
     await eventually(async () => {
       expect(await sample(s, REQUEST)).toEqual({ named: 1, rolling: 1 });
-      const reasons = await Promise.all(names(12).map(async (name) => (await s.condition(name))?.reason));
+      const reasons = await Promise.all(
+        clusterNames(12).map(async (name) => (await s.condition(name))?.reason),
+      );
       expect(reasons.filter((reason) => reason === 'ChangeQueued')).toHaveLength(11);
     });
     s.resumeFlux();
-    for (const name of names(12)) await s.waitForHash(name, REQUEST);
+    for (const name of clusterNames(12)) await s.waitForHash(name, REQUEST);
   } finally {
     await s.stop();
   }
@@ -179,8 +181,8 @@ test('a rollout that misses its deadline counts as failed, and another policy ma
     await eventually(async () => expect(await sample(s, REQUEST)).toEqual({ named: 1, rolling: 1 }));
     const [first, second] = (await s.hash('c-00')) === REQUEST ? ['c-00', 'c-01'] : ['c-01', 'c-00'];
     await planes.create(first, 'OtherControlPlane');
-    await planes.rolled(first, 'OtherControlPlane', false);
-    await time.until(s, first, 'RolloutFailed');
+    await planes.setRolledOut(first, 'OtherControlPlane', false);
+    await time.skipUntil(s, first, 'RolloutFailed');
     await s.waitFor(second, 'False', 'ChangeHalted', 'it has not finished');
     await s.fleet.setReference(second, 'other');
     await eventually(async () => expect(await s.hash(second)).not.toBe(METADATA));
@@ -193,9 +195,11 @@ test('ten edits during a rollout: each cluster ends with the newest, after at mo
   const s = await start('edited-often', 2, 4);
   try {
     await s.pauseFlux();
-    const generations = () =>
-      Promise.all(names(4).map(async (name) => (await s.fleet.release(name)).metadata.generation ?? 0));
-    const before = await generations();
+    const readGenerations = () =>
+      Promise.all(
+        clusterNames(4).map(async (name) => (await s.fleet.release(name)).metadata.generation ?? 0),
+      );
+    const before = await readGenerations();
     for (let edit = 0; edit < 9; edit += 1) {
       await s.fleet.editPolicy('p', [
         { level: 'None', users: [`user-${String(edit)}`] },
@@ -204,11 +208,11 @@ test('ten edits during a rollout: each cluster ends with the newest, after at mo
     }
     await s.fleet.editPolicy('p', REQUEST_RULES);
     s.resumeFlux();
-    for (const name of names(4)) {
+    for (const name of clusterNames(4)) {
       await s.waitForHash(name, REQUEST);
       await s.waitFor(name, 'True', 'Succeeded');
     }
-    const after = await generations();
+    const after = await readGenerations();
     for (const [index, generation] of after.entries()) {
       expect(generation - (before[index] ?? 0)).toBeLessThanOrEqual(2);
     }
@@ -227,7 +231,7 @@ describe('auditpolicy.dev/propagation', () => {
   test('Hold: an edit reaches only new clusters, and the status of the policy reports the hold', async () => {
     await propagate(s, 'Hold');
     await s.fleet.editPolicy('p', REQUEST_RULES);
-    for (const name of names(3)) {
+    for (const name of clusterNames(3)) {
       await s.waitFor(name, 'False', 'ChangeHeld', 'auditpolicy.dev/propagation is Hold');
       expect(await s.hash(name)).toBe(METADATA);
     }
@@ -255,9 +259,9 @@ describe('auditpolicy.dev/propagation', () => {
   test('Immediate: all clusters change at once, beyond the limit of concurrent changes', async () => {
     await s.pauseFlux();
     await propagate(s, 'Immediate');
-    for (const name of names(3)) await s.waitForHash(name, REQUEST);
+    for (const name of clusterNames(3)) await s.waitForHash(name, REQUEST);
     s.resumeFlux();
-    for (const name of names(3)) await s.waitFor(name, 'True', 'Succeeded');
+    for (const name of clusterNames(3)) await s.waitFor(name, 'True', 'Succeeded');
     expect((await s.configMap('c-00'))?.metadata.annotations).toMatchObject({
       'auditpolicy.dev/policy': 'p',
     });
@@ -269,12 +273,12 @@ describe('auditpolicy.dev/propagation', () => {
       metadata: { annotations: { 'auditpolicy.dev/propagation': 'Immediate' } },
       spec: { policy: { rules: NONE_FOR_BOB } },
     });
-    for (const name of names(3)) await s.waitFor(name, 'True', 'Succeeded');
+    for (const name of clusterNames(3)) await s.waitFor(name, 'True', 'Succeeded');
     await s.api.mergePatch(auditPolicies(s.namespace, 'p'), {
       metadata: { annotations: { 'auditpolicy.dev/propagation': 'Hold' } },
       spec: { policy: { rules: METADATA_RULES } },
     });
-    for (const name of names(3)) await s.waitFor(name, 'False', 'ChangeHeld');
+    for (const name of clusterNames(3)) await s.waitFor(name, 'False', 'ChangeHeld');
     expect(await sample(s, METADATA)).toEqual({ named: 0, rolling: 0 });
   });
 });
@@ -286,13 +290,13 @@ describe('reconcile.fluxcd.io/requestedAt', () => {
   });
   afterAll(() => s.stop());
 
-  const ask = (path: string, value: string) =>
+  const requestReconcile = (path: string, value: string) =>
     s.api.mergePatch(path, { metadata: { annotations: { 'reconcile.fluxcd.io/requestedAt': value } } });
 
   test('on a ClusterDeployment: the operator reads the objects again, and writes nothing', async () => {
     const from = await s.settledWrites();
     const exchanges = s.operator.exchanges.length;
-    await ask(clusterDeployments(s.namespace, 'c-00'), '2026-11-21T10:00:00Z');
+    await requestReconcile(clusterDeployments(s.namespace, 'c-00'), '2026-11-21T10:00:00Z');
     await eventually(() => {
       const gets = s.operator.exchanges
         .slice(exchanges)
@@ -308,7 +312,7 @@ describe('reconcile.fluxcd.io/requestedAt', () => {
   });
 
   test('on a policy: the status shows the handled request', async () => {
-    await ask(auditPolicies(s.namespace, 'p'), '2026-11-21T10:00:01Z');
+    await requestReconcile(auditPolicies(s.namespace, 'p'), '2026-11-21T10:00:01Z');
     await eventually(async () => {
       const policy = await s.api.get(auditPolicies(s.namespace, 'p'));
       expect(policy.status?.lastHandledReconcileAt).toBe('2026-11-21T10:00:01Z');
@@ -326,7 +330,7 @@ test('an edit rolls out in waves after a hold or a pause has ended', async () =>
       await annotate(clusterDeployments(s.namespace, name), { 'auditpolicy.dev/wave': '1' });
     await annotate(policy, { 'auditpolicy.dev/soak': '30m', 'auditpolicy.dev/propagation': 'Hold' });
     await s.fleet.editPolicy('p', REQUEST_RULES);
-    for (const name of names(4)) await s.waitFor(name, 'False', 'ChangeHeld');
+    for (const name of clusterNames(4)) await s.waitFor(name, 'False', 'ChangeHeld');
     await annotate(policy, { 'auditpolicy.dev/propagation': null });
     for (const name of ['c-00', 'c-01']) await s.waitForHash(name, REQUEST);
     for (const name of ['c-02', 'c-03']) {
@@ -335,7 +339,7 @@ test('an edit rolls out in waves after a hold or a pause has ended', async () =>
     }
     await annotate(policy, { 'auditpolicy.dev/paused': 'true' });
     await s.fleet.editPolicy('p', NONE_FOR_BOB);
-    for (const name of names(4)) await s.waitFor(name, 'False', 'Paused');
+    for (const name of clusterNames(4)) await s.waitFor(name, 'False', 'Paused');
     await annotate(policy, { 'auditpolicy.dev/paused': null });
     for (const name of ['c-02', 'c-03']) {
       await s.waitFor(name, 'False', 'ChangeQueued', 'Wave 1 waits');

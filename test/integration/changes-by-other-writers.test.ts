@@ -12,13 +12,13 @@ beforeAll(async () => {
 afterAll(() => s.stop());
 
 test('a paused cluster whose ConfigMap was changed no longer counts as deployed', async () => {
-  const inPlace = (count: number) =>
+  const waitForUpToDateCount = (count: number) =>
     eventually(async () => {
       const { status } = await s.api.get(auditPolicies(s.namespace, 'p'));
       expect(status).toMatchObject({ clusters: 1, clustersInPlace: count });
     });
   await s.deliver('counted', 'p');
-  await inPlace(1);
+  await waitForUpToDateCount(1);
   const pause = (value: string | null) =>
     s.api.mergePatch(clusterDeployments(s.namespace, 'counted'), {
       metadata: { annotations: { 'auditpolicy.dev/paused': value } },
@@ -27,15 +27,15 @@ test('a paused cluster whose ConfigMap was changed no longer counts as deployed'
   await s.waitFor('counted', 'True', 'Paused');
   await s.writesAfterQuiet(2_500);
   await s.api.mergePatch(configMaps(s.namespace, 'counted-audit-policy'), { data: { policy: 'x' } });
-  await inPlace(0);
+  await waitForUpToDateCount(0);
   await pause(null);
-  await inPlace(1);
+  await waitForUpToDateCount(1);
 });
 
 test('clearing the reference works after another writer has removed the condition', async () => {
   await s.deliver('silenced', 'p');
   const path = clusterDeployments(s.namespace, 'silenced');
-  const silence = async () => {
+  const removeCondition = async () => {
     const { status } = await s.api.get(path);
     const others = (dig(status, 'conditions') as unknown[]).filter(
       (entry) => asRecord(entry, 'condition').type !== 'ClusterAuditPolicyReady',
@@ -45,7 +45,7 @@ test('clearing the reference works after another writer has removed the conditio
   for (let turn = 0; turn < 3; turn += 1) {
     await s.waitFor('silenced', 'True', 'Succeeded');
     await s.settledWrites();
-    await silence();
+    await removeCondition();
     await s.settledWrites();
   }
   expect(await s.condition('silenced')).toBeUndefined();

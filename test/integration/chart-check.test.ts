@@ -1,25 +1,35 @@
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { runProgram } from '../../src/cli/program.ts';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../support/api.ts';
-import { CHART, NAMESPACE, RELEASE, idOf, manifests, only, pathOf, set, template } from '../support/chart.ts';
+import {
+  CHART,
+  NAMESPACE,
+  RELEASE,
+  formatId,
+  parseManifests,
+  findOnly,
+  manifestPath,
+  set,
+  renderChart,
+} from '../support/chart.ts';
 import { eventually } from '../support/eventually.ts';
-import { helmRelease, type HelmRelease } from '../support/helm-release.ts';
+import { createHelmRelease, type HelmRelease } from '../support/helm-release.ts';
 import { installCrdFiles } from '../support/install-crds.ts';
 import { asArray, asString, dig } from '../support/json.ts';
 import { clusterRoles, namespaces, serviceAccounts } from '../support/kinds.ts';
-import { serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createKubeconfig } from '../support/namespace.ts';
 import { runHelm } from '../support/run-helm.ts';
 
 const SERVED = ['k0rdent.mirantis.com/v1beta1/ClusterDeployment', 'helm.toolkit.fluxcd.io/v2/HelmRelease'];
 
 describe('the chart runs the check after an install', () => {
-  const jobs = async (served: string[], values = {}): Promise<number> => {
+  const countJobs = async (served: string[], values = {}): Promise<number> => {
     const flags = served.flatMap((kind) => ['--api-versions', kind]);
-    return (await template([...flags, ...set(values)])).filter(({ kind }) => kind === 'Job').length;
+    return (await renderChart([...flags, ...set(values)])).filter(({ kind }) => kind === 'Job').length;
   };
 
   test.each([
@@ -33,7 +43,7 @@ describe('the chart runs the check after an install', () => {
     ['not in a dry run, which trusts no webhook', SERVED, { 'manager.dryRun': true }, 0],
     ['not without a Lease', SERVED, { 'leaderElection.enabled': false, replicaCount: 1 }, 0],
   ])('%s', async (_, served, values, expected) => {
-    expect(await jobs(served, values)).toBe(expected);
+    expect(await countJobs(served, values)).toBe(expected);
   });
 });
 
@@ -45,8 +55,8 @@ describe('the check as its Job runs it', () => {
   beforeAll(async () => {
     controlPlane = await startControlPlane();
     api = await apiFromKubeconfig(controlPlane.kubeconfig);
-    release = helmRelease(controlPlane.kubeconfig);
-    await installCrdFiles(api, await upstreamCrds());
+    release = createHelmRelease(controlPlane.kubeconfig);
+    await installCrdFiles(api, await fetchUpstreamCrds());
     await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fleet' } });
   });
   afterAll(async () => {
@@ -65,13 +75,13 @@ describe('the check as its Job runs it', () => {
         'webhook.timeoutSeconds': 1,
         ...values,
       });
-      const hooks = manifests(
+      const hooks = parseManifests(
         await runHelm(['get', 'hooks', RELEASE, '-n', NAMESPACE], controlPlane.kubeconfig),
       );
-      const job = only(hooks, 'Job');
+      const job = findOnly(hooks, 'Job');
       // No kubelet runs the Job, and no controller would finish its deletion. So the Job is only a dry run.
       for (const each of hooks)
-        await api.apply(pathOf(each), each, {
+        await api.apply(manifestPath(each), each, {
           fieldManager: 'helm',
           fieldValidation: 'Strict',
           dryRun: each === job,
@@ -81,7 +91,7 @@ describe('the check as its Job runs it', () => {
       );
 
       const args = asArray(dig(job, 'spec', 'template', 'spec', 'containers', 0, 'args'), 'args').map(String);
-      const found = await findings([...args, '--wait=0s']);
+      const found = await runCheck([...args, '--wait=0s']);
       const messages = found.map((finding) => String(dig(finding, 'message')));
       expect(messages.filter((message) => message.includes('no permission'))).toEqual([]);
       expect(messages).toContainEqual(
@@ -102,8 +112,8 @@ describe('the check as its Job runs it', () => {
       ]);
 
       await release.uninstall();
-      for (const each of hooks) await api.delete(pathOf(each));
-      expect(hooks.map(idOf)).toContain(`ServiceAccount ${NAMESPACE}/${RELEASE}-check`);
+      for (const each of hooks) await api.delete(manifestPath(each));
+      expect(hooks.map(formatId)).toContain(`ServiceAccount ${NAMESPACE}/${RELEASE}-check`);
     },
   );
 
@@ -145,14 +155,14 @@ describe('the check as its Job runs it', () => {
     expect(notes).toContain(
       'The ClusterDeployment CRD drops spec.auditPolicy, so no cluster can reference a policy.',
     );
-    const hooks = manifests(
+    const hooks = parseManifests(
       await runHelm(['get', 'hooks', RELEASE, '-n', NAMESPACE], controlPlane.kubeconfig),
     );
-    const job = only(hooks, 'Job');
+    const job = findOnly(hooks, 'Job');
     for (const each of hooks.filter((hook) => hook !== job))
-      await api.apply(pathOf(each), each, { fieldManager: 'helm' });
+      await api.apply(manifestPath(each), each, { fieldManager: 'helm' });
     const args = asArray(dig(job, 'spec', 'template', 'spec', 'containers', 0, 'args'), 'args').map(String);
-    const found = await findings([...args, '--wait=0s']);
+    const found = await runCheck([...args, '--wait=0s']);
     expect(found).toContainEqual({
       check: 'reference',
       status: 'info',
@@ -163,11 +173,11 @@ describe('the check as its Job runs it', () => {
     const wrong = found.filter((finding) => dig(finding, 'status') === 'failed');
     expect(wrong.map((finding) => dig(finding, 'check'))).toEqual(['operator']);
     await release.uninstall();
-    for (const each of hooks) await api.delete(pathOf(each));
+    for (const each of hooks) await api.delete(manifestPath(each));
   });
 
-  async function findings(args: string[]): Promise<unknown[]> {
-    const kubeconfig = await serviceAccountKubeconfig(api, NAMESPACE, `${RELEASE}-check`);
+  async function runCheck(args: string[]): Promise<unknown[]> {
+    const kubeconfig = await createKubeconfig(api, NAMESPACE, `${RELEASE}-check`);
     let out = '';
     let err = '';
     await runProgram([...args, '-o', 'json'], {

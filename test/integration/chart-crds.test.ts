@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { type Api, apiFromKubeconfig, type KubeObject } from '../support/api.ts';
-import { NAMESPACE, RELEASE, idOf, set, template } from '../support/chart.ts';
+import { NAMESPACE, RELEASE, formatId, set, renderChart } from '../support/chart.ts';
 import { eventually } from '../support/eventually.ts';
-import { helmRelease, type HelmRelease } from '../support/helm-release.ts';
+import { createHelmRelease, type HelmRelease } from '../support/helm-release.ts';
 import { asRecord, dig } from '../support/json.ts';
 import { auditPolicies, clusterDeployments, crds } from '../support/kinds.ts';
 import { readDocuments } from '../support/read-documents.ts';
@@ -37,8 +37,8 @@ beforeAll(async () => {
   await writeFile(join(folder, 'Chart.yaml'), `apiVersion: v2\nname: ${KCM}\nversion: 1.10.0\n`);
   controlPlane = await startControlPlane();
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
-  release = helmRelease(controlPlane.kubeconfig);
-  kcm = helmRelease(controlPlane.kubeconfig, folder, KCM, KCM_NAMESPACE);
+  release = createHelmRelease(controlPlane.kubeconfig);
+  kcm = createHelmRelease(controlPlane.kubeconfig, folder, KCM, KCM_NAMESPACE);
 });
 afterAll(async () => {
   api.close();
@@ -46,7 +46,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 /** Returns the Helm release that owns a CRD, or null if it has no owner. */
-async function ownerOf(name: string): Promise<unknown> {
+async function readOwner(name: string): Promise<unknown> {
   return (await api.get(crds(name))).metadata.annotations?.[OWNER] ?? null;
 }
 
@@ -73,14 +73,14 @@ async function createPolicy(name: string, content: object = RULES): Promise<unkn
 describe('ownership of the CRDs', () => {
   test('installed before KCM: the chart owns the ClusterAuditPolicy CRD until KCM takes it over', async () => {
     await release.install();
-    expect([await ownerOf(POLICIES), await isOurs(), await api.find(crds(CLUSTERS))]).toEqual([
+    expect([await readOwner(POLICIES), await isOurs(), await api.find(crds(CLUSTERS))]).toEqual([
       RELEASE,
       true,
       undefined,
     ]);
     await createPolicy('older');
     await release.upgrade({ replicaCount: 3 });
-    expect([await ownerOf(POLICIES), await isOurs()]).toEqual([RELEASE, true]);
+    expect([await readOwner(POLICIES), await isOurs()]).toEqual([RELEASE, true]);
 
     await expect(kcm.install()).rejects.toThrow(
       new RegExp(`CustomResourceDefinition "${POLICIES}" .* cannot be imported`),
@@ -88,37 +88,37 @@ describe('ownership of the CRDs', () => {
     const annotations = { [OWNER]: KCM, [OWNER_NAMESPACE]: KCM_NAMESPACE };
     await api.mergePatch(crds(POLICIES), { metadata: { annotations } });
     await kcm.install();
-    expect([await ownerOf(POLICIES), await isOurs()]).toEqual([KCM, false]);
+    expect([await readOwner(POLICIES), await isOurs()]).toEqual([KCM, false]);
 
     await release.upgrade();
-    expect([await ownerOf(POLICIES), await isOurs()]).toEqual([KCM, false]);
+    expect([await readOwner(POLICIES), await isOurs()]).toEqual([KCM, false]);
     await kcm.upgrade();
     // A revision from before the hand-over has another owner, and Helm does not go back to it.
     await expect(release.rollback(1)).rejects.toThrow(/no CustomResourceDefinition with the name/);
-    expect([await ownerOf(POLICIES), await isOurs()]).toEqual([KCM, false]);
+    expect([await readOwner(POLICIES), await isOurs()]).toEqual([KCM, false]);
     await release.upgrade({ replicaCount: 1 });
     await release.uninstall();
-    expect([await ownerOf(POLICIES), await isOurs()]).toEqual([KCM, false]);
+    expect([await readOwner(POLICIES), await isOurs()]).toEqual([KCM, false]);
     expect(await api.find(auditPolicies(NAMESPACE, 'older'))).toBeDefined();
   });
 
   test('installed after KCM: the chart never changes the ClusterAuditPolicy CRD of KCM', async () => {
     const { metadata } = await api.get(crds(POLICIES));
-    const untouched = async (): Promise<void> => {
+    const expectUntouched = async (): Promise<void> => {
       expect((await api.get(crds(POLICIES))).metadata.generation).toBe(metadata.generation);
       expect((await api.get(crds(POLICIES))).metadata.annotations).toEqual(metadata.annotations);
     };
     await release.install();
-    await untouched();
-    expect(await ownerOf(REPORTS)).toBe(RELEASE);
+    await expectUntouched();
+    expect(await readOwner(REPORTS)).toBe(RELEASE);
     await kcm.upgrade();
     await release.upgrade({ replicaCount: 3 });
-    await untouched();
+    await expectUntouched();
     await release.rollback(1);
-    await untouched();
+    await expectUntouched();
     await release.uninstall();
-    await untouched();
-    expect(await ownerOf(REPORTS)).toBe(RELEASE);
+    await expectUntouched();
+    expect(await readOwner(REPORTS)).toBe(RELEASE);
   });
 
   test('k0rdent CRDs of another owner: the install fails and names the value to set', async () => {
@@ -131,7 +131,7 @@ describe('ownership of the CRDs', () => {
     );
     // The refused installs have created nothing, not even a failed Helm release.
     await release.install({ 'crds.k0rdent': 'never' });
-    expect([await ownerOf(POLICIES), await ownerOf(CLUSTERS)]).toEqual([KCM, KCM]);
+    expect([await readOwner(POLICIES), await readOwner(CLUSTERS)]).toEqual([KCM, KCM]);
     await release.uninstall();
   });
 
@@ -142,12 +142,12 @@ describe('ownership of the CRDs', () => {
       /clusterauditreports\.auditpolicy\.dev: belongs to an installation without Helm\. Set crds\.own=false/,
     );
     await release.install({ 'crds.own': false });
-    expect(await ownerOf(REPORTS)).toBeNull();
+    expect(await readOwner(REPORTS)).toBeNull();
     // The error message names this label and these annotations, which give the CRD to this Helm release.
     const annotations = { [OWNER]: RELEASE, [OWNER_NAMESPACE]: NAMESPACE };
     await api.mergePatch(crds(REPORTS), { metadata: { annotations, labels: { [MANAGED_BY]: 'Helm' } } });
     await release.upgrade();
-    expect(await ownerOf(REPORTS)).toBe(RELEASE);
+    expect(await readOwner(REPORTS)).toBe(RELEASE);
     expect((await api.get(crds(REPORTS))).metadata.annotations?.[KEEP]).toBe('keep');
   });
 
@@ -163,15 +163,15 @@ describe('ownership of the CRDs', () => {
       ]);
     });
     await release.upgrade();
-    expect([await ownerOf(POLICIES), await isOurs()]).toEqual([RELEASE, true]);
+    expect([await readOwner(POLICIES), await isOurs()]).toEqual([RELEASE, true]);
   });
 
   test('without KCM the chart can install both k0rdent CRDs, and a later upgrade keeps them', async () => {
     await release.upgrade({ 'crds.k0rdent': 'always', 'crds.standaloneClusterDeployment': true });
-    expect([await ownerOf(POLICIES), await ownerOf(CLUSTERS)]).toEqual([RELEASE, RELEASE]);
+    expect([await readOwner(POLICIES), await readOwner(CLUSTERS)]).toEqual([RELEASE, RELEASE]);
     await release.upgrade({ 'crds.k0rdent': 'never' });
     // The chart no longer renders the CRDs, but Helm keeps them.
-    expect([await ownerOf(POLICIES), await ownerOf(CLUSTERS)]).toEqual([RELEASE, RELEASE]);
+    expect([await readOwner(POLICIES), await readOwner(CLUSTERS)]).toEqual([RELEASE, RELEASE]);
   });
 });
 
@@ -209,7 +209,7 @@ describe('webhook.enabled=false', () => {
     expect(files).not.toHaveLength(0);
     for (const file of files)
       for (const example of await readDocuments(join(EXAMPLES, file)))
-        expect([file, (await dryRun(contentOf(example))).spec]).toEqual([file, example.spec]);
+        expect([file, (await dryRun(extractPolicy(example))).spec]).toEqual([file, example.spec]);
   });
 
   test('the upgrade to the strict CRD fails while a stored policy is not accepted', async () => {
@@ -256,7 +256,7 @@ test('a CRD without the keep annotation: the upgrade fails instead of deleting t
   await api.mergePatch(crds(POLICIES), { metadata: { annotations: { [KEEP]: 'keep' } } });
   await release.upgrade();
   expect(await api.find(auditPolicies(NAMESPACE, 'kept'))).toBeDefined();
-  expect(await ownerOf(POLICIES)).toBeNull();
+  expect(await readOwner(POLICIES)).toBeNull();
 });
 
 test.each([
@@ -266,14 +266,14 @@ test.each([
 ])(
   'helm template without a server renders the expected CRDs for crds.k0rdent=%s',
   async (value, expected) => {
-    const all = await template(set({ 'crds.k0rdent': value }));
-    const names = all.map(idOf).filter((id) => id.startsWith('CustomResourceDefinition'));
+    const all = await renderChart(set({ 'crds.k0rdent': value }));
+    const names = all.map(formatId).filter((id) => id.startsWith('CustomResourceDefinition'));
     expect(names.toSorted()).toEqual(
       [...expected, REPORTS].map((name) => `CustomResourceDefinition ${name}`),
     );
   },
 );
 
-function contentOf(example: unknown): object {
+function extractPolicy(example: unknown): object {
   return asRecord(dig(example, 'spec', 'policy'), 'spec.policy');
 }

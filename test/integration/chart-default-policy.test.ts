@@ -1,11 +1,11 @@
 import { ANNOTATION_DEFAULT, K0RDENT_API_VERSION } from '../../src/api/names.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { type Api, apiFromKubeconfig, type KubeObject } from '../support/api.ts';
-import { idOf, set, template } from '../support/chart.ts';
+import { formatId, set, renderChart } from '../support/chart.ts';
 import { runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, policyManifest } from '../support/fleet.ts';
-import { helmRelease, type HelmRelease } from '../support/helm-release.ts';
+import { createHelmRelease, type HelmRelease } from '../support/helm-release.ts';
 import { installCrds } from '../support/install-crds.ts';
 import { asRecord, dig } from '../support/json.ts';
 import { auditPolicies, clusterDeployments, namespaces } from '../support/kinds.ts';
@@ -31,16 +31,16 @@ function cluster(name: string, spec: object = {}, metadata: object = {}) {
   };
 }
 
-async function policyOf(written: Promise<KubeObject>): Promise<unknown> {
+async function readPolicyName(written: Promise<KubeObject>): Promise<unknown> {
   return dig(await written, 'spec', 'auditPolicy');
 }
 
 test('before Kubernetes 1.36 the chart refuses defaultPolicy, and takes requirePolicy', async () => {
   const old = ['--kube-version', 'v1.35.4-eks-1'];
-  await expect(template([...old, ...set({ defaultPolicy: 'baseline' })])).rejects.toThrow(
+  await expect(renderChart([...old, ...set({ defaultPolicy: 'baseline' })])).rejects.toThrow(
     'defaultPolicy: needs Kubernetes 1.36 or newer, so on v1.35.4 set requirePolicy=true instead',
   );
-  expect((await template([...old, ...set({ requirePolicy: true })])).map(idOf)).toContain(
+  expect((await renderChart([...old, ...set({ requirePolicy: true })])).map(formatId)).toContain(
     'ValidatingAdmissionPolicy audit-policy-operator-required',
   );
 });
@@ -55,10 +55,12 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
   const probe = (namespace: string) =>
     api.create(clusterDeployments(namespace), cluster('probe'), { dryRun: true });
   // The API server loads a new admission policy in the background.
-  const untilRefused = (namespace: string) =>
+  const waitUntilDenied = (namespace: string) =>
     eventually(() => expect(probe(namespace)).rejects.toThrow(REFUSAL));
-  const untilFilledIn = (namespace: string) =>
-    eventually(async () => expect(await policyOf(probe(namespace))).toBe('baseline'), { timeoutMs: 60_000 });
+  const waitUntilDefaulted = (namespace: string) =>
+    eventually(async () => expect(await readPolicyName(probe(namespace))).toBe('baseline'), {
+      timeoutMs: 60_000,
+    });
   const patch = (name: string, body: object) => api.mergePatch(clusterDeployments('fleet', name), body);
   const clear = (name: string, metadata = {}) => patch(name, { metadata, spec: { auditPolicy: null } });
   const apply = (name: string, spec = {}) =>
@@ -70,7 +72,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
   beforeAll(async () => {
     controlPlane = await startControlPlane();
     api = await apiFromKubeconfig(controlPlane.kubeconfig);
-    release = helmRelease(controlPlane.kubeconfig);
+    release = createHelmRelease(controlPlane.kubeconfig);
     await installCrds(api, crds);
     for (const name of ['fleet', 'bare', 'unwatched'])
       await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
@@ -87,39 +89,39 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
   /** Declares the tests that must pass with either value. */
   function testExemptions(prefix: string): void {
     test('an own choice wins', async () => {
-      expect(await policyOf(create(cluster(`${prefix}-own`, OWN)))).toBe('own');
+      expect(await readPolicyName(create(cluster(`${prefix}-own`, OWN)))).toBe('own');
     });
 
     test('an existing cluster without a policy can be edited, and gets none', async () => {
-      expect(await policyOf(patch('old', { spec: { template: prefix } }))).toBeUndefined();
-      expect(await policyOf(patch('old', { metadata: { finalizers: null } }))).toBeUndefined();
+      expect(await readPolicyName(patch('old', { spec: { template: prefix } }))).toBeUndefined();
+      expect(await readPolicyName(patch('old', { metadata: { finalizers: null } }))).toBeUndefined();
       await patch('old', { metadata: FINALIZER });
     });
 
     test('a cluster that opts out can be created without a policy, or clear it', async () => {
-      expect(await policyOf(create(cluster(`${prefix}-out`, {}, OPT_OUT)))).toBeUndefined();
+      expect(await readPolicyName(create(cluster(`${prefix}-out`, {}, OPT_OUT)))).toBeUndefined();
       await create(cluster(`${prefix}-leaves`, OWN));
-      expect(await policyOf(clear(`${prefix}-leaves`, OPT_OUT))).toBeUndefined();
+      expect(await readPolicyName(clear(`${prefix}-leaves`, OPT_OUT))).toBeUndefined();
     });
 
     test('a deleted cluster can lose its reference and its finalizer', async () => {
       const name = `${prefix}-deleted`;
       await create(cluster(name, OWN, FINALIZER));
       await api.delete(clusterDeployments('fleet', name));
-      expect(await policyOf(clear(name))).toBeUndefined();
+      expect(await readPolicyName(clear(name))).toBeUndefined();
       await patch(name, { metadata: { finalizers: null } });
       expect(await api.find(clusterDeployments('fleet', name))).toBeUndefined();
     });
 
     test('a namespace that the operator does not watch is left alone', async () => {
-      expect(await policyOf(probe('unwatched'))).toBeUndefined();
+      expect(await readPolicyName(probe('unwatched'))).toBeUndefined();
     });
   }
 
   describe('requirePolicy', () => {
     beforeAll(async () => {
       await release.install({ ...VALUES, requirePolicy: true });
-      await untilRefused('fleet');
+      await waitUntilDenied('fleet');
     });
 
     test('refuses a cluster that references no policy, or loses its reference', async () => {
@@ -138,7 +140,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
   describe('defaultPolicy', () => {
     beforeAll(async () => {
       await release.upgrade({ ...VALUES, defaultPolicy: 'baseline' });
-      await untilFilledIn('fleet');
+      await waitUntilDefaulted('fleet');
       await eventually(() => probe('bare'));
     });
 
@@ -147,7 +149,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
       expect(dig(first, 'spec', 'auditPolicy')).toBe('baseline');
       expect(JSON.stringify(dig(first, 'metadata', 'managedFields'))).not.toContain('auditPolicy');
       expect((await apply('new')).metadata.generation).toBe(first.metadata.generation);
-      expect(await policyOf(create(cluster('empty', { auditPolicy: '' })))).toBe('baseline');
+      expect(await readPolicyName(create(cluster('empty', { auditPolicy: '' })))).toBe('baseline');
     });
 
     test('leaves the rest of the spec as it is', async () => {
@@ -160,19 +162,19 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
 
     test('a reference that is lost by a patch, a replace or a server-side apply becomes the default', async () => {
       await apply('loses', OWN);
-      expect(await policyOf(apply('loses'))).toBe('baseline');
+      expect(await readPolicyName(apply('loses'))).toBe('baseline');
       const { resourceVersion } = (await clear('loses')).metadata;
       const replaced = api.replace(
         clusterDeployments('fleet', 'loses'),
         cluster('loses', {}, { resourceVersion }),
       );
-      expect(await policyOf(replaced)).toBe('baseline');
+      expect(await readPolicyName(replaced)).toBe('baseline');
     });
 
     testExemptions('default');
 
     test('fills in no policy that is missing, and check names the namespace', async () => {
-      expect(await policyOf(create(cluster('early'), 'bare'))).toBeUndefined();
+      expect(await readPolicyName(create(cluster('early'), 'bare'))).toBeUndefined();
       const warning = '► warning: default policy "baseline" is missing in 1 namespace: bare. ';
       expect(await check()).toContain(warning);
       expect(await check('-A')).toContain(warning);
@@ -180,15 +182,15 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
 
     test('with requirePolicy, too, refuses a cluster only where the default is missing', async () => {
       await release.upgrade({ ...VALUES, defaultPolicy: 'baseline', requirePolicy: true });
-      await untilRefused('bare');
-      expect(await policyOf(probe('fleet'))).toBe('baseline');
+      await waitUntilDenied('bare');
+      expect(await readPolicyName(probe('fleet'))).toBe('baseline');
     });
 
     test('a policy that comes after its cluster is not filled in', async () => {
       await api.create(auditPolicies('bare'), policyManifest('baseline', METADATA_RULES));
-      await untilFilledIn('bare');
+      await waitUntilDefaulted('bare');
       const edited = api.mergePatch(clusterDeployments('bare', 'early'), { spec: { template: 'newer' } });
-      expect(await policyOf(edited)).toBeUndefined();
+      expect(await readPolicyName(edited)).toBeUndefined();
       expect(await check()).toContain('✔ default policy "baseline": exists in 2 namespaces\n');
     });
   });

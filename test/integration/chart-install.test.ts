@@ -1,11 +1,20 @@
 import { join } from 'node:path';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../support/api.ts';
-import { NAMESPACE, RELEASE, idOf, manifests, only, pathOf, set, template } from '../support/chart.ts';
+import {
+  NAMESPACE,
+  RELEASE,
+  formatId,
+  parseManifests,
+  findOnly,
+  manifestPath,
+  set,
+  renderChart,
+} from '../support/chart.ts';
 import { eventually } from '../support/eventually.ts';
-import { helmRelease, type HelmRelease } from '../support/helm-release.ts';
+import { createHelmRelease, type HelmRelease } from '../support/helm-release.ts';
 import { installCrdFiles } from '../support/install-crds.ts';
 import { asArray, asRecord, dig } from '../support/json.ts';
 import {
@@ -36,7 +45,7 @@ let release: HelmRelease;
 beforeAll(async () => {
   controlPlane = await startControlPlane();
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
-  release = helmRelease(controlPlane.kubeconfig);
+  release = createHelmRelease(controlPlane.kubeconfig);
 });
 afterAll(async () => {
   api.close();
@@ -48,11 +57,11 @@ function policy(name: string, level = 'Metadata'): object {
   return { apiVersion: 'k0rdent.mirantis.com/v1beta1', kind: 'ClusterAuditPolicy', metadata: { name }, spec };
 }
 
-async function replicas(): Promise<unknown> {
+async function readReplicas(): Promise<unknown> {
   return dig(await api.get(deployments(NAMESPACE, RELEASE)), 'spec', 'replicas');
 }
 
-async function bundles(): Promise<unknown[]> {
+async function readCaBundles(): Promise<unknown[]> {
   const { webhooks } = await api.get(webhookConfigurations(RELEASE));
   return asArray(webhooks, 'webhooks').map((webhook) => dig(webhook, 'clientConfig', 'caBundle'));
 }
@@ -61,21 +70,21 @@ describe('install, upgrade, rollback, uninstall', () => {
   test('an install creates every rendered object, and strict validation finds no unknown field', async () => {
     const notes = await release.install({ 'webhook.timeoutSeconds': 1 });
     expect(notes).toContain('upgrade this release with --set crds.standaloneClusterDeployment=true.');
-    expect(await replicas()).toBe(2);
+    expect(await readReplicas()).toBe(2);
     for (const name of CRDS)
       expect(await api.get(crds(name))).toMatchObject({
         metadata: {
           annotations: { 'helm.sh/resource-policy': 'keep', 'meta.helm.sh/release-name': RELEASE },
         },
       });
-    const rendered = (await template()).filter(
+    const rendered = (await renderChart()).filter(
       (each) => dig(each, 'metadata', 'annotations', 'helm.sh/hook') === undefined,
     );
     expect(rendered.length).toBeGreaterThan(10);
     for (const each of rendered) {
-      expect(idOf(await api.get(pathOf(each)))).toBe(idOf(each));
+      expect(formatId(await api.get(manifestPath(each)))).toBe(formatId(each));
       // Helm does not ask for strict validation: a misspelt field would be dropped.
-      await api.apply(pathOf(each), each, {
+      await api.apply(manifestPath(each), each, {
         fieldManager: 'test',
         force: true,
         dryRun: true,
@@ -85,7 +94,7 @@ describe('install, upgrade, rollback, uninstall', () => {
   });
 
   test('upgrade and rollback leave the CA bundle that the operator wrote', async () => {
-    expect(await bundles()).toEqual([undefined, undefined, undefined]);
+    expect(await readCaBundles()).toEqual([undefined, undefined, undefined]);
     const patch = [0, 1, 2].map((index) => ({
       op: 'add',
       path: `/webhooks/${index}/clientConfig/caBundle`,
@@ -94,9 +103,9 @@ describe('install, upgrade, rollback, uninstall', () => {
     await api.jsonPatch(webhookConfigurations(RELEASE), patch, { fieldManager: RELEASE });
 
     await release.upgrade({ replicaCount: 3, 'webhook.timeoutSeconds': 2 });
-    expect([await replicas(), await bundles()]).toEqual([3, [BUNDLE, BUNDLE, BUNDLE]]);
+    expect([await readReplicas(), await readCaBundles()]).toEqual([3, [BUNDLE, BUNDLE, BUNDLE]]);
     await release.rollback(1);
-    expect([await replicas(), await bundles()]).toEqual([2, [BUNDLE, BUNDLE, BUNDLE]]);
+    expect([await readReplicas(), await readCaBundles()]).toEqual([2, [BUNDLE, BUNDLE, BUNDLE]]);
     const { webhooks } = await api.get(webhookConfigurations(RELEASE));
     expect(dig(webhooks, 0, 'timeoutSeconds')).toBe(1);
   });
@@ -115,7 +124,7 @@ describe('install, upgrade, rollback, uninstall', () => {
     const fleet = await createNamespace(api, 'fleet');
     const values = { replicaCount: 0, 'webhook.timeoutSeconds': 1, 'webhook.failurePolicy': 'Fail' };
     await release.upgrade(values);
-    expect(await replicas()).toBe(0);
+    expect(await readReplicas()).toBe(0);
     // In other namespaces, no new policy passes while the webhook is down.
     await eventually(async () => {
       const create = api.create(auditPolicies(fleet), policy('p'), { dryRun: true });
@@ -129,7 +138,7 @@ describe('install, upgrade, rollback, uninstall', () => {
     await api.delete(auditPolicies(NAMESPACE, 'own'));
 
     // A policy from before the webhook went down may be labelled and deleted, but not changed.
-    await letIn(fleet, policy('older'));
+    await admitObject(fleet, policy('older'));
     const older = auditPolicies(fleet, 'older');
     const labelled = await api.mergePatch(older, {
       metadata: { labels: { team: 'a' }, finalizers: ['example.com/hold'] },
@@ -165,7 +174,7 @@ describe('install, upgrade, rollback, uninstall', () => {
   });
 
   test('the objects for cert-manager and the Prometheus operator match the CRDs of both', async () => {
-    await installCrdFiles(api, await upstreamCrds(join(REPO_ROOT, 'test/crds-chart.lock')));
+    await installCrdFiles(api, await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-chart.lock')));
     await release.install({
       'webhook.certManager.enabled': true,
       'metrics.serviceMonitor.enabled': true,
@@ -173,16 +182,16 @@ describe('install, upgrade, rollback, uninstall', () => {
     });
     const text = await runHelm(['get', 'manifest', RELEASE, '-n', NAMESPACE], controlPlane.kubeconfig);
     for (const kind of ['Certificate', 'Issuer', 'ServiceMonitor', 'PrometheusRule']) {
-      const made = only(manifests(text), kind);
+      const made = findOnly(parseManifests(text), kind);
       // Helm asks for no strict validation: an unknown field would be dropped.
-      expect(await api.get(pathOf(made))).toMatchObject({ spec: made.spec });
+      expect(await api.get(manifestPath(made))).toMatchObject({ spec: made.spec });
     }
     await release.uninstall();
   });
 
   test('a release name of maximum length still gives valid object names', async () => {
     const name = 'a'.repeat(53);
-    const long = helmRelease(controlPlane.kubeconfig, undefined, name, 'long-names');
+    const long = createHelmRelease(controlPlane.kubeconfig, undefined, name, 'long-names');
     // The CRDs belong to the other Helm release.
     const values = {
       'crds.own': false,
@@ -196,7 +205,7 @@ describe('install, upgrade, rollback, uninstall', () => {
 });
 
 /** Creates an object while the API server ignores a failing webhook, and waits until the webhook is required again. */
-async function letIn(namespace: string, object: object): Promise<void> {
+async function admitObject(namespace: string, object: object): Promise<void> {
   const setPolicy = (value: string): Promise<unknown> =>
     api.jsonPatch(webhookConfigurations(RELEASE), [
       { op: 'replace', path: '/webhooks/0/failurePolicy', value },
@@ -226,8 +235,8 @@ describe('Pod Security "restricted"', () => {
     ['Deployment', 'cert-manager', { 'webhook.certManager.enabled': true }],
     ['Job', 'the check after an install', {}],
   ])('a Pod of the %s passes, with %s', async (kind, _, values) => {
-    const workload = only(await template([...CHECKED, ...set(values)]), kind);
-    const spec = asRecord(dig(workload, 'spec', 'template', 'spec'), idOf(workload));
+    const workload = findOnly(await renderChart([...CHECKED, ...set(values)]), kind);
+    const spec = asRecord(dig(workload, 'spec', 'template', 'spec'), formatId(workload));
     const pod = (changed: object): object => ({
       apiVersion: 'v1',
       kind: 'Pod',

@@ -7,7 +7,7 @@ import { apiFromKubeconfig } from '../support/api.ts';
 import { runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet } from '../support/fleet.ts';
-import { helmRelease } from '../support/helm-release.ts';
+import { createHelmRelease } from '../support/helm-release.ts';
 import { auditPolicies } from '../support/kinds.ts';
 import { runHelm } from '../support/run-helm.ts';
 
@@ -24,11 +24,11 @@ test('beside KCM 1.9, the notes and check advise --take-ownership, with which KC
     await writeFile(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: kcm\nversion: 1.9.0\n');
     await addCrds('kcm-any');
     await addCrds('kcm-1.9');
-    const kcm = helmRelease(kubeconfig, chart, 'kcm', 'kcm-system');
+    const kcm = createHelmRelease(kubeconfig, chart, 'kcm', 'kcm-system');
     await kcm.install();
     expect(await check()).not.toMatch(advice);
 
-    expect(await helmRelease(kubeconfig).install({ 'webhook.enabled': false })).toMatch(advice);
+    expect(await createHelmRelease(kubeconfig).install({ 'webhook.enabled': false })).toMatch(advice);
     await eventually(() => fleet(api, 'default').createPolicy('older'));
     expect(await check()).toMatch(advice);
 

@@ -1,15 +1,15 @@
-import { set, template, type Manifest } from '../support/chart.ts';
-import { configObjects } from '../support/install-rbac.ts';
+import { set, renderChart, type Manifest } from '../support/chart.ts';
+import { readConfigObjects } from '../support/install-rbac.ts';
 import { asRecord, dig } from '../support/json.ts';
-import { describePermission, grantedTo } from '../support/permissions.ts';
+import { describePermission, listGrants } from '../support/permissions.ts';
 
 const NAME = 'audit-policy-operator';
 /** Returns the permissions that the chart grants to the operator with these values. */
-const granted = async (values: Record<string, string | number | boolean> = {}): Promise<string[]> =>
-  grantedTo(NAME, await template(set(values)))
+const listGranted = async (values: Record<string, string | number | boolean> = {}): Promise<string[]> =>
+  listGrants(NAME, await renderChart(set(values)))
     .map(describePermission)
     .sort();
-const about = (permissions: string[], ...resources: string[]) =>
+const filterByResource = (permissions: string[], ...resources: string[]) =>
   permissions.filter((right) =>
     resources.some((resource) => right.split(' ')[1]?.split('.')[0] === resource),
   );
@@ -17,23 +17,23 @@ const about = (permissions: string[], ...resources: string[]) =>
 const WEBHOOKS = 'validatingwebhookconfigurations';
 
 test('by default the operator has the permissions of config/rbac', async () => {
-  const permissions = await granted();
+  const permissions = await listGranted();
   expect(permissions.length).toBeGreaterThan(30);
   expect(permissions).toEqual(
-    grantedTo(NAME, await configObjects('rbac'))
+    listGrants(NAME, await readConfigObjects('rbac'))
       .map(describePermission)
       .sort(),
   );
 });
 
 test('no wildcard in any role of the chart', async () => {
-  const roles = (await template()).filter(({ kind }) => kind === 'Role' || kind === 'ClusterRole');
+  const roles = (await renderChart()).filter(({ kind }) => kind === 'Role' || kind === 'ClusterRole');
   expect(roles.length).toBeGreaterThan(5);
   expect(roles.filter(({ rules }) => JSON.stringify(rules).includes('*'))).toEqual([]);
 });
 
 test('with its own certificates the operator may patch one Secret and one webhook configuration', async () => {
-  expect(about(await granted(), 'secrets', WEBHOOKS)).toEqual([
+  expect(filterByResource(await listGranted(), 'secrets', WEBHOOKS)).toEqual([
     'create secrets',
     `get secrets ${NAME}-webhook-tls`,
     `list ${WEBHOOKS}.admissionregistration.k8s.io ${NAME}`,
@@ -44,32 +44,34 @@ test('with its own certificates the operator may patch one Secret and one webhoo
 });
 
 test('with cert-manager the operator has no permission to Secrets or webhook configurations', async () => {
-  const permissions = await granted({ 'webhook.certManager.enabled': true });
-  expect(about(permissions, 'secrets', WEBHOOKS)).toEqual([]);
-  expect(about(permissions, 'namespaces')).toEqual(['get namespaces']);
+  const permissions = await listGranted({ 'webhook.certManager.enabled': true });
+  expect(filterByResource(permissions, 'secrets', WEBHOOKS)).toEqual([]);
+  expect(filterByResource(permissions, 'namespaces')).toEqual(['get namespaces']);
 });
 
 test('without webhooks the operator has no permission to Secrets, webhook configurations or namespaces', async () => {
-  const permissions = await granted({ 'webhook.enabled': false });
-  expect(about(permissions, 'secrets', WEBHOOKS, 'namespaces')).toEqual([]);
-  expect(about(permissions, 'leases').length).toBeGreaterThan(0);
+  const permissions = await listGranted({ 'webhook.enabled': false });
+  expect(filterByResource(permissions, 'secrets', WEBHOOKS, 'namespaces')).toEqual([]);
+  expect(filterByResource(permissions, 'leases').length).toBeGreaterThan(0);
 });
 
 test('without leader election the operator has no permission to Leases', async () => {
-  expect(about(await granted({ 'leaderElection.enabled': false, replicaCount: 1 }), 'leases')).toEqual([]);
+  expect(
+    filterByResource(await listGranted({ 'leaderElection.enabled': false, replicaCount: 1 }), 'leases'),
+  ).toEqual([]);
 });
 
 test('rbac.create=false creates no role and no binding', async () => {
-  const kinds = (await template(set({ 'rbac.create': false }))).map(({ kind }) => String(kind));
+  const kinds = (await renderChart(set({ 'rbac.create': false }))).map(({ kind }) => String(kind));
   expect(kinds.filter((kind) => kind.includes('Role'))).toEqual([]);
 });
 
 describe('the admission policy', () => {
-  const policies = (all: readonly Manifest[]) =>
+  const filterAdmissionPolicies = (all: readonly Manifest[]) =>
     all.filter(({ kind }) => kind === 'ValidatingAdmissionPolicy');
 
   test('applies to the ServiceAccount of the release', async () => {
-    const found = policies(await template(set({ 'serviceAccount.name': 'other' })));
+    const found = filterAdmissionPolicies(await renderChart(set({ 'serviceAccount.name': 'other' })));
     expect(found).toHaveLength(2);
     for (const { spec } of found) {
       expect(dig(spec, 'matchConditions')).toEqual([
@@ -83,6 +85,6 @@ describe('the admission policy', () => {
   });
 
   test('can be disabled', async () => {
-    expect(policies(await template(set({ 'admissionPolicy.enabled': false })))).toEqual([]);
+    expect(filterAdmissionPolicies(await renderChart(set({ 'admissionPolicy.enabled': false })))).toEqual([]);
   });
 });

@@ -11,18 +11,18 @@ import { REPO_ROOT } from '../control-plane/paths.ts';
 import { sharedKubeconfig } from '../support/api.ts';
 import {
   CHART,
-  idOf,
+  formatId,
   kustomizeBuild,
   type Manifest,
-  manifests,
+  parseManifests,
   NAMESPACE,
-  only,
+  findOnly,
   RELEASE,
   set,
-  template,
+  renderChart,
 } from '../support/chart.ts';
 import { asArray, asRecord, asString, dig, isRecord } from '../support/json.ts';
-import { Program, releasedProgram } from '../support/operator-process.ts';
+import { Program, unpackReleasedProgram } from '../support/operator-process.ts';
 import { runHelm } from '../support/run-helm.ts';
 import { run } from '../unit/cli/run.ts';
 
@@ -47,7 +47,7 @@ const SERVED = [
 /** Folder with the values.yaml of each release. The record.ts there adds one. */
 const RELEASED = join(REPO_ROOT, 'test/fixtures/released/values');
 
-async function chartJson(file: string): Promise<unknown> {
+async function readChartFile(file: string): Promise<unknown> {
   return parse(await readFile(join(CHART, file), 'utf8'));
 }
 
@@ -63,12 +63,13 @@ describe('the chart', () => {
 
   test('has the version of the package, and Artifact Hub’s annotations', async () => {
     const { version } = asRecord(parse(await readFile(join(REPO_ROOT, 'package.json'), 'utf8')), 'package');
-    const chart = await chartJson('Chart.yaml');
+    const chart = await readChartFile('Chart.yaml');
     expect([dig(chart, 'version'), dig(chart, 'appVersion')]).toEqual([version, version]);
     const annotations = asRecord(dig(chart, 'annotations'), 'annotations');
-    const hub = (name: string): unknown => parse(asString(annotations[`artifacthub.io/${name}`], name));
+    const readArtifactHubField = (name: string): unknown =>
+      parse(asString(annotations[`artifacthub.io/${name}`], name));
     const image = dig(
-      only(await template(), 'Deployment'),
+      findOnly(await renderChart(), 'Deployment'),
       'spec',
       'template',
       'spec',
@@ -76,12 +77,14 @@ describe('the chart', () => {
       0,
       'image',
     );
-    expect(hub('images')).toEqual([{ name: RELEASE, image }]);
-    const crds = (await template()).filter(({ kind }) => kind === 'CustomResourceDefinition');
-    const listed = asArray(hub('crds'), 'crds').map((crd) => dig(crd, 'name'));
+    expect(readArtifactHubField('images')).toEqual([{ name: RELEASE, image }]);
+    const crds = (await renderChart()).filter(({ kind }) => kind === 'CustomResourceDefinition');
+    const listed = asArray(readArtifactHubField('crds'), 'crds').map((crd) => dig(crd, 'name'));
     expect(listed.toSorted()).toEqual(crds.map((crd) => dig(crd, 'metadata', 'name')).toSorted());
-    expect(hub('crdsExamples')).toEqual([expect.objectContaining({ kind: 'ClusterAuditPolicy' })]);
-    expect(hub('changes')).not.toHaveLength(0);
+    expect(readArtifactHubField('crdsExamples')).toEqual([
+      expect.objectContaining({ kind: 'ClusterAuditPolicy' }),
+    ]);
+    expect(readArtifactHubField('changes')).not.toHaveLength(0);
     expect(annotations).toMatchObject({
       'artifacthub.io/category': 'security',
       'artifacthub.io/license': 'Apache-2.0',
@@ -123,7 +126,7 @@ describe('the chart', () => {
 });
 
 test('manager.dryRun=true: the chart registers no webhook', async () => {
-  const kinds = async (values = {}) => (await template(set(values))).map(({ kind }) => kind);
+  const kinds = async (values = {}) => (await renderChart(set(values))).map(({ kind }) => kind);
   expect(await kinds()).toContain('ValidatingWebhookConfiguration');
   expect(await kinds({ 'manager.dryRun': true })).not.toContain('ValidatingWebhookConfiguration');
 });
@@ -152,18 +155,18 @@ describe('values.schema.json', () => {
     ['manager.workers=null', /manager'.*missing property 'workers'/],
     ['webhook.lint.profiles[0]=sic', /webhook\/lint\/profiles\/0'.*'baseline', 'cis', 'stig'/],
   ])('refuses %s by name', async (value, message) => {
-    await expect(template(['--set', value])).rejects.toThrow(message);
+    await expect(renderChart(['--set', value])).rejects.toThrow(message);
   });
 
   test('lists the same profiles as lint', async () => {
-    const schema = await chartJson('values.schema.json');
+    const schema = await readChartFile('values.schema.json');
     const path = ['webhook', 'properties', 'lint', 'properties', 'profiles', 'items', 'enum'];
     expect(dig(schema, 'properties', ...path)).toEqual(Object.keys(PROFILES));
   });
 
   test('describes exactly the values of values.yaml, and allows no unknown value', async () => {
-    const described = propertiesOf(await chartJson('values.schema.json'));
-    const written = keysOf(await chartJson('values.yaml'));
+    const described = listSchemaPaths(await readChartFile('values.schema.json'));
+    const written = listKeyPaths(await readChartFile('values.yaml'));
     // Helm itself passes `global` to every chart, and `issuerRef` is a map with the user's own keys.
     const expected = described.filter(
       (path) => path !== 'global' && !path.startsWith('webhook.certManager.issuerRef.'),
@@ -181,10 +184,10 @@ test.each(readdirSync(RELEASED))(
     await cp(CHART, chart, { recursive: true });
     await cp(values, join(chart, 'values.yaml'));
     for (const args of [SERVED, [...SERVED, ...EVERYTHING]]) {
-      const all = await template(args, RELEASE, chart);
-      expect(all).toEqual(await template([...args, '--values', values]));
+      const all = await renderChart(args, RELEASE, chart);
+      expect(all).toEqual(await renderChart([...args, '--values', values]));
       for (const kind of ['Deployment', 'Job']) {
-        const options = asArray(dig(containersOf(only(all, kind))[0], 'args'), 'args').map(String);
+        const options = asArray(dig(listContainers(findOnly(all, kind))[0], 'args'), 'args').map(String);
         const { err } = await run([...options, '--kubeconfig=missing']);
         expect(err).toContain('kubeconfig missing: cannot be read');
       }
@@ -205,11 +208,11 @@ describe.each(readdirSync(join(RELEASED, '../program')))('with image.tag=%s', (v
       'manager.assumeKubernetesVersion': 'v1.35',
       'webhook.lint.profiles[0]': 'cis',
     });
-    const program = releasedProgram(version);
+    const program = unpackReleasedProgram(version);
     try {
       for (const args of [pinned, [...pinned, ...EVERYTHING, ...changed]]) {
-        const all = await template(args);
-        for (const workload of [only(all, 'Deployment'), only(all, 'Job')]) {
+        const all = await renderChart(args);
+        for (const workload of [findOnly(all, 'Deployment'), findOnly(all, 'Job')]) {
           const started = new Program(
             program,
             [...readArgs(workload), '--kubeconfig=missing'],
@@ -228,14 +231,14 @@ describe.each(readdirSync(join(RELEASED, '../program')))('with image.tag=%s', (v
   // Otherwise the check Job of that image fails, and with it the Helm upgrade.
   test('the operator has all permissions of that release', async () => {
     const role = await readFile(join(RELEASED, '../program', version, 'role.yaml'), 'utf8');
-    const granted = listPermissions(await template(pinned));
-    expect(listPermissions(manifests(role)).filter((needed) => !granted.includes(needed))).toEqual([]);
+    const granted = listPermissions(await renderChart(pinned));
+    expect(listPermissions(parseManifests(role)).filter((needed) => !granted.includes(needed))).toEqual([]);
   });
 });
 
 test('only an image before 0.3.0 may read the Clusters of k0smotron', async () => {
   for (const tag of ['', '0.3.0', '0.10.0'])
-    expect(listPermissions(await template(set({ 'image.tag': tag })))).not.toContain(
+    expect(listPermissions(await renderChart(set({ 'image.tag': tag })))).not.toContain(
       'get clusters.k0smotron.io',
     );
 });
@@ -254,29 +257,29 @@ function listPermissions(all: readonly Manifest[]): string[] {
 }
 
 test('only the standalone ClusterDeployment CRD brings user roles, and config/rbac-standalone equals them', async () => {
-  const userRoles = async (args: string[]) =>
-    (await template(args)).filter(
+  const renderUserRoles = async (args: string[]) =>
+    (await renderChart(args)).filter(
       (each) =>
         JSON.stringify(each.metadata).includes('/aggregate-to-') &&
         JSON.stringify(each.rules).includes('clusterdeployments'),
     );
-  expect(await userRoles(SERVED)).toEqual([]);
-  const chart = await userRoles(set({ 'crds.standaloneClusterDeployment': true }));
+  expect(await renderUserRoles(SERVED)).toEqual([]);
+  const chart = await renderUserRoles(set({ 'crds.standaloneClusterDeployment': true }));
   const config = await kustomizeBuild('config/rbac-standalone');
-  expect(byId(config.map(plain))).toEqual(byId(chart.map(plain)));
+  expect(indexById(config.map(stripHelmMetadata))).toEqual(indexById(chart.map(stripHelmMetadata)));
 });
 
 /**
  * Returns the paths of all properties of a schema.
  * @throws Error when an object with properties allows others, too
  */
-function propertiesOf(schema: unknown, prefix = ''): string[] {
+function listSchemaPaths(schema: unknown, prefix = ''): string[] {
   const properties = dig(schema, 'properties');
   if (!isRecord(properties)) return [];
   if (dig(schema, 'additionalProperties') !== false) throw new Error(`"${prefix}" takes any property`);
   return Object.entries(properties).flatMap(([name, value]) => {
     const path = `${prefix}${name}`;
-    const below = propertiesOf(value, `${path}.`);
+    const below = listSchemaPaths(value, `${path}.`);
     return below.length === 0 ? [path] : below;
   });
 }
@@ -284,42 +287,42 @@ function propertiesOf(schema: unknown, prefix = ''): string[] {
 /** Maps whose keys come from the user or from Kubernetes. */
 const FREE = ['resources', 'webhook.certManager.issuerRef'];
 
-function keysOf(value: unknown, prefix = ''): string[] {
+function listKeyPaths(value: unknown, prefix = ''): string[] {
   return Object.entries(asRecord(value, prefix)).flatMap(([name, each]) => {
     const path = `${prefix}${name}`;
     const isGroup = isRecord(each) && Object.keys(each).length > 0 && !FREE.includes(path);
     if (path === 'webhook.certManager.issuerRef') return [];
-    return isGroup ? keysOf(each, `${path}.`) : [path];
+    return isGroup ? listKeyPaths(each, `${path}.`) : [path];
   });
 }
 
 describe('config/default', () => {
   test('equals the objects of the chart, except for labels, annotations and hooks of Helm', async () => {
-    const chart = (await template()).filter(
+    const chart = (await renderChart()).filter(
       (each) => dig(each, 'metadata', 'annotations', 'helm.sh/hook') === undefined,
     );
     const config = (await kustomizeBuild('config/default')).filter(({ kind }) => kind !== 'Namespace');
-    expect(byId(config.map(plain))).toEqual(byId(chart.map(plain)));
-    expect(Object.keys(byId(chart)).length).toBeGreaterThan(10);
+    expect(indexById(config.map(stripHelmMetadata))).toEqual(indexById(chart.map(stripHelmMetadata)));
+    expect(Object.keys(indexById(chart)).length).toBeGreaterThan(10);
   });
 
   test('contains the namespace, which enforces Pod Security "restricted"', async () => {
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
-    const namespace = only(await kustomizeBuild('config/default'), 'Namespace');
+    const namespace = findOnly(await kustomizeBuild('config/default'), 'Namespace');
     expect(namespace).toMatchObject({ metadata: { name: NAMESPACE, labels } });
   });
 
   test('beside KCM omits the ClusterAuditPolicy CRD, and the webhook has failurePolicy Fail', async () => {
-    const all = (await kustomizeBuild('config/default')).map(idOf);
+    const all = (await kustomizeBuild('config/default')).map(formatId);
     const policies = 'CustomResourceDefinition clusterauditpolicies.k0rdent.mirantis.com';
     expect(all).toContain(policies);
     const besideKcm = await kustomizeBuild('config/beside-kcm');
-    expect(besideKcm.map(idOf)).toEqual(all.filter((id) => id !== policies));
-    const chart = await template(['--api-versions', 'k0rdent.mirantis.com/v1beta1/Management']);
+    expect(besideKcm.map(formatId)).toEqual(all.filter((id) => id !== policies));
+    const chart = await renderChart(['--api-versions', 'k0rdent.mirantis.com/v1beta1/Management']);
     const kind = 'ValidatingWebhookConfiguration';
-    expect(only(besideKcm, kind).webhooks).toEqual(only(chart, kind).webhooks);
-    expect(only(chart, kind)).toMatchObject({ webhooks: [{ failurePolicy: 'Fail' }, {}, {}, {}] });
-    expect(only(await template(), kind)).toMatchObject({
+    expect(findOnly(besideKcm, kind).webhooks).toEqual(findOnly(chart, kind).webhooks);
+    expect(findOnly(chart, kind)).toMatchObject({ webhooks: [{ failurePolicy: 'Fail' }, {}, {}, {}] });
+    expect(findOnly(await renderChart(), kind)).toMatchObject({
       webhooks: [{ failurePolicy: 'Ignore' }, {}, {}, {}],
     });
   });
@@ -329,7 +332,7 @@ describe('config/default', () => {
 const HELM_LABELS = ['helm.sh/chart', 'app.kubernetes.io/managed-by', 'app.kubernetes.io/version'];
 const HELM_ANNOTATIONS = ['helm.sh/resource-policy', 'auditpolicy.dev/crds'];
 
-function plain(manifest: Manifest): Manifest {
+function stripHelmMetadata(manifest: Manifest): Manifest {
   const metadata = asRecord(manifest.metadata, 'metadata');
   const without = (map: unknown, names: string[]): object =>
     Object.fromEntries(Object.entries(isRecord(map) ? map : {}).filter(([name]) => !names.includes(name)));
@@ -343,21 +346,21 @@ function plain(manifest: Manifest): Manifest {
   };
 }
 
-function byId(manifests: readonly Manifest[]): Record<string, Manifest> {
-  return Object.fromEntries(manifests.map((each) => [idOf(each), each]));
+function indexById(manifests: readonly Manifest[]): Record<string, Manifest> {
+  return Object.fromEntries(manifests.map((each) => [formatId(each), each]));
 }
 
 describe('values of the chart', () => {
   test('the manager command parses every rendered flag and variable as intended', async () => {
-    const optionsOf = async (args: string[]): Promise<unknown> => {
-      const deployment = only(await template(args), 'Deployment');
+    const parseManagerOptions = async (args: string[]): Promise<unknown> => {
+      const deployment = findOnly(await renderChart(args), 'Deployment');
       const [command, ...flags] = readArgs(deployment);
       expect(command).toBe('manager');
       const manager = addManagerOptions(new Command().exitOverride()).parse(flags, { from: 'user' });
       readEnvironment(manager, readEnv(deployment));
       return manager.opts();
     };
-    expect(await optionsOf([])).toMatchObject({
+    expect(await parseManagerOptions([])).toMatchObject({
       leaderElect: true,
       leaderElectionId: RELEASE,
       webhookSecret: `${RELEASE}-webhook-tls`,
@@ -368,7 +371,10 @@ describe('values of the chart', () => {
       rolloutScope: 'fleet',
       dryRun: false,
     });
-    expect(await optionsOf(EVERYTHING)).toMatchObject({ webhookCertDir: '/tls', watchNamespace: ['fleet'] });
+    expect(await parseManagerOptions(EVERYTHING)).toMatchObject({
+      webhookCertDir: '/tls',
+      watchNamespace: ['fleet'],
+    });
     const values = {
       'webhook.enabled': false,
       'manager.assumeKubernetesVersion': 'v1.35',
@@ -377,7 +383,7 @@ describe('values of the chart', () => {
       'manager.canary': false,
       'manager.singleControlPlane': 'warn',
     };
-    expect(await optionsOf(set(values))).toMatchObject({
+    expect(await parseManagerOptions(set(values))).toMatchObject({
       rolloutScope: 'namespace',
       canary: false,
       singleControlPlane: 'warn',
@@ -388,17 +394,19 @@ describe('values of the chart', () => {
 
   test('more than one replica without leader election is refused', async () => {
     const off = set({ 'leaderElection.enabled': false });
-    await expect(template(off)).rejects.toThrow(/replicaCount: more than 1 without leader election/);
-    expect(await managerArgs([...off, ...set({ replicaCount: 1 })])).not.toContain('--leader-elect=true');
-    expect(await managerArgs()).toContain('--leader-elect=true');
+    await expect(renderChart(off)).rejects.toThrow(/replicaCount: more than 1 without leader election/);
+    expect(await renderManagerArgs([...off, ...set({ replicaCount: 1 })])).not.toContain(
+      '--leader-elect=true',
+    );
+    expect(await renderManagerArgs()).toContain('--leader-elect=true');
   });
 
   test('serviceAccount.create=false requires serviceAccount.name', async () => {
     const values = { 'serviceAccount.create': false };
-    await expect(template(set(values))).rejects.toThrow(/serviceAccount\.name: missing\. Set it/);
-    const all = await template(set({ ...values, 'serviceAccount.name': 'own' }));
+    await expect(renderChart(set(values))).rejects.toThrow(/serviceAccount\.name: missing\. Set it/);
+    const all = await renderChart(set({ ...values, 'serviceAccount.name': 'own' }));
     expect(all.filter(({ kind }) => kind === 'ServiceAccount')).toEqual([]);
-    expect(dig(only(all, 'Deployment'), 'spec', 'template', 'spec', 'serviceAccountName')).toBe('own');
+    expect(dig(findOnly(all, 'Deployment'), 'spec', 'template', 'spec', 'serviceAccountName')).toBe('own');
     const subjects = all.flatMap((each) =>
       Array.isArray(each.subjects) ? (each.subjects as unknown[]) : [],
     );
@@ -408,26 +416,26 @@ describe('values of the chart', () => {
   test('image.digest selects the image by its digest', async () => {
     const digest = `sha256:${'0'.repeat(64)}`;
     const values = set({ 'image.repository': 'registry.example/apo', 'image.digest': digest });
-    const [container] = containersOf(only(await template(values), 'Deployment'));
+    const [container] = listContainers(findOnly(await renderChart(values), 'Deployment'));
     expect(dig(container, 'image')).toBe(`registry.example/apo@${digest}`);
   });
 
   test('webhook.certManager.enabled: cert-manager provides the certificate and the CA bundle', async () => {
-    const all = await template(set({ 'webhook.certManager.enabled': true }));
+    const all = await renderChart(set({ 'webhook.certManager.enabled': true }));
     const secretName = `${RELEASE}-webhook-cert`;
     const name = `${RELEASE}-webhook`;
-    expect(only(all, 'Certificate')).toMatchObject({
+    expect(findOnly(all, 'Certificate')).toMatchObject({
       spec: {
         secretName,
         dnsNames: [`${name}.${NAMESPACE}.svc`, expect.any(String)],
         issuerRef: { name, kind: 'Issuer' },
       },
     });
-    expect(only(all, 'Issuer')).toMatchObject({ metadata: { name }, spec: { selfSigned: {} } });
-    expect(only(all, 'ValidatingWebhookConfiguration')).toMatchObject({
+    expect(findOnly(all, 'Issuer')).toMatchObject({ metadata: { name }, spec: { selfSigned: {} } });
+    expect(findOnly(all, 'ValidatingWebhookConfiguration')).toMatchObject({
       metadata: { annotations: { 'cert-manager.io/inject-ca-from': `${NAMESPACE}/${name}` } },
     });
-    const pod = dig(only(all, 'Deployment'), 'spec', 'template', 'spec');
+    const pod = dig(findOnly(all, 'Deployment'), 'spec', 'template', 'spec');
     expect(pod).toMatchObject({ volumes: [{ name: 'minimum' }, { name: 'tls', secret: { secretName } }] });
     const args = asArray(dig(pod, 'containers', 0, 'args'), 'args');
     expect(args).toContain('--webhook-cert-dir=/tls');
@@ -437,27 +445,27 @@ describe('values of the chart', () => {
       'webhook.certManager.issuerRef.name': 'own',
       'webhook.certManager.issuerRef.kind': 'ClusterIssuer',
     };
-    const others = await template(set({ 'webhook.certManager.enabled': true, ...issuer }));
+    const others = await renderChart(set({ 'webhook.certManager.enabled': true, ...issuer }));
     expect(others.filter(({ kind }) => kind === 'Issuer')).toEqual([]);
-    expect(only(others, 'Certificate')).toMatchObject({
+    expect(findOnly(others, 'Certificate')).toMatchObject({
       spec: { issuerRef: { name: 'own', kind: 'ClusterIssuer' } },
     });
   });
 
   test('without webhooks: none of their objects, ports and flags', async () => {
-    const all = await template(set({ 'webhook.enabled': false }));
-    expect(all.map(idOf).filter((id) => id.includes('ebhook'))).toEqual([]);
-    expect(JSON.stringify(only(all, 'Deployment'))).not.toMatch(/webhook|9443/);
-    expect(JSON.stringify(only(all, 'NetworkPolicy'))).not.toMatch(/9443/);
+    const all = await renderChart(set({ 'webhook.enabled': false }));
+    expect(all.map(formatId).filter((id) => id.includes('ebhook'))).toEqual([]);
+    expect(JSON.stringify(findOnly(all, 'Deployment'))).not.toMatch(/webhook|9443/);
+    expect(JSON.stringify(findOnly(all, 'NetworkPolicy'))).not.toMatch(/9443/);
   });
 
   test('watchNamespaces limits the webhooks to the same namespaces', async () => {
-    const all = await template(set({ 'watchNamespaces[0]': 'a', 'watchNamespaces[1]': 'b' }));
+    const all = await renderChart(set({ 'watchNamespaces[0]': 'a', 'watchNamespaces[1]': 'b' }));
     const watched = { key: 'kubernetes.io/metadata.name', operator: 'In', values: ['a', 'b'] };
-    const webhooks = asArray(dig(only(all, 'ValidatingWebhookConfiguration'), 'webhooks'), 'webhooks');
+    const webhooks = asArray(dig(findOnly(all, 'ValidatingWebhookConfiguration'), 'webhooks'), 'webhooks');
     for (const webhook of webhooks)
       expect(dig(webhook, 'namespaceSelector', 'matchExpressions')).toContainEqual(watched);
-    expect(containersOf(only(all, 'Deployment'))[0]).toMatchObject({
+    expect(listContainers(findOnly(all, 'Deployment'))[0]).toMatchObject({
       args: expect.arrayContaining(['--watch-namespace=a', '--watch-namespace=b']) as unknown,
     });
   });
@@ -468,7 +476,7 @@ describe('values of the chart', () => {
   ])('%s', (value, kind) => {
     const on = { [`metrics.${value}.enabled`]: true };
     const count = async (args: string[]): Promise<number> =>
-      (await template(args)).filter((each) => each.kind === kind).length;
+      (await renderChart(args)).filter((each) => each.kind === kind).length;
 
     test('skipIfMissing renders the object only if its kind is served', async () => {
       const served = ['--api-versions', `monitoring.coreos.com/v1/${kind}`];
@@ -477,7 +485,7 @@ describe('values of the chart', () => {
 
     test('failIfMissing fails and names the missing kind', async () => {
       const values = set({ ...on, [`metrics.${value}.renderMode`]: 'failIfMissing' });
-      await expect(template(values)).rejects.toThrow(
+      await expect(renderChart(values)).rejects.toThrow(
         new RegExp(`metrics\\.${value}: this cluster has no ${kind}`),
       );
     });
@@ -488,7 +496,7 @@ describe('values of the chart', () => {
   });
 
   test('alerts select the metrics of this release, and each has a summary and a description', async () => {
-    const rule = only(await template(EVERYTHING), 'PrometheusRule');
+    const rule = findOnly(await renderChart(EVERYTHING), 'PrometheusRule');
     const alerts = asArray(dig(rule, 'spec', 'groups', 0, 'rules'), 'rules');
     expect(alerts.length).toBeGreaterThan(5);
     for (const alert of alerts) {
@@ -501,7 +509,7 @@ describe('values of the chart', () => {
   });
 
   test('the dashboard has the label that the Grafana sidecar looks for', async () => {
-    const dashboard = only(await template(EVERYTHING), 'ConfigMap', `${RELEASE}-dashboard`);
+    const dashboard = findOnly(await renderChart(EVERYTHING), 'ConfigMap', `${RELEASE}-dashboard`);
     expect(dashboard).toMatchObject({ metadata: { labels: { grafana_dashboard: '1' } } });
     const text = asString(dig(dashboard, 'data', 'audit-policy-operator.json'), 'dashboard');
     expect(asArray(dig(JSON.parse(text), 'panels'), 'panels').length).toBeGreaterThan(5);
@@ -510,63 +518,63 @@ describe('values of the chart', () => {
   test('extraObjects are rendered as templates', async () => {
     const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: '{{ .Release.Name }}-more' } };
     const values = ['--set-json', `extraObjects=${JSON.stringify([object])}`];
-    expect((await template(values)).map(idOf)).toContain(`ConfigMap ${RELEASE}-more`);
+    expect((await renderChart(values)).map(formatId)).toContain(`ConfigMap ${RELEASE}-more`);
   });
 
   test('Pods are spread over nodes and zones, and a drain evicts one Pod at a time', async () => {
-    const all = await template();
-    const selector = dig(only(all, 'Deployment'), 'spec', 'selector');
-    expect(only(all, 'PodDisruptionBudget')).toMatchObject({ spec: { maxUnavailable: 1, selector } });
+    const all = await renderChart();
+    const selector = dig(findOnly(all, 'Deployment'), 'spec', 'selector');
+    expect(findOnly(all, 'PodDisruptionBudget')).toMatchObject({ spec: { maxUnavailable: 1, selector } });
     const spread = asArray(
-      dig(only(all, 'Deployment'), 'spec', 'template', 'spec', 'topologySpreadConstraints'),
+      dig(findOnly(all, 'Deployment'), 'spec', 'template', 'spec', 'topologySpreadConstraints'),
       'spread',
     );
     expect(spread.map((each) => [dig(each, 'topologyKey'), dig(each, 'labelSelector')])).toEqual([
       ['kubernetes.io/hostname', selector],
       ['topology.kubernetes.io/zone', selector],
     ]);
-    expect(dig(only(all, 'Deployment'), 'spec', 'replicas')).toBe(2);
+    expect(dig(findOnly(all, 'Deployment'), 'spec', 'replicas')).toBe(2);
   });
 
   test('the NetworkPolicy allows only webhook, metrics, probes, DNS and the API server', async () => {
-    const all = await template(SERVED);
+    const all = await renderChart(SERVED);
     const ports = (rule: unknown): unknown[] =>
       asArray(dig(rule, 'ports'), 'ports').map((each) => dig(each, 'port'));
-    const spec = asRecord(dig(only(all, 'NetworkPolicy'), 'spec'), 'spec');
+    const spec = asRecord(dig(findOnly(all, 'NetworkPolicy'), 'spec'), 'spec');
     expect(spec.policyTypes).toEqual(['Ingress', 'Egress']);
     expect(asArray(spec.ingress, 'ingress').flatMap(ports)).toEqual([8081, 9443, 8080]);
     expect(asArray(spec.egress, 'egress').flatMap(ports)).toEqual([53, 53, 443, 6443, 8443]);
     const selected = asRecord(dig(spec, 'podSelector', 'matchLabels'), 'labels');
     for (const kind of ['Deployment', 'Job'])
-      expect(dig(only(all, kind), 'spec', 'template', 'metadata', 'labels')).toMatchObject(selected);
+      expect(dig(findOnly(all, kind), 'spec', 'template', 'metadata', 'labels')).toMatchObject(selected);
     // The Job's Pod answers no requests. So no Service may select it, and the disruption budget must not count it.
-    const jobLabels = dig(only(all, 'Job'), 'spec', 'template', 'metadata', 'labels');
+    const jobLabels = dig(findOnly(all, 'Job'), 'spec', 'template', 'metadata', 'labels');
     for (const service of all.filter(({ kind }) => kind === 'Service'))
       expect(jobLabels).not.toMatchObject(asRecord(dig(service, 'spec', 'selector'), 'selector'));
     const from = set({ 'networkPolicy.metricsFrom[0].namespaceSelector.matchLabels.team': 'monitoring' });
-    const narrowed = dig(only(await template(from), 'NetworkPolicy'), 'spec', 'ingress', 1);
+    const narrowed = dig(findOnly(await renderChart(from), 'NetworkPolicy'), 'spec', 'ingress', 1);
     expect(narrowed).toMatchObject({
       from: [{ namespaceSelector: { matchLabels: { team: 'monitoring' } } }],
     });
   });
 });
 
-function containersOf(workload: Manifest): unknown[] {
+function listContainers(workload: Manifest): unknown[] {
   return asArray(dig(workload, 'spec', 'template', 'spec', 'containers'), 'containers');
 }
 
 function readArgs(workload: Manifest): string[] {
-  return asArray(dig(containersOf(workload)[0], 'args'), 'args').map(String);
+  return asArray(dig(listContainers(workload)[0], 'args'), 'args').map(String);
 }
 
 /** Returns the variables of the container. The only variable without a literal value is the namespace of the Pod. */
 function readEnv(workload: Manifest): Record<string, string> {
-  const variables = asArray(dig(containersOf(workload)[0], 'env') ?? [], 'env');
+  const variables = asArray(dig(listContainers(workload)[0], 'env') ?? [], 'env');
   return Object.fromEntries(
     variables.map((each) => [String(dig(each, 'name')), asString(dig(each, 'value') ?? NAMESPACE, 'value')]),
   );
 }
 
-async function managerArgs(args: string[] = []): Promise<unknown> {
-  return dig(containersOf(only(await template(args), 'Deployment'))[0], 'args');
+async function renderManagerArgs(args: string[] = []): Promise<unknown> {
+  return dig(listContainers(findOnly(await renderChart(args), 'Deployment'))[0], 'args');
 }

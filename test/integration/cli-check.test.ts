@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
 import { createAuthority } from '../support/certificates.ts';
-import { parsed, runOn } from '../support/cli.ts';
+import { parseOutput, runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
 import { sendJson, startServer, type TestServer } from '../support/http-server.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { dig } from '../support/json.ts';
 import { clusterRoles, crds, leases } from '../support/kinds.ts';
 import { readKubeconfig, writeKubeconfig } from '../support/kubeconfig.ts';
-import { createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { readDocuments } from '../support/read-documents.ts';
 import type { RunResult, RunOptions } from '../unit/cli/run.ts';
 
@@ -38,7 +38,7 @@ function kubectl(args: readonly string[], options: RunOptions = {}): Promise<Run
 }
 
 /** Returns the lines of a check that begin with a mark and contain a text. */
-function lines({ out }: RunResult, part: string): string[] {
+function filterLines({ out }: RunResult, part: string): string[] {
   return out.split('\n').filter((line) => /^[✔✗►] /.test(line) && line.includes(part));
 }
 
@@ -48,7 +48,7 @@ describe('before anything is installed', () => {
   test('check reports each missing CRD and how to install it, with exit code 1', async () => {
     const ended = await kubectl(['check']);
     expect(ended.code).toBe(1);
-    expect([...lines(ended, ': not installed. '), ...lines(ended, '► operator: ')]).toEqual([
+    expect([...filterLines(ended, ': not installed. '), ...filterLines(ended, '► operator: ')]).toEqual([
       '✗ CRD clusterauditpolicies.k0rdent.mirantis.com: not installed. Install the operator, as "kubectl audit-policy docs install" shows',
       '✗ CRD clusterdeployments.k0rdent.mirantis.com: not installed. Install KCM. Without KCM, install the chart with crds.standaloneClusterDeployment=true',
       "✗ CRD helmreleases.helm.toolkit.fluxcd.io: not installed. Install Flux's helm-controller",
@@ -56,7 +56,7 @@ describe('before anything is installed', () => {
       '► operator: no Deployment or Lease "audit-policy-operator" found. Install it, or use --operator-name if it has another name',
     ]);
     expect(
-      lines(ended, 'has none of the permissions that the operator needs. Install the operator'),
+      filterLines(ended, 'has none of the permissions that the operator needs. Install the operator'),
     ).toHaveLength(1);
     expect(ended.out).toContain('Checks have failed');
   });
@@ -130,13 +130,13 @@ describe('CRDs', () => {
 
   test('check names the schema and the writer of each CRD', async () => {
     const ended = await kubectl(['check']);
-    expect(lines(ended, CRD)).toEqual([
+    expect(filterLines(ended, CRD)).toEqual([
       `✔ CRD ${CRD}: served; this project's schema, written by "install-crds"`,
     ]);
-    expect(lines(ended, 'clusterdeployments.k0rdent.mirantis.com: served')).toEqual([
+    expect(filterLines(ended, 'clusterdeployments.k0rdent.mirantis.com: served')).toEqual([
       `✔ CRD clusterdeployments.k0rdent.mirantis.com: served; this project's schema for fleets without KCM, written by "install-crds"`,
     ]);
-    expect(lines(ended, 'keeps spec.auditPolicy')).toHaveLength(1);
+    expect(filterLines(ended, 'keeps spec.auditPolicy')).toHaveLength(1);
   });
 
   test.each([
@@ -154,7 +154,7 @@ describe('CRDs', () => {
   ])('check names the owner of a CRD that is managed by %s', async (_, metadata, words) => {
     await api.mergePatch(crds(CRD), { metadata });
     const ended = await kubectl(['check']);
-    expect(lines(ended, CRD)).toEqual([`✔ CRD ${CRD}: served; this project's schema, ${words}`]);
+    expect(filterLines(ended, CRD)).toEqual([`✔ CRD ${CRD}: served; this project's schema, ${words}`]);
     const nulls = Object.fromEntries(
       Object.entries(metadata).map(([field, value]) => [
         field,
@@ -198,9 +198,9 @@ describe('CRDs', () => {
     });
     await eventually(async () => {
       const ended = await kubectl(['check']);
-      expect(lines(ended, 'clusterauditreports.auditpolicy.dev: its names are not accepted: ')).toHaveLength(
-        1,
-      );
+      expect(
+        filterLines(ended, 'clusterauditreports.auditpolicy.dev: its names are not accepted: '),
+      ).toHaveLength(1);
       expect(ended.code).toBe(1);
     });
     await api.delete(crds('thieves.auditpolicy.dev'));
@@ -225,15 +225,15 @@ const deploymentManifest = (name: string, image: string, args: string[] = []) =>
 describe('permissions', () => {
   let operator: string;
   beforeAll(async () => {
-    operator = await operatorKubeconfig(api, join(folder, 'operator'));
+    operator = await writeOperatorKubeconfig(api, join(folder, 'operator'));
   });
 
   test('check as the operator: config/rbac grants every right that the operator needs', async () => {
     const ended = await runOn(operator, ['check']);
     expect(ended.code).toBe(0);
     const all = /^✔ ServiceAccount audit-policy-system\/audit-policy-operator: has all \d+ permissions/;
-    expect(lines(ended, 'has all')).toEqual([expect.stringMatching(all)]);
-    expect(lines(ended, '► webhook: not checked, because you have no permission')).toHaveLength(1);
+    expect(filterLines(ended, 'has all')).toEqual([expect.stringMatching(all)]);
+    expect(filterLines(ended, '► webhook: not checked, because you have no permission')).toHaveLength(1);
     expect(ended.out).toMatch(
       /\nNo check has failed\. Not checked, because you have no permission: webhook, default-policy, operator\.\n$/,
     );
@@ -252,9 +252,9 @@ describe('permissions', () => {
     const wrong = '✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing patch helmreleases';
     await eventually(async () => {
       const ended = await runOn(operator, ['check']);
-      expect({ code: ended.code, lines: lines(ended, 'lacks') }).toEqual({ code: 1, lines: [wrong] });
+      expect({ code: ended.code, lines: filterLines(ended, 'lacks') }).toEqual({ code: 1, lines: [wrong] });
     });
-    expect(lines(await kubectl(['check']), 'lacks')).toEqual([wrong]);
+    expect(filterLines(await kubectl(['check']), 'lacks')).toEqual([wrong]);
     await installRbac(api);
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
   });
@@ -263,7 +263,7 @@ describe('permissions', () => {
     const [role] = await readDocuments('test/fixtures/released/program/0.2.0/role.yaml');
     await api.mergePatch(clusterRoles('audit-policy-operator'), { rules: dig(role, 'rules') });
     await eventually(async () =>
-      expect(lines(await kubectl(['check']), 'lacks')).toEqual([
+      expect(filterLines(await kubectl(['check']), 'lacks')).toEqual([
         '✗ ServiceAccount audit-policy-system/audit-policy-operator: is missing list machines, get statefulsets',
       ]),
     );
@@ -274,7 +274,7 @@ describe('permissions', () => {
   test('-n: the operator needs its permissions only in that namespace', async () => {
     await createServiceAccount(api, 'audit-policy-system', 'small');
     const args = ['check', '--service-account', 'audit-policy-system/small'];
-    expect(lines(await kubectl(args), 'has none of the permissions')).toHaveLength(1);
+    expect(filterLines(await kubectl(args), 'has none of the permissions')).toHaveLength(1);
     const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings';
     await api.create(rbac, {
       apiVersion: 'rbac.authorization.k8s.io/v1',
@@ -284,7 +284,7 @@ describe('permissions', () => {
       subjects: [{ kind: 'ServiceAccount', name: 'small', namespace: 'audit-policy-system' }],
     });
     await eventually(async () => {
-      const [line = ''] = lines(await kubectl([...args, '-n', 'default']), 'lacks');
+      const [line = ''] = filterLines(await kubectl([...args, '-n', 'default']), 'lacks');
       expect(line).not.toContain('in namespace "default"');
       expect(line).toContain('list customresourcedefinitions "clusterauditpolicies.k0rdent.mirantis.com"');
     });
@@ -297,14 +297,14 @@ describe('permissions', () => {
     const ended = await kubectl(['check', '--operator-name', 'small']);
     await api.delete(`${deployments}/small`);
     expect(ended.code).toBe(1);
-    const [line = ''] = lines(ended, 'lacks');
+    const [line = ''] = filterLines(ended, 'lacks');
     expect(line).toContain('is missing all permissions in namespace "kube-system", so its clusters wait, ');
     expect(line).not.toContain('in namespace "default"');
   });
 
   test('a user without permissions: check names the skipped checks, and ends at once with exit code 1', async () => {
     await createServiceAccount(api, 'default', 'nobody');
-    const ended = await runOn(await serviceAccountKubeconfig(api, 'default', 'nobody'), [
+    const ended = await runOn(await createKubeconfig(api, 'default', 'nobody'), [
       'check',
       '--operator-namespace',
       'audit-policy-system',
@@ -317,14 +317,14 @@ describe('permissions', () => {
       /\nNo check has failed, but you have no permission for these: crd\/clusterdeployments\.k0rdent\.mirantis\.com, webhook, minimum, rbac, modes, default-policy, operator\. Run this as a user who has it\.\n$/,
     );
     expect(
-      lines(
+      filterLines(
         ended,
         'ServiceAccount audit-policy-system/audit-policy-operator: not checked, because you have no permission',
       ),
     ).toHaveLength(1);
-    expect(lines(ended, 'served (you have no permission to see its owner)')).toHaveLength(4);
-    expect(lines(ended, '► clusters: not checked, because you have no permission')).toHaveLength(1);
-    expect(lines(ended, '► operator: not checked, because you have no permission')).toHaveLength(2);
+    expect(filterLines(ended, 'served (you have no permission to see its owner)')).toHaveLength(4);
+    expect(filterLines(ended, '► clusters: not checked, because you have no permission')).toHaveLength(1);
+    expect(filterLines(ended, '► operator: not checked, because you have no permission')).toHaveLength(2);
   });
 });
 
@@ -388,11 +388,11 @@ describe('the webhook', () => {
     });
   }
   /** Waits until the check reports a text, because the API server applies a changed webhook configuration with a delay. */
-  async function untilSaid(part: string, args: readonly string[] = []): Promise<RunResult> {
+  async function waitForOutput(part: string, args: readonly string[] = []): Promise<RunResult> {
     return await eventually(
       async () => {
         const ended = await kubectl(['check', ...args]);
-        expect(lines(ended, part)).toHaveLength(1);
+        expect(filterLines(ended, part)).toHaveLength(1);
         return ended;
       },
       { intervalMs: 200 },
@@ -400,22 +400,23 @@ describe('the webhook', () => {
   }
 
   test('a webhook that is not installed fails the check only with --require-webhook', async () => {
-    expect((await untilSaid(`► webhook ${WEBHOOK}: not installed`)).code).toBe(0);
-    expect((await untilSaid(`✗ webhook ${WEBHOOK}: not installed`, ['--require-webhook'])).code).toBe(1);
+    expect((await waitForOutput(`► webhook ${WEBHOOK}: not installed`)).code).toBe(0);
+    expect((await waitForOutput(`✗ webhook ${WEBHOOK}: not installed`, ['--require-webhook'])).code).toBe(1);
   });
 
   test('a working webhook passes the check, which creates no policy', async () => {
     await configure();
-    const ended = await untilSaid(`✔ webhook ${WEBHOOK}: denies an invalid policy and allows a valid one`, [
-      '--require-webhook',
-    ]);
+    const ended = await waitForOutput(
+      `✔ webhook ${WEBHOOK}: denies an invalid policy and allows a valid one`,
+      ['--require-webhook'],
+    );
     expect(ended.code).toBe(0);
     expect(await api.list('/apis/k0rdent.mirantis.com/v1beta1/clusterauditpolicies')).toEqual([]);
   });
 
   test('a webhook that skips the namespace of the dry run fails the check', async () => {
     await configure(WEBHOOK, { namespaceSelector: { matchLabels: { nobody: 'has-it' } } });
-    const ended = await untilSaid(
+    const ended = await waitForOutput(
       'installed (ValidatingWebhookConfiguration "check"), but namespace "default" accepted a bad policy',
     );
     expect(ended.code).toBe(1);
@@ -423,7 +424,7 @@ describe('the webhook', () => {
 
   test('a refusal by another webhook is reported with the name of that webhook', async () => {
     await configure('somebody.else.example');
-    const ended = await untilSaid(
+    const ended = await waitForOutput(
       `► webhook ${WEBHOOK}: not found. Something else denied an invalid policy: admission webhook "somebody.else.example"`,
     );
     expect(ended.code).toBe(0);
@@ -431,7 +432,7 @@ describe('the webhook', () => {
 
   test('a webhook that refuses a valid policy fails the check', async () => {
     await configure();
-    await untilSaid('✔ webhook');
+    await waitForOutput('✔ webhook');
     const refuseAll = await startServer(
       ({ body }, response) => {
         const { request } = JSON.parse(body) as { request: { uid: string } };
@@ -448,7 +449,7 @@ describe('the webhook', () => {
       await configure(WEBHOOK, {
         clientConfig: { url: refuseAll.url.href, caBundle: Buffer.from(authority.ca).toString('base64') },
       });
-      expect((await untilSaid(`✗ webhook ${WEBHOOK}: a valid policy is denied. `)).code).toBe(1);
+      expect((await waitForOutput(`✗ webhook ${WEBHOOK}: a valid policy is denied. `)).code).toBe(1);
     } finally {
       await refuseAll.close();
     }
@@ -461,11 +462,11 @@ describe('the webhook', () => {
         caBundle: Buffer.from(createAuthority('other').ca).toString('base64'),
       },
     });
-    const ended = await untilSaid(`✗ webhook ${WEBHOOK}: the API server cannot call it. `);
+    const ended = await waitForOutput(`✗ webhook ${WEBHOOK}: the API server cannot call it. `);
     expect(ended.code).toBe(1);
-    expect(lines(ended, 'certificate signed by unknown authority')).toHaveLength(1);
+    expect(filterLines(ended, 'certificate signed by unknown authority')).toHaveLength(1);
     await api.delete(`${CONFIGURATIONS}/check`);
-    await untilSaid(`► webhook ${WEBHOOK}: not installed`);
+    await waitForOutput(`► webhook ${WEBHOOK}: not installed`);
   });
 });
 
@@ -479,13 +480,13 @@ describe('the operator itself', () => {
     metadata: { name: NAME },
     spec: { holderIdentity, leaseDurationSeconds: 15, renewTime },
   });
-  const micro = (ms: number) => `${new Date(ms).toISOString().slice(0, -1)}000Z`;
+  const formatMicroTime = (ms: number) => `${new Date(ms).toISOString().slice(0, -1)}000Z`;
 
   test('check fails while the Deployment of the operator is unavailable', async () => {
     await api.create(DEPLOYMENT, deploymentManifest(NAME, 'example.org/operator:1'));
     const down = await kubectl(['check']);
     expect(down.code).toBe(1);
-    expect(lines(down, 'Deployment')).toEqual([
+    expect(filterLines(down, 'Deployment')).toEqual([
       `✗ operator: 0 of 2 replicas available (Deployment in namespace "${NAMESPACE}", image example.org/operator:1)`,
     ]);
     await api.patchStatus(`${DEPLOYMENT}/${NAME}`, { replicas: 2, readyReplicas: 2, availableReplicas: 2 });
@@ -504,36 +505,36 @@ describe('the operator itself', () => {
     await api.mergePatch(`${DEPLOYMENT}/${NAME}`, { spec: { template: { spec: { containers } } } });
     const ended = await kubectl(['check']);
     const warning = '► warning: --max-concurrent-changes=0 also switches off the canary';
-    expect(lines(ended, warning)).toHaveLength(warnings);
+    expect(filterLines(ended, warning)).toHaveLength(warnings);
     expect(ended.code).toBe(0);
   });
 
   test('a ServiceAccount of another namespace checks the permissions of the operator that it finds', async () => {
     const user = ['--as', 'system:serviceaccount:ci:runner', '--as-group', 'system:masters'];
     const ended = await kubectl(['check', ...user]);
-    expect(lines(ended, `✔ ServiceAccount ${NAMESPACE}/${NAME}: has all`)).toHaveLength(1);
+    expect(filterLines(ended, `✔ ServiceAccount ${NAMESPACE}/${NAME}: has all`)).toHaveLength(1);
     expect(ended.code).toBe(0);
   });
 
   test('check reports whether the Lease is outdated, released or held', async () => {
-    await api.create(leases(NAMESPACE), lease(micro(Date.now() - 3_600_000)));
+    await api.create(leases(NAMESPACE), lease(formatMicroTime(Date.now() - 3_600_000)));
     const stale = await kubectl(['check']);
     expect(stale.code).toBe(1);
     expect(
-      lines(stale, `✗ leader: none. The Lease in namespace "${NAMESPACE}" is out of date (renewed 36`),
+      filterLines(stale, `✗ leader: none. The Lease in namespace "${NAMESPACE}" is out of date (renewed 36`),
     ).toHaveLength(1);
     await api.mergePatch(leases(NAMESPACE, NAME), { spec: { holderIdentity: '' } });
-    expect(lines(await kubectl(['check']), 'is not held')).toHaveLength(1);
-    await api.mergePatch(leases(NAMESPACE, NAME), lease(micro(Date.now() + 600_000)));
+    expect(filterLines(await kubectl(['check']), 'is not held')).toHaveLength(1);
+    await api.mergePatch(leases(NAMESPACE, NAME), lease(formatMicroTime(Date.now() + 600_000)));
     const held = await kubectl(['check']);
     expect(held.code).toBe(0);
-    expect(lines(held, '✔ leader: "pod-1"')).toHaveLength(1);
+    expect(filterLines(held, '✔ leader: "pod-1"')).toHaveLength(1);
   });
 });
 
 describe('output', () => {
   test('-o json: ok, findings and modes', async () => {
-    const json = parsed(await kubectl(['check', '-o', 'json']));
+    const json = parseOutput(await kubectl(['check', '-o', 'json']));
     expect(json).toMatchObject({
       ok: true,
       complete: true,

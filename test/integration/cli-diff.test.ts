@@ -1,5 +1,5 @@
 import { sharedKubeconfig } from '../support/api.ts';
-import { parsed, rowsOf, runOn } from '../support/cli.ts';
+import { parseOutput, parseTable, runOn } from '../support/cli.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
 import { FaultProxy } from '../support/fault-proxy/index.ts';
 import { deploymentManifest } from '../support/fleet.ts';
@@ -39,7 +39,7 @@ spec: {policy: {rules: ${rules}}}
 `;
 const diff = (stdin: string, args: readonly string[] = []): Promise<RunResult> =>
   runOn(sharedKubeconfig(), ['diff', '-f', '-', ...args], { stdin });
-const here = (stdin: string, args: readonly string[] = []): Promise<RunResult> =>
+const diffInNamespace = (stdin: string, args: readonly string[] = []): Promise<RunResult> =>
   diff(stdin, ['-n', s.namespace, ...args]);
 const NONE_FOR_BOB = '[{level: None, users: [bob]}, {level: Metadata}]';
 
@@ -56,7 +56,7 @@ test('an edit: diff lists changed rules, clusters that would roll out and cluste
   expect(text).toContain(
     '\n  lost     Metadata by rule 1 → None by rule 1 (line 4)\n           user=bob verb=get pods',
   );
-  expect(rowsOf(table).map((row) => [row.CLUSTER, row.DEPLOYED, row.ROLLOUT, row.NODES])).toEqual([
+  expect(parseTable(table).map((row) => [row.CLUSTER, row.DEPLOYED, row.ROLLOUT, row.NODES])).toEqual([
     ['single', HASH, 'yes', '1'],
     ['suspended', HASH, 'later', '2'],
     ['three', HASH, 'yes', '3'],
@@ -71,7 +71,7 @@ clusters that could lose etcd's quorum (one node, or an even number): 2: ${s.nam
 });
 
 test('an unchanged policy starts no rollout, exit code 0', async () => {
-  expect(await here(manifest('p', '[{level: Metadata}]'))).toEqual({
+  expect(await diffInNamespace(manifest('p', '[{level: Metadata}]'))).toEqual({
     code: 0,
     out: '1 policy: 1 unchanged\n4 clusters: 0 would start a rollout\n',
     err: '',
@@ -79,44 +79,49 @@ test('an unchanged policy starts no rollout, exit code 0', async () => {
 });
 
 test('an equivalent policy: exit code 0 while no cluster uses it, and 1 if a cluster would roll out', async () => {
-  const words = (name: string) => manifest(name, '[{level: None, users: [b, a]}]');
-  const unused = await here(words('unused'));
+  const buildReorderedPolicy = (name: string) => manifest(name, '[{level: None, users: [b, a]}]');
+  const unused = await diffInNamespace(buildReorderedPolicy('unused'));
   expect(unused.code).toBe(0);
   expect(unused.out).toContain('equivalent: every request is recorded as before');
   await s.fleet.createRelease('words');
   await s.fleet.createDeployment('words', { auditPolicy: 'unused' });
   await s.waitFor('words', 'True', 'Succeeded');
-  const used = await here(words('unused'));
+  const used = await diffInNamespace(buildReorderedPolicy('unused'));
   expect(used.code).toBe(1);
   expect(used.out).toContain('1 policy: 1 equivalent\n1 cluster: 1 would start a rollout\n');
   // The edit really starts a rollout, because the operator compares the bytes.
   const before = await s.hash('words');
   await s.fleet.editPolicy('unused', [{ level: 'None', users: ['b', 'a'] }]);
-  const told = dig(parsed(await here(words('unused'), ['-o', 'json'])), 'policies', 0, 'hash');
+  const told = dig(
+    parseOutput(await diffInNamespace(buildReorderedPolicy('unused'), ['-o', 'json'])),
+    'policies',
+    0,
+    'hash',
+  );
   expect(told).not.toBe(before);
   await s.waitForHash('words', String(told));
 });
 
 test('a plain policy file is compared with the named policy, or reported as new', async () => {
   const file = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Request}]\n';
-  const { code, out } = await here(file, ['p']);
+  const { code, out } = await diffInNamespace(file, ['p']);
   expect(code).toBe(1);
   expect(out).toContain('changed  rule 1 → rule 1 (line 3): level Metadata → Request\n');
-  const unnamed = await here(file);
+  const unnamed = await diffInNamespace(file);
   expect(unnamed).toMatchObject({ code: 2, out: '' });
   expect(unnamed.err).toContain('standard input: a policy file has no name. Specify the ClusterAuditPolicy');
-  const fresh = await here(file, ['not-there']);
+  const fresh = await diffInNamespace(file, ['not-there']);
   expect(fresh.code).toBe(1);
   expect(fresh.out).toContain(`${s.namespace}/not-there: new (hash `);
 });
 
 test('several policies: a policy whose stored version is refused is compared as it is stored', async () => {
-  const ended = await here(
+  const ended = await diffInNamespace(
     [manifest('p', '[{level: Metadata}]'), manifest('refused', '[{level: Metadata}]')].join('---\n'),
     ['-o', 'json'],
   );
   expect(ended.code).toBe(1);
-  expect(parsed(ended)).toMatchObject({
+  expect(parseOutput(ended)).toMatchObject({
     different: true,
     policies: [
       { name: 'p', state: 'same', hash: HASH, diff: { sameness: 'same', requests: [] } },
@@ -124,10 +129,11 @@ test('several policies: a policy whose stored version is refused is compared as 
     ],
     summary: { willRoll: 0, atRisk: [] },
   });
-  expect(dig(parsed(ended), 'policies', 1, 'reason')).toContain('did you mean "users"?');
-  const one = await here(manifest('p', '[{level: Metadata}]') + '---\n' + manifest('q', '[{level: None}]'), [
-    'p',
-  ]);
+  expect(dig(parseOutput(ended), 'policies', 1, 'reason')).toContain('did you mean "users"?');
+  const one = await diffInNamespace(
+    manifest('p', '[{level: Metadata}]') + '---\n' + manifest('q', '[{level: None}]'),
+    ['p'],
+  );
   expect(one.code).toBe(0);
 });
 
@@ -138,15 +144,15 @@ test.each([
   ['not-there', '[{level: Request}]', 1],
   ['refused', '[{level: Request}]', 1],
 ])('--fail-on leak: policy %s with the rules %s gives exit code %i', async (name, rules, expected) => {
-  const { code, out } = await here(manifest(name, rules), ['--fail-on', 'leak']);
+  const { code, out } = await diffInNamespace(manifest(name, rules), ['--fail-on', 'leak']);
   expect(code).toBe(expected);
   expect(out.match(/^the content of secrets /gm) ?? []).toHaveLength(expected);
 });
 
 test('an annotation that holds an edit: the rollouts are reported as "later"', async () => {
   const held = manifest('p', NONE_FOR_BOB, s.namespace, ', annotations: {auditpolicy.dev/propagation: Hold}');
-  const { out } = await here(held);
-  expect(rowsOf(out.split('\n\n')[1] ?? '').map((row) => [row.CLUSTER, row.ROLLOUT])).toEqual([
+  const { out } = await diffInNamespace(held);
+  expect(parseTable(out.split('\n\n')[1] ?? '').map((row) => [row.CLUSTER, row.ROLLOUT])).toEqual([
     ['single', 'later'],
     ['suspended', 'later'],
     ['three', 'later'],
@@ -155,18 +161,18 @@ test('an annotation that holds an edit: the rollouts are reported as "later"', a
 });
 
 test('an invalid file: diff reports the problems, and compares nothing', async () => {
-  const { code, out, err } = await here(manifest('p', '[{level: Metadata, user: [x]}]'));
+  const { code, out, err } = await diffInNamespace(manifest('p', '[{level: Metadata, user: [x]}]'));
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain('rule 1: unknown field "user", did you mean "users"?');
 });
 
 test('a policy of another namespace, or a name missing from the files, is a usage error', async () => {
-  const outside = await here(manifest('p', '[{level: None}]', other));
+  const outside = await diffInNamespace(manifest('p', '[{level: None}]', other));
   expect(outside).toMatchObject({ code: 2, out: '' });
   expect(outside.err).toContain(
     `ClusterAuditPolicy ${other}/p is not in namespace "${s.namespace}". Use -n ${other}, or --all`,
   );
-  const missing = await here(manifest('p', '[{level: None}]'), ['q']);
+  const missing = await diffInNamespace(manifest('p', '[{level: None}]'), ['q']);
   expect(missing.err).toContain('standard input: no ClusterAuditPolicy "q" found.');
   expect(missing.code).toBe(2);
 });
@@ -180,25 +186,27 @@ test('changed references: diff compares the policies, and lists only the cluster
   const files = [manifest('q', NONE_FOR_BOB), ...moves.map((move) => `${JSON.stringify(move)}\n`)].join(
     '---\n',
   );
-  const { code, out } = await here(files);
+  const { code, out } = await diffInNamespace(files);
   expect(code).toBe(1);
   expect(out).toContain(`spec.auditPolicy p → q in 1 cluster of ${s.namespace}: three\n`);
   expect(out).toContain('\n  lost     Metadata by rule 1 → None by rule 1 (line 4)\n');
   expect(out).toContain(
     `p → (none) in 2 clusters of ${s.namespace}: single, suspended\nno request is recorded any more\n`,
   );
-  expect(rowsOf(out).map((row) => [row.CLUSTER, row.POLICY, row.ROLLOUT])).toEqual([
+  expect(parseTable(out).map((row) => [row.CLUSTER, row.POLICY, row.ROLLOUT])).toEqual([
     ['single', '-', 'yes'],
     ['suspended', '-', 'later'],
     ['three', 'q', 'yes'],
   ]);
   expect(out).toContain('1 policy: 1 new\n3 changed references\n3 clusters: 3 would start a rollout\n');
-  expect(parsed(await here(files, ['q', '-o', 'json'])).clusters).toMatchObject([{ name: 'three' }]);
+  expect(parseOutput(await diffInNamespace(files, ['q', '-o', 'json'])).clusters).toMatchObject([
+    { name: 'three' },
+  ]);
 });
 
 test('a ClusterDeployment of another namespace is reported as not compared', async () => {
   const file = { ...deploymentManifest('three'), metadata: { name: 'three', namespace: other } };
-  expect(await here(JSON.stringify(file))).toEqual({
+  expect(await diffInNamespace(JSON.stringify(file))).toEqual({
     code: 0,
     out: '0 clusters: 0 would start a rollout\n',
     err: 'note: 1 ClusterDeployment of other namespaces not compared. Use --all.\n',
@@ -215,7 +223,7 @@ describe('a policy that needs Kubernetes 1.36, which only the control plane repo
     const planes = new ControlPlanes(s.api, s.namespace);
     await planes.create('recent', 'KubeadmControlPlane', 3, HASH);
     await planes.upgrade('recent', 'v1.36.3');
-    await planes.rolled('recent', 'KubeadmControlPlane', true);
+    await planes.setRolledOut('recent', 'KubeadmControlPlane', true);
     await s.fleet.createPolicy('versioned');
     await s.deliver('recent', 'versioned');
   });
@@ -224,7 +232,7 @@ describe('a policy that needs Kubernetes 1.36, which only the control plane repo
 
   async function findCluster(command: string, stdin = edit()): Promise<unknown> {
     const args = [...command.split(' '), '-n', s.namespace, '-o', 'json'];
-    const { clusters } = parsed(await runOn(proxy.kubeconfig, args, { stdin }));
+    const { clusters } = parseOutput(await runOn(proxy.kubeconfig, args, { stdin }));
     return (clusters as { name: string }[]).find(({ name }) => name === 'recent');
   }
 
@@ -258,7 +266,7 @@ describe('a policy that needs Kubernetes 1.36, which only the control plane repo
 });
 
 test('diff writes nothing', async () => {
-  const all = async () =>
+  const snapshotObjects = async () =>
     JSON.stringify(
       await Promise.all(
         [helmReleases, clusterDeployments, auditPolicies, configMaps].map((kind) =>
@@ -267,7 +275,7 @@ test('diff writes nothing', async () => {
       ),
     );
   await s.settledWrites();
-  const then = await all();
-  await here(manifest('p', NONE_FOR_BOB));
-  expect(await all()).toBe(then);
+  const then = await snapshotObjects();
+  await diffInNamespace(manifest('p', NONE_FOR_BOB));
+  expect(await snapshotObjects()).toBe(then);
 });

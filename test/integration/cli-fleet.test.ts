@@ -1,12 +1,12 @@
 import { parse } from 'yaml';
 import { apiFromKubeconfig, sharedKubeconfig } from '../support/api.ts';
-import { parsed, rowsOf, runOn } from '../support/cli.ts';
+import { parseOutput, parseTable, runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
 import { releaseManifest } from '../support/fleet.ts';
 import { dig } from '../support/json.ts';
 import { auditPolicies, clusterDeployments, helmReleases } from '../support/kinds.ts';
 import { readKubeconfig } from '../support/kubeconfig.ts';
-import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { startOperator } from '../support/operator.ts';
 import { Scenario } from '../support/scenario.ts';
 import { run, TestFolder, type RunResult, type RunOptions } from '../unit/cli/run.ts';
@@ -41,7 +41,7 @@ describe('get', () => {
   test('policies: readiness, hash, rules, numbers of clusters, and a message', async () => {
     const { code, out, err } = await kubectl(['get']);
     expect({ code, err }).toEqual({ code: 0, err: '' });
-    expect(rowsOf(out)).toEqual([
+    expect(parseTable(out)).toEqual([
       {
         NAME: 'p',
         READY: 'True',
@@ -68,7 +68,7 @@ describe('get', () => {
   test('clusters: named policy, hash in the values, and state', async () => {
     const { code, out } = await kubectl(['get', 'clusters']);
     expect(code).toBe(0);
-    expect(rowsOf(out)).toEqual([
+    expect(parseTable(out)).toEqual([
       expect.objectContaining({
         NAME: 'in-place',
         READY: 'True',
@@ -85,7 +85,7 @@ describe('get', () => {
 
   test('-o wide adds columns; -l selects by labels; names select by name', async () => {
     const wide = await kubectl(['get', 'clusters', '-o', 'wide', '-l', 'stage=test']);
-    expect(rowsOf(wide.out)).toEqual([
+    expect(parseTable(wide.out)).toEqual([
       expect.objectContaining({ NAME: 'paused', MODE: 'writer', KUBERNETES: '1.34' }),
     ]);
     const one = await kubectl(['get', 'policies', 'typo', '-o', 'name']);
@@ -167,13 +167,13 @@ describe('get', () => {
 
   test('-A lists all namespaces, with a NAMESPACE column', async () => {
     const { out } = await runOn(sharedKubeconfig(), ['get', 'policies', 'typo', '-A']);
-    expect(rowsOf(out)).toContainEqual(
+    expect(parseTable(out)).toContainEqual(
       expect.objectContaining({ NAMESPACE: s.namespace, NAME: 'typo', READY: 'False' }),
     );
   });
 
   test('-o json and -o yaml print the same object', async () => {
-    const json = parsed(await kubectl(['get', 'policies', 'p', '-o', 'json']));
+    const json = parseOutput(await kubectl(['get', 'policies', 'p', '-o', 'json']));
     expect(json).toEqual({
       policies: [
         {
@@ -213,7 +213,7 @@ describe('status', () => {
     const { code, out } = await kubectl(['status']);
     expect(code).toBe(1);
     expect(out).toMatch(/^no-such-policy \(no hash\): 0 of 1 cluster done\.$/m);
-    expect(rowsOf(out.slice(0, out.indexOf('\n\n')))).toEqual([
+    expect(parseTable(out.slice(0, out.indexOf('\n\n')))).toEqual([
       {
         CLUSTER: 'lost',
         RUNNING: '-',
@@ -224,7 +224,7 @@ describe('status', () => {
     ]);
     const others = out.slice(out.indexOf('\n\n'));
     expect(others).toMatch(/^p \(hash da099788\): 2 of 3 clusters done\./m);
-    expect(rowsOf(others)).toEqual([
+    expect(parseTable(others)).toEqual([
       expect.objectContaining({ CLUSTER: 'in-place', RUNNING: `${HASH}(unconfirmed)`, STATE: 'InPlace' }),
       expect.objectContaining({ CLUSTER: 'paused', DESIRED: HASH, STATE: 'InPlace' }),
       expect.objectContaining({ CLUSTER: 'waiting', RUNNING: '-', STATE: 'HelmReleaseNotFound' }),
@@ -260,7 +260,7 @@ TIME  da099788  applied by Flux
   });
 
   test('-o json: the clusters and the summary', async () => {
-    const json = parsed(await kubectl(['status', '-o', 'json']));
+    const json = parseOutput(await kubectl(['status', '-o', 'json']));
     expect(json.summary).toEqual({
       clusters: 5,
       inPlace: 2,
@@ -294,8 +294,8 @@ describe('a rollout that waits for Flux', () => {
   let own: Scenario;
   const status = async (): Promise<Record<string, unknown>> => {
     const ended = await runOn(sharedKubeconfig(), ['status', '-n', own.namespace, '-o', 'json']);
-    const state = dig(parsed(ended), 'clusters', 0, 'state');
-    const rollOut = dig(parsed(ended), 'clusters', 0, 'helmRelease', 'rollOut');
+    const state = dig(parseOutput(ended), 'clusters', 0, 'state');
+    const rollOut = dig(parseOutput(ended), 'clusters', 0, 'helmRelease', 'rollOut');
     return { code: ended.code, state, rollOut };
   };
   beforeAll(async () => {
@@ -321,7 +321,7 @@ describe('a rollout that waits for Flux', () => {
     await own.fleet.editPolicy('p', [{ level: 'Request' }]);
     const ended = await runOn(sharedKubeconfig(), ['status', '-n', own.namespace]);
     expect(ended.code).toBe(1);
-    expect(rowsOf(ended.out)).toEqual([expect.objectContaining({ CLUSTER: 'c', STATE: 'Pending' })]);
+    expect(parseTable(ended.out)).toEqual([expect.objectContaining({ CLUSTER: 'c', STATE: 'Pending' })]);
     expect(ended.out).toContain('Pending: The operator has not written the policy yet (');
     expect(ended.out.replaceAll(/\s+/g, ' ')).toContain(`to the ConfigMap, write hash`);
   });
@@ -371,7 +371,7 @@ describe('users and contexts', () => {
   let reader: string;
   beforeAll(async () => {
     await createServiceAccount(s.api, s.namespace, 'reader');
-    reader = await serviceAccountKubeconfig(s.api, s.namespace, 'reader');
+    reader = await createKubeconfig(s.api, s.namespace, 'reader');
   });
 
   test('a user without permissions gets exit code 2 and the reason of the API server', async () => {
@@ -421,21 +421,21 @@ describe('users and contexts', () => {
       subjects: [{ kind: 'ServiceAccount', name: 'admin', namespace: s.namespace }],
     });
     api.close();
-    const { out } = await runOn(await serviceAccountKubeconfig(s.api, s.namespace, 'admin'), [
+    const { out } = await runOn(await createKubeconfig(s.api, s.namespace, 'admin'), [
       'get',
       'policies',
       'typo',
     ]);
-    expect(rowsOf(out)).toEqual([expect.objectContaining({ NAME: 'typo' })]);
+    expect(parseTable(out)).toEqual([expect.objectContaining({ NAME: 'typo' })]);
   });
 });
 
 describe('adopt --check', () => {
   let own: string;
-  const look = (args: readonly string[] = []): Promise<RunResult> =>
+  const runAdoptCheck = (args: readonly string[] = []): Promise<RunResult> =>
     runOn(sharedKubeconfig(), ['adopt', '--check', '-n', own, ...args]);
-  const outlooks = async (args: readonly string[] = []): Promise<unknown> => {
-    const json = parsed(await look(['-o', 'json', ...args]));
+  const readOutlooks = async (args: readonly string[] = []): Promise<unknown> => {
+    const json = parseOutput(await runAdoptCheck(['-o', 'json', ...args]));
     return Object.fromEntries(
       (json.clusters as { name: string; outlook: string; willRoll: boolean }[]).map((cluster) => [
         cluster.name,
@@ -466,10 +466,10 @@ describe('adopt --check', () => {
       });
     await policy('p', [{ level: 'Metadata' }]);
     await policy('refused', []);
-    const right = (name: string) => ({
+    const buildMatchingValues = (name: string) => ({
       audit: { policyRef: { name: `${name}-audit-policy`, key: 'policy', hash: HASH } },
     });
-    const left = (name: string, policyText: string, labels = {}) =>
+    const createLeftoverConfigMap = (name: string, policyText: string, labels = {}) =>
       s.api.create(`/api/v1/namespaces/${own}/configmaps`, {
         apiVersion: 'v1',
         kind: 'ConfigMap',
@@ -478,21 +478,21 @@ describe('adopt --check', () => {
       });
     const yaml = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\nrules:\n- level: Metadata\n';
     // KCM leaves a cluster behind in this state.
-    await create('left-by-kcm', right('left-by-kcm'), { auditPolicy: 'p' });
-    await left('left-by-kcm', yaml);
+    await create('left-by-kcm', buildMatchingValues('left-by-kcm'), { auditPolicy: 'p' });
+    await createLeftoverConfigMap('left-by-kcm', yaml);
     await create('new', {}, { auditPolicy: 'p', config: { controlPlaneNumber: 1 } });
     await create('refused', {}, { auditPolicy: 'refused' });
     await create('foreign', {}, { auditPolicy: 'p' });
-    await left('foreign', 'mine\n');
+    await createLeftoverConfigMap('foreign', 'mine\n');
     await create('suspended', {}, { auditPolicy: 'p' });
     await s.api.mergePatch(helmReleases(own, 'suspended'), { spec: { suspend: true } });
     await create('unnamed', {}, {});
   });
 
   test('the forecast for each cluster names rollouts and a single control plane, exit code 1', async () => {
-    const { code, out } = await look();
+    const { code, out } = await runAdoptCheck();
     expect(code).toBe(1);
-    const rows = rowsOf(out);
+    const rows = parseTable(out);
     expect(rows.map(({ CLUSTER, OUTLOOK, ROLLOUT }) => [CLUSTER, OUTLOOK, ROLLOUT])).toEqual([
       ['foreign', 'refused', 'no'],
       ['left-by-kcm', 'configMap', 'no'],
@@ -514,7 +514,7 @@ describe('adopt --check', () => {
   });
 
   test('adopt --check writes nothing, not even a condition', async () => {
-    const all = async () =>
+    const snapshotObjects = async () =>
       JSON.stringify(
         await Promise.all([
           s.api.list(helmReleases(own)),
@@ -524,9 +524,9 @@ describe('adopt --check', () => {
           s.api.list(auditPolicies(own)),
         ]),
       );
-    const then = await all();
-    await look();
-    expect(await all()).toBe(then);
+    const then = await snapshotObjects();
+    await runAdoptCheck();
+    expect(await snapshotObjects()).toBe(then);
   });
 
   test('-f: the forecast assumes that the files are applied', async () => {
@@ -543,10 +543,9 @@ spec: {auditPolicy: refused}
     const ended = await runOn(sharedKubeconfig(), ['adopt', '--check', '-n', own, '-f', '-', '-o', 'json'], {
       stdin,
     });
-    const found = (parsed(ended).clusters as { name: string; outlook: string }[]).map(({ name, outlook }) => [
-      name,
-      outlook,
-    ]);
+    const found = (parseOutput(ended).clusters as { name: string; outlook: string }[]).map(
+      ({ name, outlook }) => [name, outlook],
+    );
     expect(Object.fromEntries(found)).toMatchObject({ refused: 'rolls', unnamed: 'rolls' });
   });
 
@@ -587,7 +586,7 @@ rules: [{level: Metadata}]
       await s.api.mergePatch(helmReleases(own, 'suspended'), { spec: { suspend: false } });
       await eventually(
         async () =>
-          expect(await outlooks()).toEqual({
+          expect(await readOutlooks()).toEqual({
             foreign: 'nothing',
             'left-by-kcm': 'nothing',
             new: 'nothing',
@@ -603,15 +602,15 @@ rules: [{level: Metadata}]
     } finally {
       await operator.stop();
     }
-    expect((await look()).code).toBe(0);
+    expect((await runAdoptCheck()).code).toBe(0);
     await s.api.mergePatch(clusterDeployments(own, 'new'), { metadata: { labels: { a: 'b' } } });
-    expect((await look()).code).toBe(0);
+    expect((await runAdoptCheck()).code).toBe(0);
   });
 
   test('a missing condition is reported as the only change, without a rollout', async () => {
     await s.api.patchStatus(clusterDeployments(own, 'new'), { conditions: [] });
-    expect(await outlooks(['-o', 'json'])).toMatchObject({ new: 'condition' });
-    expect((await look()).code).toBe(0);
+    expect(await readOutlooks(['-o', 'json'])).toMatchObject({ new: 'condition' });
+    expect((await runAdoptCheck()).code).toBe(0);
   });
 
   test('adopt without --check is a usage error that gives the reason', async () => {

@@ -2,16 +2,16 @@ import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
-import { parsed, rowsOf, runOn } from '../support/cli.ts';
+import { parseOutput, parseTable, runOn } from '../support/cli.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, releaseManifest, type Fleet } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrdFiles, installCrds } from '../support/install-crds.ts';
 import { startKcm } from '../support/kcm-stand-in.ts';
 import { auditPolicies, configMaps, crds, helmReleases, managements } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
-import { commandsOf, Reader } from '../support/reader.ts';
+import { readSectionCommands, Reader } from '../support/reader.ts';
 import type { RunResult } from '../unit/cli/run.ts';
 
 /** A management cluster with KCM, first 1.10 and then an older one. */
@@ -27,7 +27,7 @@ beforeAll(async () => {
   namespace = await createNamespace(api, 'cli-kcm');
   clusters = fleet(api, namespace);
   const kcm = startKcm(api, { namespace });
-  const flux = fluxStandIn(api).run({ namespace, intervalMs: 50 });
+  const flux = createFluxStandIn(api).run({ namespace, intervalMs: 50 });
   await clusters.createPolicy('p');
   await clusters.createDeployment('agrees', { auditPolicy: 'p' });
   await clusters.createDeployment('differs', { auditPolicy: 'p' });
@@ -72,17 +72,17 @@ describe('beside KCM 1.10 or newer', () => {
   });
 
   test('check reports the version of KCM, or why the version is unknown', async () => {
-    const version = async (): Promise<unknown> => {
-      const json = parsed(await run('check', '-o', 'json'));
+    const readVersion = async (): Promise<unknown> => {
+      const json = parseOutput(await run('check', '-o', 'json'));
       return (json.findings as { check: string; message: string }[]).find(({ check }) => check === 'kcm')
         ?.message;
     };
-    expect(await version()).toBe(
+    expect(await readVersion()).toBe(
       'KCM: installed, but its version is unknown (no Management references a Release)',
     );
     const kcm = { apiVersion: 'k0rdent.mirantis.com/v1beta1', kind: 'Management', metadata: { name: 'kcm' } };
     await api.create(managements(), { ...kcm, spec: { release: 'kcm-1-10-0' } });
-    expect(await version()).toBe(
+    expect(await readVersion()).toBe(
       'KCM: installed, but its version is unknown (Release "kcm-1-10-0" has none)',
     );
     const definition = await api.get(crds('managements.k0rdent.mirantis.com'));
@@ -103,16 +103,16 @@ describe('beside KCM 1.10 or newer', () => {
       metadata: { name: 'kcm-1-10-0' },
       spec: { version: '1.10.0' },
     });
-    expect(await version()).toBe('KCM 1.10.0 (Release "kcm-1-10-0")');
+    expect(await readVersion()).toBe('KCM 1.10.0 (Release "kcm-1-10-0")');
     await api.mergePatch(`${releases}/kcm-1-10-0`, { spec: { version: '1.11.4' } });
-    expect(await version()).toMatch(
+    expect(await readVersion()).toMatch(
       /^KCM 1\.11\.4 \(Release "kcm-1-10-0"\): .* is missing the permission to delete ConfigMaps\. .*Upgrade KCM to 1\.12/,
     );
   });
 
   test('check notices that KCM 1.11 has been granted the documented permission', async () => {
     await runInShell(
-      commandsOf('docs/operations.md').filter((command) => command.includes('kcm-clear-policies')),
+      readSectionCommands('docs/operations.md').filter((command) => command.includes('kcm-clear-policies')),
     );
     await eventually(async () =>
       expect((await run('check')).out).toContain('has been granted the permission to delete ConfigMaps\n'),
@@ -141,7 +141,7 @@ describe('beside KCM 1.10 or newer', () => {
     await api.mergePatch(configMaps(namespace, 'differs-audit-policy'), { data: { policy: 'other' } });
     const { code, out } = await run('status -o wide');
     expect(code).toBe(1);
-    expect(rowsOf(out)).toEqual([
+    expect(parseTable(out)).toEqual([
       expect.objectContaining({ CLUSTER: 'agrees', MODE: 'observer', STATE: 'InPlace' }),
       expect.objectContaining({ CLUSTER: 'differs', HELMRELEASE: 'da099788', STATE: 'ConfigMapDiffers' }),
     ]);
@@ -152,19 +152,19 @@ describe('beside KCM 1.10 or newer', () => {
     const planes = new ControlPlanes(api, namespace);
     await planes.create('agrees', 'K0sControlPlane', 3, 'da099788');
     expect((await run('status agrees')).code).toBe(0);
-    await planes.down('agrees');
+    await planes.takeDown('agrees');
     const ended = await run('status agrees -o json');
     expect(ended.code).toBe(1);
-    expect(parsed(ended).clusters).toMatchObject([
+    expect(parseOutput(ended).clusters).toMatchObject([
       { mode: 'observer', state: 'RollingOut', rolledOut: 'no' },
     ]);
     expect(ended.out).toContain('Its API server has not answered since');
-    await planes.rolled('agrees', 'K0sControlPlane', true);
+    await planes.setRolledOut('agrees', 'K0sControlPlane', true);
     expect((await run('status agrees')).code).toBe(0);
   });
 
   test('get policies works, although the CRD of KCM has no status', async () => {
-    expect(rowsOf((await run('get')).out)).toEqual([
+    expect(parseTable((await run('get')).out)).toEqual([
       expect.objectContaining({ NAME: 'p', READY: 'True', HASH: 'da099788', CLUSTERS: '2', DEPLOYED: '1' }),
     ]);
   });
@@ -172,7 +172,7 @@ describe('beside KCM 1.10 or newer', () => {
   test('adopt --check forecasts no rollout for clusters that KCM manages', async () => {
     const { code, out } = await run('adopt --check');
     expect(code).toBe(0);
-    expect(rowsOf(out).map(({ OUTLOOK, ROLLOUT }) => [OUTLOOK, ROLLOUT])).toEqual([
+    expect(parseTable(out).map(({ OUTLOOK, ROLLOUT }) => [OUTLOOK, ROLLOUT])).toEqual([
       ['observer', 'no'],
       ['observer', 'no'],
     ]);
@@ -197,7 +197,7 @@ describe('beside KCM 1.10 or newer', () => {
     expect((await run('check')).out).toContain(
       '► 3 clusters: 1 written by the operator, 2 by KCM, 0 cannot reference a policy\n',
     );
-    expect(rowsOf((await run('adopt --check')).out)).toContainEqual(
+    expect(parseTable((await run('adopt --check')).out)).toContainEqual(
       expect.objectContaining({ CLUSTER: 'free', OUTLOOK: 'rolls', ROLLOUT: 'yes' }),
     );
   });

@@ -1,7 +1,7 @@
 import { sharedApi, sharedKubeconfig, type Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { dig } from '../support/json.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { buildProgram, Program, type BuiltProgram } from '../support/operator-process.ts';
@@ -21,11 +21,11 @@ afterAll(() => {
 });
 
 /** Creates an installed cluster that waits for its first policy. Flux applies nothing more, so no canary finishes. */
-async function tenant() {
+async function createTenant() {
   const objects = fleet(api, await createNamespace(api, 'cli-manager'));
   await objects.createPolicy('p');
   await objects.createRelease('c');
-  await fluxStandIn(api).settle(objects.namespace, 'c');
+  await createFluxStandIn(api).settle(objects.namespace, 'c');
   await objects.createDeployment('c', { auditPolicy: 'p' });
   return objects;
 }
@@ -35,7 +35,7 @@ test.each([
   ['--rollout-scope=namespace', ['Succeeded', 'Succeeded'], 0],
   ['--max-concurrent-changes=0', ['Succeeded', 'Succeeded'], 1],
 ])('manager %s: clusters of two namespaces are %j, with %d warnings', async (option, reasons, warnings) => {
-  const tenants = await Promise.all([tenant(), tenant()]);
+  const tenants = await Promise.all([createTenant(), createTenant()]);
   const namespaces = tenants.map(({ namespace }) => `--watch-namespace=${namespace}`);
   const env = { AUDIT_POLICY_KUBECONFIG: sharedKubeconfig() };
   manager = new Program(program, ['manager', option, ...namespaces], env);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
-import { parsed, rowsOf, runOn } from '../support/cli.ts';
+import { parseOutput, parseTable, runOn } from '../support/cli.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { FaultProxy } from '../support/fault-proxy/index.ts';
@@ -15,7 +15,7 @@ import {
   REQUEST_RULES,
   type Fleet,
 } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrdFiles, installCrds } from '../support/install-crds.ts';
 import { startKcm } from '../support/kcm-stand-in.ts';
 import { auditReports } from '../support/kinds.ts';
@@ -47,7 +47,7 @@ beforeAll(async () => {
   clusters = fleet(api, namespace);
   planes = new ControlPlanes(api, namespace);
   const kcm = startKcm(api, { namespace });
-  const flux = fluxStandIn(api).run({ namespace, intervalMs: 50 });
+  const flux = createFluxStandIn(api).run({ namespace, intervalMs: 50 });
   await clusters.createPolicy('v1');
   await clusters.createPolicy('copy');
   await clusters.createPolicy('leaky', REQUEST_RULES);
@@ -76,7 +76,8 @@ function run(command: string, ...objects: object[]): Promise<RunResult> {
 
 const forbid = (kind: string) => proxy.add({ match: { kind }, fault: { do: 'answer', status: 403 } });
 const reference = (name: string, auditPolicy?: string) => deploymentManifest(name, { auditPolicy });
-const listRollouts = ({ out }: RunResult) => rowsOf(out).map(({ CLUSTER, ROLLOUT }) => [CLUSTER, ROLLOUT]);
+const listRollouts = ({ out }: RunResult) =>
+  parseTable(out).map(({ CLUSTER, ROLLOUT }) => [CLUSTER, ROLLOUT]);
 
 describe('a new policy and changed references', () => {
   const files = [policyManifest('v2', NONE_FOR_BOB), reference('one', 'v2'), reference('three', 'v1')];
@@ -93,7 +94,7 @@ describe('a new policy and changed references', () => {
   );
 
   test('diff -o json lists the references and the clusters at risk', async () => {
-    expect(parsed(await run('diff -f - -o json', ...files))).toMatchObject({
+    expect(parseOutput(await run('diff -f - -o json', ...files))).toMatchObject({
       different: true,
       policies: [{ name: 'v2', state: 'new', isRejected: false }],
       references: [{ from: 'v1', to: 'v2', clusters: ['one'], diff: { sameness: 'different' }, leaks: [] }],
@@ -145,7 +146,7 @@ describe('an edit in place', () => {
 
   test('diff predicts the rejection for a user who may not read CRDs', async () => {
     forbid('customresourcedefinitions');
-    expect(parsed(await run('diff -f - -o json', edit))).toMatchObject({
+    expect(parseOutput(await run('diff -f - -o json', edit))).toMatchObject({
       policies: [{ state: 'different', isRejected: true }],
       summary: { willRoll: 0 },
     });
@@ -165,7 +166,7 @@ describe('status', () => {
     await clusters.setReference('one', 'typo');
     const from = proxy.requests.length + 1;
     const watch = run(`status one --watch --timeout ${timeout}`);
-    await eventually(() => expect(proxy.seen({ isWatch: true }, from)).not.toEqual([]));
+    await eventually(() => expect(proxy.findRequests({ isWatch: true }, from)).not.toEqual([]));
     await clusters.setReference('one', 'v1');
     return watch;
   }
@@ -186,12 +187,12 @@ describe('status', () => {
       const minimum = { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: METADATA_RULES };
       expect((await run('status three --minimum -', minimum)).code).toBe(0);
       forbid(kind);
-      expect(parsed(await run('status three -o json')).clusters).toMatchObject([
+      expect(parseOutput(await run('status three -o json')).clusters).toMatchObject([
         { ok: false, ready: 'Unknown', state: 'ControlPlaneUnreadable' },
       ]);
       const ended = await run('status three --minimum - -o json', minimum);
       expect(ended.code).toBe(1);
-      expect(parsed(ended).summary).toMatchObject({ result: 'unknown' });
+      expect(parseOutput(ended).summary).toMatchObject({ result: 'unknown' });
     },
   );
 
@@ -199,7 +200,7 @@ describe('status', () => {
     forbid('clusters');
     const from = proxy.requests.length + 1;
     const watch = run('status one --watch --timeout 25s');
-    await eventually(() => expect(proxy.seen({ isWatch: true }, from)).not.toEqual([]));
+    await eventually(() => expect(proxy.findRequests({ isWatch: true }, from)).not.toEqual([]));
     const operator = startOperator({ namespace: clusters.namespace, kubeconfig: controlPlane.kubeconfig });
     try {
       expect((await watch).code).toBe(0);
@@ -210,13 +211,13 @@ describe('status', () => {
   });
 
   describe('while a control plane is down', () => {
-    beforeAll(() => planes.down('three'));
+    beforeAll(() => planes.takeDown('three'));
 
     async function expectFailure(command: string): Promise<void> {
       const { code, out } = await run(command);
       expect(out).not.toContain('InPlace');
       expect(code).toBe(1);
-      const { policies } = parsed(await run('get policies v1 -o json'));
+      const { policies } = parseOutput(await run('get policies v1 -o json'));
       expect(policies).toMatchObject([{ rolledOut: { status: 'Unknown' } }]);
     }
 

@@ -3,7 +3,7 @@ import { runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
 import { dig } from '../support/json.ts';
 import { clusterDeployments, configMaps, helmReleases, leases } from '../support/kinds.ts';
-import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 import type { RunResult, RunOptions } from '../unit/cli/run.ts';
 
@@ -119,16 +119,16 @@ test('--max-concurrent-changes limits how many clusters change at a time', async
   await start(['a', 'b', 'c']);
   await s.pauseFlux();
   const ended = release(['--all', '--yes', '--max-concurrent-changes', '2']);
-  const taken = async () => {
+  const readHashes = async () => {
     const hashes = await Promise.all(['a', 'b', 'c'].map((name) => s.hash(name)));
     return hashes.filter((hash) => hash === undefined).length;
   };
-  await eventually(async () => expect(await taken()).toBe(2));
+  await eventually(async () => expect(await readHashes()).toBe(2));
   await s.flux.settle(s.namespace, 'a');
   await eventually(async () => expect(await s.configMap('a')).toBeUndefined());
   s.resumeFlux();
   expect((await ended).code).toBe(0);
-  expect(await taken()).toBe(3);
+  expect(await readHashes()).toBe(3);
 });
 
 test('--dry-run reports the steps and a single control plane, and changes nothing', async () => {
@@ -197,10 +197,10 @@ describe('a running operator would restore the policy', () => {
     });
   const remove = (name: string) =>
     s.api.delete(`/apis/apps/v1/namespaces/${s.namespace}/deployments/${name}`);
-  const ours = () => remove(OPERATOR);
+  const removeOperator = () => remove(OPERATOR);
   // Other test files on the server would see these objects.
   afterEach(async () => {
-    await ours();
+    await removeOperator();
     await s.api.delete(leases(s.namespace, OPERATOR));
   });
 
@@ -294,7 +294,7 @@ describe('a running operator would restore the policy', () => {
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'tenant' },
       subjects: [{ kind: 'ServiceAccount', name: 'tenant', namespace: s.namespace }],
     });
-    const tenant = await serviceAccountKubeconfig(s.api, s.namespace, 'tenant');
+    const tenant = await createKubeconfig(s.api, s.namespace, 'tenant');
     const args = ['release', 'a', '--yes', '--operator-name', OPERATOR];
     const refused = await runOn(tenant, args);
     expect(refused.code).toBe(2);

@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { systemClock } from '../../src/framework/runtime/clock.ts';
 import { sharedApi, sharedKubeconfig, type Api } from '../support/api.ts';
-import { parsed, runOn } from '../support/cli.ts';
+import { parseOutput, runOn } from '../support/cli.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, type Fleet } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { dig } from '../support/json.ts';
 import { clusterDeployments, configMaps, controllerRevisions, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
@@ -26,7 +26,7 @@ afterEach(() => operator?.stop());
 afterAll(() => api.close());
 
 /** Returns rules that no other test on the server uses, because `status -A` sees all halts. */
-const rulesOf = (user: string) => [{ level: 'Metadata', users: [`cli-rollouts-${user}`] }];
+const buildRules = (user: string) => [{ level: 'Metadata', users: [`cli-rollouts-${user}`] }];
 
 /** A cluster in a namespace of its own, with policy `p`. */
 class Cluster {
@@ -50,9 +50,9 @@ class Cluster {
   async apply(change: () => Promise<unknown>): Promise<unknown> {
     const before = await this.hash();
     await change();
-    await untilOtherHash(this, before);
+    await waitForNewHash(this, before);
     await this.planes.followValues(this.name, KIND, await this.fleet.release(this.name));
-    await fluxStandIn(api).settle(this.namespace, this.name);
+    await createFluxStandIn(api).settle(this.namespace, this.name);
     return this.hash();
   }
 
@@ -61,24 +61,24 @@ class Cluster {
   }
 }
 
-async function untilOtherHash(cluster: Cluster, before: unknown): Promise<void> {
+async function waitForNewHash(cluster: Cluster, before: unknown): Promise<void> {
   await eventually(async () => expect(await cluster.hash()).not.toBe(before));
 }
 
 /** Waits until `status` shows this state and text, and returns its exit code. */
-function untilStatus(cluster: Cluster, state: string, text = ''): Promise<number> {
+function waitForStatus(cluster: Cluster, state: string, text = ''): Promise<number> {
   const message = expect.stringContaining(text) as unknown;
   return eventually(
     async () => {
       const ended = await cluster.run('status', '-o', 'json');
-      expect(parsed(ended).clusters).toEqual([expect.objectContaining({ state, message })]);
+      expect(parseOutput(ended).clusters).toEqual([expect.objectContaining({ state, message })]);
       return ended.code;
     },
     { intervalMs: 200 },
   );
 }
 
-function untilCondition({ fleet: objects, name }: Cluster, text: string): Promise<void> {
+function waitForCondition({ fleet: objects, name }: Cluster, text: string): Promise<void> {
   return eventually(async () =>
     expect(JSON.stringify((await objects.deployment(name)).status)).toContain(text),
   );
@@ -93,37 +93,37 @@ async function start<const Names extends readonly string[]>(...names: Names) {
   operator = startOperator({ namespace, alsoNamespaces, clock, settings: { pollIntervalMs: 200 } });
   for (const cluster of clusters) {
     const { name, planes } = cluster;
-    await cluster.fleet.createPolicy('p', rulesOf('first'));
+    await cluster.fleet.createPolicy('p', buildRules('first'));
     await cluster.fleet.createRelease(name);
-    await fluxStandIn(api).settle(cluster.namespace, name);
+    await createFluxStandIn(api).settle(cluster.namespace, name);
     await planes.create(name, KIND);
     await cluster.apply(() => cluster.fleet.createDeployment(name, { auditPolicy: 'p' }));
     await planes.step(name);
-    await untilCondition(cluster, 'Succeeded');
+    await waitForCondition(cluster, 'Succeeded');
   }
   return clusters as { [Index in keyof Names]: Cluster };
 }
 
 test('status -A names the cluster that has halted another namespace, and the command that heals it', async () => {
   const [canary, tenant] = await start('the-canary', 'the-tenant');
-  const bad = await canary.apply(() => canary.fleet.editPolicy('p', rulesOf('bad')));
+  const bad = await canary.apply(() => canary.fleet.editPolicy('p', buildRules('bad')));
   const isBad = (hash: string | undefined) => hash === bad;
-  await tenant.fleet.editPolicy('p', rulesOf('bad'));
+  await tenant.fleet.editPolicy('p', buildRules('bad'));
   await canary.planes.step(canary.name, { isBad });
-  await untilStatus(canary, 'RollingOut', 'The provider waits for Machine');
+  await waitForStatus(canary, 'RollingOut', 'The provider waits for Machine');
   skippedMs += 31 * 60_000;
-  await untilStatus(canary, 'RollOutFailed');
-  await untilStatus(tenant, 'ChangeHalted', 'it broke a cluster in another namespace.');
+  await waitForStatus(canary, 'RollOutFailed');
+  await waitForStatus(tenant, 'ChangeHalted', 'it broke a cluster in another namespace.');
 
-  await canary.apply(() => canary.fleet.editPolicy('p', rulesOf('corrected')));
+  await canary.apply(() => canary.fleet.editPolicy('p', buildRules('corrected')));
   await canary.planes.step(canary.name, { isBad });
-  await untilStatus(canary, 'RollingOut', 'kubectl delete');
+  await waitForStatus(canary, 'RollingOut', 'kubectl delete');
   const { out } = await canary.run('status');
   const [, machine = ''] =
     new RegExp(`"kubectl delete machine -n ${canary.namespace} (\\S+)"`).exec(out) ?? [];
   await canary.planes.deleteNode(canary.name, machine);
   await canary.planes.step(canary.name, { isBad });
-  expect(await untilStatus(canary, 'InPlace')).toBe(0);
+  expect(await waitForStatus(canary, 'InPlace')).toBe(0);
 
   const all = await runOn(sharedKubeconfig(), ['status', '-A', tenant.name, '-o', 'wide']);
   expect(all.out).toContain(
@@ -131,7 +131,7 @@ test('status -A names the cluster that has halted another namespace, and the com
   );
   const own = await tenant.run('status', '-o', 'json');
   expect(own.out).not.toMatch(new RegExp(`${canary.name}|${canary.namespace}`));
-  expect(parsed(own).rollouts).toMatchObject([
+  expect(parseOutput(own).rollouts).toMatchObject([
     { wave: 0, heldUpBy: [{ cluster: tenant.name, state: 'ChangeHalted' }] },
   ]);
 });
@@ -139,25 +139,25 @@ test('status -A names the cluster that has halted another namespace, and the com
 describe('a halt for which no cluster waits', () => {
   /** Lets an edit break the canary, and waits until the operator has copied the halt to the other namespaces. */
   async function halt(user: string, canary: Cluster, ...tenants: Cluster[]): Promise<string> {
-    const bad = String(await canary.apply(() => canary.fleet.editPolicy('p', rulesOf(user))));
-    for (const tenant of tenants) await tenant.fleet.editPolicy('p', rulesOf(user));
+    const bad = String(await canary.apply(() => canary.fleet.editPolicy('p', buildRules(user))));
+    for (const tenant of tenants) await tenant.fleet.editPolicy('p', buildRules(user));
     await canary.planes.step(canary.name, { isBad: (hash) => hash === bad });
-    await untilCondition(canary, 'The provider waits for Machine');
+    await waitForCondition(canary, 'The provider waits for Machine');
     skippedMs += 31 * 60_000;
-    await untilCondition(canary, 'RolloutFailed');
+    await waitForCondition(canary, 'RolloutFailed');
     for (const tenant of tenants) {
-      await untilCondition(tenant, 'ChangeHalted');
+      await waitForCondition(tenant, 'ChangeHalted');
       await eventually(async () => expect(await listHalts(tenant)).toHaveLength(1));
     }
     return bad;
   }
 
   async function listHalts(cluster: Cluster): Promise<unknown> {
-    return parsed(await cluster.run('status', '-o', 'json')).halts;
+    return parseOutput(await cluster.run('status', '-o', 'json')).halts;
   }
 
   async function listFleetHalts(hash: string): Promise<unknown[]> {
-    const { halts } = parsed(await runOn(sharedKubeconfig(), ['status', '-A', '-o', 'json']));
+    const { halts } = parseOutput(await runOn(sharedKubeconfig(), ['status', '-A', '-o', 'json']));
     return (halts as unknown[]).filter((each) => dig(each, 'hash') === hash);
   }
 
@@ -173,7 +173,7 @@ describe('a halt for which no cluster waits', () => {
     await promisify(execFile)(kubectl, [...args.split(' '), '--kubeconfig', sharedKubeconfig()]);
   }
 
-  const unwrapped = (text: string) => text.replaceAll(/\n +/g, ' ');
+  const unwrapLines = (text: string) => text.replaceAll(/\n +/g, ' ');
 
   test('is shown in a namespace without clusters, and its command also ends the copy in another namespace', async () => {
     const [canary, tenant] = await start('broken', 'waiting');
@@ -201,7 +201,7 @@ describe('a halt for which no cluster waits', () => {
     await remove(canary);
     const { code, out } = await canary.run('status');
     expect(code).toBe(1);
-    expect(unwrapped(out)).toMatch(
+    expect(unwrapLines(out)).toMatch(
       new RegExp(
         `^Halted: policy "p" \\(hash ${hash}\\) since .* UTC\\. It broke cluster "broken" \\(it has not finished in 30 minutes\\)\\. If the policy was not the cause, end the halt with "kubectl [^"]*"\\.\n$`,
       ),
@@ -218,16 +218,16 @@ describe('a halt for which no cluster waits', () => {
     await remove(canary);
     for (const { metadata } of await api.list(controllerRevisions(canary.namespace)))
       await api.delete(controllerRevisions(canary.namespace, metadata.name));
-    await idle.fleet.createPolicy('previous', rulesOf('first'));
+    await idle.fleet.createPolicy('previous', buildRules('first'));
     await idle.fleet.setReference('idle', 'previous');
-    expect(await untilStatus(idle, 'InPlace')).toBe(0);
+    expect(await waitForStatus(idle, 'InPlace')).toBe(0);
     expect(await listFleetHalts(hash)).toMatchObject([{ broke: null }]);
     expect(await tenant.hash()).not.toBe(hash);
 
     const { out } = await idle.run('status');
-    expect(unwrapped(out)).toContain('It broke a cluster in another namespace.');
+    expect(unwrapLines(out)).toContain('It broke a cluster in another namespace.');
     expect(out).not.toContain(canary.namespace);
-    expect(parsed(await idle.run('status', 'idle', '-o', 'json')).halts).toEqual([]);
+    expect(parseOutput(await idle.run('status', 'idle', '-o', 'json')).halts).toEqual([]);
     await runPrinted(out);
     await eventually(async () => expect(await tenant.hash()).toBe(hash));
     expect(await listFleetHalts(hash)).toEqual([]);
@@ -236,15 +236,15 @@ describe('a halt for which no cluster waits', () => {
   test('is a short note if no policy renders the revision, and its command allows the revision again', async () => {
     const [canary, tenant] = await start('moved-on', 'later');
     const hash = await halt('unused', canary);
-    await canary.apply(() => canary.fleet.editPolicy('p', rulesOf('unused-corrected')));
+    await canary.apply(() => canary.fleet.editPolicy('p', buildRules('unused-corrected')));
     const { out } = await canary.run('status');
-    expect(unwrapped(out)).toMatch(
+    expect(unwrapLines(out)).toMatch(
       new RegExp(
         `^Note: no policy uses hash ${hash}, halted since .* UTC\\. To allow it again, run "kubectl `,
       ),
     );
-    await tenant.fleet.editPolicy('p', rulesOf('unused'));
-    await untilCondition(tenant, 'ChangeHalted');
+    await tenant.fleet.editPolicy('p', buildRules('unused'));
+    await waitForCondition(tenant, 'ChangeHalted');
     await runPrinted(out);
     await eventually(async () => expect(await tenant.hash()).toBe(hash));
     expect(await listHalts(canary)).toEqual([]);
@@ -254,11 +254,11 @@ describe('a halt for which no cluster waits', () => {
 test('status never blames the policy for a rollout that is stuck without a host', async () => {
   const [c] = await start('c');
   await c.planes.exhaustQuota('c');
-  await c.apply(() => c.fleet.editPolicy('p', rulesOf('no-quota')));
+  await c.apply(() => c.fleet.editPolicy('p', buildRules('no-quota')));
   await c.planes.step('c');
-  await untilCondition(c, 'The provider waits for Machine');
+  await waitForCondition(c, 'The provider waits for Machine');
   skippedMs += 31 * 60_000;
-  await untilCondition(c, 'a problem of the cluster itself');
+  await waitForCondition(c, 'a problem of the cluster itself');
   for (const args of [[], ['--watch', '--timeout', '1s']]) {
     const { code, out } = await c.run('status', ...args);
     const text = out.replaceAll(/\s+/g, ' ');
@@ -273,36 +273,36 @@ test('status never blames the policy for a rollout that is stuck without a host'
 test('status names a change that waits for a pause or for Flux, with exit code 1', async () => {
   const [c] = await start('c');
   await c.planes.pause('c', 'spec');
-  await c.fleet.editPolicy('p', rulesOf('second'));
-  expect(await untilStatus(c, 'ControlPlanePaused', 'paused in Cluster API')).toBe(1);
+  await c.fleet.editPolicy('p', buildRules('second'));
+  expect(await waitForStatus(c, 'ControlPlanePaused', 'paused in Cluster API')).toBe(1);
   await api.mergePatch(helmReleases(c.namespace, 'c'), { spec: { values: { other: 1 } } });
   await c.planes.pause('c', undefined);
-  expect(await untilStatus(c, 'HelmReleasePending', 'Flux has not tried')).toBe(1);
+  expect(await waitForStatus(c, 'HelmReleasePending', 'Flux has not tried')).toBe(1);
 });
 
 test('status sees the end of a rollout that a stopped operator still reports', async () => {
   const [c] = await start('c');
-  await c.apply(() => c.fleet.editPolicy('p', rulesOf('second')));
-  await untilCondition(c, 'RollingOut');
+  await c.apply(() => c.fleet.editPolicy('p', buildRules('second')));
+  await waitForCondition(c, 'RollingOut');
   await operator?.stop();
-  expect(await untilStatus(c, 'RollingOut')).toBe(1);
+  expect(await waitForStatus(c, 'RollingOut')).toBe(1);
   await c.planes.step('c');
-  expect(await untilStatus(c, 'InPlace')).toBe(0);
+  expect(await waitForStatus(c, 'InPlace')).toBe(0);
 });
 
 test('a removal is Clearing or failed, with exit code 1, until the nodes run no policy', async () => {
   const [c] = await start('c');
-  const flux = fluxStandIn(api);
+  const flux = createFluxStandIn(api);
   await c.fleet.setReference('c', null);
   await eventually(async () => expect(await c.hash()).toBeUndefined());
-  expect(await untilStatus(c, 'Clearing')).toBe(1);
+  expect(await waitForStatus(c, 'Clearing')).toBe(1);
   await flux.stall(c.namespace, 'c');
-  expect(await untilStatus(c, 'RollOutFailed', 'The removal of the policy: Flux could not')).toBe(1);
+  expect(await waitForStatus(c, 'RollOutFailed', 'The removal of the policy: Flux could not')).toBe(1);
   await c.planes.render('c', KIND, undefined);
   await flux.settle(c.namespace, 'c');
-  expect(await untilStatus(c, 'Clearing', 'has not reached all control-plane nodes')).toBe(1);
+  expect(await waitForStatus(c, 'Clearing', 'has not reached all control-plane nodes')).toBe(1);
   await c.planes.step('c');
-  expect(await untilStatus(c, 'Cleared')).toBe(0);
+  expect(await waitForStatus(c, 'Cleared')).toBe(0);
 });
 
 test.each(['stopped', 'running'])(
@@ -317,7 +317,7 @@ test.each(['stopped', 'running'])(
     await eventually(async () => expect(await c.hash()).toBeUndefined());
     await c.planes.render('c', KIND, undefined);
     await c.planes.pause('c', 'spec');
-    await fluxStandIn(api).settle(c.namespace, 'c');
+    await createFluxStandIn(api).settle(c.namespace, 'c');
     await eventually(() =>
       expect(seen).toContain(
         'waiting: the removal has not reached all control-plane nodes. Cluster "c" is paused',

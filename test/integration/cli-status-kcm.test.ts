@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
-import { parsed, rowsOf, runOn } from '../support/cli.ts';
+import { parseOutput, parseTable, runOn } from '../support/cli.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
@@ -10,7 +10,7 @@ import { installCrdFiles, installCrds } from '../support/install-crds.ts';
 import { dig } from '../support/json.ts';
 import { startKcm, type RunningKcm } from '../support/kcm-stand-in.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
-import { createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /** `status` beside KCM, for an administrator and for a tenant who may read only ClusterDeployments and reports. */
@@ -43,7 +43,7 @@ async function createTenant(): Promise<string> {
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'tenant' },
     subjects: [{ kind: 'ServiceAccount', name: 'tenant', namespace }],
   });
-  return serviceAccountKubeconfig(api, namespace, 'tenant');
+  return createKubeconfig(api, namespace, 'tenant');
 }
 
 beforeAll(async () => {
@@ -105,15 +105,15 @@ test('a finished rollout shows its revision, and the tenant is told where the re
 
 test('an adopted cluster is not done', async () => {
   await expectStatus('adopted', 1, { running: 'unknown', desired: GOOD, state: 'NotConsumed' });
-  expect(rowsOf((await run('get', 'clusters', 'adopted')).out)).toMatchObject([{ READY: 'False' }]);
-  expect(rowsOf((await run('get', 'policies', 'good')).out)).toMatchObject([
+  expect(parseTable((await run('get', 'clusters', 'adopted')).out)).toMatchObject([{ READY: 'False' }]);
+  expect(parseTable((await run('get', 'policies', 'good')).out)).toMatchObject([
     { CLUSTERS: '3', DEPLOYED: '2', ROLLOUT: 'NotConsumed on adopted' },
   ]);
 });
 
 test('a change of workersNumber moves neither the age nor the history', async () => {
   const readTimes = async () => {
-    const json = parsed(await run('status', 'cleared', '-o', 'json'));
+    const json = parseOutput(await run('status', 'cleared', '-o', 'json'));
     return ['since', 'changes'].map((key) => dig(json, 'clusters', 0, key));
   };
   const before = await readTimes();
@@ -132,7 +132,7 @@ test('a change of workersNumber moves neither the age nor the history', async ()
 test('get policies does not claim that Hold delays anything', async () => {
   const annotations = { 'auditpolicy.dev/propagation': 'Hold' };
   await s.api.mergePatch(auditPolicies(s.namespace, 'good'), { metadata: { annotations } });
-  expect(parsed(await run('get', 'policies', 'good', '-o', 'json')).policies).toMatchObject([
+  expect(parseOutput(await run('get', 'policies', 'good', '-o', 'json')).policies).toMatchObject([
     { propagation: 'Hold', message: `1 rule, hash ${GOOD}.` },
   ]);
 });
@@ -148,7 +148,7 @@ test('after clearing, --watch goes on until the nodes have dropped the policy', 
     return { seen, ended: runOn(user, args, { onOut: (text) => (seen.out += text) }) };
   });
   for (const { seen } of watches) await eventually(() => expect(seen.out).toContain('Clearing'));
-  await planes.rolled('cleared', KIND, true);
+  await planes.setRolledOut('cleared', KIND, true);
   for (const { ended } of watches) {
     const { code, out } = await ended;
     expect(code).toBe(0);
@@ -164,5 +164,7 @@ test("a rollout has failed once the operator's deadline has passed", async () =>
   await expectStatus('broken', 1, { ...row, state: 'RollingOut' });
   await s.restartOperator({ settings: { ...POLL, rollDeadlineMs: 300 } });
   await expectStatus('broken', 1, { ...row, state: 'RolloutFailed' });
-  expect(rowsOf((await run('get', 'policies', 'bad')).out)).toMatchObject([{ ROLLOUT: 'Failed on broken' }]);
+  expect(parseTable((await run('get', 'policies', 'bad')).out)).toMatchObject([
+    { ROLLOUT: 'Failed on broken' },
+  ]);
 });

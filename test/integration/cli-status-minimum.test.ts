@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { objectPath } from '../../src/framework/kube/resources.ts';
 import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
 import { sharedKubeconfig } from '../support/api.ts';
-import { parsed, runOn } from '../support/cli.ts';
+import { parseOutput, runOn } from '../support/cli.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES } from '../support/fleet.ts';
@@ -30,19 +30,19 @@ let quiet: string;
 const status = (...args: string[]) =>
   runOn(sharedKubeconfig(), ['status', '-n', s.namespace, '--minimum', '-', ...args], { stdin: MINIMUM });
 
-async function deliveredHash(name: string, before?: string): Promise<string> {
+async function waitForNewHash(name: string, before?: string): Promise<string> {
   await eventually(async () => expect([undefined, before]).not.toContain(await s.hash(name)));
   return String(await s.hash(name));
 }
 
-async function cluster(name: string, auditPolicy: string): Promise<string> {
+async function createCluster(name: string, auditPolicy: string): Promise<string> {
   await s.fleet.createRelease(name);
   await s.waitUntilSettled(name);
   await planes.create(name, KIND);
   await s.fleet.createDeployment(name, { auditPolicy });
-  const hash = await deliveredHash(name);
+  const hash = await waitForNewHash(name);
   await planes.render(name, KIND, hash);
-  await planes.rolled(name, KIND, true);
+  await planes.setRolledOut(name, KIND, true);
   await s.waitFor(name, 'True', 'Succeeded', 'The control plane reads it');
   return hash;
 }
@@ -53,8 +53,8 @@ beforeAll(async () => {
   await s.fleet.createPolicy('baseline', METADATA_RULES);
   await s.fleet.createPolicy('quiet', QUIET_RULES);
   [quiet] = await Promise.all([
-    cluster('shop', 'quiet'),
-    cluster('edge', 'baseline'),
+    createCluster('shop', 'quiet'),
+    createCluster('edge', 'baseline'),
     s.fleet.createDeployment('lab'),
   ]);
 });
@@ -117,21 +117,21 @@ test('a name that is not found counts as unknown', async () => {
 
 test('a repaired policy counts only when all nodes run it', async () => {
   const expectSummary = async (result: string, findings: object[]) =>
-    expect(parsed(await status('shop', '-o', 'json'))).toMatchObject({
+    expect(parseOutput(await status('shop', '-o', 'json'))).toMatchObject({
       summary: { result },
       demands: [{ result: 'kept' }, { findings }],
     });
   await s.fleet.editPolicy('quiet', METADATA_RULES);
-  await planes.render('shop', KIND, await deliveredHash('shop', quiet));
+  await planes.render('shop', KIND, await waitForNewHash('shop', quiet));
   await expectSummary('broken', [{ cause: { hash: quiet, rule: 1 } }]);
-  await planes.rolled('shop', KIND, true);
+  await planes.setRolledOut('shop', KIND, true);
   await eventually(() => expectSummary('kept', []), { intervalMs: 200 });
 });
 
 test('after its policy is deleted, a cluster counts by the revision in its ConfigMap', async () => {
   // Both have the bytes of this revision now.
   for (const name of ['baseline', 'quiet']) await s.api.delete(auditPolicies(s.namespace, name));
-  expect(parsed(await status('edge', '-o', 'json'))).toMatchObject({
+  expect(parseOutput(await status('edge', '-o', 'json'))).toMatchObject({
     summary: { result: 'kept' },
     clusters: [{ note: expect.stringContaining('NotFound') as unknown, revisions: [{ policy: 'baseline' }] }],
   });
@@ -139,16 +139,16 @@ test('after its policy is deleted, a cluster counts by the revision in its Confi
 
 test('later changes of a control plane count, although its rollout has finished', async () => {
   const expectCluster = async (result: string, note: string) =>
-    expect(parsed(await status('edge', '-o', 'json'))).toMatchObject({
+    expect(parseOutput(await status('edge', '-o', 'json'))).toMatchObject({
       summary: { result },
       clusters: [{ note }],
     });
   await planes.render('edge', KIND, undefined);
-  await planes.rolled('edge', KIND, true);
-  await planes.render('edge', KIND, await deliveredHash('edge'));
-  await planes.rolled('edge', KIND, false);
+  await planes.setRolledOut('edge', KIND, true);
+  await planes.render('edge', KIND, await waitForNewHash('edge'));
+  await planes.setRolledOut('edge', KIND, false);
   await expectCluster('unknown', 'not all its nodes have the current spec of the control plane');
-  await planes.rolled('edge', KIND, true);
+  await planes.setRolledOut('edge', KIND, true);
   await s.api.mergePatch(
     objectPath(getControlPlaneVersions(KIND)[0], { namespace: s.namespace, name: 'edge' }),
     {

@@ -1,13 +1,13 @@
 import { systemClock } from '../../src/framework/runtime/clock.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
 import { sharedKubeconfig } from '../support/api.ts';
-import { parsed, rowsOf, runOn } from '../support/cli.ts';
+import { parseOutput, parseTable, runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { clusterDeployments } from '../support/kinds.ts';
-import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
-import { shownOutput } from '../support/shown-commands.ts';
+import { readShownOutput } from '../support/shown-commands.ts';
 
 /** A fleet in the middle of a rollout that has broken a cluster. Its owner reads the status in a terminal of 80 columns. */
 let s: Scenario;
@@ -23,7 +23,7 @@ const WAVES: Readonly<Record<string, number>> = {
   'edge-5': 1,
 };
 
-async function cluster(name: string, spec: object = {}, nodes = 3): Promise<void> {
+async function createCluster(name: string, spec: object = {}, nodes = 3): Promise<void> {
   await s.fleet.createRelease(name);
   await s.waitUntilSettled(name);
   await planes.create(name, KIND, nodes);
@@ -33,14 +33,14 @@ async function cluster(name: string, spec: object = {}, nodes = 3): Promise<void
 async function rollOut(name: string, hash: string, isWhole = true): Promise<void> {
   await s.waitForHash(name, hash);
   await planes.render(name, KIND, hash);
-  await (isWhole ? planes.rolled(name, KIND, true) : planes.step(name, { steps: 2 }));
+  await (isWhole ? planes.setRolledOut(name, KIND, true) : planes.step(name, { steps: 2 }));
   await s.flux.settle(s.namespace, name);
 }
 
 async function rollOutRemoval(name: string): Promise<void> {
   await eventually(async () => expect(await s.hash(name)).toBeUndefined());
   await planes.render(name, KIND, undefined);
-  await planes.rolled(name, KIND, true);
+  await planes.setRolledOut(name, KIND, true);
   await eventually(async () => expect((await status(name)).code).toBe(0), { intervalMs: 200 });
 }
 
@@ -52,7 +52,7 @@ beforeAll(async () => {
   await s.fleet.createPolicy('baseline', METADATA_RULES);
   await Promise.all(
     [...Object.keys(WAVES), 'cleared'].map(async (name) => {
-      await cluster(name, { auditPolicy: 'baseline' });
+      await createCluster(name, { auditPolicy: 'baseline' });
       await rollOut(name, METADATA);
       await s.waitFor(name, 'True', 'Succeeded', 'The control plane reads it');
       await s.api.mergePatch(clusterDeployments(s.namespace, name), {
@@ -61,10 +61,10 @@ beforeAll(async () => {
     }),
   );
   await Promise.all([
-    cluster('deaf', { auditPolicy: 'baseline' }),
-    cluster('single', { auditPolicy: 'baseline' }, 1),
-    cluster('typo', { auditpolicy: 'baseline' }),
-    cluster('unnamed'),
+    createCluster('deaf', { auditPolicy: 'baseline' }),
+    createCluster('single', { auditPolicy: 'baseline' }, 1),
+    createCluster('typo', { auditpolicy: 'baseline' }),
+    createCluster('unnamed'),
     s.fleet.createDeployment('waiting', { auditPolicy: 'baseline' }),
     s.fleet.createRelease('legacy').then(() => planes.create('legacy', KIND)),
     s.fleet.setReference('cleared', null),
@@ -83,7 +83,7 @@ beforeAll(async () => {
   await s.waitForHash('edge-3', REQUEST);
   await planes.render('edge-3', KIND, REQUEST);
   await planes.step('edge-3', { steps: 2, isBad: (hash) => hash === REQUEST });
-  await planes.down('edge-3');
+  await planes.takeDown('edge-3');
   await s.waitFor('edge-3', 'Unknown', 'RollingOut', 'API server has not answered');
   skippedMs += 5 * 60_000;
   await s.waitFor('edge-1', 'True', 'Succeeded', `hash ${REQUEST}`);
@@ -110,14 +110,14 @@ test('the whole fleet: rollout progress, each cluster, and each message once', a
 });
 
 test('docs/rollouts.md shows the beginning of the status output', () => {
-  const shown = shownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet');
+  const shown = readShownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet');
   const [beginning = ''] = withoutAges(shown).split('…');
   expect(beginning).toContain('\nbaseline ');
   expect(WHOLE.slice(0, beginning.length)).toBe(beginning);
 });
 
 test('a named cluster: the history of its policies matches docs/rollouts.md', async () => {
-  const shown = shownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet edge-7');
+  const shown = readShownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet edge-7');
   const [, end = ''] = withoutAges(shown).split('…\n');
   expect(end).toContain('on all nodes');
   const { code, out } = await status('edge-1');
@@ -126,7 +126,7 @@ test('a named cluster: the history of its policies matches docs/rollouts.md', as
 });
 
 test('-o json has the state of each cluster, and the rollouts', async () => {
-  const json = parsed(await status('edge-1', 'edge-2', 'edge-3', 'edge-4', '-o', 'json'));
+  const json = parseOutput(await status('edge-1', 'edge-2', 'edge-3', 'edge-4', '-o', 'json'));
   expect(json.clusters).toEqual([
     expect.objectContaining({ ok: true, delivered: true, consumed: 'yes', rolledOut: 'yes', wave: 0 }),
     expect.objectContaining({ state: 'RollingOut', delivered: true, consumed: 'yes', rolledOut: 'no' }),
@@ -154,8 +154,8 @@ test('get policies shows the halt', async () => {
   const get = (...args: string[]) =>
     runOn(sharedKubeconfig(), ['get', 'policies', '-n', s.namespace, ...args]);
   const message = `Halted: broke edge-3; 3 clusters keep ${METADATA}; 2 clusters have no policy`;
-  expect(rowsOf((await get()).out)).toMatchObject([{ READY: 'True', ROLLOUT: message }]);
-  expect(parsed(await get('-o', 'json')).policies).toMatchObject([
+  expect(parseTable((await get()).out)).toMatchObject([{ READY: 'True', ROLLOUT: message }]);
+  expect(parseOutput(await get('-o', 'json')).policies).toMatchObject([
     { rolledOut: { status: 'False', reason: 'ChangeHalted', message } },
   ]);
 });
@@ -183,22 +183,22 @@ test('a user without access to control planes sees only the findings of the oper
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'viewer' },
     subjects: [{ kind: 'ServiceAccount', name: 'viewer', namespace: s.namespace }],
   });
-  const viewer = await serviceAccountKubeconfig(s.api, s.namespace, 'viewer');
-  const look = () => runOn(viewer, ['status', '-n', s.namespace, 'edge-1', 'edge-2', '-o', 'json']);
+  const viewer = await createKubeconfig(s.api, s.namespace, 'viewer');
+  const runAsViewer = () => runOn(viewer, ['status', '-n', s.namespace, 'edge-1', 'edge-2', '-o', 'json']);
   const facts = [
     expect.objectContaining({ state: 'InPlace', consumed: 'yes', rolledOut: 'yes' }),
     expect.objectContaining({ state: 'RollingOut', consumed: 'unknown', rolledOut: 'no' }),
   ];
-  const first = await look();
+  const first = await runAsViewer();
   expect(first.err).toMatch(/^note: you have no permission to read ControllerRevisions\. [^\n]*\n$/);
-  expect(parsed(first)).toMatchObject({ clusters: facts, halts: null });
+  expect(parseOutput(first)).toMatchObject({ clusters: facts, halts: null });
   const [rule] = role.rules;
   const resources = rule?.resources.filter((each) => each !== 'clusters');
   await s.api.mergePatch(`${rbac}/roles/viewer`, { rules: [{ ...rule, resources }] });
   await eventually(async () => {
-    const ended = await look();
+    const ended = await runAsViewer();
     expect(ended.err).toMatch(/^note: you have no permission to read Cluster API Clusters\. /);
-    expect(parsed(ended).clusters).toEqual(facts);
+    expect(parseOutput(ended).clusters).toEqual(facts);
   });
 });
 
@@ -239,7 +239,7 @@ describe('the exit code', () => {
 
   test('-w --timeout ends with 0 as soon as the policy is deployed', async () => {
     const ended = status('edge-2', '-w', '--timeout', '10m');
-    await planes.rolled('edge-2', KIND, true);
+    await planes.setRolledOut('edge-2', KIND, true);
     expect(await ended).toMatchObject({ code: 0, err: '' });
   });
 });

@@ -2,13 +2,13 @@ import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { kubeconfigText } from '../control-plane/credentials.ts';
+import { renderKubeconfig } from '../control-plane/credentials.ts';
 import type { ApiserverOptions } from '../control-plane/flags.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, sharedKubeconfig, type Api } from '../support/api.ts';
 import { createAuthority } from '../support/certificates.ts';
-import { manifests } from '../support/chart.ts';
-import { parsed, runOn } from '../support/cli.ts';
+import { parseManifests } from '../support/chart.ts';
+import { parseOutput, runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { startServer } from '../support/http-server.ts';
@@ -24,9 +24,9 @@ import {
   secrets,
 } from '../support/kinds.ts';
 import { writeKubeconfig } from '../support/kubeconfig.ts';
-import { createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
-import { shownOutput } from '../support/shown-commands.ts';
+import { readShownOutput } from '../support/shown-commands.ts';
 import type { RunResult } from '../unit/cli/run.ts';
 
 /**
@@ -93,7 +93,7 @@ afterAll(async () => {
 });
 
 /** Writes the Secret that Cluster API keeps for a cluster. */
-async function keep(cluster: string, kubeconfig: string): Promise<void> {
+async function storeKubeconfig(cluster: string, kubeconfig: string): Promise<void> {
   const name = `${cluster}-kubeconfig`;
   await s.api.delete(secrets(s.namespace, name));
   await s.api.create(secrets(s.namespace), {
@@ -104,50 +104,50 @@ async function keep(cluster: string, kubeconfig: string): Promise<void> {
   });
 }
 
-async function reach(cluster: string, server: string, token = right.token): Promise<void> {
-  await keep(cluster, kubeconfigText({ server, ca: child.ca, token }));
+async function pointKubeconfig(cluster: string, server: string, token = right.token): Promise<void> {
+  await storeKubeconfig(cluster, renderKubeconfig({ server, ca: child.ca, token }));
 }
 
 const verify = (...args: string[]): Promise<RunResult> =>
   runOn(sharedKubeconfig(), ['verify', '-n', s.namespace, ...args]);
 
-async function resultOf(...args: string[]): Promise<Record<string, unknown>> {
-  const [cluster] = asArray(parsed(await verify(...args, '-o', 'json')).clusters, 'clusters');
+async function readResult(...args: string[]): Promise<Record<string, unknown>> {
+  const [cluster] = asArray(parseOutput(await verify(...args, '-o', 'json')).clusters, 'clusters');
   return asRecord(cluster, 'cluster');
 }
 
 describe('a cluster with one API server', () => {
   test('the desired policy: enforced', async () => {
-    await reach('edge-1', right.url);
-    expect(await resultOf('edge-1')).toMatchObject({ result: 'enforced', live: 1 });
+    await pointKubeconfig('edge-1', right.url);
+    expect(await readResult('edge-1')).toMatchObject({ result: 'enforced', live: 1 });
   });
 
   test('an old policy: not enforced, or unknown if the API server started before the delivery', async () => {
-    await reach('edge-1', old.url);
-    expect(await resultOf('edge-1')).toMatchObject({
+    await pointKubeconfig('edge-1', old.url);
+    expect(await readResult('edge-1')).toMatchObject({
       result: 'not enforced',
       reason: `kube-apiserver: the policy file is "policy-${REQUEST}.yaml", not "policy-${METADATA}.yaml". Run "status" to see the rollout.`,
     });
     await s.fleet.createPolicy('requests', REQUEST_RULES);
     await s.deliver('late', 'requests');
-    await reach('late', old.url);
-    expect(await resultOf('late')).toMatchObject({
+    await pointKubeconfig('late', old.url);
+    expect(await readResult('late')).toMatchObject({
       result: 'unknown',
       reason: expect.stringContaining('started before the hash was written') as string,
     });
   });
 
   test('a policy without a backend: not enforced', async () => {
-    await reach('edge-1', silent.url);
-    expect(await resultOf('edge-1')).toMatchObject({
+    await pointKubeconfig('edge-1', silent.url);
+    expect(await readResult('edge-1')).toMatchObject({
       result: 'not enforced',
       reason: expect.stringContaining('it records nothing') as string,
     });
   });
 
   test('no policy: not enforced', async () => {
-    await keep('edge-1', await readFile(sharedKubeconfig(), 'utf8'));
-    expect(await resultOf('edge-1')).toMatchObject({
+    await storeKubeconfig('edge-1', await readFile(sharedKubeconfig(), 'utf8'));
+    expect(await readResult('edge-1')).toMatchObject({
       result: 'not enforced',
       reason: expect.stringContaining('--audit-policy-file is not set') as string,
     });
@@ -170,7 +170,7 @@ describe('a cluster with three API servers', () => {
     });
     await new Promise<void>((resolve) => balancer.listen(0, '127.0.0.1', resolve));
     cleanups.push(() => balancer.close());
-    await reach('edge-1', `https://127.0.0.1:${(balancer.address() as AddressInfo).port}`);
+    await pointKubeconfig('edge-1', `https://127.0.0.1:${(balancer.address() as AddressInfo).port}`);
     // An API server names its Lease by its host, and all three have the same host. So the test writes the Leases of two other hosts. No API
     // server renews these, so their time is an hour ahead.
     for (const host of ['node-2', 'node-3']) {
@@ -192,7 +192,7 @@ describe('a cluster with three API servers', () => {
 
   test('answers from only one API server: the result is unknown', async () => {
     reachable = [right];
-    expect(await resultOf('edge-1')).toMatchObject({
+    expect(await readResult('edge-1')).toMatchObject({
       result: 'unknown',
       reason:
         'answers came from 1 of 3 API servers. Try again, or use --child-kubeconfig with another address.',
@@ -208,15 +208,15 @@ describe('a cluster with three API servers', () => {
       return ended;
     });
     expect(code).toBe(1);
-    const inGeneral = (text: string) => text.replace(/started .*\//, 'started ');
-    const shown = shownOutput('docs/rollouts.md', 'kubectl audit-policy verify -n fleet edge-1');
-    expect(inGeneral(out)).toBe(inGeneral(shown));
+    const maskStartTime = (text: string) => text.replace(/started .*\//, 'started ');
+    const shown = readShownOutput('docs/rollouts.md', 'kubectl audit-policy verify -n fleet edge-1');
+    expect(maskStartTime(out)).toBe(maskStartTime(shown));
   });
 
   test('all API servers enforce the policy: the JSON record has every field', async () => {
     await restart(old, { auditPolicyFile: policyFile(METADATA) });
     const record = await eventually(async () => {
-      const found = await resultOf('edge-1');
+      const found = await readResult('edge-1');
       expect(found).toMatchObject({ result: 'enforced', live: 3 });
       return found;
     });
@@ -253,10 +253,10 @@ describe('a cluster with three API servers', () => {
 
   test('without /flagz, verify reads the flags from the pods of kubeadm', async () => {
     await restart(silent, { extraArgs: ['--feature-gates=ComponentFlagz=false'] });
-    await reach('late', silent.url);
+    await pointKubeconfig('late', silent.url);
     await s.fleet.setReference('late', 'baseline');
     await s.waitForHash('late', METADATA);
-    expect(await resultOf('late')).toMatchObject({
+    expect(await readResult('late')).toMatchObject({
       result: 'unknown',
       reason: expect.stringContaining('This needs Kubernetes 1.36') as string,
     });
@@ -282,19 +282,19 @@ describe('a cluster with three API servers', () => {
       };
       await child.patchStatus(pods('kube-system', name), { containerStatuses: [status] });
     }
-    expect(await resultOf('late')).toMatchObject({ result: 'enforced', method: 'pods', live: 3 });
+    expect(await readResult('late')).toMatchObject({ result: 'enforced', method: 'pods', live: 3 });
   });
 });
 
 /** Reads the roles of config/verify: first the one for the management cluster, then those for the child cluster. */
-async function shippedRoles(): Promise<Record<string, unknown>[]> {
+async function readShippedRoles(): Promise<Record<string, unknown>[]> {
   const files = ['management-cluster', 'cluster'].map((name) =>
     readFile(`config/verify/${name}.yaml`, 'utf8'),
   );
-  return (await Promise.all(files)).flatMap(manifests);
+  return (await Promise.all(files)).flatMap(parseManifests);
 }
 
-const bindingOf = (kind: string, subject: object) => ({
+const buildBinding = (kind: string, subject: object) => ({
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: `${kind}Binding`,
   metadata: { name: 'audit-policy-verify' },
@@ -303,22 +303,23 @@ const bindingOf = (kind: string, subject: object) => ({
 });
 
 test('the roles of config/verify are sufficient; without them verify names the missing permission', async () => {
-  const [management, clusterWide, inKubeSystem] = await shippedRoles();
+  const [management, clusterWide, inKubeSystem] = await readShippedRoles();
   await createServiceAccount(s.api, s.namespace, 'auditor');
   const account = { kind: 'ServiceAccount', name: 'auditor', namespace: s.namespace };
   await s.api.create(roles(s.namespace), { ...management, metadata: { name: 'audit-policy-verify' } });
-  await s.api.create(roleBindings(s.namespace), bindingOf('Role', account));
-  const auditor = await serviceAccountKubeconfig(s.api, s.namespace, 'auditor');
+  await s.api.create(roleBindings(s.namespace), buildBinding('Role', account));
+  const auditor = await createKubeconfig(s.api, s.namespace, 'auditor');
   const file = await writeKubeconfig(join(folder, 'child'), {
     server: right.url,
     ca: child.ca,
     token: AUDITOR.token,
   });
-  const look = async (...args: string[]): Promise<unknown> =>
-    parsed(await runOn(auditor, ['verify', '-n', s.namespace, 'edge-1', '-o', 'json', ...args])).clusters;
+  const verifyAsAuditor = async (...args: string[]): Promise<unknown> =>
+    parseOutput(await runOn(auditor, ['verify', '-n', s.namespace, 'edge-1', '-o', 'json', ...args]))
+      .clusters;
   const user = { apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'auditor' };
   await eventually(async () =>
-    expect(await look('--child-kubeconfig', file)).toMatchObject([
+    expect(await verifyAsAuditor('--child-kubeconfig', file)).toMatchObject([
       {
         result: 'unknown',
         reason: expect.stringMatching(/^leases.* is forbidden: User "auditor"/) as string,
@@ -326,14 +327,14 @@ test('the roles of config/verify are sufficient; without them verify names the m
     ]),
   );
   await child.create(clusterRoles(), { ...clusterWide });
-  await child.create(clusterRoleBindings(), bindingOf('ClusterRole', user));
+  await child.create(clusterRoleBindings(), buildBinding('ClusterRole', user));
   await child.create(roles('kube-system'), { ...inKubeSystem });
-  await child.create(roleBindings('kube-system'), bindingOf('Role', user));
+  await child.create(roleBindings('kube-system'), buildBinding('Role', user));
   // Only one of the three API servers answers at this address.
   await eventually(async () =>
-    expect(await look('--child-kubeconfig', file)).toMatchObject([{ live: 3, kubeconfig: file }]),
+    expect(await verifyAsAuditor('--child-kubeconfig', file)).toMatchObject([{ live: 3, kubeconfig: file }]),
   );
-  expect(await look()).toMatchObject([{ result: 'enforced' }]);
+  expect(await verifyAsAuditor()).toMatchObject([{ result: 'enforced' }]);
 });
 
 test('unreachable clusters each get a reason, and do not stop the check of other clusters', async () => {
@@ -349,20 +350,20 @@ test('unreachable clusters each get a reason, and do not stop the check of other
       clusters: [{ name: 'x', cluster: { server: right.url } }],
       users: [{ name: 'x', user: { exec: { command: 'touch', args: [join(folder, 'ran')] } } }],
     }),
-    'c-closed': kubeconfigText({ server: 'https://127.0.0.1:1', ca: child.ca, token }),
-    'd-hanging': kubeconfigText({ server: hanging.url.href, ca: authority.ca, token }),
-    'e-other-ca': kubeconfigText({ server: right.url, ca: authority.ca, token }),
-    'f-no-login': kubeconfigText({ server: right.url, ca: child.ca, token }),
+    'c-closed': renderKubeconfig({ server: 'https://127.0.0.1:1', ca: child.ca, token }),
+    'd-hanging': renderKubeconfig({ server: hanging.url.href, ca: authority.ca, token }),
+    'e-other-ca': renderKubeconfig({ server: right.url, ca: authority.ca, token }),
+    'f-no-login': renderKubeconfig({ server: right.url, ca: child.ca, token }),
   };
   for (const [name, kubeconfig] of Object.entries(kubeconfigs)) {
     await s.fleet.createDeployment(name, { auditPolicy: 'baseline' });
-    if (kubeconfig !== undefined) await keep(name, kubeconfig);
+    if (kubeconfig !== undefined) await storeKubeconfig(name, kubeconfig);
   }
   await s.fleet.createDeployment('unnamed');
   const { code, out, err } = await verify('--all', '-o', 'json');
   expect({ code, err }).toEqual({ code: 1, err: '' });
   expect(out).not.toContain(token);
-  const found = asArray(parsed({ code, out, err }).clusters, 'clusters').map((each) =>
+  const found = asArray(parseOutput({ code, out, err }).clusters, 'clusters').map((each) =>
     asRecord(each, 'cluster'),
   );
   const reasons = Object.fromEntries(found.map(({ name, reason }) => [String(name), reason]));

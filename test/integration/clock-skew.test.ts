@@ -5,7 +5,7 @@ import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /** Returns the clock of a machine whose wall clock is off by this time. */
-function skewed(byMs: number): Clock {
+function createSkewedClock(byMs: number): Clock {
   return new ServerClock({ ...systemClock, now: () => systemClock.now() + byMs });
 }
 
@@ -20,7 +20,7 @@ describe.each([
   let s: Scenario;
   beforeAll(async () => {
     const settings = { rollDeadlineMs: 8_000, configMapRetentionMs: 5 * MINUTE };
-    s = await Scenario.start('skew', { settings, clock: skewed(skewMs) });
+    s = await Scenario.start('skew', { settings, clock: createSkewedClock(skewMs) });
     await s.fleet.createPolicy('metadata', METADATA_RULES);
     await s.fleet.createPolicy('request', REQUEST_RULES);
     await s.deliver('c', 'metadata');
@@ -28,14 +28,14 @@ describe.each([
   afterAll(() => s.stop());
 
   /** Returns when the values got their policy, by the clock of the API server, which counts whole seconds. */
-  const writtenMs = async () =>
+  const readLastWriteMs = async () =>
     Math.max(...readPolicyRefOwners(await s.fleet.release('c')).map(({ timeMs }) => timeMs));
 
   test('reverts a change that Flux has not tried only after the deadline', async () => {
     await s.pauseFlux();
     await s.fleet.setReference('c', 'request');
     await s.waitForHash('c', '61d03756');
-    const startedMs = await writtenMs();
+    const startedMs = await readLastWriteMs();
     await s.fleet.setReference('c', 'metadata');
     await s.waitFor('c', 'False', 'RollInProgress');
     await s.waitForHash('c', 'da099788');
@@ -60,7 +60,7 @@ describe.each([
 
   test('a settled fleet gets no writes after a failover to a machine with another clock', async () => {
     await s.deliver('d', 'metadata');
-    await s.restartOperator({ clock: skewed(-skewMs) });
+    await s.restartOperator({ clock: createSkewedClock(-skewMs) });
     await s.settledWrites();
     expect(s.writesSince(0)).toEqual([]);
   });

@@ -3,13 +3,13 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type Api, sharedApi, sharedKubeconfig } from '../support/api.ts';
 import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
-import { type Manifest, manifests, only } from '../support/chart.ts';
+import { type Manifest, parseManifests, findOnly } from '../support/chart.ts';
 import { readDocumentedSettings } from '../support/cluster-chart.ts';
-import { clusterNode, createWebhookSecret } from '../support/cluster-node.ts';
+import { buildNodeLayout, createWebhookSecret } from '../support/cluster-node.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
 import { startEventReceiver } from '../support/event-receiver.ts';
 import { expectAsExplained } from '../support/expect-explained.ts';
@@ -71,7 +71,7 @@ const OWN_PATCH: Patch = {
 };
 
 /** Follows the docs: removes the operations for the fields that the template has, and puts own patches in the middle. */
-function patchesFor(templateSpec: object, ...own: Patch[]): Patch[] {
+function selectPatches(templateSpec: object, ...own: Patch[]): Patch[] {
   const isMissing = ({ path }: { path: string }) => !dig(templateSpec, ...path.split('/').slice(4));
   return ADDITIONS.patches.toSpliced(2, 0, ...own).flatMap((patch) => {
     const definitions = patch.definitions
@@ -83,8 +83,8 @@ function patchesFor(templateSpec: object, ...own: Patch[]): Patch[] {
 
 const CLASSES = {
   bare: { spec: BARE, patches: ADDITIONS.patches },
-  flag: { spec: WITH_FLAG, patches: patchesFor(WITH_FLAG, OWN_PATCH) },
-  all: { spec: WITH_ALL, patches: patchesFor(WITH_ALL) },
+  flag: { spec: WITH_FLAG, patches: selectPatches(WITH_FLAG, OWN_PATCH) },
+  all: { spec: WITH_ALL, patches: selectPatches(WITH_ALL) },
   unedited: { spec: WITH_FLAG, patches: ADDITIONS.patches },
   misordered: { spec: BARE, patches: [OWN_PATCH, ...ADDITIONS.patches] },
 };
@@ -97,7 +97,7 @@ const templates = () => `/apis/${CONTROL_PLANE}/namespaces/${classNamespace}/kub
 
 beforeAll(async () => {
   api = await sharedApi();
-  await installCrdFiles(api, await upstreamCrds(join(REPO_ROOT, 'test/crds-cluster-class.lock')));
+  await installCrdFiles(api, await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-cluster-class.lock')));
   namespace = await createNamespace(api, 'clusters');
   classNamespace = await createNamespace(api, 'classes');
   const data = { small: POLICY, plain: PLAIN_POLICY, large: LARGE_POLICY };
@@ -126,24 +126,27 @@ afterAll(() => {
 const setJson = (values: object): string[] =>
   Object.entries(values).flatMap(([key, value]) => ['--set-json', `${key}=${JSON.stringify(value)}`]);
 
-const topologyOf = (name: string) => ({ classRef: { name, namespace: classNamespace }, version: 'v1.36.3' });
+const buildTopology = (name: string) => ({
+  classRef: { name, namespace: classNamespace },
+  version: 'v1.36.3',
+});
 
 /** Renders the Cluster, and checks that its CRD accepts it. */
 async function render(className: string, values: object, release = 'new'): Promise<Manifest> {
   const args = ['template', release, CHART, '--namespace', namespace, '--dry-run=server'];
-  const flags = setJson({ topology: topologyOf(className), ...values });
-  const cluster = only(manifests(await runHelm([...args, ...flags], sharedKubeconfig())), 'Cluster');
+  const flags = setJson({ topology: buildTopology(className), ...values });
+  const cluster = findOnly(parseManifests(await runHelm([...args, ...flags], sharedKubeconfig())), 'Cluster');
   const options = { ...STRICT, fieldManager: 'helm', dryRun: true };
   await api.apply(capiClusters(namespace, release), cluster, options);
   return cluster;
 }
 
 /** Returns the template's spec after the patches of the class. The API server applies them, and validates the result. */
-async function patched(className: ClassName, cluster: Manifest): Promise<unknown> {
+async function applyClassPatches(className: ClassName, cluster: Manifest): Promise<unknown> {
   const audit = dig(cluster, 'spec', 'topology', 'variables', 0, 'value');
   const values = { patches: CLASSES[className].patches, variables: { builtin: {}, audit } };
   const chart = join(REPO_ROOT, 'test/charts/class-patches');
-  const [result] = manifests(await runHelm(['template', chart, ...setJson(values)]));
+  const [result] = parseManifests(await runHelm(['template', chart, ...setJson(values)]));
   const operations = asArray(result?.operations, 'operations').map((each) => asRecord(each, 'operation'));
   const template = await api.jsonPatch(`${templates()}/${className}`, operations, {
     ...STRICT,
@@ -166,7 +169,7 @@ const POLICY_VOLUME = {
 test("the user's topology, network and labels reach the Cluster, with the variable after their own", async () => {
   const own = { name: 'disk', value: { bytes: 10485760, zone: '01', encrypted: false } };
   const topology = {
-    ...topologyOf('bare'),
+    ...buildTopology('bare'),
     controlPlane: { replicas: 3 },
     workers: { machineDeployments: [{ class: 'worker', name: 'a', replicas: 0 }] },
     variables: [own],
@@ -182,7 +185,7 @@ test("the user's topology, network and labels reach the Cluster, with the variab
 });
 
 test('without a policy, the patches change nothing', async () => {
-  expect(await patched('bare', await render('bare', {}))).toEqual(BARE);
+  expect(await applyClassPatches('bare', await render('bare', {}))).toEqual(BARE);
 });
 
 test.each<[string, ClassName, object[], object[], object[]]>([
@@ -194,14 +197,14 @@ test.each<[string, ClassName, object[], object[], object[]]>([
     extraArgs: [...flags, POLICY_FLAG, { name: 'audit-log-path', value: '-' }],
     extraVolumes: [...volumes, POLICY_VOLUME],
   };
-  expect(await patched(className, await render(className, { audit: AUDIT }))).toMatchObject({
+  expect(await applyClassPatches(className, await render(className, { audit: AUDIT }))).toMatchObject({
     kubeadmConfigSpec: { files: [...files, POLICY_FILE], clusterConfiguration: { apiServer } },
   });
 });
 
 test('a log file and a webhook get their flags, volume and file', async () => {
   const audit = { ...AUDIT, logPath: '/var/log/audit/a.log', logMaxAge: 30, webhook: WEBHOOK };
-  const config = dig(await patched('bare', await render('bare', { audit })), 'kubeadmConfigSpec');
+  const config = dig(await applyClassPatches('bare', await render('bare', { audit })), 'kubeadmConfigSpec');
   const secret = { name: 'collector', key: 'kubeconfig' };
   const apiServer = {
     extraArgs: [
@@ -222,11 +225,11 @@ test('a log file and a webhook get their flags, volume and file', async () => {
 
 test('kube-apiserver starts with the documented settings, and writes events to the file and the webhook', async () => {
   const audit = { ...readDocumentedSettings(), policyRef: policyRef('plain', PLAIN_POLICY) };
-  const spec = asRecord(await patched('bare', await render('bare', { audit })), 'spec');
+  const spec = asRecord(await applyClassPatches('bare', await render('bare', { audit })), 'spec');
   const receiver = await startEventReceiver();
   try {
     await createWebhookSecret(api, namespace, audit.webhook, receiver.url);
-    const layout = await clusterNode(api, { kind: 'KubeadmControlPlane', metadata: { namespace }, spec });
+    const layout = await buildNodeLayout(api, { kind: 'KubeadmControlPlane', metadata: { namespace }, spec });
     expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
     const node = await startNode(layout);
     await expectAsExplained(node, PLAIN_POLICY).finally(() => node.stop());
@@ -258,7 +261,7 @@ describe('the webhook of KubeadmControlPlane refuses to remove clusterConfigurat
   });
 
   test('so it stays after clearing, if the patch created it', async () => {
-    expect(await patched('bare', await render('bare', {}, 'audited'))).toEqual({
+    expect(await applyClassPatches('bare', await render('bare', {}, 'audited'))).toEqual({
       ...BARE,
       kubeadmConfigSpec: { clusterConfiguration: { certificateValidityPeriodDays: 365 } },
     });
@@ -268,7 +271,7 @@ describe('the webhook of KubeadmControlPlane refuses to remove clusterConfigurat
     ['the template has it', 'all', 'audited'],
     ['the control plane never had it', 'bare', 'never-audited'],
   ])('but the Cluster gets no variable if %s', async (_, className, release) => {
-    expect((await render(className, {}, release)).spec).toEqual({ topology: topologyOf(className) });
+    expect((await render(className, {}, release)).spec).toEqual({ topology: buildTopology(className) });
   });
 });
 
@@ -288,6 +291,6 @@ test.each<[string, string, object, string]>([
 });
 
 test('the chart refuses a variable of the user with the name audit', async () => {
-  const topology = { ...topologyOf('bare'), variables: [{ name: 'audit', value: 1 }] };
+  const topology = { ...buildTopology('bare'), variables: [{ name: 'audit', value: 1 }] };
   await expect(render('bare', { topology })).rejects.toThrow('the chart sets the variable audit');
 });

@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type KubeObject, sharedKubeconfig } from '../support/api.ts';
 import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
-import { type Manifest, only } from '../support/chart.ts';
+import { type Manifest, findOnly } from '../support/chart.ts';
 import { type ChartBench, readDocumentedSettings, startChartBench } from '../support/cluster-chart.ts';
-import { clusterNode, createWebhookSecret } from '../support/cluster-node.ts';
+import { buildNodeLayout, createWebhookSecret } from '../support/cluster-node.ts';
 import { type EventReceiver, startEventReceiver } from '../support/event-receiver.ts';
 import { expectAsExplained } from '../support/expect-explained.ts';
 import { dig } from '../support/json.ts';
@@ -68,7 +68,7 @@ const own = (spec: object) => ({ controlPlane: { spec } });
 
 /** Installs a cluster with audit settings, and returns the files and flags of its API servers. */
 async function deployNode(chart: string, name: string, settings: object): Promise<NodeLayout> {
-  return clusterNode(bench.api, await deploy(chart, name, await withPolicy(name, POLICY, settings)));
+  return buildNodeLayout(bench.api, await deploy(chart, name, await withPolicy(name, POLICY, settings)));
 }
 
 describe('an upgrade from a released chart', () => {
@@ -100,9 +100,9 @@ describe('an upgrade from a released chart', () => {
     await bench.deliver(SPINNING, POLICY);
     const [, released] = await bench.apply(objects);
     if (released === undefined) throw new Error(`the recording ${SPINNING} has no control plane`);
-    const before = await clusterNode(bench.api, released);
+    const before = await buildNodeLayout(bench.api, released);
     const upgraded = await deploy('k0s', SPINNING, values);
-    const after = await clusterNode(bench.api, upgraded);
+    const after = await buildNodeLayout(bench.api, upgraded);
     expect([before, after].map(({ flags }) => hasSpinningBatchTimer(flags))).toEqual([true, false]);
     expect(Object.keys(after.files)).not.toEqual(Object.keys(before.files));
 
@@ -160,7 +160,7 @@ describe.each([
     const policy =
       '{"apiVersion":"audit.k8s.io/v1","kind":"Policy","rules":[{"level":"None"}],"metadata":{}}';
     const values = { ...own(spec({ path: '/etc/name', content })), ...(await withPolicy(name, policy)) };
-    const { files } = await clusterNode(bench.api, await deploy(chart, name, values));
+    const { files } = await buildNodeLayout(bench.api, await deploy(chart, name, values));
     expect(Object.values(files)).toEqual([policy, content]);
   });
 });
@@ -176,7 +176,7 @@ describe.each(['k0s', 'rke2'])('the policy file of the %s chart', (chart) => {
   ): Promise<unknown> {
     const controlPlane = await deploy(chart, name, { ...values, ...(await withPolicy(name, policy)) });
     await bench.deliver(name, EDITED);
-    return Object.values((await clusterNode(bench.api, controlPlane)).files)[0];
+    return Object.values((await buildNodeLayout(bench.api, controlPlane)).files)[0];
   }
 
   test('keeps its bytes when Helm has not applied an edit of the ConfigMap', async () => {
@@ -284,7 +284,7 @@ describe('kubeadm', () => {
   test('the MachineHealthCheck gives control-plane Machines a node startup timeout', async () => {
     const machineHealthCheck = { enabled: true, nodeStartupTimeoutSeconds: 900 };
     const objects = await render('kubeadm', 'checked', { machineHealthCheck });
-    const [stored] = await bench.apply([only(objects, 'MachineHealthCheck')]);
+    const [stored] = await bench.apply([findOnly(objects, 'MachineHealthCheck')]);
     expect(stored?.spec).toEqual({
       clusterName: 'checked',
       selector: { matchLabels: { 'cluster.x-k8s.io/control-plane': '' } },

@@ -4,8 +4,8 @@ import { getControlPlaneVersions } from '../../src/operator/plan/objects/control
 import { objectPath } from '../../src/framework/kube/resources.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { hasSpinningBatchTimer } from '../support/batch-timer.ts';
-import { manifests } from '../support/chart.ts';
-import { clusterNode, createWebhookSecret } from '../support/cluster-node.ts';
+import { parseManifests } from '../support/chart.ts';
+import { buildNodeLayout, createWebhookSecret } from '../support/cluster-node.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { startEventReceiver, type EventReceiver } from '../support/event-receiver.ts';
 import { expectAsExplained } from '../support/expect-explained.ts';
@@ -16,7 +16,7 @@ import { dig } from '../support/json.ts';
 import { capiClusters } from '../support/kinds.ts';
 import type { KubeObject } from '../support/kube-object.ts';
 import { startNode } from '../support/node-layout.ts';
-import { rolledOut } from '../support/rolled-out.ts';
+import { readRolledOut } from '../support/rolled-out.ts';
 import { runHelm } from '../support/run-helm.ts';
 import type { Scenario } from '../support/scenario.ts';
 
@@ -124,7 +124,7 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
     s.api.get(objectPath(version, { namespace: s.namespace, name: chart }));
 
   test('the chart renders a control plane without a policy', async () => {
-    const [, { spec } = {}] = manifests(await render({ policyRef: undefined }, chart));
+    const [, { spec } = {}] = parseManifests(await render({ policyRef: undefined }, chart));
     expect(spec).toMatchObject({ replicas: 3 });
     expect(JSON.stringify(spec)).not.toContain('audit');
   });
@@ -140,27 +140,27 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
     await s.fleet.createDeployment(chart, { auditPolicy: chart });
 
     /** Waits until Helm has made a control plane with another hash than before, plays its provider, and returns the hash and Helm's versions. */
-    const rolls = async (before?: unknown) => {
+    const expectRollout = async (before?: unknown) => {
       const hash = await eventuallyRolled(async () => {
         const found = await s.hash(chart);
         expect(found).not.toBe(before);
         expect(JSON.stringify(await controlPlane())).toContain(`/policy-${String(found)}.yaml`);
         return found;
       });
-      await planes.rolled(chart, kind, true);
+      await planes.setRolledOut(chart, kind, true);
       await s.waitFor(chart, 'True', 'Succeeded', 'The control plane reads it');
-      return { hash, versions: (await rolledOut(s.api, s.namespace, chart)).versions };
+      return { hash, versions: (await readRolledOut(s.api, s.namespace, chart)).versions };
     };
-    const first = await rolls();
-    const [example] = manifests(await readFile(join(REPO_ROOT, POLICY), 'utf8'));
+    const first = await expectRollout();
+    const [example] = parseManifests(await readFile(join(REPO_ROOT, POLICY), 'utf8'));
     await s.fleet.editPolicy(chart, dig(example, 'spec', 'policy', 'rules'));
-    const second = await rolls(first.hash);
+    const second = await expectRollout(first.hash);
     expect(second.versions).toHaveLength(first.versions.length + 1);
     await charts.close();
   });
 
   test('strict validation finds no unknown field in the rendered objects', async () => {
-    const made = manifests(
+    const made = parseManifests(
       await runHelm(['get', 'manifest', chart, '--namespace', s.namespace], world.kubeconfig),
     );
     expect(made.map((manifest) => manifest.kind)).toEqual(['Cluster', kind]);
@@ -177,7 +177,7 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
   });
 
   test('kube-apiserver starts with the rendered configuration, and records events as explain predicts', async () => {
-    const layout = await clusterNode(s.api, await controlPlane());
+    const layout = await buildNodeLayout(s.api, await controlPlane());
     expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
     const node = await startNode(layout);
     try {

@@ -28,7 +28,12 @@ async function start(prefix: string): Promise<void> {
 }
 
 /** Creates an installed cluster without a policy. */
-async function cluster(name: string, kind: ControlPlaneKind, nodes = 3, annotations = {}): Promise<void> {
+async function createCluster(
+  name: string,
+  kind: ControlPlaneKind,
+  nodes = 3,
+  annotations = {},
+): Promise<void> {
   await s.fleet.createRelease(name);
   await s.waitUntilSettled(name);
   await planes.create(name, kind, nodes);
@@ -39,10 +44,10 @@ async function cluster(name: string, kind: ControlPlaneKind, nodes = 3, annotati
 /** Plays the chart and the provider: the control plane gets the policy, and then its nodes are replaced. */
 async function rollOut(name: string, kind: ControlPlaneKind, hash: string, nodes = 3): Promise<void> {
   await s.waitForHash(name, hash);
-  await planes.rolled(name, kind, false, nodes);
+  await planes.setRolledOut(name, kind, false, nodes);
   await planes.render(name, kind, hash);
   await s.waitFor(name, 'Unknown', 'RollingOut');
-  await planes.rolled(name, kind, true, nodes);
+  await planes.setRolledOut(name, kind, true, nodes);
 }
 
 describe('a policy counts as deployed when the control plane reads it', () => {
@@ -53,7 +58,7 @@ describe('a policy counts as deployed when the control plane reads it', () => {
     '%s: the rollout lasts until all nodes are new, and then the policy counts as deployed',
     async (kind) => {
       const name = kind.toLowerCase();
-      await cluster(name, kind);
+      await createCluster(name, kind);
       await s.fleet.setReference(name, 'p');
       await rollOut(name, kind, METADATA);
       await s.waitFor(name, 'True', 'Succeeded', 'The control plane reads it. Checked for Kubernetes 1.35.');
@@ -61,14 +66,14 @@ describe('a policy counts as deployed when the control plane reads it', () => {
   );
 
   test('a managed control plane gets no policy, and the condition gives the reason', async () => {
-    await cluster('eks', 'AWSManagedControlPlane');
+    await createCluster('eks', 'AWSManagedControlPlane');
     await s.fleet.setReference('eks', 'p');
     await s.waitFor('eks', 'False', 'NotConsumed', 'its provider configures the API servers');
     expect(await s.hash('eks')).toBeUndefined();
   });
 
   test('a chart that ignores the values is reported, and gets no later edit', async () => {
-    await cluster('deaf', 'K0sControlPlane');
+    await createCluster('deaf', 'K0sControlPlane');
     await s.fleet.createPolicy('q', METADATA_RULES);
     await s.fleet.setReference('deaf', 'q');
     await s.waitFor('deaf', 'False', 'NotConsumed', 'it has no audit-policy-file');
@@ -78,7 +83,7 @@ describe('a policy counts as deployed when the control plane reads it', () => {
   });
 
   test('a control plane that reads an audit-policy-file of the user is reported', async () => {
-    await cluster('own', 'K0sControlPlane');
+    await createCluster('own', 'K0sControlPlane');
     await s.fleet.setReference('own', 'p');
     await rollOut('own', 'K0sControlPlane', METADATA);
     await s.waitFor('own', 'True', 'Succeeded');
@@ -110,7 +115,7 @@ describe('a k0s control plane with one node', () => {
   afterAll(() => s.stop());
 
   test('changes only with consent', async () => {
-    await cluster('one', 'K0sControlPlane', 1);
+    await createCluster('one', 'K0sControlPlane', 1);
     await s.fleet.setReference('one', 'p');
     await s.waitFor('one', 'False', 'ConsentNeeded', `one auditpolicy.dev/change-now=${METADATA}`);
     const consent = { metadata: { annotations: { 'auditpolicy.dev/change-now': METADATA } } };
@@ -119,7 +124,7 @@ describe('a k0s control plane with one node', () => {
   });
 
   test('a kubeadm control plane with one node changes, with a warning in the condition', async () => {
-    await cluster('kubeadm', 'KubeadmControlPlane', 1);
+    await createCluster('kubeadm', 'KubeadmControlPlane', 1);
     await s.fleet.setReference('kubeadm', 'p');
     await rollOut('kubeadm', 'KubeadmControlPlane', METADATA, 1);
     await s.waitFor('kubeadm', 'True', 'Succeeded', 'The control plane has 1 node');
@@ -131,7 +136,7 @@ describe('a policy that breaks a control plane', () => {
   beforeAll(async () => {
     await start('halt');
     for (const [wave, name] of NAMES.entries()) {
-      await cluster(name, 'K0sControlPlane', 3, { 'auditpolicy.dev/wave': String(wave) });
+      await createCluster(name, 'K0sControlPlane', 3, { 'auditpolicy.dev/wave': String(wave) });
       await s.fleet.setReference(name, 'p');
       await rollOut(name, 'K0sControlPlane', METADATA);
       await s.waitFor(name, 'True', 'Succeeded');
@@ -149,7 +154,7 @@ describe('a policy that breaks a control plane', () => {
     await planes.render('a', 'K0sControlPlane', REQUEST);
     await planes.step('a', { isBad: (hash) => hash === REQUEST });
     s.resumeFlux();
-    await time.until(s, 'a', 'RolloutFailed', 'The provider waits for Machine "a-');
+    await time.skipUntil(s, 'a', 'RolloutFailed', 'The provider waits for Machine "a-');
     for (const name of ['b', 'c']) await s.waitFor(name, 'False', 'ChangeHalted', 'broke cluster "a"');
     await s.restartOperator();
     await s.settledWrites();
@@ -157,7 +162,7 @@ describe('a policy that breaks a control plane', () => {
   });
 
   test('the rollout continues when the broken cluster is repaired', async () => {
-    await planes.rolled('a', 'K0sControlPlane', true);
+    await planes.setRolledOut('a', 'K0sControlPlane', true);
     await s.waitFor('a', 'True', 'Succeeded');
     await rollOut('b', 'K0sControlPlane', REQUEST);
     await rollOut('c', 'K0sControlPlane', REQUEST);

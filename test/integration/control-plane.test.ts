@@ -10,7 +10,7 @@ import { type Api, ApiError, apiFromKubeconfig, sharedApi } from '../support/api
 import { eventually } from '../support/eventually.ts';
 import { dig } from '../support/json.ts';
 import { configMaps, namespaces, roleBindings, roles } from '../support/kinds.ts';
-import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 
 describe('the shared control plane', () => {
   let api: Api;
@@ -48,7 +48,7 @@ describe('the shared control plane', () => {
 
   test('a ServiceAccount has a token and only the permissions that RBAC gives it', async () => {
     await createServiceAccount(api, namespace, 'reader');
-    const kubeconfig = await serviceAccountKubeconfig(api, namespace, 'reader');
+    const kubeconfig = await createKubeconfig(api, namespace, 'reader');
     const reader = await apiFromKubeconfig(kubeconfig);
     const before = await reader.raw('GET', configMaps(namespace));
     expect([before.status, dig(before.body, 'message')]).toEqual([

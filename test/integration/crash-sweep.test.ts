@@ -1,5 +1,5 @@
 import { sharedApi, sharedOperatorKubeconfig, type Api } from '../support/api.ts';
-import { EDITED_WHILE_DOWN, SCENARIOS, scenarioNamed } from '../support/crash-sweep/scenarios.ts';
+import { EDITED_WHILE_DOWN, SCENARIOS, findScenario } from '../support/crash-sweep/scenarios.ts';
 import { killAfterEach, openLabs, runUndisturbed } from '../support/crash-sweep/sweep.ts';
 import { run, type Lab } from '../support/crash-sweep/run.ts';
 import { buildProgram, Program, type BuiltProgram } from '../support/operator-process.ts';
@@ -59,7 +59,7 @@ test.each(EDITED_WHILE_DOWN)(
 test('a crash loop of the operator is not mistaken for another writer', async () => {
   const [lab] = labs;
   if (lab === undefined) throw new Error('no lab');
-  const create = scenarioNamed('create');
+  const create = findScenario('create');
   const { state } = await run(lab, create, { clusters: 1, kills: [] });
   // The first kill follows the revision and the ConfigMap. The next two processes are each killed after their
   // first write.

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { type Api, apiFromKubeconfig, sharedApi } from '../support/api.ts';
 import { type CrdSet, installCrds } from '../support/install-crds.ts';
@@ -47,17 +47,17 @@ const K0RDENT_CRDS = Object.fromEntries(
 );
 
 /** Returns the conditions of k0rdent's CRDs. A schema that is not structural would add NonStructuralSchema. */
-async function established(api: Api): Promise<unknown> {
+async function readEstablished(api: Api): Promise<unknown> {
   const names = Object.keys(K0RDENT_CRDS);
   return Object.fromEntries(
     await Promise.all(
-      names.map(async (name): Promise<[string, unknown]> => [name, await conditionsOf(api, name)]),
+      names.map(async (name): Promise<[string, unknown]> => [name, await readConditions(api, name)]),
     ),
   );
 }
 
 /** Starts a control plane for the tests of one describe block, because these CRDs conflict with those of the shared server. */
-function ownControlPlane(set: CrdSet): { api: () => Api } {
+function useOwnControlPlane(set: CrdSet): { api: () => Api } {
   let controlPlane: ControlPlane | undefined;
   let api: Api | undefined;
   beforeAll(async () => {
@@ -77,7 +77,7 @@ function ownControlPlane(set: CrdSet): { api: () => Api } {
   };
 }
 
-async function conditionsOf(api: Api, name: string): Promise<unknown> {
+async function readConditions(api: Api, name: string): Promise<unknown> {
   const conditions = dig(await api.get(crds(name)), 'status', 'conditions');
   return Array.isArray(conditions)
     ? Object.fromEntries(conditions.map((c): [string, unknown] => [String(dig(c, 'type')), dig(c, 'status')]))
@@ -114,7 +114,7 @@ describe('the CRDs of a fleet without KCM', () => {
     'clusters.cluster.x-k8s.io',
     'helmreleases.helm.toolkit.fluxcd.io',
   ])('%s is established, with a structural schema', async (name) => {
-    expect(await conditionsOf(api, name)).toEqual({ NamesAccepted: 'True', Established: 'True' });
+    expect(await readConditions(api, name)).toEqual({ NamesAccepted: 'True', Established: 'True' });
   });
 
   test('an invalid policy is stored exactly as written', async () => {
@@ -167,14 +167,14 @@ describe('the CRDs of a fleet without KCM', () => {
 
   test('kubectl shows the released columns in their places, and then the result of the rollout', async () => {
     const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
-    const columns = async (path: string): Promise<unknown> => {
+    const readColumns = async (path: string): Promise<unknown> => {
       const { body } = await api.raw('GET', path, { headers: { accept } });
       const definitions = dig(body, 'columnDefinitions');
       return Array.isArray(definitions)
         ? definitions.map((column) => [dig(column, 'name'), dig(column, 'priority')])
         : definitions;
     };
-    expect(await columns(auditPolicies(namespace))).toEqual([
+    expect(await readColumns(auditPolicies(namespace))).toEqual([
       ['Name', 0],
       ['Ready', 0],
       ['Rules', 0],
@@ -186,7 +186,7 @@ describe('the CRDs of a fleet without KCM', () => {
       ['Rolled Out', 0],
       ['Status', 0],
     ]);
-    expect(await columns(clusterDeployments(namespace))).toEqual([
+    expect(await readColumns(clusterDeployments(namespace))).toEqual([
       ['Name', 0],
       ['Policy', 0],
       ['Audit Ready', 0],
@@ -227,10 +227,10 @@ describe('the CRDs of a fleet without KCM', () => {
 });
 
 describe('the stand-ins for the CRDs of KCM >= 1.10', () => {
-  const server = ownControlPlane('kcm');
+  const server = useOwnControlPlane('kcm');
 
   test('are established, with structural schemas', async () => {
-    expect(await established(server.api())).toEqual(K0RDENT_CRDS);
+    expect(await readEstablished(server.api())).toEqual(K0RDENT_CRDS);
     expect(await server.api().list(managements())).toEqual([]);
   });
 
@@ -270,10 +270,10 @@ describe('the stand-ins for the CRDs of KCM >= 1.10', () => {
 });
 
 describe('the stand-ins for the CRDs of KCM < 1.10', () => {
-  const server = ownControlPlane('kcm-1.9');
+  const server = useOwnControlPlane('kcm-1.9');
 
   test('are established, with structural schemas', async () => {
-    expect(await established(server.api())).toEqual(K0RDENT_CRDS);
+    expect(await readEstablished(server.api())).toEqual(K0RDENT_CRDS);
   });
 
   test('ClusterDeployment prunes spec.auditPolicy', async () => {
@@ -285,7 +285,7 @@ describe('the stand-ins for the CRDs of KCM < 1.10', () => {
 });
 
 test('upstream’s CRDs: fetches each locked file, and refuses one whose sum differs', async () => {
-  const paths = await upstreamCrds();
+  const paths = await fetchUpstreamCrds();
   const texts = await Promise.all(paths.map((path) => readFile(path, 'utf8')));
   expect(texts.map((text) => /^ {2}name: (.*)$/m.exec(text)?.[1]).sort()).toEqual([
     'clusters.cluster.x-k8s.io',
@@ -299,7 +299,7 @@ test('upstream’s CRDs: fetches each locked file, and refuses one whose sum dif
   const path = 'config/crd/bases/helm.toolkit.fluxcd.io_helmreleases.yaml';
   const wrong = '0'.repeat(64);
   await writeFile(join(dir, 'lock'), `github.com/fluxcd/helm-controller@v1.6.3 ${path} ${wrong}\n`);
-  await expect(upstreamCrds(join(dir, 'lock'))).rejects.toThrow(
+  await expect(fetchUpstreamCrds(join(dir, 'lock'))).rejects.toThrow(
     /has sha256 [1-9a-f][0-9a-f]{63}, but test\/crds\.lock asks for 0{64}$/,
   );
   await rm(dir, { recursive: true });

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { sharedKubeconfig } from '../support/api.ts';
-import { rowsOf, runOn } from '../support/cli.ts';
+import { parseTable, runOn } from '../support/cli.ts';
 import { ControlPlanes } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { asArray, dig } from '../support/json.ts';
@@ -33,7 +33,7 @@ beforeAll(async () => {
     await s.waitForHash(name, HASH);
     await s.flux.begin(s.namespace, name);
   }
-  await planes.rolled('seen', KIND, false);
+  await planes.setRolledOut('seen', KIND, false);
   await planes.render('seen', KIND, HASH);
   await s.waitFor('seen', 'Unknown', 'RollingOut', 'is delivered.');
   await s.waitFor('unseen', 'True', 'Succeeded', 'is delivered by ConfigMap');
@@ -48,21 +48,21 @@ async function kubectlGet(path: string, column: string): Promise<unknown[]> {
   return asArray(dig(body, 'rows'), 'rows').map((row) => dig(row, 'cells', names.indexOf(column)));
 }
 
-async function ours(args: readonly string[], column: string): Promise<(string | undefined)[]> {
+async function readPluginColumn(args: readonly string[], column: string): Promise<(string | undefined)[]> {
   const { out } = await runOn(sharedKubeconfig(), [...args, '-n', s.namespace]);
-  return rowsOf(out).map((row) => row[column]);
+  return parseTable(out).map((row) => row[column]);
 }
 
 test('kubectl and the plugin report the same readiness', async () => {
   const ready = ['Unknown', 'True'];
   expect(await kubectlGet(clusterDeployments(s.namespace), 'Audit Ready')).toEqual(ready);
-  expect(await ours(['get', 'clusters'], 'READY')).toEqual(ready);
+  expect(await readPluginColumn(['get', 'clusters'], 'READY')).toEqual(ready);
   await eventually(async () => expect(await kubectlGet(auditPolicies(s.namespace), 'In Place')).toEqual([1]));
-  expect(await ours(['get', 'policies'], 'DEPLOYED')).toEqual(['1']);
+  expect(await readPluginColumn(['get', 'policies'], 'DEPLOYED')).toEqual(['1']);
 });
 
 test('delivered and rolled out are two columns', async () => {
-  expect(await ours(['status', '-o', 'wide'], 'DELIVERED')).toEqual(['yes', 'yes']);
-  expect(await ours(['status', '-o', 'wide'], 'ROLLED OUT')).toEqual(['no', 'no']);
-  expect(await ours(['get', 'clusters'], 'STATE')).toEqual(['RollingOut', 'RollingOut']);
+  expect(await readPluginColumn(['status', '-o', 'wide'], 'DELIVERED')).toEqual(['yes', 'yes']);
+  expect(await readPluginColumn(['status', '-o', 'wide'], 'ROLLED OUT')).toEqual(['no', 'no']);
+  expect(await readPluginColumn(['get', 'clusters'], 'STATE')).toEqual(['RollingOut', 'RollingOut']);
 });

@@ -38,7 +38,7 @@ afterEach(async () => {
 });
 
 /** Starts the demo with its own temporary folder, where the test finds all files and programs that it leaves behind. */
-function demo(args: string[] = [], settings: NodeJS.ProcessEnv = {}): Run {
+function startDemo(args: string[] = [], settings: NodeJS.ProcessEnv = {}): Run {
   const env: NodeJS.ProcessEnv = { ...process.env, TMPDIR: temp, ...settings };
   // jest sets this variable for its workers. Here only the output stream may decide about colors.
   delete env.FORCE_COLOR;
@@ -57,7 +57,7 @@ function demo(args: string[] = [], settings: NodeJS.ProcessEnv = {}): Run {
 }
 
 /** Returns the processes whose command line names a file of the run's temporary folder. */
-async function processes(): Promise<{ pid: number; args: string }[]> {
+async function listProcesses(): Promise<{ pid: number; args: string }[]> {
   const { stdout } = await promisify(execFile)('ps', ['-eo', 'pid=,args='], { maxBuffer: 1 << 24 });
   return stdout
     .split('\n')
@@ -68,11 +68,11 @@ async function processes(): Promise<{ pid: number; args: string }[]> {
 /** Checks that the run has left no file and no process. The control plane's watchdog is killed last, and may take a moment to end. */
 async function expectNothingLeft(): Promise<void> {
   expect(await readdir(temp)).toEqual([]);
-  await eventually(async () => expect(await processes()).toEqual([]));
+  await eventually(async () => expect(await listProcesses()).toEqual([]));
 }
 
 /** Fills a folder with links to the programs that the control plane's watchdog needs, and returns it as a PATH. */
-async function pathWithoutGo(folder: string): Promise<string> {
+async function createPathWithoutGo(folder: string): Promise<string> {
   for (const name of ['cat', 'rm', 'sleep']) await symlink(`/bin/${name}`, join(folder, name));
   return folder;
 }
@@ -110,11 +110,11 @@ function expectNoiseScene(out: string): void {
 // A whole run starts nine API servers, so one run covers the scenes and the options.
 test('without Go or kubectl, the output matches the README, and --keep leaves the clusters running until Ctrl-C', async () => {
   const cache = await mkdtemp(`${temp}-cache-`);
-  const run = demo(['--keep'], {
+  const run = startDemo(['--keep'], {
     KUBEBUILDER_ASSETS: dirname((await ensureBinaries()).etcd),
     XDG_CACHE_HOME: cache,
     JEST_WORKER_ID: undefined,
-    PATH: await pathWithoutGo(cache),
+    PATH: await createPathWithoutGo(cache),
   });
   await eventually(
     () => expect(run.out().includes('kubectl edit') || run.process.exitCode !== null).toBe(true),
@@ -159,7 +159,7 @@ test('without Go or kubectl, the output matches the README, and --keep leaves th
   management.close();
   const policyFile = join(dir, `shop-2/policy-${String(status?.hash)}.yaml`);
   expect(await readFile(policyFile, 'utf8')).toBe(data?.policy);
-  expect((await processes()).map(({ args }) => args).join('\n')).toContain(
+  expect((await listProcesses()).map(({ args }) => args).join('\n')).toContain(
     `--audit-policy-file=${policyFile}`,
   );
   const shop = await apiFromKubeconfig(join(dir, 'shop-2/kubeconfig'));
@@ -184,7 +184,7 @@ case "$*" in *--etcd-prefix=/shop-2*) set -- "$@" '--audit-policy-file=${policy}
 exec '${kubeApiserver}' "$@"
 `;
   await writeFile(join(assets, 'kube-apiserver'), wrapper, { mode: 0o755 });
-  const run = demo([], { KUBEBUILDER_ASSETS: assets });
+  const run = startDemo([], { KUBEBUILDER_ASSETS: assets });
   expect(await run.exit).toBe(1);
   expect(run.err()).toMatch(/✗ this claim is false: .* None has an audit log yet/);
   expect(run.out()).not.toMatch(/^✓/m);
@@ -193,10 +193,10 @@ exec '${kubeApiserver}' "$@"
 });
 
 test('a killed operator fails the demo with the end of its log, and everything is cleaned up', async () => {
-  const run = demo();
+  const run = startDemo();
   const operator = await eventually(
     async () => {
-      const found = (await processes()).find(({ args }) => args.includes(' manager '));
+      const found = (await listProcesses()).find(({ args }) => args.includes(' manager '));
       if (found === undefined) throw new Error(`no operator yet:\n${run.out()}${run.err()}`);
       return found;
     },
@@ -220,7 +220,7 @@ describe('on a machine without kube-apiserver and etcd', () => {
   afterEach(() => rm(home, { recursive: true, force: true }));
 
   /** Returns the settings of a user who has only the programs in ~/bin. */
-  function bare(path = ''): NodeJS.ProcessEnv {
+  function buildBareEnv(path = ''): NodeJS.ProcessEnv {
     return {
       HOME: home,
       PATH: `${join(home, 'bin')}${path}`,
@@ -244,7 +244,7 @@ tail -f "$0"
     await writeFile(join(home, 'bin/go'), go, { mode: 0o755 });
     // Hides the package managers of this machine, which would make the build unnecessary.
     await writeFile(join(home, 'bin/micromamba'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-    const run = demo([], bare(`:${process.env.PATH ?? ''}`));
+    const run = startDemo([], buildBareEnv(`:${process.env.PATH ?? ''}`));
     await eventually(() => expect(run.out()).toContain('The demo continues'), {
       timeoutMs: STEP_MS,
     });
@@ -257,7 +257,7 @@ tail -f "$0"
   });
 
   test('without Go, the demo plays the scene without a cluster, and then advises installing Go', async () => {
-    const run = demo([], bare());
+    const run = startDemo([], buildBareEnv());
     expect(await run.exit).toBe(1);
     expectNoiseScene(run.out());
     expect(run.err()).toMatch(

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../support/api.ts';
@@ -8,8 +8,8 @@ import { NAMESPACE, RELEASE } from '../support/chart.ts';
 import { ChartNode } from '../support/chart-node.ts';
 import { eventually } from '../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, policyManifest, releaseManifest } from '../support/fleet.ts';
-import { fluxStandIn, type RunningStandIn } from '../support/flux-stand-in.ts';
-import { helmRelease } from '../support/helm-release.ts';
+import { createFluxStandIn, type RunningStandIn } from '../support/flux-stand-in.ts';
+import { createHelmRelease } from '../support/helm-release.ts';
 import { installCrdFiles } from '../support/install-crds.ts';
 import { dig } from '../support/json.ts';
 import {
@@ -23,7 +23,7 @@ import {
 } from '../support/kinds.ts';
 import { type BuiltProgram, buildProgram } from '../support/operator-process.ts';
 import { readDocuments } from '../support/read-documents.ts';
-import { commandsOf, Reader } from '../support/reader.ts';
+import { readSectionCommands, Reader } from '../support/reader.ts';
 
 /** Follows the pages about installation like a reader, on one management cluster with Flux and without KCM. */
 
@@ -40,12 +40,12 @@ let reader: Reader;
 beforeAll(async () => {
   controlPlane = await startControlPlane();
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
-  const [fluxCrds = ''] = await upstreamCrds();
+  const [fluxCrds = ''] = await fetchUpstreamCrds();
   await installCrdFiles(api, [fluxCrds]);
   await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fleet' } });
   program = buildProgram();
   node = new ChartNode(api, program);
-  flux = fluxStandIn(api).run();
+  flux = createFluxStandIn(api).run();
   reader = await Reader.start(controlPlane.kubeconfig, { 'release --all': 'release --yes --all' });
 });
 
@@ -58,11 +58,11 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-const hash = async (): Promise<unknown> =>
+const readHash = async (): Promise<unknown> =>
   dig(await api.get(helmReleases(...CLUSTER)), 'spec', 'values', 'audit', 'policyRef', 'hash');
 
 /** Returns the generation of the HelmRelease. Each new one restarts the control plane. */
-const generation = async (): Promise<unknown> =>
+const readGeneration = async (): Promise<unknown> =>
   (await api.get(helmReleases(...CLUSTER))).metadata.generation;
 
 test('install the operator', async () => {
@@ -84,7 +84,7 @@ test('take over existing policies: nothing changes before the ConfigMap is hande
   await api.create(auditPolicies('fleet'), policyManifest('p', METADATA_RULES));
   await api.create(clusterDeployments('fleet'), deploymentManifest('edge-1', { auditPolicy: 'p' }));
 
-  const [forecast = '', handOver = '', ...more] = commandsOf(PAGE, 'Take over existing policies');
+  const [forecast = '', handOver = '', ...more] = readSectionCommands(PAGE, 'Take over existing policies');
   expect(more).toEqual([]);
   await eventually(async () => {
     expect((await reader.run('kubectl audit-policy status -A')).out).toContain('NameConflict');
@@ -92,33 +92,33 @@ test('take over existing policies: nothing changes before the ConfigMap is hande
   const { code, out } = await reader.run(forecast);
   expect(code).toBe(1);
   expect(out).toMatch(/edge-1 .* refused/);
-  expect(await hash()).toBe(before);
+  expect(await readHash()).toBe(before);
   expect((await reader.run(handOver)).code).toBe(0);
-  await eventually(async () => expect(await hash()).toBe('da099788'));
+  await eventually(async () => expect(await readHash()).toBe('da099788'));
   await eventually(async () => expect((await reader.run(forecast)).code).toBe(0));
 });
 
 test('your first policy', async () => {
   expect(await reader.follow(PAGE, 'Your first policy')).toMatch(/^edge-1 .* InPlace$/m);
-  expect(await hash()).not.toBe('da099788');
+  expect(await readHash()).not.toBe('da099788');
 });
 
 test('upgrade and uninstall: no control plane restarts, and the policies stay', async () => {
-  const before = await generation();
+  const before = await readGeneration();
   await reader.follow(PAGE, 'Upgrade');
-  const [uninstall = '', deleteNamespace = '', release = '', clean = '', ...more] = commandsOf(
+  const [uninstall = '', deleteNamespace = '', release = '', clean = '', ...more] = readSectionCommands(
     PAGE,
     'Uninstall',
   );
   expect(more).toEqual([]);
   expect((await reader.run(uninstall)).code).toBe(0);
   expect((await reader.run(deleteNamespace)).code).toBe(0);
-  expect(await generation()).toBe(before);
+  expect(await readGeneration()).toBe(before);
   expect(await api.find(configMaps('fleet', 'edge-1-audit-policy'))).toBeDefined();
   expect(await api.find(auditPolicies('fleet', 'baseline'))).toBeDefined();
 
   expect((await reader.run(release)).out).toContain('1 cluster released, 0 not');
-  expect(await hash()).toBeUndefined();
+  expect(await readHash()).toBeUndefined();
   expect(await api.find(configMaps('fleet', 'edge-1-audit-policy'))).toBeUndefined();
   expect((await reader.run(clean)).out).toContain('deleted');
 });
@@ -134,7 +134,7 @@ test('KCM comes later: its release gets the CRDs, an upgrade leaves them, and po
   const spec = { auditPolicy: 'p' };
   await api.create(clusterDeployments('fleet'), { ...deploymentManifest('forgotten'), spec });
   await reader.follow('charts/audit-policy-operator/README.md', 'If KCM comes later');
-  await helmRelease(controlPlane.kubeconfig).upgrade({ 'crds.standaloneClusterDeployment': false });
+  await createHelmRelease(controlPlane.kubeconfig).upgrade({ 'crds.standaloneClusterDeployment': false });
   for (const name of ['clusterauditpolicies', 'clusterdeployments']) {
     const { metadata } = await api.get(crds(`${name}.k0rdent.mirantis.com`));
     expect(metadata.annotations).toMatchObject({ 'meta.helm.sh/release-name': 'kcm' });
@@ -143,16 +143,19 @@ test('KCM comes later: its release gets the CRDs, an upgrade leaves them, and po
   const [kcm] = await readDocuments(join(REPO_ROOT, 'test/crds/kcm/clusterdeployments.yaml'));
   await api.replace(path, { ...(await api.get(path)), spec: dig(kcm, 'spec') });
   // Until the API server uses the new schema, it accepts a change. The same one again would change nothing, and never be refused.
-  const changeTo = (auditPolicy: string) => ({ spec: { auditPolicy } });
+  const buildPolicyPatch = (auditPolicy: string) => ({ spec: { auditPolicy } });
   let attempt = 0;
   await eventually(async () => {
     attempt += 1;
-    const refused = api.mergePatch(clusterDeployments('fleet', 'forgotten'), changeTo(`other-${attempt}`));
+    const refused = api.mergePatch(
+      clusterDeployments('fleet', 'forgotten'),
+      buildPolicyPatch(`other-${attempt}`),
+    );
     await expect(refused).rejects.toThrow('spec.template: Required value');
   });
-  await api.mergePatch(clusterDeployments(...CLUSTER), changeTo('other'));
+  await api.mergePatch(clusterDeployments(...CLUSTER), buildPolicyPatch('other'));
 });
 
 test('the tests above run every command of docs/install.md', () => {
-  expect(commandsOf(PAGE).filter((command) => !reader.commands.has(command))).toEqual([]);
+  expect(readSectionCommands(PAGE).filter((command) => !reader.commands.has(command))).toEqual([]);
 });

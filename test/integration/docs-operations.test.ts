@@ -3,19 +3,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { splitShellWords } from '../../src/analysis/request-parsing/kubectl-line.ts';
 import { sharedApi, sharedKubeconfig } from '../support/api.ts';
-import { template } from '../support/chart.ts';
+import { renderChart } from '../support/chart.ts';
 import { runOn } from '../support/cli.ts';
 import { eventually } from '../support/eventually.ts';
 import { configMaps } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
-import { commandsOf, Reader } from '../support/reader.ts';
-import { shownCommands } from '../support/shown-commands.ts';
+import { readSectionCommands, Reader } from '../support/reader.ts';
+import { readShownCommands } from '../support/shown-commands.ts';
 
 const PAGE = 'docs/operations.md';
 const PLUGIN = 'kubectl audit-policy ';
 
 test('the plugin commands of docs/operations.md are valid', async () => {
-  const commands = shownCommands(PAGE).map(({ command }) => command);
+  const commands = readShownCommands(PAGE).map(({ command }) => command);
   const own = commands.filter((command) => command.startsWith(PLUGIN));
   expect(own).toHaveLength(2);
   for (const command of own) {
@@ -31,7 +31,7 @@ test('KCM 1.11 gets the permission that it lacks to clear a policy', async () =>
     'kubectl auth can-i delete configmaps --as system:serviceaccount:kcm-system:kcm-controller-manager -n default';
   try {
     expect((await reader.run(mayClear)).out).toContain('no');
-    for (const command of commandsOf(PAGE).filter((each) => each.startsWith('kubectl create')))
+    for (const command of readSectionCommands(PAGE).filter((each) => each.startsWith('kubectl create')))
       expect(await reader.run(command)).toMatchObject({ code: 0 });
     await eventually(async () => expect((await reader.run(mayClear)).code).toBe(0));
   } finally {
@@ -47,10 +47,10 @@ test('the values of docs/operations.md add the ServiceMonitor, the alerts and th
     const file = join(folder, 'values.yaml');
     await writeFile(file, values);
     const served = ['ServiceMonitor', 'PrometheusRule'].map((kind) => `monitoring.coreos.com/v1/${kind}`);
-    const kindsOf = async (...args: string[]) =>
-      (await template([...args, '--api-versions', served.join()])).map(({ kind }) => kind);
-    const without = new Set(await kindsOf());
-    const added = (await kindsOf('--values', file)).filter((kind) => !without.has(kind));
+    const renderKinds = async (...args: string[]) =>
+      (await renderChart([...args, '--api-versions', served.join()])).map(({ kind }) => kind);
+    const without = new Set(await renderKinds());
+    const added = (await renderKinds('--values', file)).filter((kind) => !without.has(kind));
     expect(added.toSorted()).toEqual(['ConfigMap', 'PrometheusRule', 'ServiceMonitor']);
   } finally {
     await rm(folder, { recursive: true });

@@ -2,7 +2,7 @@ import { parseKubectl, splitShellWords } from '../../src/analysis/request-parsin
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
-import { shownCommands } from '../support/shown-commands.ts';
+import { readShownCommands } from '../support/shown-commands.ts';
 
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
@@ -24,20 +24,20 @@ afterAll(() => s.stop());
 async function annotate(command: string): Promise<void> {
   const { args, flags } = parseKubectl(splitShellWords(command));
   const [kind = '', ...words] = args;
-  const pathOf = { clusterauditpolicy: auditPolicies, clusterdeployment: clusterDeployments }[
+  const pathsByKind = { clusterauditpolicy: auditPolicies, clusterdeployment: clusterDeployments }[
     kind.replace(/s$/, '')
   ]!;
   const [key = '', value] = words.pop()!.split('=');
   const [labelSelector] = flags.get('selector') ?? [];
-  const selected = labelSelector && (await s.api.list(pathOf(s.namespace), { labelSelector }));
+  const selected = labelSelector && (await s.api.list(pathsByKind(s.namespace), { labelSelector }));
   const names = selected ? selected.map(({ metadata }) => metadata.name) : words;
   expect(names).toHaveLength(1);
   for (const name of names)
-    await s.api.mergePatch(pathOf(s.namespace, name), { metadata: { annotations: { [key]: value } } });
+    await s.api.mergePatch(pathsByKind(s.namespace, name), { metadata: { annotations: { [key]: value } } });
 }
 
 test('the annotations of docs/rollouts.md do what the page says', async () => {
-  const commands = shownCommands('docs/rollouts.md').map(({ command }) => command);
+  const commands = readShownCommands('docs/rollouts.md').map(({ command }) => command);
   const [staging, production, soak, hold, changeNow, ...others] = commands.filter((command) =>
     command.startsWith('kubectl annotate '),
   );

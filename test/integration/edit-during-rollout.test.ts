@@ -19,11 +19,11 @@ describe('a change during a rollout', () => {
     await s.waitForHash('stuck', '61d03756');
     const planes = new ControlPlanes(s.api, s.namespace);
     await planes.create('stuck', 'OtherControlPlane');
-    await planes.rolled('stuck', 'OtherControlPlane', false);
+    await planes.setRolledOut('stuck', 'OtherControlPlane', false);
     await s.fleet.setReference('stuck', 'metadata');
     await s.waitFor('stuck', 'False', 'RollInProgress');
     await s.waitForHash('stuck', 'da099788');
-    await planes.rolled('stuck', 'OtherControlPlane', true);
+    await planes.setRolledOut('stuck', 'OtherControlPlane', true);
     s.resumeFlux();
     await s.waitFor('stuck', 'True', 'Succeeded', 'da099788');
     await s.restartOperator({ settings: {} });

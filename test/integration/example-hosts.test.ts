@@ -46,7 +46,7 @@ describe('RKE2', () => {
     ];
     // Since April 2023 (1.24.13, 1.25.9, 1.26.4) RKE2 mounts this folder itself, and the API server refuses a second mount of it.
     expect(mounts.map(({ container }) => container)).not.toContain(dirname(LOG));
-    await expectLogAt(LOG, { flags, files, mounts }, `${EXAMPLE}/policy-1.yaml`);
+    await expectAuditLog(LOG, { flags, files, mounts }, `${EXAMPLE}/policy-1.yaml`);
   });
 });
 
@@ -59,7 +59,7 @@ describe('k3s', () => {
       'kube-apiserver-arg+': string[];
     };
     const flags = config['kube-apiserver-arg+'].map((arg) => `--${arg}`);
-    await expectLogAt('/var/log/k3s/audit/audit.log', { flags, files }, `${EXAMPLE}/policy-1.yaml`);
+    await expectAuditLog('/var/log/k3s/audit/audit.log', { flags, files }, `${EXAMPLE}/policy-1.yaml`);
   });
 });
 
@@ -75,7 +75,7 @@ describe('k0s', () => {
     const log = extraArgs['audit-log-path'] ?? '';
     expect((await stat(join(root, dirname(log)))).isDirectory()).toBe(true);
     const flags = Object.entries(extraArgs).map(([name, value]) => `--${name}=${value}`);
-    await expectLogAt('/var/log/k0s-audit/audit.log', { flags, files }, `${EXAMPLE}/policy-1.yaml`);
+    await expectAuditLog('/var/log/k0s-audit/audit.log', { flags, files }, `${EXAMPLE}/policy-1.yaml`);
   });
 });
 
@@ -87,7 +87,7 @@ describe('kubeadm', () => {
     const { flags, mounts } = await readPatch(`${EXAMPLE}/kube-apiserver.patch.yaml`);
     for (const { host } of mounts) expect((await stat(join(root, host))).isDirectory()).toBe(true);
     const log = '/var/log/kubernetes/audit/audit.log';
-    await expectLogAt(log, { flags, files, mounts }, `${EXAMPLE}/policy-1.yaml`);
+    await expectAuditLog(log, { flags, files, mounts }, `${EXAMPLE}/policy-1.yaml`);
   });
 
   test('the configuration for a new cluster has the same flags and mounts as the patch', async () => {
@@ -179,7 +179,7 @@ async function install(example: string, owner?: string): Promise<Record<string, 
 }
 
 /** Starts kube-apiserver, expects events in the log at this path of the host, and follows the quick start. The flags must not keep a core busy. */
-async function expectLogAt(log: string, layout: NodeLayout, policy: string): Promise<void> {
+async function expectAuditLog(log: string, layout: NodeLayout, policy: string): Promise<void> {
   expect(hasSpinningBatchTimer(layout.flags)).toBe(false);
   const node = await startNode(layout);
   try {
@@ -217,16 +217,16 @@ async function followSingleCluster(node: Node, example: string, log: string): Pr
 async function readPatch(path: string): Promise<{ flags: string[]; mounts: HostPath[] }> {
   const patch = parse(await readFile(path, 'utf8')) as { op: string; path: string; value: unknown }[];
   expect(patch.every(({ op }) => op === 'add')).toBe(true);
-  const added = (list: string): unknown[] =>
+  const listAdded = (list: string): unknown[] =>
     patch.filter(({ path }) => path === `${list}/-`).map(({ value }) => value);
-  const volumes = added('/spec/volumes') as { name: string; hostPath: { path: string; type: string } }[];
-  const volumeMounts = added('/spec/containers/0/volumeMounts') as {
+  const volumes = listAdded('/spec/volumes') as { name: string; hostPath: { path: string; type: string } }[];
+  const volumeMounts = listAdded('/spec/containers/0/volumeMounts') as {
     name: string;
     mountPath: string;
     readOnly?: boolean;
   }[];
   return {
-    flags: added('/spec/containers/0/command') as string[],
+    flags: listAdded('/spec/containers/0/command') as string[],
     mounts: volumes.map(({ name, hostPath }) => {
       const mount = volumeMounts.find((mount) => mount.name === name);
       if (mount === undefined) throw new Error(`volume ${name} is not mounted`);

@@ -128,7 +128,7 @@ describe('requests', () => {
 
 describe('watches', () => {
   let one: TestClient;
-  const watching = async () => {
+  const startWatching = async () => {
     one = createTestClient(proxy.kubeconfig);
     const running = startReflector({ listWatcher: one.client.listWatcher(CONFIG_MAPS, { namespace }) });
     await running.reflector.ready;
@@ -142,9 +142,9 @@ describe('watches', () => {
   const watches = { kind: 'configmaps', isWatch: true };
 
   test('drop only the selected events', async () => {
-    const { has } = await watching();
-    const isMeant = ({ object }: WatchEvent) => dig(object, 'metadata', 'name') === 'dropped';
-    proxy.add({ match: watches, fault: { do: 'dropEvents', event: isMeant } });
+    const { has } = await startWatching();
+    const isTarget = ({ object }: WatchEvent) => dig(object, 'metadata', 'name') === 'dropped';
+    proxy.add({ match: watches, fault: { do: 'dropEvents', event: isTarget } });
     await create(direct, 'dropped');
     await create(direct, 'passed');
     await eventually(() => expect(has('passed')).toBe(true));
@@ -152,7 +152,7 @@ describe('watches', () => {
   });
 
   test('delay events', async () => {
-    const { has } = await watching();
+    const { has } = await startWatching();
     proxy.add({ match: watches, fault: { do: 'delayEvents', ms: 500 } });
     await create(direct, 'late');
     await new Promise((resolve) => setTimeout(resolve, 250));
@@ -161,7 +161,7 @@ describe('watches', () => {
   });
 
   test('replay earlier events', async () => {
-    const { changes, store, has } = await watching();
+    const { changes, store, has } = await startWatching();
     await create(direct, 'replayed');
     await direct.mergePatch(configMaps(namespace, 'replayed'), { data: { a: 'b' } });
     await eventually(() => expect(changes.filter((change) => change.includes('/replayed:'))).toHaveLength(2));
@@ -175,7 +175,7 @@ describe('watches', () => {
   });
 
   test('go silent while the connection stays open', async () => {
-    const { failures, has } = await watching();
+    const { failures, has } = await startWatching();
     proxy.silenceWatches(watches);
     await create(direct, 'unheard');
     await new Promise((resolve) => setTimeout(resolve, 300));
@@ -185,7 +185,7 @@ describe('watches', () => {
   });
 
   test('end with status 410, and an outdated list follows', async () => {
-    const { failures, has } = await watching();
+    const { failures, has } = await startWatching();
     const snapshot = await proxy.takeSnapshot();
     await create(direct, 'newer');
     // The reflector can only detect an outdated list if it has seen something newer.
@@ -200,7 +200,7 @@ describe('watches', () => {
   });
 
   test('fail when the proxy drops the connections', async () => {
-    const { failures } = await watching();
+    const { failures } = await startWatching();
     proxy.dropConnections();
     await eventually(() => expect(failures).toMatchObject([{ error: { code: 'Network' } }]));
   });

@@ -10,7 +10,7 @@ import type { ProxiedRequest } from '../support/fault-proxy/index.ts';
 import { startFaultyScenario, type FaultyScenario } from '../support/faulty-scenario.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { dig } from '../support/json.ts';
 
 const METADATA = 'da099788';
@@ -37,7 +37,7 @@ beforeAll(async () => {
 beforeEach(async () => {
   server = {
     api: await apiFromKubeconfig(controlPlane.kubeconfig),
-    operatorKubeconfig: await operatorKubeconfig(api, join(folder, 'operator')),
+    operatorKubeconfig: await writeOperatorKubeconfig(api, join(folder, 'operator')),
     adminKubeconfig: controlPlane.kubeconfig,
   };
 });
@@ -51,7 +51,7 @@ afterAll(async () => {
 const collection = ({ kind, query }: ProxiedRequest) => `${kind} ${query.get('fieldSelector') ?? ''}`;
 
 /** Stops Flux, and the API server for ten minutes. Returns how many watches were open before. */
-async function downtime(): Promise<{ watched: number }> {
+async function simulateDowntime(): Promise<{ watched: number }> {
   const watched = faulty.proxy.openWatches().length;
   await faulty.scenario.pauseFlux();
   await controlPlane.stopApiserver('SIGKILL');
@@ -83,13 +83,13 @@ test('ten minutes without an API server: few requests, no burst afterwards, and 
   proxy.add({ match: { isWrite: true }, fault: { do: 'reset', when: 'before' }, times: 3 });
   await scenario.fleet.editPolicy('p', REQUEST_RULES);
   const from = proxy.requests.length + 1;
-  const { watched } = await downtime();
+  const { watched } = await simulateDowntime();
 
   const seconds = DOWNTIME_MS / SECOND_MS;
-  for (const [, requests] of Map.groupBy(proxy.seen({}, from), collection)) {
+  for (const [, requests] of Map.groupBy(proxy.findRequests({}, from), collection)) {
     expect(requests.length / seconds).toBeLessThan(1);
   }
-  expect(proxy.seen({ method: 'GET' }, from).length).toBeGreaterThan(50);
+  expect(proxy.findRequests({ method: 'GET' }, from).length).toBeGreaterThan(50);
 
   const back = proxy.requests.length + 1;
   const backAt = clock.monotonic();
@@ -100,13 +100,13 @@ test('ten minutes without an API server: few requests, no burst afterwards, and 
   for (const cluster of clusters) {
     await scenario.waitForHash(cluster, REQUEST);
     await scenario.waitFor(cluster, 'True', 'Succeeded', REQUEST);
-    await eventually(() => expect(chronicle.rolls(cluster)).toEqual([undefined, METADATA, REQUEST]));
+    await eventually(() => expect(chronicle.listRollouts(cluster)).toEqual([undefined, METADATA, REQUEST]));
   }
   // Each watch comes back at its own time, and not all of them within one second.
-  const watches = proxy.seen({ isWatch: true }, back).filter(({ status }) => status === 200);
+  const watches = proxy.findRequests({ isWatch: true }, back).filter(({ status }) => status === 200);
   const firsts = [...Map.groupBy(watches, collection).values()].map(([first]) => (first?.at ?? 0) - backAt);
   expect(Math.max(...firsts) - Math.min(...firsts)).toBeGreaterThan(2 * SECOND_MS);
-  for (const [, requests] of Map.groupBy(proxy.seen({}, back), collection)) {
+  for (const [, requests] of Map.groupBy(proxy.findRequests({}, back), collection)) {
     expect(requests.length).toBeLessThan(60);
   }
 });
@@ -128,10 +128,10 @@ test('downtime of the API server does not count towards deadlines and retention'
   await scenario.flux.begin(scenario.namespace, 'rolling');
   const planes = new ControlPlanes(server.api, scenario.namespace);
   await planes.create('rolling', 'OtherControlPlane');
-  await planes.rolled('rolling', 'OtherControlPlane', false);
+  await planes.setRolledOut('rolling', 'OtherControlPlane', false);
   await scenario.fleet.editPolicy('p', [{ level: 'None' }]);
   await scenario.waitFor('rolling', 'False', 'RollInProgress');
-  const { watched } = await downtime();
+  const { watched } = await simulateDowntime();
 
   // Flux and the control planes could not work during the downtime either, so they get the same time as without it.
   await findBack(watched);
@@ -144,7 +144,7 @@ test('downtime of the API server does not count towards deadlines and retention'
   await clock.pass(6 * MINUTE_MS);
   await eventually(async () => expect(await scenario.hash('rolling')).not.toBe(REQUEST));
   await eventually(async () => expect(await scenario.configMap('cleared')).toBeUndefined());
-  await eventually(() => expect(chronicle.rolls('rolling')).toHaveLength(4));
+  await eventually(() => expect(chronicle.listRollouts('rolling')).toHaveLength(4));
 });
 
 test('after a compaction of etcd the operator reads all objects again, without a new rollout', async () => {
@@ -172,14 +172,14 @@ test('after a compaction of etcd the operator reads all objects again, without a
   scenario.resumeFlux();
   cut();
   await findBack(watched);
-  const gone = () => log.filter(({ err }) => dig(err, 'code') === 'Gone').map(({ kind }) => kind);
+  const listGoneErrors = () => log.filter(({ err }) => dig(err, 'code') === 'Gone').map(({ kind }) => kind);
   await eventually(() =>
-    expect(gone()).toEqual(expect.arrayContaining(['clusterauditpolicies', 'helmreleases'])),
+    expect(listGoneErrors()).toEqual(expect.arrayContaining(['clusterauditpolicies', 'helmreleases'])),
   );
   await clock.pass(MINUTE_MS);
   await scenario.settledWrites();
   const since = scenario.writesSince(writes);
   expect(since.filter((write) => !write.includes('ClusterAuditPolicy/'))).toEqual([]);
-  expect(chronicle.rolls('c')).toEqual([undefined, METADATA]);
-  expect(chronicle.generations('same')).toBe(2);
+  expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA]);
+  expect(chronicle.countGenerations('same')).toBe(2);
 });

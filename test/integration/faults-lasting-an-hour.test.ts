@@ -20,13 +20,13 @@ beforeEach(async () => {
 });
 afterEach(() => faulty.stop());
 
-interface Told {
+interface SeenEvent {
   reason: string;
   count: number;
 }
 
 /** Returns the Events about the cluster, each with its count. */
-async function told(): Promise<Told[]> {
+async function listEvents(): Promise<SeenEvent[]> {
   const { api, namespace } = faulty.scenario;
   const events = await api.list(coreEvents(namespace), { fieldSelector: 'involvedObject.name=c' });
   return events.map((event) => ({
@@ -35,13 +35,13 @@ async function told(): Promise<Told[]> {
   }));
 }
 
-interface Said {
+interface SeenStatus {
   status: string;
   reason: string;
   lastTransitionTime: string;
 }
 
-async function said(): Promise<Said> {
+async function readCondition(): Promise<SeenStatus> {
   const { fleet } = faulty.scenario;
   const conditions = asArray(dig(await fleet.deployment('c'), 'status', 'conditions'), 'conditions');
   const { lastTransitionTime, reason, status } = asRecord(conditions[0], 'condition');
@@ -53,18 +53,18 @@ async function said(): Promise<Said> {
 }
 
 /** Reads the condition once in each virtual minute for an hour. Before each reading, `each` causes the trouble. */
-async function anHour(each: (minute: number) => Promise<void> | void): Promise<Said[]> {
-  const seen: Said[] = [];
+async function runForAnHour(each: (minute: number) => Promise<void> | void): Promise<SeenStatus[]> {
+  const seen: SeenStatus[] = [];
   for (let minute = 0; minute < 60; minute += 1) {
     await each(minute);
     await faulty.clock.pass(MINUTE_MS);
-    seen.push(await said());
+    seen.push(await readCondition());
   }
   return seen;
 }
 
 /** Checks that `lastTransitionTime` only changes together with the status. */
-function expectTransitionsOnly(seen: readonly Said[]): void {
+function expectTransitionsOnly(seen: readonly SeenStatus[]): void {
   for (const [index, now] of seen.entries()) {
     const before = seen[index - 1];
     if (before?.lastTransitionTime === now.lastTransitionTime) continue;
@@ -73,7 +73,7 @@ function expectTransitionsOnly(seen: readonly Said[]): void {
 }
 
 const values: Match = { method: 'PATCH', kind: 'helmreleases' };
-const writesOn = (kind: string) => faulty.proxy.writes.filter((write) => write.kind === kind).length;
+const filterWrites = (kind: string) => faulty.proxy.writes.filter((write) => write.kind === kind).length;
 
 describe('an hour of refused writes', () => {
   const REFUSALS: Record<string, { fault: Fault; reason: string }> = {
@@ -84,30 +84,30 @@ describe('an hour of refused writes', () => {
     '%s: at most two Events in an hour, and the condition stays the same',
     async (_, { fault, reason }) => {
       const { clock, proxy, scenario } = faulty;
-      await eventually(async () => expect(await told()).toHaveLength(1));
-      const events = writesOn('events');
-      const conditions = writesOn('clusterdeployments');
+      await eventually(async () => expect(await listEvents()).toHaveLength(1));
+      const events = filterWrites('events');
+      const conditions = filterWrites('clusterdeployments');
       const removeFault = proxy.add({ match: values, fault });
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
-      await eventually(async () => expect((await said()).reason).toBe(reason));
-      const seen = await anHour(() => undefined);
+      await eventually(async () => expect((await readCondition()).reason).toBe(reason));
+      const seen = await runForAnHour(() => undefined);
       expect(new Set(seen.map((each) => each.reason))).toEqual(new Set([reason]));
       expect(new Set(seen.map((each) => each.lastTransitionTime)).size).toBe(1);
-      expect(writesOn('clusterdeployments') - conditions).toBeLessThanOrEqual(1);
-      expect(writesOn('events') - events).toBeLessThanOrEqual(2);
-      expect(proxy.seen(values).length).toBeLessThan(60);
+      expect(filterWrites('clusterdeployments') - conditions).toBeLessThanOrEqual(1);
+      expect(filterWrites('events') - events).toBeLessThanOrEqual(2);
+      expect(proxy.findRequests(values).length).toBeLessThan(60);
 
       removeFault();
       await clock.pass(10 * MINUTE_MS);
       await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
-      expect((await told()).length).toBeLessThanOrEqual(4);
+      expect((await listEvents()).length).toBeLessThanOrEqual(4);
     },
   );
 
   test('errors that come and go each minute: few Events, and new times only with a new status', async () => {
     const { proxy, scenario } = faulty;
     let removeFault: (() => void) | undefined;
-    const seen = await anHour(async (minute) => {
+    const seen = await runForAnHour(async (minute) => {
       if (minute % 2 === 0) {
         removeFault = proxy.add({ match: values, fault: { do: 'answer', status: 403 } });
         await scenario.fleet.editPolicy('p', REQUEST_RULES);
@@ -120,11 +120,11 @@ describe('an hour of refused writes', () => {
     });
     expectTransitionsOnly(seen);
     expect(new Set(seen.map((each) => each.lastTransitionTime)).size).toBeGreaterThan(30);
-    const events = await told();
+    const events = await listEvents();
     expect(events.length).toBeLessThanOrEqual(25);
     // client-go's limit is 25 Events at once, and then one in five minutes.
     expect(events.reduce((sum, { count }) => sum + count, 0)).toBeLessThanOrEqual(25 + 12 + 1);
-    expect(writesOn('events')).toBeLessThanOrEqual(25 + 12 + 1);
+    expect(filterWrites('events')).toBeLessThanOrEqual(25 + 12 + 1);
     expect(seen.at(-1)).toMatchObject({ status: 'True', reason: 'Succeeded' });
     expect(await scenario.hash('c')).toBe(METADATA);
   });

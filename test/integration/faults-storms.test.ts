@@ -26,7 +26,7 @@ const reads: Match = { also: ({ isList, isWatch }) => isList || isWatch };
 const collection = ({ path, query }: ProxiedRequest) => `${path} ${query.get('fieldSelector') ?? ''}`;
 
 /** Returns the requests per second during a storm, grouped by `part`. */
-function ratesOf(
+function computeRates(
   requests: readonly ProxiedRequest[],
   part: (request: ProxiedRequest) => string,
 ): Record<string, number> {
@@ -35,11 +35,11 @@ function ratesOf(
 }
 
 /** Returns the milliseconds between the requests for one collection or object. */
-function gapsOf(requests: readonly ProxiedRequest[]): number[] {
+function computeGaps(requests: readonly ProxiedRequest[]): number[] {
   return requests.slice(1).map(({ at }, index) => at - (requests[index]?.at ?? at));
 }
 
-async function delivered(hash: string): Promise<void> {
+async function waitForDelivery(hash: string): Promise<void> {
   for (const cluster of CLUSTERS) {
     await faulty.scenario.waitForHash(cluster, hash);
     await faulty.scenario.waitFor(cluster, 'True', 'Succeeded', hash);
@@ -65,14 +65,14 @@ describe('watches and lists fail for five minutes', () => {
       const from = proxy.requests.length + 1;
       proxy.dropConnections();
       await clock.pass(STORM_MS);
-      const storm = proxy.seen(reads, from);
-      const rates = ratesOf(storm, collection);
+      const storm = proxy.findRequests(reads, from);
+      const rates = computeRates(storm, collection);
       expect(Object.keys(rates).length).toBeGreaterThanOrEqual(8);
       for (const rate of Object.values(rates)) {
         expect(rate).toBeGreaterThan(1 / 60);
         expect(rate).toBeLessThan(0.2);
       }
-      const gaps = [...Map.groupBy(storm, collection).values()].map(gapsOf);
+      const gaps = [...Map.groupBy(storm, collection).values()].map(computeGaps);
       expect(Math.min(...gaps.flat())).toBeGreaterThanOrEqual(leastGapMs - CLOCK_MS);
       expect(Math.max(...gaps.flat())).toBeLessThan(75 * SECOND_MS);
       // Requests that failed together are now retried at different times.
@@ -83,9 +83,9 @@ describe('watches and lists fail for five minutes', () => {
       removeFault();
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
       await clock.pass(40 * SECOND_MS);
-      await delivered(REQUEST);
+      await waitForDelivery(REQUEST);
       for (const cluster of CLUSTERS)
-        expect(chronicle.rolls(cluster)).toEqual([undefined, METADATA, REQUEST]);
+        expect(chronicle.listRollouts(cluster)).toEqual([undefined, METADATA, REQUEST]);
     },
   );
 });
@@ -137,14 +137,14 @@ describe('writes fail for five minutes', () => {
       const removeFault = proxy.add({ match, fault });
       const from = proxy.requests.length + 1;
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
-      await eventually(() => expect(proxy.seen(match, from)).not.toEqual([]));
+      await eventually(() => expect(proxy.findRequests(match, from)).not.toEqual([]));
       await clock.pass(STORM_MS);
-      const storm = proxy.seen({ also: ({ isWatch }) => !isWatch }, from);
-      for (const rate of Object.values(ratesOf(storm, ({ kind }) => kind))) expect(rate).toBeLessThan(1);
+      const storm = proxy.findRequests({ also: ({ isWatch }) => !isWatch }, from);
+      for (const rate of Object.values(computeRates(storm, ({ kind }) => kind))) expect(rate).toBeLessThan(1);
       const hit = storm.filter((request) => request.fault !== undefined);
       const byObject = [...Map.groupBy(hit, ({ path }) => path).values()];
       for (const requests of byObject) expect(requests.length).toBeLessThan(60);
-      const gaps = byObject.filter(([first]) => first?.name !== undefined).flatMap(gapsOf);
+      const gaps = byObject.filter(([first]) => first?.name !== undefined).flatMap(computeGaps);
       expect(Math.min(...gaps)).toBeGreaterThanOrEqual(leastGapMs - CLOCK_MS);
       // The last two minutes have no more requests than the first two, because the back-off grows.
       const start = hit[0]?.at ?? 0;
@@ -154,9 +154,9 @@ describe('writes fail for five minutes', () => {
 
       removeFault();
       await clock.pass(10 * MINUTE_MS);
-      await delivered(REQUEST);
+      await waitForDelivery(REQUEST);
       for (const cluster of CLUSTERS)
-        expect(chronicle.rolls(cluster)).toEqual([undefined, METADATA, REQUEST]);
+        expect(chronicle.listRollouts(cluster)).toEqual([undefined, METADATA, REQUEST]);
     },
   );
 });

@@ -24,14 +24,14 @@ beforeEach(async () => {
 });
 afterEach(() => faulty.stop());
 
-const quiet = () => new Promise((resolve) => setTimeout(resolve, QUIET_MS));
-const logged = (message: string) => faulty.log.filter(({ msg }) => msg === message);
+const waitQuietPeriod = () => new Promise((resolve) => setTimeout(resolve, QUIET_MS));
+const findLogLines = (message: string) => faulty.log.filter(({ msg }) => msg === message);
 
 /** Returns the `steps` that come in the order of `wanted`, each at most once. */
-function inOrder<T>(steps: readonly T[], wanted: readonly T[]): T[] {
+function findSubsequence<T>(steps: readonly T[], expected: readonly T[]): T[] {
   let at = 0;
   return steps.filter((step) => {
-    const found = wanted.indexOf(step, at);
+    const found = expected.indexOf(step, at);
     if (found >= 0) at = found + 1;
     return found >= 0;
   });
@@ -42,14 +42,14 @@ describe('events that never arrive', () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const removeFault = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
-    await quiet();
+    await waitQuietPeriod();
     removeFault();
     await clock.pass(30 * MINUTE_MS);
     expect(await scenario.hash('c')).toBe(METADATA);
     await clock.pass(31 * MINUTE_MS);
     await scenario.waitForHash('c', REQUEST);
     await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
-    expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
+    expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 
   test('after missed events, the relist restores a deleted ConfigMap and finds a new cluster', async () => {
@@ -58,13 +58,13 @@ describe('events that never arrive', () => {
     await scenario.api.delete(configMaps(scenario.namespace, 'c-audit-policy'));
     await scenario.fleet.createRelease('late');
     await scenario.fleet.createDeployment('late', { auditPolicy: 'p' });
-    await quiet();
+    await waitQuietPeriod();
     removeFault();
     await clock.pass(HOUR_MS + MINUTE_MS);
     await scenario.waitForContent('c', 'level: Metadata');
     await scenario.waitForHash('late', METADATA);
-    expect(chronicle.generations('c')).toBe(2);
-    await eventually(() => expect(chronicle.rolls('late')).toEqual([undefined, METADATA]));
+    expect(chronicle.countGenerations('c')).toBe(2);
+    await eventually(() => expect(chronicle.listRollouts('late')).toEqual([undefined, METADATA]));
   });
 });
 
@@ -76,10 +76,10 @@ describe('the operator sees outdated objects', () => {
     await scenario.waitUntilSettled('c');
     const writes = await scenario.settledWrites();
     expect(proxy.replay({ isWatch: true })).toBeGreaterThan(10);
-    await quiet();
+    await waitQuietPeriod();
     expect(await scenario.settledWrites()).toBe(writes);
-    expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
-    expect(chronicle.contents('c')).toEqual([undefined, METADATA, REQUEST]);
+    expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA, REQUEST]);
+    expect(chronicle.listContents('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 
   test('a running operator rejects outdated lists, and continues when the lists are current again', async () => {
@@ -92,7 +92,9 @@ describe('the operator sees outdated objects', () => {
     const writes = await scenario.settledWrites();
     proxy.endWatches({}, 410);
     await eventually(() =>
-      expect(logged('watch interrupted').map(({ err }) => dig(err, 'type'))).toContain('StaleListError'),
+      expect(findLogLines('watch interrupted').map(({ err }) => dig(err, 'type'))).toContain(
+        'StaleListError',
+      ),
     );
     // After half a minute, the operator would take the outdated lists for a restored backup.
     await clock.pass(20_000);
@@ -100,7 +102,7 @@ describe('the operator sees outdated objects', () => {
     removeFault();
     await clock.pass(MINUTE_MS);
     await scenario.fleet.editPolicy('p', NONE_RULES);
-    await eventually(() => expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST, NONE]));
+    await eventually(() => expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA, REQUEST, NONE]));
   });
 
   test.each(['clusterauditpolicies', 'clusterdeployments', 'configmaps', 'helmreleases', ''])(
@@ -123,23 +125,23 @@ describe('the operator sees outdated objects', () => {
       await scenario.waitFor('c', 'True', 'Succeeded', hash);
 
       await scenario.operator.stop();
-      const rolls = chronicle.rolls('c');
-      const contents = chronicle.contents('c');
+      const rolls = chronicle.listRollouts('c');
+      const contents = chronicle.listContents('c');
       const fault = { do: 'stale', snapshot } as const;
       const removeFault = proxy.add({ match: kind === '' ? {} : { kind }, fault });
       await scenario.restartOperator();
-      await eventually(() => expect(logged('ready')).toHaveLength(2));
-      await quiet();
+      await eventually(() => expect(findLogLines('ready')).toHaveLength(2));
+      await waitQuietPeriod();
       await clock.pass(2 * MINUTE_MS);
-      expect(chronicle.rolls('c')).toEqual(rolls);
-      expect(chronicle.contents('c')).toEqual(contents);
+      expect(chronicle.listRollouts('c')).toEqual(rolls);
+      expect(chronicle.listContents('c')).toEqual(contents);
       removeFault();
       proxy.dropConnections();
       await clock.pass(5 * MINUTE_MS);
-      await quiet();
+      await waitQuietPeriod();
       await scenario.waitFor('c', 'True', 'Succeeded', hash);
-      expect(chronicle.rolls('c')).toEqual(rolls);
-      expect(chronicle.contents('c')).toEqual(contents);
+      expect(chronicle.listRollouts('c')).toEqual(rolls);
+      expect(chronicle.listContents('c')).toEqual(contents);
     },
   );
 
@@ -154,19 +156,19 @@ describe('the operator sees outdated objects', () => {
       for (const rules of [REQUEST_RULES, NONE_RULES, [{ level: 'RequestResponse' }]]) {
         await scenario.fleet.editPolicy('p', rules);
         await clock.pass(8000);
-        await quiet();
+        await waitQuietPeriod();
       }
       await scenario.fleet.createPolicy('q', REQUEST_RULES);
       await scenario.fleet.setReference('c', 'q');
       await clock.pass(MINUTE_MS);
-      await quiet();
+      await waitQuietPeriod();
       removeFault();
       await clock.pass(2 * MINUTE_MS);
       await scenario.waitForHash('c', REQUEST);
       await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
-      const wanted = [undefined, METADATA, REQUEST, NONE, LAST, REQUEST];
-      for (const steps of [chronicle.rolls('c'), chronicle.contents('c')]) {
-        expect(steps).toEqual(inOrder(steps, wanted));
+      const expected = [undefined, METADATA, REQUEST, NONE, LAST, REQUEST];
+      for (const steps of [chronicle.listRollouts('c'), chronicle.listContents('c')]) {
+        expect(steps).toEqual(findSubsequence(steps, expected));
       }
       const annotations = (await scenario.configMap('c'))?.metadata.annotations;
       expect(annotations).not.toHaveProperty('auditpolicy.dev/reverted');
@@ -180,7 +182,7 @@ describe('the API server no longer has old resource versions', () => {
     const writes = await scenario.settledWrites();
     proxy.endWatches({}, 410);
     await clock.pass(10_000);
-    await eventually(() => expect(proxy.seen({ isWatchList: true }).length).toBeGreaterThan(12));
+    await eventually(() => expect(proxy.findRequests({ isWatchList: true }).length).toBeGreaterThan(12));
     expect(await scenario.settledWrites()).toBe(writes);
 
     // The API server refuses new watches with 410, while the policy changes.
@@ -192,7 +194,7 @@ describe('the API server no longer has old resource versions', () => {
     // Bookmarks are dropped, too: one would confirm a list whose objects never arrived.
     const drop = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents', event: () => true } });
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
-    await quiet();
+    await waitQuietPeriod();
     drop();
     proxy.endWatches();
     // A back-off can begin at any time, so the clock runs on. It stops after 30 minutes, before the hourly relist.
@@ -202,8 +204,8 @@ describe('the API server no longer has old resource versions', () => {
       const message = expect.stringContaining(REQUEST) as string;
       expect(await scenario.condition('c')).toEqual({ status: 'True', reason: 'Succeeded', message });
     });
-    expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
-    expect(chronicle.contents('c')).toEqual([undefined, METADATA, REQUEST]);
+    expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA, REQUEST]);
+    expect(chronicle.listContents('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 });
 
@@ -212,20 +214,20 @@ describe('a watch hangs half-open', () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     await clock.pass(5 * MINUTE_MS);
     const isStall = ({ err }: LogLine) => dig(err, 'type') === 'WatchStalledError';
-    expect(logged('watch interrupted').filter(isStall)).toEqual([]);
+    expect(findLogLines('watch interrupted').filter(isStall)).toEqual([]);
 
     proxy.silenceWatches();
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
     await clock.pass(80_000);
-    await quiet();
+    await waitQuietPeriod();
     expect(await scenario.hash('c')).toBe(METADATA);
     await clock.pass(80_000);
     await scenario.waitForHash('c', REQUEST);
     await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
-    const stalls = logged('watch interrupted').filter(isStall);
+    const stalls = findLogLines('watch interrupted').filter(isStall);
     expect(stalls).toContainEqual(expect.objectContaining({ level: 'warn', kind: 'clusterauditpolicies' }));
     expect(stalls.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['helmreleases', 'configmaps']));
-    expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
+    expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 
   test('a watch whose answer never begins is restarted, too', async () => {
@@ -237,7 +239,7 @@ describe('a watch hangs half-open', () => {
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
     await clock.pass(170_000);
     await scenario.waitForHash('c', REQUEST);
-    expect(logged('watch interrupted')).not.toEqual([]);
+    expect(findLogLines('watch interrupted')).not.toEqual([]);
   });
 });
 
@@ -250,7 +252,7 @@ test('an operator that cannot list HelmReleases writes nothing until the list su
   const from = proxy.requests.length + 1;
   await scenario.restartOperator();
   await clock.pass(MINUTE_MS);
-  expect(proxy.seen(releases, from).length).toBeGreaterThan(2);
+  expect(proxy.findRequests(releases, from).length).toBeGreaterThan(2);
   expect(scenario.writesSince(0)).toEqual([]);
   removeFault();
   await clock.pass(MINUTE_MS);

@@ -19,9 +19,9 @@ beforeEach(async () => {
 afterEach(() => faulty.stop());
 
 /** Returns the operator's writes in their order: C for the ConfigMap, V for the values, and r for a dry run of the values. */
-function stepsFrom(index: number): string {
+function describePatches(index: number): string {
   return faulty.proxy
-    .seen({ method: 'PATCH' }, index)
+    .findRequests({ method: 'PATCH' }, index)
     .map(({ isWrite, kind }) =>
       kind === 'configmaps' ? 'C' : kind === 'helmreleases' ? (isWrite ? 'V' : 'r') : '',
     )
@@ -51,9 +51,9 @@ describe('writes to the HelmRelease fail for a while', () => {
       const removeFault = proxy.add({ match, fault });
       const from = proxy.requests.length + 1;
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
-      await eventually(() => expect(proxy.seen(releases, from).length).toBeGreaterThan(0));
+      await eventually(() => expect(proxy.findRequests(releases, from).length).toBeGreaterThan(0));
       await clock.pass(120_000);
-      expect(proxy.seen(releases, from).length).toBeGreaterThan(2);
+      expect(proxy.findRequests(releases, from).length).toBeGreaterThan(2);
       await eventually(async () => {
         expect((await scenario.configMap('c'))?.data?.policy).toContain('level: Metadata');
         expect(await scenario.hash('c')).toBe(METADATA);
@@ -63,10 +63,10 @@ describe('writes to the HelmRelease fail for a while', () => {
       await scenario.waitForContent('c', 'level: Request');
       await scenario.waitForHash('c', REQUEST);
       await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
-      expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
-      expect(chronicle.generations('c')).toBe(3);
+      expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA, REQUEST]);
+      expect(chronicle.countGenerations('c')).toBe(3);
       // The operator writes the values right after the new bytes. If that fails, it restores the old bytes.
-      expect(stepsFrom(from)).toMatch(/^(r*CV+C)*r*CV+$/);
+      expect(describePatches(from)).toMatch(/^(r*CV+C)*r*CV+$/);
     },
   );
 
@@ -75,7 +75,7 @@ describe('writes to the HelmRelease fail for a while', () => {
     const removeFault = proxy.add({ match: releases, fault: { do: 'answer', status: 500 } });
     await scenario.fleet.createRelease('c', { replicas: 3 });
     await scenario.fleet.createDeployment('c', { auditPolicy: 'p' });
-    await eventually(() => expect(proxy.seen(releases).length).toBeGreaterThan(0));
+    await eventually(() => expect(proxy.findRequests(releases).length).toBeGreaterThan(0));
     await clock.pass(60_000);
     expect(await scenario.hash('c')).toBeUndefined();
     const made = await scenario.api.get(configMaps(scenario.namespace, 'c-audit-policy'));
@@ -86,7 +86,7 @@ describe('writes to the HelmRelease fail for a while', () => {
     const now = await scenario.api.get(configMaps(scenario.namespace, 'c-audit-policy'));
     expect([now.metadata.uid, now.data]).toEqual([made.metadata.uid, made.data]);
     expect(now.metadata.annotations).not.toHaveProperty('auditpolicy.dev/reverted');
-    expect(chronicle.generations('c')).toBe(2);
+    expect(chronicle.countGenerations('c')).toBe(2);
   });
 });
 
@@ -125,9 +125,9 @@ describe('the API server does a write, and its answer is lost', () => {
       await clock.pass(90_000);
       await scenario.waitForHash('c', REQUEST);
       await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
-      expect(chronicle.rolls('c')).toEqual([undefined, METADATA, REQUEST]);
-      expect(chronicle.generations('c')).toBe(3);
-      expect(chronicle.contents('c')).toEqual([undefined, METADATA, REQUEST]);
+      expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA, REQUEST]);
+      expect(chronicle.countGenerations('c')).toBe(3);
+      expect(chronicle.listContents('c')).toEqual([undefined, METADATA, REQUEST]);
       const { metadata } = await scenario.api.get(helmReleases(scenario.namespace, 'c'));
       expect(metadata.generation).toBe(3);
     },
@@ -144,6 +144,6 @@ test('after two conflicts in a row the operator reads the ClusterDeployment agai
   await clock.pass(10_000);
   await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
   const read = { method: 'GET', kind: 'clusterdeployments', name: 'c' };
-  expect(proxy.seen(read, from)).toHaveLength(1);
-  expect(proxy.seen(condition, from)).toHaveLength(3);
+  expect(proxy.findRequests(read, from)).toHaveLength(1);
+  expect(proxy.findRequests(condition, from)).toHaveLength(3);
 });

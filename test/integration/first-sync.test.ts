@@ -1,15 +1,22 @@
 import { join } from 'node:path';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
-import { kustomizeBuild, NAMESPACE, only, pathOf, RELEASE, type Manifest } from '../support/chart.ts';
+import {
+  kustomizeBuild,
+  NAMESPACE,
+  findOnly,
+  manifestPath,
+  RELEASE,
+  type Manifest,
+} from '../support/chart.ts';
 import { eventually } from '../support/eventually.ts';
 import { policyManifest } from '../support/fleet.ts';
 import { serveChart, type ChartServer } from '../support/flux-charts.ts';
 import { startHelmController, type HelmController } from '../support/flux-controller.ts';
 import { installCrdFiles } from '../support/install-crds.ts';
-import { operatorKubeconfig } from '../support/install-rbac.ts';
+import { writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asRecord, asString, dig } from '../support/json.ts';
 import {
   auditPolicies,
@@ -20,7 +27,7 @@ import {
 } from '../support/kinds.ts';
 import { startOperator } from '../support/operator.ts';
 import { readDocuments } from '../support/read-documents.ts';
-import { commandsOf, Reader } from '../support/reader.ts';
+import { readSectionCommands, Reader } from '../support/reader.ts';
 import { runHelm } from '../support/run-helm.ts';
 
 /** Applies examples/gitops like kustomize-controller, in the worst order, to a cluster that has only Flux. */
@@ -37,8 +44,8 @@ beforeAll(async () => {
   ]);
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
   const [flux, sources] = await Promise.all([
-    upstreamCrds(),
-    upstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock')),
+    fetchUpstreamCrds(),
+    fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock')),
   ]);
   await installCrdFiles(api, [...flux, ...sources]);
   controller = await startHelmController(controlPlane);
@@ -52,7 +59,7 @@ afterAll(async () => {
 });
 
 const apply = (object: Manifest) =>
-  api.apply(pathOf(object), object, {
+  api.apply(manifestPath(object), object, {
     fieldManager: 'kustomize-controller',
     force: true,
     fieldValidation: 'Strict',
@@ -62,7 +69,7 @@ async function sync(folder: string): Promise<void> {
   for (const object of await kustomizeBuild(`examples/gitops/${folder}`)) await apply(object);
 }
 
-const readyOf = async (policy: string): Promise<unknown> => {
+const readReadyCondition = async (policy: string): Promise<unknown> => {
   const conditions = dig(await api.get(auditPolicies('fleet', policy)), 'status', 'conditions');
   return Array.isArray(conditions) ? conditions.find((each) => dig(each, 'type') === 'Ready') : undefined;
 };
@@ -87,14 +94,14 @@ test('the first sync of examples/gitops succeeds, even if policies and clusters 
   await eventually(() => sync('policies'), { timeoutMs: 60_000 });
   await apply({ ...policyManifest('invalid', []), metadata: { name: 'invalid', namespace: 'fleet' } });
   await sync('clusters');
-  expect(await readyOf('baseline')).toBeUndefined();
+  expect(await readReadyCondition('baseline')).toBeUndefined();
 
-  const kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, 'operator'));
+  const kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator'));
   const operator = startOperator({ namespace: 'fleet', kubeconfig });
   try {
     await eventually(async () => {
-      expect(await readyOf('baseline')).toMatchObject({ status: 'True' });
-      expect(await readyOf('invalid')).toMatchObject({ status: 'False' });
+      expect(await readReadyCondition('baseline')).toMatchObject({ status: 'True' });
+      expect(await readReadyCondition('invalid')).toMatchObject({ status: 'False' });
       const values = dig(await api.get(helmReleases('fleet', 'edge-1')), 'spec', 'values');
       expect(values).toMatchObject({ audit: { policyRef: { name: 'edge-1-audit-policy' } } });
     });
@@ -108,7 +115,7 @@ test('the first sync of examples/gitops succeeds, even if policies and clusters 
     await operator.stop();
   }
   const reader = await Reader.start(controlPlane.kubeconfig);
-  const [sources = '', status = '', ...more] = commandsOf('docs/gitops.md');
+  const [sources = '', status = '', ...more] = readSectionCommands('docs/gitops.md');
   expect(more).toEqual([]);
   expect((await reader.run(sources)).out).toMatch(/^audit-policies /m);
   expect((await reader.run(status)).out).toMatch(/^edge-1 +\S+ +[0-9a-f]{8} +\S+ +(RollingOut|InPlace)$/m);
@@ -119,7 +126,7 @@ test('the charts take the values of both HelmReleases', async () => {
   const all = await Promise.all(
     ['operator', 'clusters'].map((part) => kustomizeBuild(`examples/gitops/${part}`)),
   );
-  for (const release of all.map((objects) => only(objects, 'HelmRelease'))) {
+  for (const release of all.map((objects) => findOnly(objects, 'HelmRelease'))) {
     const chart = asString(dig(release, 'spec', 'chart', 'spec', 'chart'), 'chart');
     const values = Object.entries(asRecord(dig(release, 'spec', 'values'), 'values')).flatMap(
       ([name, value]) => ['--set-json', `${name}=${JSON.stringify(value)}`],

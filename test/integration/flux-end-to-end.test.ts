@@ -26,7 +26,7 @@ import {
 } from '../support/kinds.ts';
 import type { KubeObject } from '../support/kube-object.ts';
 import { startOperator } from '../support/operator.ts';
-import { rolledOut, type RolledOut } from '../support/rolled-out.ts';
+import { readRolledOut, type RolledOut } from '../support/rolled-out.ts';
 import { runHelm } from '../support/run-helm.ts';
 import type { Scenario } from '../support/scenario.ts';
 import { ensureTools } from '../tools/build.ts';
@@ -45,48 +45,51 @@ afterAll(async () => {
   await world.stop();
 });
 
-const look = (cluster: string) => rolledOut(s.api, s.namespace, cluster);
+const readRollout = (cluster: string) => readRolledOut(s.api, s.namespace, cluster);
 const change = (cluster: string, spec: object) =>
   s.api.mergePatch(helmReleases(s.namespace, cluster), { spec });
 
 /** Returns the operator's writes, except those of conditions, whose messages follow those of Flux. */
-const rewrites = (from: number): string[] =>
+const listRewrites = (from: number): string[] =>
   s.writesSince(from).filter((write) => !write.endsWith(' status'));
 
 /** Waits until Flux is done and kube-apiserver would read the policy with this hash, or no policy if there is no hash. */
-function rolls(cluster: string, hash?: string): Promise<RolledOut> {
+function waitForRollout(cluster: string, hash?: string): Promise<RolledOut> {
   return eventuallyRolled(async () => {
-    const seen = await look(cluster);
-    expect(seen).toMatchObject({ settled: true, ...rendered(cluster, hash) });
+    const seen = await readRollout(cluster);
+    expect(seen).toMatchObject({ settled: true, ...buildExpectedMount(cluster, hash) });
     return seen;
   });
 }
 
-function rendered(cluster: string, hash: string | undefined): Pick<RolledOut, 'policyFile' | 'mount'> {
+function buildExpectedMount(
+  cluster: string,
+  hash: string | undefined,
+): Pick<RolledOut, 'policyFile' | 'mount'> {
   if (hash === undefined) return { policyFile: undefined, mount: undefined };
   const policyFile = `policy-${hash}.yaml`;
   return { policyFile, mount: `${cluster}-audit-policy: policy as ${policyFile}` };
 }
 
 /** Waits until Flux has rolled out another value beside the policy. */
-function noted(cluster: string, note: string): Promise<RolledOut> {
+function waitForNote(cluster: string, note: string): Promise<RolledOut> {
   return eventuallyRolled(async () => {
-    const seen = await look(cluster);
-    expect(seen).toMatchObject({ settled: true, note, ...rendered(cluster, METADATA) });
+    const seen = await readRollout(cluster);
+    expect(seen).toMatchObject({ settled: true, note, ...buildExpectedMount(cluster, METADATA) });
     return seen;
   });
 }
 
 /** Creates a cluster together with its own policy, and waits until both are rolled out. */
-async function installed(cluster: string, values: Record<string, unknown> = {}, spec: object = {}) {
+async function installCluster(cluster: string, values: Record<string, unknown> = {}, spec: object = {}) {
   await s.fleet.createPolicy(cluster);
   await s.fleet.createRelease(cluster, values, { ...spec });
   await s.fleet.createDeployment(cluster, { auditPolicy: cluster });
-  return await rolls(cluster, METADATA);
+  return await waitForRollout(cluster, METADATA);
 }
 
 /** Asks Flux to reconcile at once, and waits until it has. */
-async function askFlux(cluster: string, at: string): Promise<void> {
+async function requestReconcile(cluster: string, at: string): Promise<void> {
   await s.api.mergePatch(helmReleases(s.namespace, cluster), {
     metadata: { annotations: { 'reconcile.fluxcd.io/requestedAt': at } },
   });
@@ -137,7 +140,7 @@ describe('the life of a cluster', () => {
     await s.waitForHash('lives', METADATA);
     const { generation } = (await s.fleet.release('lives')).metadata;
     await world.charts.publish(s.api, s.namespace, 'late');
-    expect(await rolls('lives', METADATA)).toMatchObject({ generation });
+    expect(await waitForRollout('lives', METADATA)).toMatchObject({ generation });
     const first = ['get', 'values', 'lives', '--revision', '1', '--output', 'json'];
     const values = await runHelm([...first, '--namespace', s.namespace], world.kubeconfig);
     expect(JSON.parse(values)).toHaveProperty('audit.policyRef.hash', METADATA);
@@ -145,18 +148,18 @@ describe('the life of a cluster', () => {
   });
 
   test('an edit is exactly one Helm upgrade, with the new hash', async () => {
-    const before = await look('lives');
+    const before = await readRollout('lives');
     await s.fleet.editPolicy('lives', REQUEST_RULES);
-    const { generation, versions } = await rolls('lives', REQUEST);
+    const { generation, versions } = await waitForRollout('lives', REQUEST);
     expect(generation).toBe(before.generation + 1);
     expect(versions).toHaveLength(before.versions.length + 1);
     await s.waitForContent('lives', 'level: Request');
-    await askFlux('lives', 'after-the-edit');
-    expect((await look('lives')).versions).toEqual(versions);
+    await requestReconcile('lives', 'after-the-edit');
+    expect((await readRollout('lives')).versions).toEqual(versions);
   });
 
   test('an edit that does not change the rendered policy causes no upgrade', async () => {
-    const before = await look('lives');
+    const before = await readRollout('lives');
     const edited = await s.api.mergePatch(auditPolicies(s.namespace, 'lives'), {
       spec: { policy: { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', omitStages: [] } },
     });
@@ -165,15 +168,15 @@ describe('the life of a cluster', () => {
       expect(status?.observedGeneration).toBe(edited.metadata.generation);
     });
     await s.settledWrites();
-    await askFlux('lives', 'after-other-words');
-    expect(await look('lives')).toEqual(before);
+    await requestReconcile('lives', 'after-other-words');
+    expect(await readRollout('lives')).toEqual(before);
   });
 
   test('a cleared reference causes one upgrade, and then the ConfigMap is removed', async () => {
     const writes = s.operator.writes.length;
-    const before = await look('lives');
+    const before = await readRollout('lives');
     await s.fleet.setReference('lives', null);
-    const { generation, versions } = await rolls('lives');
+    const { generation, versions } = await waitForRollout('lives');
     expect(generation).toBe(before.generation + 1);
     expect(versions).toHaveLength(before.versions.length + 1);
     await eventuallyRolled(async () => {
@@ -185,31 +188,34 @@ describe('the life of a cluster', () => {
       'jsonPatch ClusterDeployment/lives status',
       'delete ConfigMap/lives-audit-policy',
     ]);
-    await askFlux('lives', 'after-the-end');
-    expect((await look('lives')).versions).toEqual(versions);
+    await requestReconcile('lives', 'after-the-end');
+    expect((await readRollout('lives')).versions).toEqual(versions);
   });
 });
 
 test('a suspended HelmRelease stays unchanged, and one upgrade follows when it is resumed', async () => {
-  await installed('sleeps');
+  await installCluster('sleeps');
   await s.suspend('sleeps');
-  const before = await look('sleeps');
+  const before = await readRollout('sleeps');
   await s.fleet.editPolicy('sleeps', NONE_FOR_BOB);
   await s.fleet.editPolicy('sleeps', REQUEST_RULES);
   await s.waitFor('sleeps', 'False', 'HelmReleaseSuspended', `Hash ${METADATA} stays deployed`);
   await s.settledWrites();
-  expect(await look('sleeps')).toMatchObject({ generation: before.generation, versions: before.versions });
+  expect(await readRollout('sleeps')).toMatchObject({
+    generation: before.generation,
+    versions: before.versions,
+  });
   await s.waitForContent('sleeps', 'level: Metadata');
 
   await change('sleeps', { suspend: false });
-  const { versions, generation } = await rolls('sleeps', REQUEST);
+  const { versions, generation } = await waitForRollout('sleeps', REQUEST);
   expect(versions).toHaveLength(before.versions.length + 1);
   // One change resumes the HelmRelease, and the other one writes the values.
   expect(generation).toBe(before.generation + 2);
 });
 
 describe('an upgrade that the API server refuses', () => {
-  const failed = async (
+  const waitForFailure = async (
     cluster: string,
     words = 'Flux could not roll it out (Stalled (RetriesExceeded)',
   ): Promise<RolledOut> => {
@@ -219,25 +225,25 @@ describe('an upgrade that the API server refuses', () => {
     await s.fleet.editPolicy(cluster, REQUEST_RULES);
     await eventuallyRolled(() => s.waitFor(cluster, 'False', 'RolloutFailed', words));
     const writes = await s.settledWrites();
-    const seen = await look(cluster);
-    await askFlux(cluster, 'after-the-failure');
-    expect(rewrites(writes)).toEqual([]);
-    expect((await look(cluster)).generation).toBe(seen.generation);
+    const seen = await readRollout(cluster);
+    await requestReconcile(cluster, 'after-the-failure');
+    expect(listRewrites(writes)).toEqual([]);
+    expect((await readRollout(cluster)).generation).toBe(seen.generation);
     expect(await s.hash(cluster)).toBe(REQUEST);
-    return await look(cluster);
+    return await readRollout(cluster);
   };
 
   test('without remediation: the condition reports the failure, and a corrected policy rolls out', async () => {
-    await installed('fails', { refusedHash: REQUEST });
-    expect(await failed('fails')).toMatchObject({
+    await installCluster('fails', { refusedHash: REQUEST });
+    expect(await waitForFailure('fails')).toMatchObject({
       settled: false,
-      ...rendered('fails', METADATA),
+      ...buildExpectedMount('fails', METADATA),
     });
-    const { versions, generation } = await look('fails');
+    const { versions, generation } = await readRollout('fails');
     expect(versions.at(-1)).toMatch(/ failed$/);
     await s.fleet.editPolicy('fails', NONE_FOR_BOB);
     await eventuallyRolled(async () => {
-      const seen = await look('fails');
+      const seen = await readRollout('fails');
       expect(seen).toMatchObject({ settled: true, generation: generation + 1 });
       expect(seen.policyFile).toBe(`policy-${String(await s.hash('fails'))}.yaml`);
       expect(seen.versions).toEqual([
@@ -249,25 +255,28 @@ describe('an upgrade that the API server refuses', () => {
   });
 
   test('after Flux has given up, the command in the message makes it try again, each time', async () => {
-    await installed('retried');
+    await installCluster('retried');
     const allow = await denyPodTemplate('retried-control-plane');
-    await failed('retried');
+    await waitForFailure('retried');
     const { kubectl } = await ensureTools();
     const runAdvice = async (message: string) => {
       const [, args = ''] = /"kubectl (.+)"/.exec(message) ?? [];
       await promisify(execFile)(kubectl, [...args.split(' '), '--kubeconfig', world.kubeconfig]);
     };
-    const advice = (value: string) =>
+    const waitForAdvice = (value: string) =>
       eventuallyRolled(() => s.waitFor('retried', 'False', 'RolloutFailed', `resetAt=${value}`));
-    const { versions } = await look('retried');
-    await runAdvice(await advice('retry-1'));
+    const { versions } = await readRollout('retried');
+    await runAdvice(await waitForAdvice('retry-1'));
     await eventuallyRolled(async () => {
-      expect((await look('retried')).versions).toEqual([...versions, expect.stringMatching(/ failed$/)]);
+      expect((await readRollout('retried')).versions).toEqual([
+        ...versions,
+        expect.stringMatching(/ failed$/),
+      ]);
     });
-    const message = await advice('retry-2');
+    const message = await waitForAdvice('retry-2');
     await allow();
     await runAdvice(message);
-    await rolls('retried', REQUEST);
+    await waitForRollout('retried', REQUEST);
     await s.waitFor('retried', 'True', 'Succeeded');
   });
 
@@ -278,8 +287,8 @@ describe('an upgrade that the API server refuses', () => {
       return asString(status?.hash, 'hash');
     });
     const spec = { timeout: '10s', install: { timeout: '5m' } };
-    await installed('mending', { refusedHash: REQUEST, slowHash }, spec);
-    await failed('mending');
+    await installCluster('mending', { refusedHash: REQUEST, slowHash }, spec);
+    await waitForFailure('mending');
     await s.fleet.editPolicy('mending', NONE_FOR_BOB);
     await eventuallyRolled(async () => {
       const { status } = await s.fleet.release('mending');
@@ -291,32 +300,32 @@ describe('an upgrade that the API server refuses', () => {
     await s.fleet.editPolicy('mending', METADATA_RULES);
     await s.waitFor('mending', 'False', 'RollInProgress', `the rollout of hash ${slowHash}`);
     expect(await s.hash('mending')).toBe(slowHash);
-    await rolls('mending', METADATA);
+    await waitForRollout('mending', METADATA);
   });
 
   test('with a rollback: the condition reports the failure, and corrected values roll out', async () => {
     const remediation = { retries: 0, remediateLastFailure: true };
-    await installed('remedied', { refusedHash: REQUEST }, { upgrade: { remediation } });
+    await installCluster('remedied', { refusedHash: REQUEST }, { upgrade: { remediation } });
     expect(
-      await failed('remedied', '(Flux has rolled it back). Flux says: Stalled (RetriesExceeded)'),
+      await waitForFailure('remedied', '(Flux has rolled it back). Flux says: Stalled (RetriesExceeded)'),
     ).toMatchObject({
       settled: false,
-      ...rendered('remedied', METADATA),
+      ...buildExpectedMount('remedied', METADATA),
     });
-    const { versions } = await look('remedied');
+    const { versions } = await readRollout('remedied');
     expect(versions.slice(-2)).toEqual([
       expect.stringMatching(/ failed$/),
       expect.stringMatching(/ deployed$/),
     ]);
     const writes = s.operator.writes.length;
     await change('remedied', { values: { refusedHash: '' } });
-    await rolls('remedied', REQUEST);
+    await waitForRollout('remedied', REQUEST);
     await eventuallyRolled(async () => {
       expect(await s.waitFor('remedied', 'True', 'Succeeded')).not.toContain('rolled it back');
     });
     await s.settledWrites();
     // The record no longer says "failed". A halt ends, too, unless an earlier test has promoted the revision.
-    const others = rewrites(writes).filter((write) => !write.includes('ControllerRevision/'));
+    const others = listRewrites(writes).filter((write) => !write.includes('ControllerRevision/'));
     expect(others).toEqual(['mergePatch ConfigMap/remedied-audit-policy']);
   });
 });
@@ -327,41 +336,42 @@ describe('a HelmRelease that another Helm release manages', () => {
   const upgrade = (cluster: string, ...args: string[]) =>
     helm('upgrade', `${cluster}-parent`, FLEET, '--reset-values', '--set', `cluster=${cluster}`, ...args);
 
-  async function delivered(cluster: string): Promise<void> {
+  async function deliverPolicy(cluster: string): Promise<void> {
     await s.fleet.createPolicy(cluster);
     await helm('install', `${cluster}-parent`, FLEET, '--set', `cluster=${cluster}`);
     await s.fleet.createDeployment(cluster, { auditPolicy: cluster });
-    await rolls(cluster, METADATA);
+    await waitForRollout(cluster, METADATA);
   }
 
   test('Helm 3: upgrade and rollback of the parent release keep our values', async () => {
-    await delivered('child');
+    await deliverPolicy('child');
     const writes = s.operator.writes.length;
-    const { generation } = await look('child');
+    const { generation } = await readRollout('child');
     await upgrade('child');
-    expect((await look('child')).generation).toBe(generation);
+    expect((await readRollout('child')).generation).toBe(generation);
     await upgrade('child', '--set', 'note=two');
-    await noted('child', 'two');
+    await waitForNote('child', 'two');
     await helm('rollback', 'child-parent', '1');
-    expect(await noted('child', 'one')).toMatchObject({ generation: generation + 2 });
+    expect(await waitForNote('child', 'one')).toMatchObject({ generation: generation + 2 });
     await s.settledWrites();
-    expect(rewrites(writes)).toEqual([]);
+    expect(listRewrites(writes)).toEqual([]);
   });
 
   test('Helm 3: the operator restores removed values twice, and then reports "Reverted"', async () => {
     await upgrade('child', '--set', 'audit.logPath=/var/log/audit.log');
-    await rolls('child', METADATA);
+    await waitForRollout('child', METADATA);
     await upgrade('child');
-    await rolls('child', METADATA);
+    await waitForRollout('child', METADATA);
     await s.waitFor('child', 'True', 'Succeeded');
-    const mark = async () => (await s.configMap('child'))?.metadata.annotations?.['auditpolicy.dev/reverted'];
-    expect(await mark()).toContain('1');
+    const readAnnotation = async () =>
+      (await s.configMap('child'))?.metadata.annotations?.['auditpolicy.dev/reverted'];
+    expect(await readAnnotation()).toContain('1');
     await upgrade('child', '--force');
-    await rolls('child', METADATA);
-    expect(await mark()).toContain('2');
+    await waitForRollout('child', METADATA);
+    expect(await readAnnotation()).toContain('2');
     await upgrade('child', '--force');
     await s.waitFor('child', 'False', 'Reverted', '"helm"');
-    await rolls('child');
+    await waitForRollout('child');
   });
 
   test('Helm 3: a chart with its own policy reference keeps the reference: FieldConflict', async () => {
@@ -380,21 +390,25 @@ describe('a HelmRelease that another Helm release manages', () => {
       const chartRef = { kind: 'HelmChart', name: 'strict' };
       await s.fleet.createPolicy('strict');
       await s.fleet.createRelease('strict', { note: 'one' }, { chartRef });
-      await eventuallyRolled(async () => expect(await look('strict')).toMatchObject({ settled: true }));
+      await eventuallyRolled(async () =>
+        expect(await readRollout('strict')).toMatchObject({ settled: true }),
+      );
       await s.fleet.createDeployment('strict', { auditPolicy: 'strict' });
-      const refused = () => s.waitFor('strict', 'False', 'ValuesRefused', 'additional properties');
-      expect(await eventuallyRolled(refused)).toContain('Chart "strict@1.0.0"');
+      const waitForRejection = () => s.waitFor('strict', 'False', 'ValuesRefused', 'additional properties');
+      expect(await eventuallyRolled(waitForRejection)).toContain('Chart "strict@1.0.0"');
       await eventuallyRolled(async () => {
         expect(await s.hash('strict')).toBeUndefined();
-        expect(await look('strict')).toMatchObject({ settled: true });
+        expect(await readRollout('strict')).toMatchObject({ settled: true });
       });
       // Later upgrades succeed, and the operator does not write the values again.
       const writes = s.operator.writes.length;
       await change('strict', { values: { note: 'two' } });
-      await eventuallyRolled(async () => expect(await look('strict')).toMatchObject({ settled: true }));
+      await eventuallyRolled(async () =>
+        expect(await readRollout('strict')).toMatchObject({ settled: true }),
+      );
       await s.settledWrites();
       expect(s.writesSince(writes)).toEqual([]);
-      await refused();
+      await waitForRejection();
     } finally {
       await strict.close();
     }
@@ -412,17 +426,17 @@ describe('a HelmRelease that another Helm release manages', () => {
       );
       await s.api.create(helmReleases(s.namespace), parent);
       await s.fleet.createDeployment('grandchild', { auditPolicy: 'grandchild' });
-      await rolls('grandchild', METADATA);
+      await waitForRollout('grandchild', METADATA);
       const writes = s.operator.writes.length;
-      const { generation } = await look('grandchild');
+      const { generation } = await readRollout('grandchild');
       await change('parent', { values: { note: 'two' } });
-      expect(await noted('grandchild', 'two')).toMatchObject({ generation: generation + 1 });
+      expect(await waitForNote('grandchild', 'two')).toMatchObject({ generation: generation + 1 });
       await change('parent', { values: { audit: { logPath: '/x' } } });
-      await rolls('grandchild', METADATA);
+      await waitForRollout('grandchild', METADATA);
       await change('parent', { values: { audit: null } });
-      await rolls('grandchild', METADATA);
+      await waitForRollout('grandchild', METADATA);
       await s.settledWrites();
-      expect(rewrites(writes)).toEqual([]);
+      expect(listRewrites(writes)).toEqual([]);
     } finally {
       await fleet.close();
     }
@@ -437,7 +451,7 @@ test('Flux gives up during a rollout: the state of the nodes decides, and no clu
   const controlPlane = (name: string) =>
     objectPath(getControlPlaneVersions(kind)[0], { namespace: own.namespace, name });
   /** Waits until Helm has given the policy to the control plane. */
-  const reads = (name: string, hash: string) =>
+  const waitUntilMounted = (name: string, hash: string) =>
     eventuallyRolled(async () => {
       expect(JSON.stringify(await own.api.get(controlPlane(name)))).toContain(`/policy-${hash}.yaml`);
     });
@@ -451,8 +465,8 @@ test('Flux gives up during a rollout: the state of the nodes decides, and no clu
       const spec = { chartRef: { kind: 'HelmChart', name: 'k0s' }, timeout: '5s' };
       await own.fleet.createRelease(name, values, spec);
       await own.fleet.createDeployment(name, { auditPolicy: 'p' });
-      await reads(name, METADATA);
-      await planes.rolled(name, kind, true);
+      await waitUntilMounted(name, METADATA);
+      await planes.setRolledOut(name, kind, true);
       await own.waitFor(name, 'True', 'Succeeded', 'The control plane reads it');
     }
     await own.api.mergePatch(clusterDeployments(own.namespace, 'second'), {
@@ -465,18 +479,18 @@ test('Flux gives up during a rollout: the state of the nodes decides, and no clu
       conditions: [{ ...notReady, lastTransitionTime: '2026-01-01T00:00:00Z' }],
     });
     await own.fleet.editPolicy('p', REQUEST_RULES);
-    await reads('first', REQUEST);
+    await waitUntilMounted('first', REQUEST);
     const message = await eventuallyRolled(() =>
       own.waitFor('first', 'False', 'RolloutFailed', 'Flux could not roll it out (Stalled (RetriesExceeded)'),
     );
     expect(message).toContain('raise spec.timeout of HelmRelease "first"');
-    await planes.rolled('first', kind, false);
+    await planes.setRolledOut('first', kind, false);
     await own.waitFor('second', 'False', 'ChangeQueued');
 
-    await planes.rolled('first', kind, true);
+    await planes.setRolledOut('first', kind, true);
     await own.waitFor('first', 'True', 'Succeeded', 'The control plane reads it');
     expect(readHelmRelease(await own.fleet.release('first')).failure).toMatch(/^Stalled /);
-    await reads('second', REQUEST);
+    await waitUntilMounted('second', REQUEST);
   } finally {
     await own.stop();
     await charts.close();
@@ -486,8 +500,8 @@ test('Flux gives up during a rollout: the state of the nodes decides, and no clu
 /** Must be the last test, because the operator is gone afterwards. */
 test('an uninstall of the operator starts no rollout, and the deployed policy keeps working', async () => {
   const cluster = 'stays';
-  await installed(cluster);
-  const objects = (): Promise<KubeObject[]> =>
+  await installCluster(cluster);
+  const readObjects = (): Promise<KubeObject[]> =>
     Promise.all([
       s.api.get(auditPolicies(s.namespace, cluster)),
       s.api.get(clusterDeployments(s.namespace, cluster)),
@@ -496,22 +510,22 @@ test('an uninstall of the operator starts no rollout, and the deployed policy ke
       s.api.get(helmReleases(s.namespace, cluster)),
     ]);
   await s.settledWrites();
-  const before = await objects();
-  const { versions } = await look(cluster);
+  const before = await readObjects();
+  const { versions } = await readRollout(cluster);
   await installConfig(s.api, 'webhook');
   await s.operator.stop();
   const another = policyManifest('another', REQUEST_RULES);
   const create = () => s.api.create(auditPolicies(s.namespace), another, { dryRun: true });
   for (const part of ['webhook', 'admission-policy', 'rbac']) await removeConfig(s.api, part);
   await create();
-  expect(await objects()).toEqual(before);
+  expect(await readObjects()).toEqual(before);
   // This is the finalizer of Flux. Without it, a deleted HelmRelease could leave its Helm release behind.
   expect(before.flatMap(({ metadata }) => metadata.finalizers ?? [])).toEqual(['finalizers.fluxcd.io']);
 
-  await askFlux(cluster, 'after-the-uninstall');
-  expect((await look(cluster)).versions).toEqual(versions);
+  await requestReconcile(cluster, 'after-the-uninstall');
+  expect((await readRollout(cluster)).versions).toEqual(versions);
   await change(cluster, { values: { note: 'still here' } });
-  await noted(cluster, 'still here');
+  await waitForNote(cluster, 'still here');
   const configMap = configMaps(s.namespace, `${cluster}-audit-policy`);
   expect(await s.api.get(configMap)).toEqual(before[2]);
 

@@ -1,6 +1,6 @@
 import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import { releaseManifest } from '../support/fleet.ts';
-import { nextStatus, type Outcome } from '../support/flux-status.ts';
+import { computeNextStatus, type Outcome } from '../support/flux-status.ts';
 import { eventuallyRolled, startFluxWorld, type FluxWorld } from '../support/flux-world.ts';
 import { asArray, dig } from '../support/json.ts';
 import { helmReleases } from '../support/kinds.ts';
@@ -39,13 +39,13 @@ const change = ({ name }: Pair, spec: Record<string, unknown>): Promise<KubeObje
   world.api.mergePatch(helmReleases(namespace, name), { spec });
 
 /** Lets the stand-in play an outcome, and waits until helm-controller has reached the same status. */
-async function agree(pair: Pair, outcome: Outcome): Promise<Record<string, unknown>> {
+async function expectSameStatus(pair: Pair, outcome: Outcome): Promise<Record<string, unknown>> {
   const release = await world.api.get(helmReleases(namespace, pair.name));
-  const next = nextStatus({ ...release, status: pair.status }, outcome, new Date());
+  const next = computeNextStatus({ ...release, status: pair.status }, outcome, new Date());
   pair.status = mergePatch(pair.status, next);
-  const expected = view({ ...release, status: pair.status });
+  const expected = pickComparable({ ...release, status: pair.status });
   await eventuallyRolled(async () => {
-    expect(view(await world.api.get(helmReleases(namespace, pair.name)))).toEqual(expected);
+    expect(pickComparable(await world.api.get(helmReleases(namespace, pair.name)))).toEqual(expected);
   });
   return expected;
 }
@@ -58,7 +58,7 @@ function mergePatch(
 }
 
 /** Returns the result of `readHelmRelease` and the fields that it reads. Generations are relative to the current one. */
-function view(release: KubeObject): Record<string, unknown> {
+function pickComparable(release: KubeObject): Record<string, unknown> {
   const { generation = 0 } = release.metadata;
   const status = release.status ?? {};
   const { settled, failure, installed, suspended, hasFailedBefore, isRemediated, isRetried } =
@@ -87,60 +87,66 @@ function view(release: KubeObject): Record<string, unknown> {
 
 test('the stand-in matches helm-controller: install, upgrade, suspend and resume', async () => {
   const pair = await create('lives');
-  expect(await agree(pair, 'succeeded')).toMatchObject({ read: { settled: true, installed: true } });
+  expect(await expectSameStatus(pair, 'succeeded')).toMatchObject({
+    read: { settled: true, installed: true },
+  });
   await change(pair, { values: withHash('44444444') });
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
   await change(pair, { suspend: true, values: withHash('55555555') });
-  expect(await agree(pair, 'succeeded')).toMatchObject({
+  expect(await expectSameStatus(pair, 'succeeded')).toMatchObject({
     read: { settled: false, suspended: true },
     observed: 0,
     attempted: -1,
   });
   await change(pair, { suspend: false });
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
 });
 
 test('the stand-in matches helm-controller: an upgrade stalls, and new values succeed', async () => {
   const pair = await create('stalled');
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
   await change(pair, { values: withHash(REFUSED) });
-  expect(await agree(pair, 'stalled')).toMatchObject({ read: { failure: 'Stalled (RetriesExceeded)' } });
+  expect(await expectSameStatus(pair, 'stalled')).toMatchObject({
+    read: { failure: 'Stalled (RetriesExceeded)' },
+  });
   await change(pair, { values: withHash('44444444') });
-  expect(await agree(pair, 'succeeded')).toMatchObject({ read: { settled: true } });
+  expect(await expectSameStatus(pair, 'succeeded')).toMatchObject({ read: { settled: true } });
 });
 
 test('the stand-in matches helm-controller: a failed upgrade that Flux retries', async () => {
   const pair = await create('failed', {
     upgrade: { strategy: { name: 'RetryOnFailure', retryInterval: '5m' } },
   });
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
   await change(pair, { values: withHash(REFUSED) });
-  expect(await agree(pair, 'failed')).toMatchObject({ read: { settled: false, failure: 'UpgradeFailed' } });
+  expect(await expectSameStatus(pair, 'failed')).toMatchObject({
+    read: { settled: false, failure: 'UpgradeFailed' },
+  });
   await change(pair, { values: withHash('44444444') });
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
 });
 
 test('the stand-in matches helm-controller: an upgrade is rolled back, and new values succeed', async () => {
   const pair = await create('remediated', {
     upgrade: { remediation: { retries: 0, remediateLastFailure: true } },
   });
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
   await change(pair, { values: withHash(REFUSED) });
-  expect(await agree(pair, 'remediated')).toMatchObject({
+  expect(await expectSameStatus(pair, 'remediated')).toMatchObject({
     read: { settled: false, failure: 'Stalled (RetriesExceeded)' },
     conditions: { Remediated: 'True RollbackSucceeded 0', Ready: 'False RollbackSucceeded 0' },
   });
   await change(pair, { values: withHash('44444444') });
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
 });
 
 test('the stand-in matches helm-controller: an upgrade in progress after a failure', async () => {
   const pair = await create('begun');
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
   await change(pair, { values: withHash(REFUSED) });
-  await agree(pair, 'stalled');
+  await expectSameStatus(pair, 'stalled');
   await change(pair, { values: withHash(SLOW) });
-  expect(await agree(pair, 'progressing')).toMatchObject({
+  expect(await expectSameStatus(pair, 'progressing')).toMatchObject({
     read: { settled: false, failure: undefined },
     conditions: { Released: 'False UpgradeFailed -1', Ready: 'Unknown Progressing 0' },
   });
@@ -150,18 +156,20 @@ test('helm-controller counts a failure while it repeats the attempt, and forgets
   const pair = await create('repeated', {
     upgrade: { timeout: '2s', strategy: { name: 'RetryOnFailure', retryInterval: '1s' } },
   });
-  await agree(pair, 'succeeded');
+  await expectSameStatus(pair, 'succeeded');
   await change(pair, { values: withHash(SLOW) });
   const read = () => world.api.get(helmReleases(namespace, pair.name));
   await eventuallyRolled(async () => expect(readHelmRelease(await read()).isTimeout).toBe(true));
   const repeating = await eventuallyRolled(async () => {
     const release = await read();
-    expect(view(release)).toMatchObject({ conditions: { Ready: 'Unknown Progressing 0' } });
+    expect(pickComparable(release)).toMatchObject({ conditions: { Ready: 'Unknown Progressing 0' } });
     return release;
   });
   expect(readHelmRelease(repeating)).toMatchObject({ hasFailedBefore: true, settled: false });
   await change(pair, { values: withHash('44444444') });
   await eventuallyRolled(async () => {
-    expect(view(await read())).toMatchObject({ read: { settled: true, hasFailedBefore: undefined } });
+    expect(pickComparable(await read())).toMatchObject({
+      read: { settled: true, hasFailedBefore: undefined },
+    });
   });
 });

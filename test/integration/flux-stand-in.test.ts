@@ -1,7 +1,7 @@
 import { readHelmRelease } from '../../src/operator/plan/objects/helm-release.ts';
 import { type Api, type KubeObject, sharedApi } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
-import { fluxStandIn, type FluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn, type FluxStandIn } from '../support/flux-stand-in.ts';
 import { isSettled } from '../support/flux-status.ts';
 import { dig } from '../support/json.ts';
 import { helmReleases } from '../support/kinds.ts';
@@ -13,7 +13,7 @@ let flux: FluxStandIn;
 beforeAll(async () => {
   api = await sharedApi();
   namespace = await createNamespace(api, 'flux');
-  flux = fluxStandIn(api);
+  flux = createFluxStandIn(api);
 });
 afterAll(() => {
   api.close();
@@ -33,13 +33,13 @@ async function change(name: string, spec: object): Promise<KubeObject> {
 }
 
 /** Whether the values are rolled out. The operator's rule and the stand-in's own rule must agree. */
-function settled(release: KubeObject): boolean {
+function checkSettled(release: KubeObject): boolean {
   expect(isSettled(release)).toBe(readHelmRelease(release).settled);
   return isSettled(release);
 }
 
 /** Returns the message of Flux after a timeout. */
-const timedOut = (name: string) =>
+const formatTimeoutMessage = (name: string) =>
   `Helm upgrade failed for release ${namespace}/${name}: timed out waiting for the condition`;
 
 function conditions(release: KubeObject): unknown {
@@ -54,22 +54,22 @@ function conditions(release: KubeObject): unknown {
 }
 
 test('an install and an upgrade end with the conditions and the history of Flux', async () => {
-  expect(settled(await createRelease('upgrade'))).toBe(false);
+  expect(checkSettled(await createRelease('upgrade'))).toBe(false);
   const installed = await flux.settle(namespace, 'upgrade');
-  expect(settled(installed)).toBe(true);
+  expect(checkSettled(installed)).toBe(true);
   expect(conditions(installed)).toEqual({
     Released: 'True InstallSucceeded',
     Ready: 'True InstallSucceeded',
   });
 
-  expect(settled(await change('upgrade', { values: { a: 2 } }))).toBe(false);
+  expect(checkSettled(await change('upgrade', { values: { a: 2 } }))).toBe(false);
   const begun = await flux.begin(namespace, 'upgrade');
-  expect(settled(begun)).toBe(false);
+  expect(checkSettled(begun)).toBe(false);
   expect(begun.status).toMatchObject({ observedGeneration: 1, lastAttemptedGeneration: 2 });
   expect(conditions(begun)).toMatchObject({ Reconciling: 'True Progressing', Ready: 'Unknown Progressing' });
 
   const upgraded = await flux.settle(namespace, 'upgrade');
-  expect(settled(upgraded)).toBe(true);
+  expect(checkSettled(upgraded)).toBe(true);
   expect(conditions(upgraded)).toEqual({ Released: 'True UpgradeSucceeded', Ready: 'True UpgradeSucceeded' });
   expect(upgraded.status?.history).toMatchObject([
     { version: 2, status: 'deployed' },
@@ -84,7 +84,7 @@ test('a failed upgrade leaves the old release deployed, and a stalled upgrade is
   const failed = await flux.fail(namespace, 'failed');
   expect(readHelmRelease(failed)).toMatchObject({
     settled: false,
-    failure: `UpgradeFailed: ${timedOut('failed')}`,
+    failure: `UpgradeFailed: ${formatTimeoutMessage('failed')}`,
     isRetried: true,
     installed: true,
   });
@@ -99,12 +99,14 @@ test('a failed upgrade leaves the old release deployed, and a stalled upgrade is
   expect(conditions(failed)).toMatchObject({ Ready: 'False UpgradeFailed', Released: 'False UpgradeFailed' });
 
   const stalled = await flux.stall(namespace, 'failed');
-  expect(readHelmRelease(stalled).failure).toBe(`Stalled (RetriesExceeded): ${timedOut('failed')}`);
+  expect(readHelmRelease(stalled).failure).toBe(
+    `Stalled (RetriesExceeded): ${formatTimeoutMessage('failed')}`,
+  );
   expect(conditions(stalled)).not.toHaveProperty('Reconciling');
 
   await change('failed', { values: { a: 3 } });
   const repaired = await flux.settle(namespace, 'failed');
-  expect(settled(repaired)).toBe(true);
+  expect(checkSettled(repaired)).toBe(true);
   expect(conditions(repaired)).not.toHaveProperty('Stalled');
   expect(repaired.status).not.toHaveProperty('failures');
   expect(repaired.status?.history).toMatchObject([
@@ -120,8 +122,10 @@ test('after a rollback the old values are deployed, as a newer version', async (
   const before = await flux.settle(namespace, 'remediated');
   await change('remediated', { values: { a: 2 } });
   const after = await flux.remediate(namespace, 'remediated');
-  expect(settled(after)).toBe(false);
-  expect(readHelmRelease(after).failure).toBe(`Stalled (RetriesExceeded): ${timedOut('remediated')}`);
+  expect(checkSettled(after)).toBe(false);
+  expect(readHelmRelease(after).failure).toBe(
+    `Stalled (RetriesExceeded): ${formatTimeoutMessage('remediated')}`,
+  );
   expect(after.status?.history).toMatchObject([
     { version: 3, status: 'deployed', configDigest: before.status?.lastAttemptedConfigDigest },
     { version: 2, status: 'failed' },
@@ -143,9 +147,9 @@ test('a suspended release moves observedGeneration and nothing else', async () =
   await change('suspended', { suspend: true, values: { a: 2 } });
   const after = await flux.settle(namespace, 'suspended');
   expect(after.status).toEqual({ ...before.status, observedGeneration: 2 });
-  expect(settled(after)).toBe(false);
+  expect(checkSettled(after)).toBe(false);
   await change('suspended', { suspend: false });
-  expect(settled(await flux.settle(namespace, 'suspended'))).toBe(true);
+  expect(checkSettled(await flux.settle(namespace, 'suspended'))).toBe(true);
 });
 
 test('run settles whatever is unsettled in its namespace, until stopped', async () => {
@@ -166,7 +170,7 @@ test('run settles whatever is unsettled in its namespace, until stopped', async 
   });
   const expectSettled = async (name: string): Promise<void> => {
     await eventually(async () => {
-      expect(settled(await api.get(helmReleases(own, name)))).toBe(true);
+      expect(checkSettled(await api.get(helmReleases(own, name)))).toBe(true);
     });
   };
   await expectSettled('a');
@@ -174,8 +178,8 @@ test('run settles whatever is unsettled in its namespace, until stopped', async 
   await api.mergePatch(helmReleases(own, 'a'), { spec: { values: { x: 1 } } });
   await expectSettled('a');
   await running.stop();
-  expect(settled(await api.get(helmReleases(own, 'skipped')))).toBe(false);
-  expect(settled(await api.get(helmReleases(namespace, 'elsewhere')))).toBe(false);
+  expect(checkSettled(await api.get(helmReleases(own, 'skipped')))).toBe(false);
+  expect(checkSettled(await api.get(helmReleases(namespace, 'elsewhere')))).toBe(false);
   await api.mergePatch(helmReleases(own, 'b'), { spec: { values: { x: 1 } } });
   const { resourceVersion } = (await api.get(helmReleases(own, 'b'))).metadata;
   await new Promise((resolve) => setTimeout(resolve, 100));

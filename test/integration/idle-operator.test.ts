@@ -8,7 +8,7 @@ import {
   coreEvents,
   helmReleases,
 } from '../support/kinds.ts';
-import { scaledClock } from '../support/scaled-clock.ts';
+import { createScaledClock } from '../support/scaled-clock.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /**
@@ -27,28 +27,28 @@ beforeAll(async () => {
   for (const cluster of ['delivered', 'delivered-too', 'cleared']) await s.deliver(cluster, 'metadata');
   await s.fleet.setReference('cleared', null);
   await s.waitForNoCondition('cleared');
-  await lastingTroubles();
+  await createPersistentFailures();
   await s.settledWrites();
 });
 afterAll(() => s.stop());
 
-async function lastingTroubles(): Promise<void> {
-  const named = async (cluster: string, auditPolicy: string): Promise<void> => {
+async function createPersistentFailures(): Promise<void> {
+  const createCluster = async (cluster: string, auditPolicy: string): Promise<void> => {
     await s.fleet.createRelease(cluster);
     await s.fleet.createDeployment(cluster, { auditPolicy });
   };
   await s.fleet.createPolicy('bad', []);
-  await named('refused', 'bad');
+  await createCluster('refused', 'bad');
   await s.waitFor('refused', 'False', 'PolicyRefused');
 
   await s.fleet.createPolicy('newer', [{ level: 'Metadata', resources: [{ group: '*' }] }]);
-  await named('unfit', 'newer');
+  await createCluster('unfit', 'newer');
   await s.waitFor('unfit', 'False', 'PolicyUnfit');
 
-  await named('missing', 'nobody');
+  await createCluster('missing', 'nobody');
   await s.waitFor('missing', 'False', 'PolicyNotFound');
 
-  await named('invalid', '../metadata');
+  await createCluster('invalid', '../metadata');
   await s.waitFor('invalid', 'False', 'InvalidReference');
 
   await s.fleet.createDeployment('unreleased', { auditPolicy: 'metadata' });
@@ -79,7 +79,7 @@ async function lastingTroubles(): Promise<void> {
     kind: 'ConfigMap',
     metadata: { name: 'conflict-audit-policy' },
   });
-  await named('conflict', 'metadata');
+  await createCluster('conflict', 'metadata');
   await s.waitFor('conflict', 'False', 'NameConflict');
 
   const policyRef = { name: 'theirs', key: 'k', hash: 'h' };
@@ -89,7 +89,7 @@ async function lastingTroubles(): Promise<void> {
 }
 
 /** Returns the resourceVersion of every object that the operator could write, by kind and name. */
-async function versions(): Promise<Record<string, string | undefined>> {
+async function readResourceVersions(): Promise<Record<string, string | undefined>> {
   const kinds = [
     auditPolicies,
     clusterDeployments,
@@ -105,16 +105,16 @@ async function versions(): Promise<Record<string, string | undefined>> {
 }
 
 test('a restart of the operator writes nothing', async () => {
-  const before = await versions();
+  const before = await readResourceVersions();
   expect(Object.keys(before).length).toBeGreaterThan(35);
-  await s.restartOperator({ clock: scaledClock(SPEED) });
+  await s.restartOperator({ clock: createScaledClock(SPEED) });
   await sleep(1_500);
   expect(s.writesSince(0)).toEqual([]);
-  expect(await versions()).toEqual(before);
+  expect(await readResourceVersions()).toEqual(before);
 });
 
 test('90 idle seconds: no writes, only watches and a look at one foreign ConfigMap', async () => {
-  const before = await versions();
+  const before = await readResourceVersions();
   const from = s.operator.exchanges.length;
   await sleep(IDLE_MS / SPEED);
   const asked = s.operator.exchanges
@@ -122,7 +122,7 @@ test('90 idle seconds: no writes, only watches and a look at one foreign ConfigM
     .filter(({ isStream }) => !isStream)
     .map(({ method, path }) => `${method} ${path}`);
   expect(s.writesSince(0)).toEqual([]);
-  expect(await versions()).toEqual(before);
+  expect(await readResourceVersions()).toEqual(before);
   // No watch reports that a foreign ConfigMap was deleted, so the operator reads it once a minute.
   const look = `GET ${configMaps(s.namespace, 'conflict-audit-policy')}`;
   expect(asked.filter((request) => request !== look)).toEqual([]);

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sharedApi, sharedOperatorKubeconfig, type Api } from '../support/api.ts';
-import { layOut, readDockerfile, wordsOf } from '../support/dockerfile.ts';
+import { copyImageFiles, readDockerfile, parseExecForm } from '../support/dockerfile.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, fleet } from '../support/fleet.ts';
 import { dig } from '../support/json.ts';
@@ -38,7 +38,7 @@ beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), 'audit-policy-image-'));
   dist = mkdtempSync(join(tmpdir(), 'audit-policy-dist-'));
   execFileSync(process.execPath, ['build.mjs', dist], { stdio: 'inherit' });
-  layOut(dockerfile, root, dist);
+  copyImageFiles(dockerfile, root, dist);
   mkdirSync(join(root, 'tmp'));
   // Another user may have no access to the folder of the tests' own Node.js.
   node = join(root, 'node');
@@ -56,7 +56,7 @@ afterAll(() => {
 
 /** Runs the entry point with these arguments instead of the image's command. */
 function run(...command: string[]) {
-  const [program, ...args] = wordsOf(image, 'ENTRYPOINT');
+  const [program, ...args] = parseExecForm(image, 'ENTRYPOINT');
   expect(program).toBe('/nodejs/bin/node');
   const child = spawn(
     node,
@@ -75,7 +75,7 @@ function run(...command: string[]) {
 }
 
 /** Returns every file with its time, size and mode. */
-function files(): string[] {
+function listFiles(): string[] {
   return readdirSync(root, { recursive: true, encoding: 'utf8' })
     .map((path) => {
       const { mtimeMs, size, mode } = statSync(join(root, path));
@@ -105,10 +105,10 @@ test('the operator works without root, HOME and writable folders, and writes no 
   await objects.createPolicy('p', METADATA_RULES);
   await objects.createRelease('c');
   await objects.createDeployment('c', { auditPolicy: 'p' });
-  const before = files();
+  const before = listFiles();
   const kubeconfig = join(root, 'kubeconfig');
   const { child, ended, seen } = run(
-    ...wordsOf(image, 'CMD'),
+    ...parseExecForm(image, 'CMD'),
     '--kubeconfig',
     kubeconfig,
     '--watch-namespace',
@@ -126,5 +126,5 @@ test('the operator works without root, HOME and writable folders, and writes no 
   }
   expect(await ended).toBe(0);
   expect(seen.err).toBe('');
-  expect(files()).toEqual(before);
+  expect(listFiles()).toEqual(before);
 });

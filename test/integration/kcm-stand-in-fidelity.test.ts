@@ -5,7 +5,7 @@ import { REPO_ROOT } from '../control-plane/paths.ts';
 import { sharedApi, type Api, type KubeObject } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, type Fleet } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { asArray, dig } from '../support/json.ts';
 import type { KcmCondition } from '../support/kcm-conditions.ts';
 import { startKcm, type RunningKcm } from '../support/kcm-stand-in.ts';
@@ -33,18 +33,18 @@ function readRow(file: string, seconds: string): Record<string, string | undefin
   return Object.fromEntries(columns.map((column) => [column, row[header.indexOf(column)]]));
 }
 
-const conditionsOf = ({ status }: KubeObject) => (status?.conditions ?? []) as KcmCondition[];
+const listConditions = ({ status }: KubeObject) => (status?.conditions ?? []) as KcmCondition[];
 const findConfigMap = (cluster: string) => api.find(configMaps(namespace, `${cluster}-audit-policy`));
 
 /** Waits for a row of a timeline. The policy `bad` was not recorded, so hashes count only as present or absent. */
 function expectRow(file: string, seconds: string): Promise<void> {
   return eventually(async () => {
-    const conditions = conditionsOf(await clusters.deployment('git'));
-    const statusOf = (name: string) => conditions.find(({ type }) => type === name)?.status ?? '-';
+    const conditions = listConditions(await clusters.deployment('git'));
+    const findStatus = (name: string) => conditions.find(({ type }) => type === name)?.status ?? '-';
     const { configMap, values, ...recorded } = readRow(file, seconds);
     expect({
-      Ready: statusOf('Ready'),
-      ClusterAuditPolicyReady: statusOf('ClusterAuditPolicyReady'),
+      Ready: findStatus('Ready'),
+      ClusterAuditPolicyReady: findStatus('ClusterAuditPolicyReady'),
       hasConfigMap: (await findConfigMap('git')) !== undefined,
       hasValues: dig(await clusters.release('git'), 'spec', 'values', 'audit', 'policyRef') !== undefined,
     }).toEqual({ ...recorded, hasConfigMap: configMap !== '-', hasValues: values !== '-' });
@@ -66,7 +66,7 @@ const setClusterAvailable = (status: string) =>
   });
 
 async function finishUpgrade(): Promise<void> {
-  const flux = fluxStandIn(api).run({ namespace, intervalMs: 50 });
+  const flux = createFluxStandIn(api).run({ namespace, intervalMs: 50 });
   await flux.poll();
   await flux.stop();
 }
@@ -109,7 +109,7 @@ afterAll(async () => {
   api.close();
 });
 
-function comparableParts({ metadata, spec, data }: KubeObject): object {
+function pickComparable({ metadata, spec, data }: KubeObject): object {
   const { name, labels, annotations, ownerReferences = [], managedFields = [] } = metadata;
   const owners = ownerReferences.map((owner) => ({ ...owner, uid: '' }));
   const writes = managedFields
@@ -123,7 +123,7 @@ test.each([
   ['config-map', () => configMaps(namespace, 'git-audit-policy')],
 ])('the stand-in writes the recorded %s', (name, path) =>
   eventually(async () =>
-    expect(comparableParts(await api.get(path()))).toEqual(comparableParts(readObject(name))),
+    expect(pickComparable(await api.get(path()))).toEqual(pickComparable(readObject(name))),
   ),
 );
 
@@ -132,7 +132,7 @@ test('the ClusterDeployment has the recorded finalizer, label and status', async
     finalizers: deployment.metadata.finalizers,
     labels: deployment.metadata.labels,
     statusFields: Object.keys(deployment.status ?? {}).toSorted(),
-    conditions: conditionsOf(deployment)
+    conditions: listConditions(deployment)
       .filter(({ type }) => !['HelmChartReady', 'ServicesInReadyState'].includes(type))
       .map(({ type, status, reason, message }) => [
         type,
@@ -182,7 +182,7 @@ test('a missing policy blocks the deletion of a cluster until the policy exists'
   await eventually(async () => {
     const deployment = await api.get(path);
     expect(deployment.status?.observedGeneration).toBe(deployment.metadata.generation);
-    const failed = conditionsOf(deployment).filter(({ status }) => status === 'False');
+    const failed = listConditions(deployment).filter(({ status }) => status === 'False');
     expect(failed.map(({ type }) => type).toSorted()).toEqual(['ClusterAuditPolicyReady', 'Ready']);
   });
   expect(await api.find(helmReleases(namespace, 'git'))).toBeDefined();

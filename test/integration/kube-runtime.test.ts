@@ -11,13 +11,13 @@ import { dig } from '../support/json.ts';
 import { configMaps, coreEvents, helmReleases } from '../support/kinds.ts';
 import {
   createTestClient,
-  inPagesOf,
+  withPageSize,
   startReflector,
   stopReflectors,
   withoutWatchList,
   type TestClient,
 } from '../support/kube-client.ts';
-import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 
 let api: Api;
 let test1: TestClient;
@@ -38,7 +38,7 @@ function configMap(name: string, value = 'x'): object {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { value } };
 }
 
-async function thrown(promise: Promise<unknown>): Promise<KubeError> {
+async function catchError(promise: Promise<unknown>): Promise<KubeError> {
   return (await promise.catch((error: unknown) => error)) as KubeError;
 }
 
@@ -58,7 +58,7 @@ describe('a reflector on a real API server', () => {
     const before = test1.exchanges.length;
     const whole = client.listWatcher(CONFIG_MAPS, { namespace });
     const { changes, reflector, store, synced, failures } = startReflector({
-      listWatcher: isWatchList ? whole : withoutWatchList(inPagesOf(100, whole)),
+      listWatcher: isWatchList ? whole : withoutWatchList(withPageSize(100, whole)),
     });
     await reflector.ready;
     expect(store.size).toBe(count);
@@ -107,7 +107,7 @@ describe('a reflector on a real API server', () => {
     expect(missing.reflector.state).toBe('notServed');
 
     await createServiceAccount(api, namespace, 'stranger');
-    const stranger = createTestClient(await serviceAccountKubeconfig(api, namespace, 'stranger'));
+    const stranger = createTestClient(await createKubeconfig(api, namespace, 'stranger'));
     const forbidden = startReflector({ listWatcher: stranger.client.listWatcher(CONFIG_MAPS) });
     await eventually(() => expect(forbidden.failures.length).toBeGreaterThan(0));
     expect(forbidden.failures[0]?.error).toMatchObject({ code: 'Forbidden', errorClass: 'permission' });
@@ -129,7 +129,7 @@ describe('the client on a real API server', () => {
       metadata: { name: 'gone', uid: '11111111-1111-4111-8111-111111111111' },
       spec: { values: { audit: { policyRef: { name: 'x' } } } },
     };
-    const error = await thrown(client.apply(HELM_RELEASES, { namespace, name: 'gone' }, body));
+    const error = await catchError(client.apply(HELM_RELEASES, { namespace, name: 'gone' }, body));
     expect(error).toMatchObject({ code: 'Conflict', status: 409, conflicts: [], retry: 'backoff' });
     expect(await api.find(helmReleases(namespace, 'gone'))).toBeUndefined();
   });
@@ -139,7 +139,7 @@ describe('the client on a real API server', () => {
     await api.apply(configMaps(namespace, 'shared'), configMap('shared', 'theirs'), {
       fieldManager: 'rival "x"',
     });
-    const error = await thrown(client.apply(CONFIG_MAPS, name, configMap('shared', 'mine')));
+    const error = await catchError(client.apply(CONFIG_MAPS, name, configMap('shared', 'mine')));
     expect(error).toMatchObject({ code: 'Conflict', retry: 'after' });
     expect(error.conflicts).toMatchObject([{ field: '.data.value' }]);
     expect(error.conflicts[0]?.manager).toContain('rival');
@@ -171,8 +171,8 @@ describe('the client on a real API server', () => {
         { code: 'TooLarge' },
       ],
     ];
-    for (const [promise, expected] of cases) expect(await thrown(promise)).toMatchObject(expected);
-    const invalid = await thrown(client.create(CONFIG_MAPS, { namespace, name: 'B' }, configMap('B')));
+    for (const [promise, expected] of cases) expect(await catchError(promise)).toMatchObject(expected);
+    const invalid = await catchError(client.create(CONFIG_MAPS, { namespace, name: 'B' }, configMap('B')));
     expect(invalid.causes).toMatchObject([{ field: 'metadata.name', reason: 'FieldValueInvalid' }]);
     expect(await client.find(CONFIG_MAPS, { namespace, name: 'missing' })).toBeUndefined();
     await expect(client.delete(CONFIG_MAPS, name)).resolves.toMatchObject({ sent: true });
@@ -195,7 +195,7 @@ describe('the client on a real API server', () => {
       random: Math.random,
       userAgent: 'test',
     });
-    const error = await thrown(transport.request({ method: 'GET', path: '/api/v1/namespaces' }));
+    const error = await catchError(transport.request({ method: 'GET', path: '/api/v1/namespaces' }));
     expect(error).toMatchObject({ code: 'Unauthorized', status: 401 });
     transport.close();
   });

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { asArray, dig } from '../support/json.ts';
-import { BASE, patchOf, repository } from '../support/overlays.ts';
+import { BASE, buildPatch, buildRepository } from '../support/overlays.ts';
 import { ensureTools } from '../tools/build.ts';
 import { run, TestFolder } from '../unit/cli/run.ts';
 
@@ -12,9 +12,10 @@ afterAll(() => {
 });
 
 const FILE = 'patches: [{path: p.yaml}]';
-const SMALLER = patchOf('{omitManagedFields: true}');
+const SMALLER = buildPatch('{omitManagedFields: true}');
 const TARGET = '{kind: ClusterAuditPolicy}';
-const withFile = (patch: string, kustomization = FILE) => repository(kustomization, { 'prod/p.yaml': patch });
+const withFile = (patch: string, kustomization = FILE) =>
+  buildRepository(kustomization, { 'prod/p.yaml': patch });
 const operations = (list: string, target = TARGET) =>
   withFile(list, `patches: [{path: p.yaml, target: ${target}}]`);
 
@@ -28,22 +29,25 @@ async function results(path: string, stdin = '') {
 
 test.each<[string, Record<string, string>]>([
   ['a new field', withFile(SMALLER)],
-  ['lists are replaced', withFile(patchOf('{omitStages: [Panic], rules: [{level: Request}]}'))],
-  ['null removes a field', withFile(patchOf('{omitStages: null}'))],
-  ['an empty list', withFile(patchOf('{rules: []}'))],
-  ['$patch: replace', withFile(patchOf('{$patch: replace, rules: [{level: Request}]}'))],
+  ['lists are replaced', withFile(buildPatch('{omitStages: [Panic], rules: [{level: Request}]}'))],
+  ['null removes a field', withFile(buildPatch('{omitStages: null}'))],
+  ['an empty list', withFile(buildPatch('{rules: []}'))],
+  ['$patch: replace', withFile(buildPatch('{$patch: replace, rules: [{level: Request}]}'))],
   ['$patch: delete', withFile(`${SMALLER}$patch: delete\n`)],
-  ['two documents', withFile(`${SMALLER}---\n${patchOf('{omitStages: [Panic]}')}`)],
-  ['an inline patch', repository(`patches: [{patch: ${JSON.stringify(SMALLER)}}]`)],
-  ['an inline patchesStrategicMerge', repository(`patchesStrategicMerge: [${JSON.stringify(SMALLER)}]`)],
+  ['two documents', withFile(`${SMALLER}---\n${buildPatch('{omitStages: [Panic]}')}`)],
+  ['an inline patch', buildRepository(`patches: [{patch: ${JSON.stringify(SMALLER)}}]`)],
+  ['an inline patchesStrategicMerge', buildRepository(`patchesStrategicMerge: [${JSON.stringify(SMALLER)}]`)],
   [
     'patches follow patchesStrategicMerge',
-    repository(`${FILE}\npatchesStrategicMerge: [q.yaml]`, {
-      'prod/p.yaml': patchOf('{omitStages: [Panic]}'),
-      'prod/q.yaml': patchOf('{omitStages: [ResponseStarted], omitManagedFields: true}'),
+    buildRepository(`${FILE}\npatchesStrategicMerge: [q.yaml]`, {
+      'prod/p.yaml': buildPatch('{omitStages: [Panic]}'),
+      'prod/q.yaml': buildPatch('{omitStages: [ResponseStarted], omitManagedFields: true}'),
     }),
   ],
-  ['a target overrides the name', operations(patchOf('{omitStages: []}', '{name: ANY}'), '{name: "tr.*"}')],
+  [
+    'a target overrides the name',
+    operations(buildPatch('{omitStages: []}', '{name: ANY}'), '{name: "tr.*"}'),
+  ],
   [
     'JSON operations',
     operations(`- {op: add, path: /spec/policy/rules/0, value: {level: None, users: [a]}}
@@ -65,27 +69,27 @@ test.each<[string, Record<string, string>]>([
   ],
   [
     'a name and a namespace from a lower layer',
-    repository('namespace: prod\npatches: [{path: p.yaml}, {path: q.yaml}]', {
+    buildRepository('namespace: prod\npatches: [{path: p.yaml}, {path: q.yaml}]', {
       'base/kustomization.yaml': 'resources: [policy.yaml]\nnameSuffix: -b\nnamespace: other\n',
       'prod/p.yaml': SMALLER,
-      'prod/q.yaml': patchOf('{omitStages: [Panic]}', '{name: trail-b, namespace: other}'),
+      'prod/q.yaml': buildPatch('{omitStages: [Panic]}', '{name: trail-b, namespace: other}'),
     }),
   ],
   [
     'no namespace',
-    repository(FILE, {
+    buildRepository(FILE, {
       'base/policy.yaml': BASE.replace(', namespace: fleet', ''),
-      'prod/p.yaml': patchOf('{omitStages: [Panic]}', '{name: trail}'),
+      'prod/p.yaml': buildPatch('{omitStages: [Panic]}', '{name: trail}'),
     }),
   ],
   [
     'a patched base, and a component',
-    repository(`components: [../part]\n${FILE}`, {
+    buildRepository(`components: [../part]\n${FILE}`, {
       'base/kustomization.yaml': `resources: [policy.yaml]\n${FILE}`,
       'base/p.yaml': SMALLER,
       'part/kustomization.yaml': `apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\n${FILE}`,
-      'part/p.yaml': patchOf('{omitStages: [Panic], rules: [{level: Request}]}'),
-      'prod/p.yaml': patchOf('{omitStages: [ResponseStarted]}'),
+      'part/p.yaml': buildPatch('{omitStages: [Panic], rules: [{level: Request}]}'),
+      'prod/p.yaml': buildPatch('{omitStages: [ResponseStarted]}'),
     }),
   ],
 ])('%s: validate checks what kubectl kustomize builds', async (title, files) => {

@@ -1,10 +1,10 @@
 import { eventually } from '../support/eventually.ts';
 import { fleet, METADATA_RULES, REQUEST_RULES, type Fleet } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { dig } from '../support/json.ts';
 import { leases } from '../support/kinds.ts';
 import { buildProgram, type BuiltProgram, type OperatorProcess } from '../support/operator-process.ts';
-import { loggedAt, Replicas } from '../support/replicas.ts';
+import { parseLogTime, Replicas } from '../support/replicas.ts';
 
 const QUICK = ['--lease-duration=6s', '--renew-deadline=4s', '--retry-period=500ms'];
 /** With these long times, a standby can only learn from a watch that the leader has released the Lease. */
@@ -43,13 +43,13 @@ async function createCluster(name: string, auditPolicy: string): Promise<void> {
 }
 
 /** Returns how many of these clusters have the policy with this hash deployed. */
-async function delivered(hash: string, names: readonly string[]): Promise<number> {
+async function countDelivered(hash: string, names: readonly string[]): Promise<number> {
   const releases = await Promise.all(names.map((name) => objects.release(name)));
   return releases.filter((each) => dig(each, 'spec', 'values', 'audit', 'policyRef', 'hash') === hash).length;
 }
 
 async function waitUntilDelivered(hash: string, ...names: string[]): Promise<void> {
-  await eventually(async () => expect(await delivered(hash, names)).toBe(names.length));
+  await eventually(async () => expect(await countDelivered(hash, names)).toBe(names.length));
 }
 
 /** Waits until Flux has rolled out the values. */
@@ -76,9 +76,9 @@ async function startBoth(first: string, second: string, args: readonly string[])
 }
 
 /** Prints how long there was no leader. The test sets no limit, because the time depends on the machine. */
-function tell(what: string, endedAt: number, next: OperatorProcess): void {
+function printFailOverTime(what: string, endedAt: number, next: OperatorProcess): void {
   const [leading] = next.log('leading');
-  process.stderr.write(`${what}: ${loggedAt(leading!) - endedAt} ms\n`);
+  process.stderr.write(`${what}: ${parseLogTime(leading!) - endedAt} ms\n`);
 }
 
 test('only one of two replicas writes, and after its SIGTERM the standby takes over at once', async () => {
@@ -86,14 +86,14 @@ test('only one of two replicas writes, and after its SIGTERM the standby takes o
   await createCluster('c1', 'metadata');
   await waitUntilDelivered(METADATA, 'c1');
   expect(standby.log('leading')).toEqual([]);
-  expect(await replicas.writesOf('term-b')).toEqual([]);
+  expect(await replicas.listWrites('term-b')).toEqual([]);
   for (const [each, isLeading] of [
     [leader, 1],
     [standby, 0],
   ] as const) {
     // A standby answers webhooks, too, so it is ready.
-    expect(await each.ask('probes', '/readyz')).toEqual({ status: 200, text: 'ok\n' });
-    expect((await each.ask('metrics', '/metrics')).text).toContain(`\naudit_policy_leader ${isLeading}\n`);
+    expect(await each.get('probes', '/readyz')).toEqual({ status: 200, text: 'ok\n' });
+    expect((await each.get('metrics', '/metrics')).text).toContain(`\naudit_policy_leader ${isLeading}\n`);
   }
   expect(await lease()).toMatchObject({ spec: { leaseDurationSeconds: 1200, leaseTransitions: 0 } });
 
@@ -101,7 +101,7 @@ test('only one of two replicas writes, and after its SIGTERM the standby takes o
   expect(await leader.stop()).toEqual({ code: 0, signal: null });
   // This takes far less than the retry period, because the standby learns it from a watch.
   await standby.waitForLog('leading');
-  tell('SIGTERM', stoppedAt, standby);
+  printFailOverTime('SIGTERM', stoppedAt, standby);
   expect(await lease()).toMatchObject({ spec: { leaseTransitions: 1 } });
   await createCluster('c2', 'metadata');
   await waitUntilDelivered(METADATA, 'c2');
@@ -111,8 +111,8 @@ test('only one of two replicas writes, and after its SIGTERM the standby takes o
 });
 
 test('a standby with an outdated cache does not restore an older policy when it takes over', async () => {
-  const flux = fluxStandIn(replicas.api).run({ namespace: replicas.namespace, intervalMs: 50 });
-  const proxy = await replicas.proxyFor('lag-b');
+  const flux = createFluxStandIn(replicas.api).run({ namespace: replicas.namespace, intervalMs: 50 });
+  const proxy = await replicas.startProxy('lag-b');
   cleanups.push(
     () => flux.stop(),
     () => proxy.close(),
@@ -140,7 +140,7 @@ test('a standby with an outdated cache does not restore an older policy when it 
   await createCluster('c5', 'metadata');
   await waitUntilDelivered(METADATA, 'c5');
   expect((await objects.release('lagging')).metadata.generation).toBe(generation);
-  expect(await delivered(REQUEST, ['lagging'])).toBe(1);
+  expect(await countDelivered(REQUEST, ['lagging'])).toBe(1);
   expect((await standby.stop()).code).toBe(0);
 });
 
@@ -151,16 +151,16 @@ test('after a SIGKILL of the leader the standby takes over, and changes only the
   const killedAt = Date.now();
   await leader.kill();
   await eventually(() => expect(standby.log('leading')).toHaveLength(1));
-  tell('SIGKILL', killedAt, standby);
+  printFailOverTime('SIGKILL', killedAt, standby);
   await createCluster('c4', 'metadata');
   await waitUntilDelivered(METADATA, 'c4');
-  const touched = (await replicas.writesOf('kill-b')).filter(({ resource }) => resource === 'helmreleases');
+  const touched = (await replicas.listWrites('kill-b')).filter(({ resource }) => resource === 'helmreleases');
   expect(touched).toHaveLength(1);
 });
 
 test('a leader that was frozen writes nothing when it wakes up, and can lead again later', async () => {
   const inFlight = 4;
-  const proxy = await replicas.proxyFor('stop-a');
+  const proxy = await replicas.startProxy('stop-a');
   const answers = Promise.withResolvers<undefined>();
   cleanups.push(() => proxy.close());
   const leader = await replicas.start('stop-a', [...QUICK, `--max-in-flight=${inFlight}`], proxy);
@@ -180,7 +180,7 @@ test('a leader that was frozen writes nothing when it wakes up, and can lead aga
   leader.signal('SIGSTOP');
   answers.resolve(undefined);
   await eventually(() => expect(standby.log('leading')).toHaveLength(1));
-  const before = await replicas.writesOf('stop-a');
+  const before = await replicas.listWrites('stop-a');
   expect(before.length).toBeGreaterThan(0);
   expect(before.filter(({ resource }) => resource === 'helmreleases').length).toBeLessThan(names.length);
   await waitUntilDelivered(REQUEST, ...names);
@@ -188,7 +188,7 @@ test('a leader that was frozen writes nothing when it wakes up, and can lead aga
   await leader.waitForLog('no longer leading: the lease was lost');
   await eventually(() => expect(leader.log('another process leads').length).toBeGreaterThan(0));
   // The list would also contain a refused write.
-  expect(await replicas.writesOf('stop-a')).toEqual(before);
+  expect(await replicas.listWrites('stop-a')).toEqual(before);
 
   expect((await standby.stop()).code).toBe(0);
   await eventually(() => expect(leader.log('leading')).toHaveLength(2));

@@ -19,7 +19,7 @@ beforeEach(async () => {
 });
 afterEach(() => faulty.stop());
 
-async function named(hash: string): Promise<number> {
+async function countReleasesWithHash(hash: string): Promise<number> {
   const { scenario } = faulty;
   const releases = await scenario.api.list(helmReleases(scenario.namespace));
   return releases.filter((release) => dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash') === hash)
@@ -43,9 +43,9 @@ test('lost answers do not make an edit exceed the limit of concurrent changes', 
   ];
   const from = proxy.requests.length + 1;
   await scenario.fleet.editPolicy('p', REQUEST_RULES);
-  await eventually(() => expect(proxy.seen(valuesWrite, from).length).toBeGreaterThan(0));
+  await eventually(() => expect(proxy.findRequests(valuesWrite, from).length).toBeGreaterThan(0));
   await clock.pass(300_000);
-  expect(await named(REQUEST)).toBe(1);
+  expect(await countReleasesWithHash(REQUEST)).toBe(1);
   for (const removeFault of faultRemovers) removeFault();
   scenario.resumeFlux();
   // The longest back-off is five minutes plus a random tenth.

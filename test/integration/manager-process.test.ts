@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { kubeconfigText } from '../control-plane/credentials.ts';
+import { renderKubeconfig } from '../control-plane/credentials.ts';
 import { sharedApi, sharedKubeconfig, type Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES, fleet, type Fleet } from '../support/fleet.ts';
@@ -14,7 +14,7 @@ import {
   helmReleases,
   leases,
 } from '../support/kinds.ts';
-import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { buildProgram, Program, type BuiltProgram } from '../support/operator-process.ts';
 
 const running = new Set<Program>();
@@ -54,14 +54,14 @@ async function stop(started: Program, by?: NodeJS.Signals) {
   return { ...(await started.stop(by)), ms: performance.now() - sentAt };
 }
 
-function manager(...args: string[]): Program {
+function startManager(...args: string[]): Program {
   return start(['manager', '--watch-namespace', namespace, ...args], {
     AUDIT_POLICY_KUBECONFIG: sharedKubeconfig(),
   });
 }
 
 /** Returns the resourceVersion of every object in the namespace that the operator could change. */
-async function resourceVersions(): Promise<Record<string, string | undefined>> {
+async function readResourceVersions(): Promise<Record<string, string | undefined>> {
   const kinds = [
     auditPolicies,
     clusterDeployments,
@@ -77,12 +77,12 @@ async function resourceVersions(): Promise<Record<string, string | undefined>> {
   );
 }
 
-async function deployed(cluster: string): Promise<unknown> {
+async function readDeployedHash(cluster: string): Promise<unknown> {
   return dig(await objects.release(cluster), 'spec', 'values', 'audit', 'policyRef', 'hash');
 }
 
 const QUIET_MS = 1000;
-const quiet = () => new Promise((resolve) => setTimeout(resolve, QUIET_MS));
+const waitQuietPeriod = () => new Promise((resolve) => setTimeout(resolve, QUIET_MS));
 /** A stop that takes longer has waited for a timer or a watch. A Pod gets 30 seconds. */
 const STOP_MS = 9000;
 
@@ -90,8 +90,8 @@ describe('manager', () => {
   test('delivers, stops on SIGTERM at once with exit 0, and a second run writes nothing', async () => {
     await objects.createRelease('c');
     await objects.createDeployment('c', { auditPolicy: 'metadata' });
-    const first = manager();
-    await eventually(async () => expect(await deployed('c')).toBe('da099788'));
+    const first = startManager();
+    await eventually(async () => expect(await readDeployedHash('c')).toBe('da099788'));
     await eventually(async () => {
       const conditions = dig(await objects.deployment('c'), 'status', 'conditions', 0);
       expect(conditions).toMatchObject({
@@ -113,27 +113,27 @@ describe('manager', () => {
     });
     expect(first.log().at(-1)).toMatchObject({ level: 'info', msg: 'stopped' });
 
-    const before = await resourceVersions();
-    const second = manager();
+    const before = await readResourceVersions();
+    const second = startManager();
     await second.waitForLog('ready');
-    await quiet();
+    await waitQuietPeriod();
     expect((await stop(second, 'SIGINT')).code).toBe(0);
-    expect(await resourceVersions()).toEqual(before);
+    expect(await readResourceVersions()).toEqual(before);
   });
 
   test('--dry-run sends nothing, and logs what it would write but no content', async () => {
     await objects.createRelease('dry');
     await objects.createDeployment('dry', { auditPolicy: 'request' });
-    const before = await resourceVersions();
-    const dry = manager('--dry-run');
+    const before = await readResourceVersions();
+    const dry = startManager('--dry-run');
     await dry.waitForLog('ready');
     const kinds = () => dry.log('dry run: not written').map(({ kind }) => kind);
     await eventually(() =>
       expect(kinds()).toEqual(expect.arrayContaining(['ClusterDeployment', 'ClusterAuditPolicy', 'Event'])),
     );
-    await quiet();
+    await waitQuietPeriod();
     expect((await stop(dry)).code).toBe(0);
-    expect(await resourceVersions()).toEqual(before);
+    expect(await readResourceVersions()).toEqual(before);
 
     const sha256 = '61d03756';
     // Events and the policy's status have their own queues, so their place varies.
@@ -175,15 +175,15 @@ describe('manager', () => {
     const env = { KUBECONFIG: sharedKubeconfig(), AUDIT_POLICY_DRY_RUN: 'false' };
     const started = start(['manager', '--watch-namespace', namespace], env);
     await started.waitForLog('ready');
-    await eventually(async () => expect(await deployed('dry')).toBe('61d03756'));
+    await eventually(async () => expect(await readDeployedHash('dry')).toBe('61d03756'));
     expect((await stop(started)).code).toBe(0);
   });
 
   test('without permissions it keeps running, and names the permission that is missing', async () => {
     await createServiceAccount(api, namespace, 'nobody');
-    const kubeconfig = await serviceAccountKubeconfig(api, namespace, 'nobody');
+    const kubeconfig = await createKubeconfig(api, namespace, 'nobody');
     try {
-      const started = manager('--kubeconfig', kubeconfig);
+      const started = startManager('--kubeconfig', kubeconfig);
       await eventually(() => {
         const said = started.log().map((line) => dig(line, 'err', 'message'));
         expect(said).toContainEqual(
@@ -192,7 +192,7 @@ describe('manager', () => {
           ),
         );
       });
-      await quiet();
+      await waitQuietPeriod();
       const { ms, code } = await stop(started);
       expect(code).toBe(0);
       expect(ms).toBeLessThan(STOP_MS);
@@ -204,8 +204,8 @@ describe('manager', () => {
 
   test('without an API server it logs the error, keeps trying, and stops at once on a signal', async () => {
     const kubeconfig = join(program.home, 'nobody-listens');
-    writeFileSync(kubeconfig, kubeconfigText({ server: 'https://127.0.0.1:9', ca: '', token: 'x' }));
-    const started = manager('--kubeconfig', kubeconfig);
+    writeFileSync(kubeconfig, renderKubeconfig({ server: 'https://127.0.0.1:9', ca: '', token: 'x' }));
+    const started = startManager('--kubeconfig', kubeconfig);
     const attempts = () =>
       started.log().filter((line) => String(dig(line, 'err', 'message')).includes('ECONNREFUSED'));
     await eventually(() =>
@@ -262,7 +262,7 @@ describe('as a process', () => {
   test('SIGINT ends the process while it waits for input', async () => {
     const started = start(['render', '-']);
     started.write('# nothing yet\n');
-    await quiet();
+    await waitQuietPeriod();
     expect(await stop(started, 'SIGINT')).toMatchObject({ code: null, signal: 'SIGINT' });
   });
 });

@@ -20,8 +20,8 @@ test('a start on many namespaces has one watch for each kind, and no request for
   await operator.stop();
   api.close();
 
-  const isOfMany = (path: string): boolean => namespaces.some((name) => path.includes(`/${name}/`));
-  expect(operator.exchanges.filter(({ path }) => isOfMany(path))).toEqual([]);
+  const isTestNamespace = (path: string): boolean => namespaces.some((name) => path.includes(`/${name}/`));
+  expect(operator.exchanges.filter(({ path }) => isTestNamespace(path))).toEqual([]);
   const watched = operator.exchanges.filter(({ isStream }) => isStream).map(({ path }) => path);
   expect(watched).toContain('/api/v1/configmaps');
   expect(watched.filter((path) => path.includes('/namespaces/'))).toEqual([]);

@@ -37,12 +37,12 @@ test('40 clusters of five kinds get one policy: each reports its result, and the
   });
   const direct = createTestClient(sharedKubeconfig(), 'witness');
   try {
-    const shapeOf = (name: string) => shapes.get(name) ?? { kind: KINDS[0], nodes: 3 };
-    const providers = new Providers(s.api, s.namespace, shapeOf);
+    const getShape = (name: string) => shapes.get(name) ?? { kind: KINDS[0], nodes: 3 };
+    const providers = new Providers(s.api, s.namespace, getShape);
     startReflector({
       listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace: s.namespace }),
       project: (raw) => {
-        providers.note(asObject(raw));
+        providers.record(asObject(raw));
         return readIdentity(raw);
       },
     });

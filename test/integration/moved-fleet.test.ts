@@ -11,7 +11,7 @@ import {
   machines,
 } from '../support/kinds.ts';
 import { runPrintedCommand } from '../support/printed-command.ts';
-import { hold, install, METADATA, planesOf, REQUEST, rollOut } from '../support/rollout-steps.ts';
+import { hold, install, METADATA, getControlPlanes, REQUEST, rollOut } from '../support/rollout-steps.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /**
@@ -46,12 +46,12 @@ beforeEach(async () => {
 afterEach(() => s.stop());
 
 const forEachCluster = <T>(action: (name: Name) => Promise<T>) => Promise.all(NAMES.map(action));
-const nodesOf = async (name: Name) => (await planesOf(s).step(name)).plane.nodes;
+const listNodes = async (name: Name) => (await getControlPlanes(s).step(name)).plane.nodes;
 
 /** Creates a paused control plane that runs the policy. Returns a function that writes the status that the move has lost. */
 async function moveControlPlane(name: Name): Promise<() => Promise<void>> {
   const { api, namespace } = s;
-  await planesOf(s).create(name, KINDS[name], 3, METADATA);
+  await getControlPlanes(s).create(name, KINDS[name], 3, METADATA);
   const ownMachines = await api.list(machines(namespace), {
     labelSelector: `cluster.x-k8s.io/cluster-name=${name}`,
   });
@@ -90,7 +90,7 @@ const unpause = (name: Name) => s.api.mergePatch(capiClusters(s.namespace, name)
 
 /** Simulates Flux and the chart, which renders the control plane from the current values. */
 async function runFlux(name: Name): Promise<void> {
-  await planesOf(s).followValues(name, KINDS[name], await s.fleet.release(name));
+  await getControlPlanes(s).followValues(name, KINDS[name], await s.fleet.release(name));
   await s.flux.settle(s.namespace, name);
 }
 
@@ -106,7 +106,7 @@ async function halt(): Promise<void> {
     ...revision,
     metadata: { name, labels, annotations },
   });
-  await planesOf(s).create('unaudited', KINDS.kubeadm);
+  await getControlPlanes(s).create('unaudited', KINDS.kubeadm);
   await s.fleet.createRelease('unaudited');
   await s.flux.settle(s.namespace, 'unaudited');
   await s.settledWrites();
@@ -133,14 +133,14 @@ test.each([
     await forEachCluster(unpause);
     await s.settledWrites();
     await Promise.all(statusWriters.map((write) => write()));
-    const nodes = await forEachCluster(nodesOf);
+    const nodes = await forEachCluster(listNodes);
     await forEachCluster(async (name) => {
       await s.api.mergePatch(helmReleases(s.namespace, name), { spec: { suspend: false } });
       await runFlux(name);
     });
     await s.settledWrites();
     await forEachCluster((name) => s.waitFor(name, 'True', 'Succeeded', METADATA));
-    expect(await forEachCluster(nodesOf)).toEqual(nodes);
+    expect(await forEachCluster(listNodes)).toEqual(nodes);
     expect(await forEachCluster((name) => s.hash(name))).toEqual(NAMES.map(() => METADATA));
   },
 );
@@ -159,7 +159,7 @@ describe('a held edit', () => {
     await s.waitForHash('kubeadm', METADATA);
     await unpause('kubeadm');
     await writeStatus();
-    const nodes = await nodesOf('kubeadm');
+    const nodes = await listNodes('kubeadm');
 
     await s.settledWrites();
     await runPrintedCommand(await s.waitFor('kubeadm', 'False', 'HelmReleaseSuspended'), 'suspend');
@@ -169,7 +169,7 @@ describe('a held edit', () => {
     await s.waitFor('kubeadm', 'False', 'ChangeHeld');
     await s.waitForContent('kubeadm', 'level: Metadata');
     expect(await s.hash('kubeadm')).toBe(METADATA);
-    expect(await nodesOf('kubeadm')).toEqual(nodes);
+    expect(await listNodes('kubeadm')).toEqual(nodes);
   });
 
   test('needs the printed change-now command after a rebuild that has lost the running revision', async () => {

@@ -15,9 +15,9 @@ import {
   roleBindings,
   roles,
 } from '../support/kinds.ts';
-import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from '../support/namespace.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { startOperator, type RunningOperator } from '../support/operator.ts';
-import { scaledClock } from '../support/scaled-clock.ts';
+import { createScaledClock } from '../support/scaled-clock.ts';
 import { readDocuments } from '../support/read-documents.ts';
 
 const RBAC = 'rbac.authorization.k8s.io';
@@ -49,7 +49,7 @@ beforeAll(async () => {
   }
   await createServiceAccount(api, a, 'operator');
   await grant(a, b);
-  kubeconfig = await serviceAccountKubeconfig(api, a, 'operator');
+  kubeconfig = await createKubeconfig(api, a, 'operator');
 });
 
 afterEach(() => operator?.stop());
@@ -68,23 +68,23 @@ interface Rule {
 
 /** Grants the permissions of config/rbac by Roles in these namespaces, and by a ClusterRole only those that no Role can grant. */
 async function grant(...namespaces: [string, ...string[]]): Promise<void> {
-  const rules = await shippedRules();
+  const rules = await readShippedRules();
   clusterRole = `operator-of-${namespaces[0]}`;
   await api.create(clusterRoles(), role('ClusterRole', clusterRole, rules.filter(isClusterScoped)));
   await api.create(clusterRoleBindings(), binding('ClusterRole', clusterRole, namespaces[0]));
-  for (const namespace of namespaces) await grantIn(namespace, namespaces[0]);
+  for (const namespace of namespaces) await grantInNamespace(namespace, namespaces[0]);
 }
 
 /** @param account namespace of the operator's ServiceAccount */
-async function grantIn(namespace: string, account: string, without = ''): Promise<void> {
-  const rules = (await shippedRules()).filter((rule) => !isClusterScoped(rule));
+async function grantInNamespace(namespace: string, account: string, without = ''): Promise<void> {
+  const rules = (await readShippedRules()).filter((rule) => !isClusterScoped(rule));
   const granted = rules.filter(({ resources }) => !resources.includes(without));
   const name = `operator${without}`;
   await api.create(roles(namespace), role('Role', name, granted));
   await api.create(roleBindings(namespace), binding('Role', name, account));
 }
 
-async function shippedRules(): Promise<Rule[]> {
+async function readShippedRules(): Promise<Rule[]> {
   const documents = await readDocuments(join(REPO_ROOT, 'config/rbac/role.yaml'));
   return documents.filter(({ kind }) => kind === 'ClusterRole').flatMap(({ rules }) => rules as Rule[]);
 }
@@ -115,8 +115,8 @@ function start(): RunningOperator {
   return operator;
 }
 
-async function hash(of: Fleet, cluster = 'c'): Promise<unknown> {
-  return dig(await of.release(cluster), 'spec', 'values', 'audit', 'policyRef', 'hash');
+async function hash(clusters: Fleet, cluster = 'c'): Promise<unknown> {
+  return dig(await clusters.release(cluster), 'spec', 'values', 'audit', 'policyRef', 'hash');
 }
 
 test('with Roles for two namespaces the operator serves both, and leaves a third unchanged', async () => {
@@ -166,7 +166,7 @@ test('an unreadable namespace is reported, and only its clusters wait for the mi
     namespace: first.namespace,
     alsoNamespaces: [fourth.namespace],
     kubeconfig,
-    clock: scaledClock(10),
+    clock: createScaledClock(10),
     logger: createLogger('info', { write: (line) => log.push(line) }),
     metrics,
   });
@@ -177,13 +177,13 @@ test('an unreadable namespace is reported, and only its clusters wait for the mi
   expect(log.filter(isNamed)).toHaveLength(1);
 
   // Without the HelmReleases, kept revisions would look unused, and clusters unfit. So the operator must write nothing yet.
-  await grantIn(fourth.namespace, first.namespace, 'helmreleases');
+  await grantInNamespace(fourth.namespace, first.namespace, 'helmreleases');
   const { outcomes, writes } = operator;
   await eventually(() => expect(outcomes.map(({ key }) => key)).toContain(`${fourth.namespace}/c`));
   const isInFourth = ({ name }: { name: { namespace?: string | undefined } }) =>
     name.namespace === fourth.namespace;
   expect(writes.filter(isInFourth)).toEqual([]);
-  await grantIn(fourth.namespace, first.namespace);
+  await grantInNamespace(fourth.namespace, first.namespace);
   await eventually(async () => expect(await hash(fourth)).toBe(METADATA));
   expect(await metrics.render()).not.toContain(series);
 });

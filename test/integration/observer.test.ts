@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api, type KubeObject } from '../support/api.ts';
-import { parsed, runOn } from '../support/cli.ts';
+import { parseOutput, runOn } from '../support/cli.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, releaseManifest } from '../support/fleet.ts';
@@ -75,10 +75,10 @@ describe('beside a live KCM', () => {
     asArray((await own.fleet.deployment('c')).status?.conditions, 'conditions').map(
       (one) => `${String(dig(one, 'type'))}=${String(dig(one, 'status'))} ${String(dig(one, 'message'))}`,
     );
-  const managers = (object: KubeObject | undefined) =>
+  const listManagers = (object: KubeObject | undefined) =>
     new Set(object?.metadata.managedFields?.map(({ manager }) => manager));
   /** Waits until KCM is idle. KCM reacts to each event, including its own. */
-  const settled = () =>
+  const waitUntilSettled = () =>
     eventually(async () => {
       const [turns, { metadata }] = [kcm.turns, await own.fleet.release('c')];
       await sleep(400);
@@ -90,7 +90,7 @@ describe('beside a live KCM', () => {
     await own.fleet.createDeployment('c', { auditPolicy: 'metadata', config: { workers: 3 } });
     await own.waitForHash('c', 'da099788');
     await own.waitUntilSettled('c');
-    await settled();
+    await waitUntilSettled();
     expect((await ready()).toSorted()).toEqual([
       'ClusterAuditPolicyReady=True ',
       'CredentialReady=True ',
@@ -106,18 +106,18 @@ describe('beside a live KCM', () => {
       });
       await sleep(60);
     }
-    await settled();
+    await waitUntilSettled();
     expect((await own.fleet.release('c')).metadata.generation).toBe(before);
     await own.fleet.setReference('c', 'request');
     await own.waitForContent('c', 'level: Request');
     await own.waitUntilSettled('c');
-    await settled();
+    await waitUntilSettled();
     expect((await own.fleet.release('c')).metadata.generation).toBe(before + 1);
     await own.fleet.setReference('c', null);
     await eventually(async () => expect(await own.configMap('c')).toBeUndefined());
     await eventually(async () => expect(await own.hash('c')).toBeUndefined());
     await own.waitUntilSettled('c');
-    await settled();
+    await waitUntilSettled();
     expect((await own.fleet.release('c')).metadata.generation).toBe(before + 2);
     expect(own.operator.writes).toEqual([]);
   });
@@ -133,7 +133,7 @@ describe('beside a live KCM', () => {
     await own.fleet.setReference('c', 'metadata');
     await eventually(async () => expect(await ready()).toContain('Ready=True Object is ready'));
     await own.waitForHash('c', 'da099788');
-    await settled();
+    await waitUntilSettled();
     expect(own.operator.writes).toEqual([]);
     for (const object of [
       await own.fleet.deployment('c'),
@@ -141,7 +141,7 @@ describe('beside a live KCM', () => {
       await own.configMap('c'),
       await api.find(auditPolicies(own.namespace, 'metadata')),
     ]) {
-      expect(managers(object)).not.toContain('audit-policy-operator');
+      expect(listManagers(object)).not.toContain('audit-policy-operator');
     }
   });
 });
@@ -244,10 +244,10 @@ describe("a user removes KCM's label from a HelmRelease", () => {
         ],
       }),
     );
-  const writesToKcmObjects = () =>
+  const listWritesToKcmObjects = () =>
     own.writesSince(0).filter((write) => !write.includes('ClusterAuditReport/'));
 
-  async function changeTo(policy: string, hash: string): Promise<void> {
+  async function switchPolicy(policy: string, hash: string): Promise<void> {
     await own.fleet.setReference('c', policy);
     await own.waitForHash('c', hash);
     await planes.render('c', KIND, hash);
@@ -258,26 +258,26 @@ describe("a user removes KCM's label from a HelmRelease", () => {
     await kcm.stop();
     await api.mergePatch(helmReleases(own.namespace, 'c'), { metadata: { labels: null } });
     await own.settledWrites();
-    expect(writesToKcmObjects()).toEqual([]);
+    expect(listWritesToKcmObjects()).toEqual([]);
     await expectRolledOut('a', 'True');
     kcm = startKcm(api, { namespace: own.namespace });
     await eventually(async () => expect((await own.fleet.release('c')).metadata.labels).toBeDefined());
   });
 
   test('a change to policy B and back to A is not done while the pods run B', async () => {
-    await changeTo('b', B);
-    await planes.rolled('c', KIND, true);
+    await switchPolicy('b', B);
+    await planes.setRolledOut('c', KIND, true);
     await expectRolledOut('b', 'True');
-    await planes.idle('c');
-    await changeTo('a', A);
+    await planes.setIdle('c');
+    await switchPolicy('a', A);
     await own.settledWrites();
     await expectRolledOut('a', 'Unknown');
     const ended = await runOn(controlPlane.kubeconfig, ['status', '-n', own.namespace, '-o', 'json']);
-    expect([ended.code, parsed(ended).clusters]).toMatchObject([1, [{ state: 'RollingOut' }]]);
-    await planes.idle('c', false);
-    await planes.rolled('c', KIND, true);
+    expect([ended.code, parseOutput(ended).clusters]).toMatchObject([1, [{ state: 'RollingOut' }]]);
+    await planes.setIdle('c', false);
+    await planes.setRolledOut('c', KIND, true);
     await expectRolledOut('a', 'True');
-    expect(writesToKcmObjects()).toEqual([]);
+    expect(listWritesToKcmObjects()).toEqual([]);
   });
 });
 

@@ -1,4 +1,4 @@
-import { endState, renamed, revertMarks } from '../support/end-state.ts';
+import { readEndState, replaceName, pickRevertAnnotations } from '../support/end-state.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES, policyManifest } from '../support/fleet.ts';
 import { auditPolicies, capiClusters, clusterDeployments, helmReleases } from '../support/kinds.ts';
@@ -33,19 +33,19 @@ function capiCluster(name: string) {
 }
 
 /** Returns the state of one cluster and its policies, without the ControllerRevisions of earlier policies. */
-async function stateOf(scenario: Scenario, name: string) {
+async function readState(scenario: Scenario, name: string) {
   const {
     policies,
     deployments,
     helmReleases: releases,
     configMaps,
-  } = await endState(
+  } = await readEndState(
     scenario.api,
     scenario.namespace,
     (found) => found === name || found === `${name}-audit-policy` || found === `${name}-policy`,
   );
   const state = { policies, deployments, helmReleases: releases, configMaps, revisions: {} };
-  return renamed(state, name, '<name>');
+  return replaceName(state, name, '<name>');
 }
 
 /**
@@ -187,17 +187,17 @@ describe('a change and its reversal restore the previous state', () => {
     await on.fleet.createPolicy(`${name}-policy`, METADATA_RULES);
     await on.deliver(name, `${name}-policy`, { audit: { logPath: '-' } });
     await on.settledWrites();
-    const before = await stateOf(on, name);
+    const before = await readState(on, name);
     const generationBefore = await generation(on, name);
 
     await there(name);
     await eventually(async () => {
-      expect(withoutHistory(await stateOf(on, name))).not.toEqual(withoutHistory(before));
+      expect(withoutHistory(await readState(on, name))).not.toEqual(withoutHistory(before));
     });
     await on.settledWrites();
     await back(name);
     const isBack = async () =>
-      expect(withoutHistory(await stateOf(on, name))).toEqual(withoutHistory(before));
+      expect(withoutHistory(await readState(on, name))).toEqual(withoutHistory(before));
     await eventually(isBack);
     await on.settledWrites();
     await isBack();
@@ -208,12 +208,12 @@ describe('a change and its reversal restore the previous state', () => {
     await s.fleet.createPolicy('rival-policy', METADATA_RULES);
     await s.deliver('rival', 'rival-policy', { other: 1 });
     await s.settledWrites();
-    const before = await endState(s.api, s.namespace, (found) => found.startsWith('rival'));
+    const before = await readEndState(s.api, s.namespace, (found) => found.startsWith('rival'));
     await s.api.mergePatch(release('rival'), { spec: { values: { audit: null } } });
     const left = { 'rival-audit-policy': '<uid of HelmRelease/rival>/1' };
     await eventually(async () => {
-      const after = await endState(s.api, s.namespace, (found) => found.startsWith('rival'));
-      expect(revertMarks(after)).toEqual(left);
+      const after = await readEndState(s.api, s.namespace, (found) => found.startsWith('rival'));
+      expect(pickRevertAnnotations(after)).toEqual(left);
       const [map] = Object.values(after.configMaps);
       const [mapBefore] = Object.values(before.configMaps);
       expect(withoutHistory(map)).toMatchObject(withoutHistory(mapBefore) as object);
@@ -221,7 +221,7 @@ describe('a change and its reversal restore the previous state', () => {
         withoutHistory({ ...before, configMaps: {} }),
       );
     });
-    expect(revertMarks(before)).toEqual({});
+    expect(pickRevertAnnotations(before)).toEqual({});
   });
 });
 
@@ -257,7 +257,7 @@ describe('the order of creation does not change the final state', () => {
     });
     for (const name of names) await s.waitUntilSettled(name);
     await s.settledWrites();
-    const states = await Promise.all(names.map((name) => stateOf(s, name)));
+    const states = await Promise.all(names.map((name) => readState(s, name)));
     for (const state of states) expect(state).toEqual(states[0]);
     expect(states[0]).toMatchObject({
       deployments: { '<name>': { conditions: [{ status: 'True', reason: 'Succeeded', isCurrent: true }] } },

@@ -22,7 +22,7 @@ test('Argo CD restores old values: the operator rewrites them twice at most, eve
   await s.settledWrites();
   const generation = async () => (await s.fleet.release('c')).metadata.generation ?? 0;
   const before = await generation();
-  const heal = async (): Promise<void> => {
+  const revertContinuously = async (): Promise<void> => {
     while (!stop.signal.aborted) {
       const release = await s.fleet.release('c');
       if ((await s.hash('c')) !== METADATA) {
@@ -35,8 +35,8 @@ test('Argo CD restores old values: the operator rewrites them twice at most, eve
       await sleep(20);
     }
   };
-  const healing = heal();
-  const valuesWrites = (since: number) =>
+  const healing = revertContinuously();
+  const listValuesWrites = (since: number) =>
     s.writesSince(since).filter((write) => write.includes('HelmRelease/'));
   try {
     await s.fleet.editPolicy('p', REQUEST_RULES);
@@ -53,7 +53,7 @@ test('Argo CD restores old values: the operator rewrites them twice at most, eve
     await s.waitForContent('c', 'level: Metadata\n');
     await s.restartOperator();
     await s.settledWrites();
-    expect(valuesWrites(0)).toEqual([]);
+    expect(listValuesWrites(0)).toEqual([]);
   } finally {
     stop.abort();
     await healing;

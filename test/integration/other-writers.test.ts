@@ -28,19 +28,19 @@ const policyRef = (cluster: string, hash: string) => ({
   audit: { policyRef: { name: `${cluster}-audit-policy`, key: 'policy', hash } },
 });
 
-const attempts = ({ operator }: Scenario, kind: string, from: number) =>
+const listAttempts = ({ operator }: Scenario, kind: string, from: number) =>
   operator.writes.slice(from).filter(({ resource }) => resource.kind === kind);
 /** Leaves out rejected writes. Flux or KCM can update an object between the operator's read and its write, which then gets a 409. */
-const accepted = (own: Scenario, kind: string, from: number) =>
-  attempts(own, kind, from).filter((write) => own.operator.isAccepted(write));
+const listAccepted = (own: Scenario, kind: string, from: number) =>
+  listAttempts(own, kind, from).filter((write) => own.operator.isAccepted(write));
 
 /** Returns the accepted writes of the values. Each of them rolls a control plane. */
-const valuesWrites = (own: Scenario, from = 0) => accepted(own, 'HelmRelease', from);
-const valuesAttempts = (own: Scenario, from = 0) => attempts(own, 'HelmRelease', from);
-const conditionWrites = (own: Scenario, from = 0) => accepted(own, 'ClusterDeployment', from);
+const valuesWrites = (own: Scenario, from = 0) => listAccepted(own, 'HelmRelease', from);
+const valuesAttempts = (own: Scenario, from = 0) => listAttempts(own, 'HelmRelease', from);
+const conditionWrites = (own: Scenario, from = 0) => listAccepted(own, 'ClusterDeployment', from);
 
 /** Returns how often the operator has written its most repeated message about a cluster. KCM replaces each one with its own. */
-function mostRepeated(own: Scenario, from = 0): number {
+function countMostRepeated(own: Scenario, from = 0): number {
   const counts = new Map<string, number>();
   for (const { body } of conditionWrites(own, from)) {
     const word = JSON.stringify(dig(body, 'status', 'conditions', 0, 'message'));
@@ -50,7 +50,7 @@ function mostRepeated(own: Scenario, from = 0): number {
 }
 
 /** Returns the operator's requests during this time, without watches. */
-async function requestsDuring(ms: number, own = s): Promise<string[]> {
+async function recordRequests(ms: number, own = s): Promise<string[]> {
   const from = own.operator.exchanges.length;
   await sleep(ms);
   return own.operator.exchanges
@@ -88,7 +88,7 @@ describe('KCM does not label its HelmReleases', () => {
       const [puts, before] = [await values('c', own), await generation('c', own)];
       expect(puts).toMatchObject({ workers: 3, clusterIdentity: { kind: 'Secret' } });
       expect(puts).not.toHaveProperty('audit');
-      expect(await requestsDuring(2000, own)).toEqual([]);
+      expect(await recordRequests(2000, own)).toEqual([]);
 
       for (const failOver of [1, 2]) {
         await own.restartOperator();
@@ -107,10 +107,10 @@ describe('KCM does not label its HelmReleases', () => {
       await own.writesAfterQuiet(1000);
       const before = await generation('c', own);
       expect(valuesWrites(own).length).toBeLessThanOrEqual(1);
-      expect(mostRepeated(own)).toBe(3);
+      expect(countMostRepeated(own)).toBe(3);
       expect(conditionWrites(own).length).toBeLessThanOrEqual(9);
       expect(kcm.statusPuts('c')).toBeLessThan(20);
-      expect(await requestsDuring(2000, own)).toEqual([]);
+      expect(await recordRequests(2000, own)).toEqual([]);
       expect(await own.condition('c')).toMatchObject({ status: 'True', reason: 'Succeeded', message: '' });
 
       // The operator writes its new messages, and gives up as soon as before.
@@ -119,30 +119,30 @@ describe('KCM does not label its HelmReleases', () => {
       await own.fleet.setReference('c', 'request');
       await own.waitForContent('c', 'level: Request\n');
       await own.writesAfterQuiet(1000);
-      expect(mostRepeated(own, from)).toBe(3);
+      expect(countMostRepeated(own, from)).toBe(3);
       expect(conditionWrites(own, from).length).toBeLessThanOrEqual(9);
       expect(kcm.statusPuts('c') - statusPuts).toBeLessThan(20);
       expect(await generation('c', own)).toBe((before ?? 0) + 1);
-      expect(await requestsDuring(1500, own)).toEqual([]);
+      expect(await recordRequests(1500, own)).toEqual([]);
 
       // After a failover, the new process does not know that, but it gives up as soon.
       await own.restartOperator();
       await own.writesAfterQuiet(1000);
-      expect(mostRepeated(own)).toBeLessThanOrEqual(3);
+      expect(countMostRepeated(own)).toBeLessThanOrEqual(3);
       expect(valuesAttempts(own)).toEqual([]);
-      expect(await requestsDuring(1000, own)).toEqual([]);
+      expect(await recordRequests(1000, own)).toEqual([]);
     });
   });
 
-  const otherBytes = (yaml: string) => `# stamped\n${yaml}`;
+  const addComment = (yaml: string) => `# stamped\n${yaml}`;
 
   test('KCM writes other bytes under our names first: the operator soon stops writing', async () => {
-    await withKcm({ render: otherBytes }, async (own) => {
+    await withKcm({ render: addComment }, async (own) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
       await eventually(async () => expect(await own.hash('c')).toEqual(expect.any(String)));
       await own.writesAfterQuiet(1000);
       expect(valuesWrites(own).length).toBeLessThanOrEqual(3);
-      expect(await requestsDuring(1500, own)).toEqual([]);
+      expect(await recordRequests(1500, own)).toEqual([]);
     });
   });
 
@@ -150,12 +150,12 @@ describe('KCM does not label its HelmReleases', () => {
     const own = await Scenario.start('usurped');
     await own.fleet.createPolicy('metadata', METADATA_RULES);
     await own.deliver('c', 'metadata');
-    const kcm = startKcm(own.api, { namespace: own.namespace, labels: false, render: otherBytes });
+    const kcm = startKcm(own.api, { namespace: own.namespace, labels: false, render: addComment });
     try {
       await own.writesAfterQuiet(2500);
       expect(valuesWrites(own).length).toBeLessThanOrEqual(3);
       const before = await generation('c', own);
-      expect(await requestsDuring(1500, own)).toEqual([]);
+      expect(await recordRequests(1500, own)).toEqual([]);
       expect(await generation('c', own)).toBe(before);
       // The condition has KCM's message. The operator wrote its own message before, and an Event contains it.
       expect(JSON.stringify(own.operator.writes)).toContain(
@@ -257,12 +257,12 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
 describe('client-side kubectl apply', () => {
   const LAST = 'kubectl.kubernetes.io/last-applied-configuration';
   /** Returns the removals of a three-way merge: everything in the last manifest that the new one lacks, at any depth. */
-  const removed = (last: unknown, next: unknown): Json =>
+  const nullRemovedKeys = (last: unknown, next: unknown): Json =>
     Object.fromEntries(
       Object.entries(asRecord(last, 'last')).flatMap(([key, before]): [string, unknown][] => {
         const after = dig(next, key);
         if (after === undefined) return [[key, null]];
-        return typeof before === 'object' ? [[key, removed(before, after)]] : [];
+        return typeof before === 'object' ? [[key, nullRemovedKeys(before, after)]] : [];
       }),
     );
   const kubectlApply = async (cluster: string, content: Json) => {
@@ -275,8 +275,8 @@ describe('client-side kubectl apply', () => {
       return s.api.create(helmReleases(s.namespace), { ...manifest, metadata }, { fieldManager });
     }
     const last: unknown = JSON.parse(found.metadata.annotations?.[LAST] ?? '{}');
-    const gone = removed(dig(last, 'spec', 'values'), content);
-    const patch = { metadata: { annotations }, spec: { values: merged(content, gone) } };
+    const gone = nullRemovedKeys(dig(last, 'spec', 'values'), content);
+    const patch = { metadata: { annotations }, spec: { values: mergeDeep(content, gone) } };
     return s.api.mergePatch(releasePath(cluster), patch, { fieldManager });
   };
 
@@ -301,13 +301,13 @@ describe('client-side kubectl apply', () => {
   });
 });
 
-function merged(a: Json, b: Json): Json {
+function mergeDeep(a: Json, b: Json): Json {
   const result: Json = { ...a };
   for (const [key, value] of Object.entries(b)) {
     const mine = result[key];
     result[key] =
       typeof mine === 'object' && mine !== null && value !== null
-        ? merged(asRecord(mine, key), asRecord(value, key))
+        ? mergeDeep(asRecord(mine, key), asRecord(value, key))
         : value;
   }
   return result;
@@ -338,7 +338,7 @@ test('Argo CD keeps replacing the values: the operator rewrites them twice, name
     await s.settledWrites();
     expect(valuesWrites(s, writes)).toHaveLength(2);
     expect(await generation('argo')).toBe(before + 5);
-    expect(await requestsDuring(1500)).toEqual([]);
+    expect(await recordRequests(1500)).toEqual([]);
   } finally {
     stop.abort();
     await healing;

@@ -44,8 +44,8 @@ function start(args: readonly string[] = [], kubeconfig = sharedOperatorKubeconf
 }
 
 /** Returns the value of a series, or 0 if it is missing. */
-async function metric(process: OperatorProcess, series: string): Promise<number> {
-  const { text } = await process.ask('metrics', '/metrics');
+async function readMetric(process: OperatorProcess, series: string): Promise<number> {
+  const { text } = await process.get('metrics', '/metrics');
   const line = text.split('\n').find((each) => each.startsWith(`${series} `));
   return Number(line?.slice(series.length) ?? 0);
 }
@@ -57,8 +57,8 @@ describe('probes', () => {
     const away = { server: 'https://127.0.0.1:1', ca: api.ca, token: 'x' };
     const process = start([], await writeKubeconfig(join(folder, 'kubeconfig'), away));
     await process.waitForLog('watch interrupted');
-    expect(await process.ask('probes', '/readyz')).toEqual({ status: 503, text: 'not ready: cache\n' });
-    expect(await process.ask('probes', '/healthz')).toEqual({ status: 200, text: 'ok\n' });
+    expect(await process.get('probes', '/readyz')).toEqual({ status: 503, text: 'not ready: cache\n' });
+    expect(await process.get('probes', '/healthz')).toEqual({ status: 200, text: 'ok\n' });
     expect(await process.stop()).toEqual({ code: 0, signal: null });
     rmSync(folder, { recursive: true });
   });
@@ -66,14 +66,14 @@ describe('probes', () => {
   test('the operator is ready after its first sync', async () => {
     const process = start();
     await process.waitForLog('ready');
-    expect(await process.ask('probes', '/readyz')).toEqual({ status: 200, text: 'ok\n' });
-    expect((await process.ask('probes', '/metrics')).status).toBe(404);
-    expect((await process.ask('metrics', '/readyz')).status).toBe(404);
+    expect(await process.get('probes', '/readyz')).toEqual({ status: 200, text: 'ok\n' });
+    expect((await process.get('probes', '/metrics')).status).toBe(404);
+    expect((await process.get('metrics', '/readyz')).status).toBe(404);
   });
 
   test('an address that is already in use ends the process with an error', async () => {
     const first = start();
-    await first.ask('metrics', '/metrics');
+    await first.get('metrics', '/metrics');
     const { port } = first.log('serving').find(({ server }) => server === 'metrics')!;
     const second = start([`--metrics-bind-address=127.0.0.1:${String(port)}`]);
     expect(await second.ended).toEqual({ code: 2, signal: null });
@@ -87,10 +87,12 @@ describe('metrics and logs', () => {
     await objects.createDeployment('c', { auditPolicy: 'metadata' });
     const process = start();
     await eventually(async () =>
-      expect(await metric(process, 'audit_policy_clusters{state="Succeeded"}')).toBe(1),
+      expect(await readMetric(process, 'audit_policy_clusters{state="Succeeded"}')).toBe(1),
     );
     await api.mergePatch(configMaps(namespace, 'c-audit-policy'), { data: { policy: 'tampered' } });
-    await eventually(async () => expect(await metric(process, 'audit_policy_drift_repairs_total')).toBe(1));
+    await eventually(async () =>
+      expect(await readMetric(process, 'audit_policy_drift_repairs_total')).toBe(1),
+    );
     const version = dig(JSON.parse(readFileSync('package.json', 'utf8')), 'version');
     for (const series of [
       'audit_policy_leader',
@@ -103,8 +105,8 @@ describe('metrics and logs', () => {
       'audit_policy_watch_age_seconds{kind="customresourcedefinitions"}',
       'process_resident_memory_bytes',
     ])
-      expect([series, (await metric(process, series)) > 0]).toEqual([series, true]);
-    const { text } = await process.ask('metrics', '/metrics');
+      expect([series, (await readMetric(process, series)) > 0]).toEqual([series, true]);
+    const { text } = await process.get('metrics', '/metrics');
     expect(text).toContain('\naudit_policy_workqueue_depth{queue="clusters"} 0\n');
     expect(text).not.toContain('certificate_expiry');
     expect(text).not.toContain(namespace);

@@ -22,16 +22,16 @@ const isBad = (hash: string | undefined) => hash === 'deadly';
 const controlPlanePath = (plural: string, name: string) =>
   `/apis/controlplane.cluster.x-k8s.io/v1beta2/namespaces/${namespace}/${plural}/${name}`;
 
-function conditionsOf(object: unknown): Record<string, unknown> {
+function readConditions(object: unknown): Record<string, unknown> {
   const conditions = asArray(dig(object, 'status', 'conditions'), 'conditions');
   return Object.fromEntries(conditions.map((each) => [String(dig(each, 'type')), dig(each, 'status')]));
 }
 
-async function machinesOf(cluster: string): Promise<string[]> {
+async function listMachines(cluster: string): Promise<string[]> {
   const labelSelector = `cluster.x-k8s.io/cluster-name=${cluster},cluster.x-k8s.io/control-plane`;
   return (await api.list(machines(namespace), { labelSelector })).map(({ metadata, status }) => {
     if (metadata.deletionTimestamp !== undefined) return 'deleting';
-    return status?.nodeRef === undefined ? 'no node' : String(conditionsOf({ status }).Ready);
+    return status?.nodeRef === undefined ? 'no node' : String(readConditions({ status }).Ready);
   });
 }
 
@@ -44,12 +44,12 @@ test.each(['KubeadmControlPlane', 'RKE2ControlPlane', 'K0sControlPlane'] as cons
     await planes.step(name, { isBad });
     await planes.render(name, kind, 'two');
     await planes.step(name);
-    expect(await machinesOf(name)).toEqual(['True', 'True', 'True', 'no node']);
+    expect(await listMachines(name)).toEqual(['True', 'True', 'True', 'no node']);
     await planes.deleteNode(name, `${name}-m3`);
     await planes.step(name, { steps: 3 });
-    expect((await machinesOf(name))[0]).toBe('deleting');
+    expect((await listMachines(name))[0]).toBe('deleting');
     await planes.step(name);
-    expect(await machinesOf(name)).toEqual(['True', 'True', 'True']);
+    expect(await listMachines(name)).toEqual(['True', 'True', 'True']);
   },
 );
 
@@ -58,7 +58,7 @@ test('a paused KubeadmControlPlane does not observe its spec', async () => {
     const object = await api.get(controlPlanePath('kubeadmcontrolplanes', 'paused'));
     return {
       lag: Number(object.metadata.generation) - Number(object.status?.observedGeneration),
-      ...conditionsOf(object),
+      ...readConditions(object),
     };
   };
   await planes.create('paused', 'KubeadmControlPlane', 3, 'one');
@@ -96,7 +96,7 @@ test('a StatefulSet gets the policy after a pause only when its control plane is
   expect(await read()).toEqual(['policy-deadly.yaml', 2, 1, 1, 1]);
   await planes.step('hosted', { isBad });
   expect(await read()).toEqual(['policy-deadly.yaml', 2, 2, 1, undefined]);
-  expect(conditionsOf(await api.get(capiClusters(namespace, 'hosted')))).toMatchObject({
+  expect(readConditions(await api.get(capiClusters(namespace, 'hosted')))).toMatchObject({
     ControlPlaneAvailable: 'False',
     RemoteConnectionProbe: 'False',
   });

@@ -3,21 +3,21 @@ import { join } from 'node:path';
 import { parseAllDocuments, stringify } from 'yaml';
 import { objectPath } from '../../src/framework/kube/resources.ts';
 import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { ADMIN_USER } from '../control-plane/credentials.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../support/api.ts';
-import { clusterNode } from '../support/cluster-node.ts';
+import { buildNodeLayout } from '../support/cluster-node.ts';
 import { ControlPlanes, type ControlPlaneKind, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { deploymentManifest } from '../support/fleet.ts';
 import { type ChartServer, serveChart } from '../support/flux-charts.ts';
 import { startHelmController } from '../support/flux-controller.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { followQuickStart, type NotRun } from '../support/follow-quick-start.ts';
 import { type CrdSet, installCrdFiles, installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asRecord, asString, dig } from '../support/json.ts';
 import { startKcm } from '../support/kcm-stand-in.ts';
 import * as kinds from '../support/kinds.ts';
@@ -55,7 +55,7 @@ async function startManagement(set: CrdSet, moreCrds: string[]): Promise<void> {
     installRbac(api),
     installCrdFiles(api, [join(REPO_ROOT, 'test/crds/quick-start.yaml'), ...moreCrds]),
   ]);
-  const kubeconfig = await operatorKubeconfig(api, join(management.dir, 'operator'));
+  const kubeconfig = await writeOperatorKubeconfig(api, join(management.dir, 'operator'));
   const operator = startOperator({
     namespace: 'fleet',
     kubeconfig,
@@ -70,7 +70,7 @@ const planePath = (kind: ControlPlaneKind, name: string) =>
 
 /** Starts kube-apiserver with the files and flags of the control plane, and publishes its kubeconfig like Cluster API. */
 async function bootCluster(kind: ControlPlaneKind): Promise<void> {
-  node = await startNode(await clusterNode(api, await api.get(planePath(kind, 'edge-1'))));
+  node = await startNode(await buildNodeLayout(api, await api.get(planePath(kind, 'edge-1'))));
   cleanups.push(() => node.stop());
   await api.create(kinds.secrets('fleet'), {
     metadata: { name: 'edge-1-kubeconfig' },
@@ -138,10 +138,10 @@ describe('k0rdent', () => {
       const release = await eventually(() => api.get(kinds.helmReleases(...CLUSTER)));
       await planes.create('edge-1', KIND, 1);
       await planes.followValues('edge-1', KIND, release);
-      await fluxStandIn(api).settle(...CLUSTER);
+      await createFluxStandIn(api).settle(...CLUSTER);
       await expectRollout(kinds.auditReports(...CLUSTER), 'RollingOut');
       await bootCluster(KIND);
-      await planes.rolled('edge-1', KIND, true);
+      await planes.setRolledOut('edge-1', KIND, true);
       await expectRollout(kinds.auditReports(...CLUSTER), 'Succeeded');
     }
 
@@ -160,7 +160,7 @@ describe('Cluster API, with the real helm-controller', () => {
   let charts: ChartServer;
 
   beforeAll(async () => {
-    await startManagement('standalone', await upstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock')));
+    await startManagement('standalone', await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock')));
     const controller = await startHelmController(management);
     charts = await serveChart(CHART);
     cleanups.push(
@@ -191,7 +191,7 @@ describe('Cluster API, with the real helm-controller', () => {
       await expectPolicyInSpec('edge-1');
       await bootCluster(KIND);
       await expectRollout(kinds.auditPolicies('fleet', 'baseline'), 'RollingOut');
-      await planes.rolled('edge-1', KIND, true);
+      await planes.setRolledOut('edge-1', KIND, true);
       await expectRollout(kinds.auditPolicies('fleet', 'baseline'), 'Succeeded');
     }
 
@@ -247,14 +247,14 @@ describe('Cluster API, with the real helm-controller', () => {
     expect(await read('metadata', 'labels', 'helm.toolkit.fluxcd.io/name')).toEqual(['old', 'old']);
     expect(await read('metadata', 'generation')).toEqual([1, 1]);
 
-    await new ControlPlanes(api, 'fleet').rolled('old', KIND, true);
+    await new ControlPlanes(api, 'fleet').setRolledOut('old', KIND, true);
     await api.create(
       kinds.clusterDeployments('fleet'),
       deploymentManifest('old', { auditPolicy: 'baseline' }),
     );
     await expectPolicyInSpec('old');
     // Helm waits for the provider.
-    await new ControlPlanes(api, 'fleet').rolled('old', KIND, true);
+    await new ControlPlanes(api, 'fleet').setRolledOut('old', KIND, true);
 
     await api.delete(kinds.helmReleases('fleet', 'old'));
     await eventually(async () => expect(await api.find(kinds.helmReleases('fleet', 'old'))).toBeUndefined());

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
 import { ApiError } from '../support/api.ts';
-import { endState, renamed, type EndState } from '../support/end-state.ts';
+import { readEndState, replaceName, type EndState } from '../support/end-state.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES, deploymentManifest, policyManifest } from '../support/fleet.ts';
 import { auditPolicies, clusterDeployments, configMaps, helmReleases } from '../support/kinds.ts';
@@ -76,7 +76,7 @@ const kubernetesVersion = (version: string | null) => ({
   metadata: { annotations: { 'auditpolicy.dev/kubernetes-version': version } },
 });
 
-const clusterOf = (index: number) => `script-${String(index).padStart(4, '0')}`;
+const clusterName = (index: number) => `script-${String(index).padStart(4, '0')}`;
 
 let restarting: Promise<void> = Promise.resolve();
 function restart(): Promise<void> {
@@ -103,9 +103,9 @@ async function run(cluster: string, what: Step): Promise<unknown> {
     case 'deleteConfigMap':
       return s.api.delete(configMap);
     case 'emptyConfigMap':
-      return vandalise(cluster, configMap, { data: { policy: 'rules: []', extra: 'x' } });
+      return tamper(cluster, configMap, { data: { policy: 'rules: []', extra: 'x' } });
     case 'stripConfigMap':
-      return vandalise(cluster, configMap, { metadata: { labels: null, ownerReferences: null } });
+      return tamper(cluster, configMap, { metadata: { labels: null, ownerReferences: null } });
     case 'restartOperator':
       return restart();
   }
@@ -116,14 +116,15 @@ async function run(cluster: string, what: Step): Promise<unknown> {
  * or a missing label make it foreign for the operator. If the operator may not repair it, for example because it was paused meanwhile, this
  * function does.
  */
-async function vandalise(cluster: string, path: string, patch: object): Promise<void> {
+async function tamper(cluster: string, path: string, patch: object): Promise<void> {
   if ((await s.condition(cluster))?.reason !== 'Succeeded') return;
   const { data, metadata } = await s.api.get(path);
   const { labels } = metadata;
   await s.api.mergePatch(path, patch);
   try {
-    const isMended = async () => expect(await s.api.get(path)).toMatchObject({ data, metadata: { labels } });
-    await eventually(isMended, { timeoutMs: 5000 });
+    const isRepaired = async () =>
+      expect(await s.api.get(path)).toMatchObject({ data, metadata: { labels } });
+    await eventually(isRepaired, { timeoutMs: 5000 });
   } catch {
     await s.api.mergePatch(path, { data: { ...data, extra: null }, metadata: { labels } });
   }
@@ -135,7 +136,7 @@ function ignoreMissing(error: unknown): void {
 }
 
 /** Gives a cluster a valid policy and removes everything that holds it back, whatever its script did. */
-async function wish(cluster: string): Promise<void> {
+async function applyDesiredState(cluster: string): Promise<void> {
   const manifest = policyManifest(`${cluster}-p`, METADATA_RULES);
   const found = await s.api.find(policy(cluster, 'p'));
   if (found === undefined) await s.api.create(auditPolicies(s.namespace), manifest);
@@ -163,11 +164,11 @@ async function create(cluster: string): Promise<void> {
 const HISTORY = new Set(['generation', 'auditpolicy.dev/changes', 'auditpolicy.dev/helmrelease-before']);
 
 /** Returns the state of a cluster on the API server, without its second policy and the fields of HISTORY. */
-async function stateOf(cluster: string): Promise<unknown> {
-  const state: EndState = await endState(s.api, s.namespace, (name) =>
+async function readState(cluster: string): Promise<unknown> {
+  const state: EndState = await readEndState(s.api, s.namespace, (name) =>
     [cluster, `${cluster}-p`, `${cluster}-audit-policy`].includes(name),
   );
-  return JSON.parse(JSON.stringify(renamed(state, cluster, '<name>')), (key, value: unknown) =>
+  return JSON.parse(JSON.stringify(replaceName(state, cluster, '<name>')), (key, value: unknown) =>
     HISTORY.has(key) ? undefined : value,
   );
 }
@@ -182,18 +183,18 @@ async function runTogether(scripts: readonly Script[], from: number): Promise<st
     await s.waitFor('undisturbed-0', 'True', 'Succeeded');
     await s.waitUntilSettled('undisturbed-0');
     await s.settledWrites();
-    const expected = await stateOf('undisturbed-0');
+    const expected = await readState('undisturbed-0');
     const failures: string[] = [];
     const check = async (steps: Script, index: number) => {
-      const cluster = clusterOf(from + index);
-      const isAsExpected = async () => expect(await stateOf(cluster)).toEqual(expected);
+      const cluster = clusterName(from + index);
+      const isAsExpected = async () => expect(await readState(cluster)).toEqual(expected);
       try {
         await create(cluster);
         for (const [what, pauseMs] of steps) {
           await run(cluster, what).catch(ignoreMissing);
           await sleep(pauseMs);
         }
-        await wish(cluster);
+        await applyDesiredState(cluster);
         await eventually(isAsExpected, { intervalMs: 250 });
         // The state must also last.
         await s.writesAfterQuiet(1000);

@@ -1,22 +1,22 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../control-plane/ports.ts';
+import { findFreePorts } from '../control-plane/ports.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES, fleet, type Fleet } from '../support/fleet.ts';
-import { fluxStandIn, type RunningStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn, type RunningStandIn } from '../support/flux-stand-in.ts';
 import { installCrdFiles, installCrds } from '../support/install-crds.ts';
 import {
   OPERATOR_NAME,
   OPERATOR_NAMESPACE,
   OPERATOR_USER,
-  configObjects,
+  readConfigObjects,
   installAdmissionPolicy,
   installRbac,
-  operatorKubeconfig,
+  writeOperatorKubeconfig,
 } from '../support/install-rbac.ts';
 import { asArray, asRecord, asString, dig } from '../support/json.ts';
 import {
@@ -35,9 +35,9 @@ import { createNamespace } from '../support/namespace.ts';
 import { Program, buildProgram, type BuiltProgram } from '../support/operator-process.ts';
 import {
   describePermission,
-  grantedTo,
-  requestsOf,
-  unused,
+  listGrants,
+  parseRequests,
+  findUnused,
   type MadeRequest,
 } from '../support/permissions.ts';
 
@@ -75,9 +75,9 @@ beforeAll(async () => {
   await installCrds(api);
   await installRbac(api);
   await installAdmissionPolicy(api);
-  [webhookPort = 0] = await freePorts(1);
+  [webhookPort = 0] = await findFreePorts(1);
   await installWebhooks();
-  kubeconfig = await operatorKubeconfig(api, join(folder, 'kubeconfig'));
+  kubeconfig = await writeOperatorKubeconfig(api, join(folder, 'kubeconfig'));
   objects = fleet(api, await createNamespace(api, 'rbac'));
   flux = startFlux();
   program = buildProgram();
@@ -93,7 +93,7 @@ afterAll(async () => {
 });
 
 const startFlux = (): RunningStandIn =>
-  fluxStandIn(api).run({ namespace: objects.namespace, intervalMs: 50 });
+  createFluxStandIn(api).run({ namespace: objects.namespace, intervalMs: 50 });
 
 /**
  * Installs the webhooks of config/webhook, with a Service that leads to this machine. No policy is accepted before the webhook answers, as
@@ -106,7 +106,7 @@ async function installWebhooks(): Promise<void> {
     metadata: { name: 'audit-policy-operator-webhook' },
     spec: { type: 'ExternalName', externalName: 'localhost' },
   });
-  for (const configuration of await configObjects('webhook')) {
+  for (const configuration of await readConfigObjects('webhook')) {
     const text = JSON.stringify(configuration)
       .replaceAll('"port":443', `"port":${String(webhookPort)}`)
       .replace('"failurePolicy":"Ignore"', '"failurePolicy":"Fail"');
@@ -115,8 +115,8 @@ async function installWebhooks(): Promise<void> {
 }
 
 /** Returns the arguments of the Deployment, with some values changed for the test. */
-async function managerArgs(): Promise<string[]> {
-  const deployment = (await configObjects('manager')).find(({ kind }) => kind === 'Deployment');
+async function readManagerArgs(): Promise<string[]> {
+  const deployment = (await readConfigObjects('manager')).find(({ kind }) => kind === 'Deployment');
   const changed: Record<string, string> = {
     '--log-level': 'trace',
     '--revision-history-limit': '0',
@@ -137,7 +137,7 @@ async function managerArgs(): Promise<string[]> {
 
 async function startOperator(): Promise<void> {
   const env = { KUBECONFIG: kubeconfig, POD_NAMESPACE: OPERATOR_NAMESPACE };
-  running = new Program(program, await managerArgs(), env);
+  running = new Program(program, await readManagerArgs(), env);
 }
 
 async function stopOperator(): Promise<void> {
@@ -145,12 +145,12 @@ async function stopOperator(): Promise<void> {
   log += running?.out ?? '';
 }
 
-const requests = async (): Promise<MadeRequest[]> =>
-  requestsOf(await readFile(controlPlane.logs.audit, 'utf8'), OPERATOR_USER, OPERATOR_NAME);
+const readRequests = async (): Promise<MadeRequest[]> =>
+  parseRequests(await readFile(controlPlane.logs.audit, 'utf8'), OPERATOR_USER, OPERATOR_NAME);
 const content = async () =>
   (await api.find(configMaps(objects.namespace, 'c-audit-policy')))?.data?.policy ?? '';
 const hash = async () => dig(await objects.release('c'), 'spec', 'values', 'audit', 'policyRef', 'hash');
-const kept = async () => (await api.list(controllerRevisions(objects.namespace))).length;
+const countRevisions = async () => (await api.list(controllerRevisions(objects.namespace))).length;
 const report = () => api.find(auditReports(objects.namespace, 'c'));
 
 test('the operator deploys, edits, repairs and clears a policy with the permissions of config/rbac', async () => {
@@ -164,7 +164,7 @@ test('the operator deploys, edits, repairs and clears a policy with the permissi
 
   await objects.editPolicy('p', REQUEST_RULES);
   await eventually(async () => expect(await hash()).toBe('61d03756'));
-  await eventually(async () => expect(await kept()).toBe(1));
+  await eventually(async () => expect(await countRevisions()).toBe(1));
 
   // While a change waits, the operator repairs the deployed policy from the kept copy. The second repair increases the count of the Event.
   await api.mergePatch(helmReleases(objects.namespace, 'c'), { spec: { suspend: true } });
@@ -223,17 +223,17 @@ test('the log contains neither the token nor policy content, even at the most de
 });
 
 test('no request is forbidden, and no permission is unused, except for permissions that other tests use', async () => {
-  const permissions = grantedTo(OPERATOR_NAME, await configObjects('rbac'));
-  const made = await requests();
+  const permissions = listGrants(OPERATOR_NAME, await readConfigObjects('rbac'));
+  const made = await readRequests();
   expect(made.length).toBeGreaterThan(50);
   // control-plane-consumption.test.ts and states-rollouts.test.ts use the permissions for control planes, their nodes and halts, with the same roles.
   const elsewhere = /controlplanes|list machines|get statefulsets|patch controllerrevisions/;
-  expect(unused(permissions, made).filter((right) => !elsewhere.test(right))).toEqual([]);
+  expect(findUnused(permissions, made).filter((right) => !elsewhere.test(right))).toEqual([]);
   expect(
     made.filter(({ code }) => code === 403).map((one) => `${describePermission(one)}: ${one.message}`),
   ).toEqual([]);
   // The check would find a permission that the operator does not need.
-  expect(unused([...permissions, { verb: 'get', group: '', resource: 'nodes' }], made)).toContain(
+  expect(findUnused([...permissions, { verb: 'get', group: '', resource: 'nodes' }], made)).toContain(
     'get nodes',
   );
 });

@@ -29,7 +29,7 @@ describe('a deployed policy is kept and repaired', () => {
 });
 
 describe('a ConfigMap that KCM left behind', () => {
-  const foreign = (cluster: string, data: object, metadata: object = {}) =>
+  const createForeignConfigMap = (cluster: string, data: object, metadata: object = {}) =>
     s.api.create(configMaps(s.namespace), {
       apiVersion: 'v1',
       kind: 'ConfigMap',
@@ -39,7 +39,7 @@ describe('a ConfigMap that KCM left behind', () => {
 
   test('an edit replaces the values that KCM left behind', async () => {
     await s.fleet.createPolicy('taken-over', METADATA_RULES);
-    await foreign('kcm-edited', { policy: METADATA_YAML });
+    await createForeignConfigMap('kcm-edited', { policy: METADATA_YAML });
     await s.fleet.createRelease('kcm-edited', {
       audit: { policyRef: { name: 'kcm-edited-audit-policy', key: 'policy', hash: METADATA_HASH } },
     });

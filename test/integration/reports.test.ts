@@ -10,7 +10,7 @@ import { eventually } from '../support/eventually.ts';
 import { startFaultyScenario } from '../support/faulty-scenario.ts';
 import { deploymentManifest, policyManifest } from '../support/fleet.ts';
 import { installCrdFiles, installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asArray, dig } from '../support/json.ts';
 import { startKcm, type RunningKcm } from '../support/kcm-stand-in.ts';
 import {
@@ -21,9 +21,9 @@ import {
   crds,
   helmReleases,
 } from '../support/kinds.ts';
-import { scaledClock } from '../support/scaled-clock.ts';
+import { createScaledClock } from '../support/scaled-clock.ts';
 import { Scenario } from '../support/scenario.ts';
-import { shownOutput } from '../support/shown-commands.ts';
+import { readShownOutput } from '../support/shown-commands.ts';
 
 /** A management cluster where KCM 1.10 or newer writes the policy, and an operator with its shipped permissions. */
 let controlPlane: ControlPlane;
@@ -44,8 +44,8 @@ beforeAll(async () => {
   await installCrds(api, 'kcm');
   await installRbac(api);
   folder = await mkdtemp(join(tmpdir(), 'reports-'));
-  kubeconfig = await operatorKubeconfig(api, join(folder, 'kubeconfig'));
-  s = await Scenario.start('reports', { kubeconfig, clock: scaledClock(SPEED) }, api);
+  kubeconfig = await writeOperatorKubeconfig(api, join(folder, 'kubeconfig'));
+  s = await Scenario.start('reports', { kubeconfig, clock: createScaledClock(SPEED) }, api);
   kcm = startKcm(api, { namespace: s.namespace });
   await s.fleet.createPolicy('metadata');
 });
@@ -58,13 +58,13 @@ afterAll(async () => {
 });
 
 const path = (cluster: string) => auditReports(s.namespace, cluster);
-const agrees = (report: KubeObject | undefined) => dig(report, 'status', 'conditions', 0);
+const readFirstCondition = (report: KubeObject | undefined) => dig(report, 'status', 'conditions', 0);
 
 /** Waits until the report has this status and reason, and returns the report. */
 const expectReport = (cluster: string, status: string, reason: string, message = '') =>
   eventually(async () => {
     const report = await api.find(path(cluster));
-    expect(agrees(report)).toMatchObject({
+    expect(readFirstCondition(report)).toMatchObject({
       type: 'Agrees',
       status,
       reason,
@@ -81,12 +81,12 @@ const reads = (from = 0) =>
     .slice(from)
     .filter(({ method, isStream, path: at }) => method === 'GET' && !isStream && at.includes('/configmaps/'))
     .map(({ path: at }) => at.split('/').at(-1));
-const quiet = () => s.writesAfterQuiet(600);
+const countWritesWhenQuiet = () => s.writesAfterQuiet(600);
 
 test('without the CRD of reports: KCM delivers the policy, and the operator writes nothing', async () => {
   await s.fleet.createDeployment('c', { auditPolicy: 'metadata' });
   await eventually(async () => expect(await s.hash('c')).toBe(METADATA));
-  await quiet();
+  await countWritesWhenQuiet();
   expect(s.operator.writes).toEqual([]);
 });
 
@@ -112,7 +112,7 @@ test('the CRD is installed later: the report appears, with the name and owner of
     kubernetesVersion: '1.34',
     kubernetesVersionAssumed: true,
   });
-  await quiet();
+  await countWritesWhenQuiet();
   expect(writes()).toEqual(['create ClusterAuditReport/c']);
 });
 
@@ -135,7 +135,7 @@ test('kubectl get car shows the policy, the verdict and both hashes on one line'
     'Rolled Out',
     'Status',
   ]);
-  const shown = shownOutput('docs/operations.md', 'kubectl get clusterauditreports -n fleet');
+  const shown = readShownOutput('docs/operations.md', 'kubectl get clusterauditreports -n fleet');
   expect(shown.split('\n')[0]?.split(/ {2,}/)).toEqual(
     columns.filter((name) => !name.endsWith('(wide)')).map((name) => name.toUpperCase()),
   );
@@ -151,7 +151,7 @@ const chatter = {
 };
 
 test('unrelated updates by KCM: the operator writes nothing and reads no ConfigMap', async () => {
-  await quiet();
+  await countWritesWhenQuiet();
   const [write, read, turns] = [s.operator.writes.length, s.operator.exchanges.length, kcm.turns];
   for (let round = 0; round < 8; round += 1) {
     const flips = { ...chatter, message: String(round) };
@@ -167,7 +167,7 @@ test('unrelated updates by KCM: the operator writes nothing and reads no ConfigM
     });
     await new Promise((resolve) => setTimeout(resolve, 150));
   }
-  await quiet();
+  await countWritesWhenQuiet();
   expect(kcm.turns).toBeGreaterThan(turns + 4);
   expect(writes(write)).toEqual([]);
   expect(reads(read)).toEqual([]);
@@ -175,7 +175,7 @@ test('unrelated updates by KCM: the operator writes nothing and reads no ConfigM
 
 test('a cluster names another policy: KCM delivers it, and the operator only updates the report', async () => {
   await s.fleet.createPolicy('request', [{ level: 'Request' }]);
-  await quiet();
+  await countWritesWhenQuiet();
   const from = s.operator.writes.length;
   const startedAt = performance.now();
   await s.fleet.setReference('c', 'request');
@@ -183,7 +183,7 @@ test('a cluster names another policy: KCM delivers it, and the operator only upd
   const tookMs = performance.now() - startedAt;
   expect(dig(report, 'status', 'written', 'hash')).toBe(dig(report, 'status', 'wanted', 'hash'));
   expect(report.status?.observedGeneration).toBe(report.metadata.generation);
-  await quiet();
+  await countWritesWhenQuiet();
   const reported = writes(from);
   expect(new Set(reported)).toEqual(new Set(['mergePatch ClusterAuditReport/c']));
   // The operator reports simultaneous writes of KCM together. On a busy machine, the writes may be further apart.
@@ -204,7 +204,7 @@ test('a policy that kube-apiserver 1.34 does not support: the report names the v
   await s.fleet.createPolicy('any-group', [{ level: 'Metadata', resources: [{ group: '*' }] }]);
   await s.fleet.setReference('c', 'any-group');
   const report = await expectReport('c', 'False', 'PolicyUnfit', 'KCM has written it');
-  expect(dig(agrees(report), 'message')).toContain('not supported by kube-apiserver 1.34');
+  expect(dig(readFirstCondition(report), 'message')).toContain('not supported by kube-apiserver 1.34');
   expect(dig(report, 'status', 'kubernetesVersion')).toBe('1.34');
   await kcm.stop();
   kcm = startKcm(api, { namespace: s.namespace, k8sVersion: 'v1.36.1+k0s.0' });
@@ -234,7 +234,8 @@ test('another writer changes or deletes the ConfigMap: the next refresh corrects
     const other = startKcm(api, { namespace: own.namespace });
     await own.fleet.createPolicy('metadata');
     await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
-    const reason = async () => dig(agrees(await api.find(auditReports(own.namespace, 'c'))), 'reason');
+    const reason = async () =>
+      dig(readFirstCondition(await api.find(auditReports(own.namespace, 'c'))), 'reason');
     await eventually(async () => expect(await reason()).toBe('Succeeded'));
     await other.stop();
     const from = await own.settledWrites();
@@ -256,7 +257,7 @@ test('another writer changes or deletes the ConfigMap: the next refresh corrects
 
 test('an administrator fakes or deletes a report: the operator restores it with one write', async () => {
   await expectReport('c', 'True', 'Succeeded');
-  await quiet();
+  await countWritesWhenQuiet();
   const from = s.operator.writes.length;
   await api.mergePatch(path('c'), {
     metadata: { ownerReferences: null, annotations: { mine: 'stays' } },
@@ -272,16 +273,16 @@ test('an administrator fakes or deletes a report: the operator restores it with 
     'auditpolicy.dev/changes': expect.any(String) as string,
   });
   expect(dig(report, 'status', 'written', 'hash')).toBe(dig(report, 'status', 'wanted', 'hash'));
-  await quiet();
+  await countWritesWhenQuiet();
   expect(writes(from)).toHaveLength(1);
   await api.delete(path('c'));
   await expectReport('c', 'True', 'Succeeded');
-  await quiet();
+  await countWritesWhenQuiet();
   expect(writes(from)).toHaveLength(2);
 });
 
 test('after a restart, the operator writes nothing while the report is up to date', async () => {
-  await quiet();
+  await countWritesWhenQuiet();
   await s.restartOperator();
   await new Promise((resolve) => setTimeout(resolve, 1500));
   expect(writes()).toEqual([]);

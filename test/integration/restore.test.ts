@@ -11,9 +11,9 @@ import { apiFromKubeconfig, type Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { configMaps, leases } from '../support/kinds.ts';
-import { scaledClock } from '../support/scaled-clock.ts';
+import { createScaledClock } from '../support/scaled-clock.ts';
 import { Scenario } from '../support/scenario.ts';
 
 const METADATA = 'da099788';
@@ -26,7 +26,7 @@ let controlPlane: ControlPlane;
 let folder: string;
 let api: Api;
 let s: Scenario;
-let elector: ReturnType<typeof lead>;
+let elector: ReturnType<typeof startLeader>;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'audit-policy-restore-'));
@@ -46,7 +46,7 @@ afterAll(async () => {
 });
 
 /** Holds a Lease until the test ends. */
-function lead(): { stop: () => Promise<void> } {
+function startLeader(): { stop: () => Promise<void> } {
   const connection = loadConnection({ path: controlPlane.kubeconfig, env: {} });
   const wire = { clock: systemClock, random: Math.random };
   const transport = new HttpTransport({ ...wire, connection, userAgent: 'test' });
@@ -70,7 +70,7 @@ function lead(): { stop: () => Promise<void> } {
   };
 }
 
-const leaseVersion = async () =>
+const readLeaseVersion = async () =>
   Number((await api.get(leases('default', 'leader'))).metadata.resourceVersion);
 
 test.each([
@@ -79,10 +79,10 @@ test.each([
 ])(
   'etcd is restored %s: the operator delivers new edits, and the leader renews its Lease',
   async (_, bumpRevision) => {
-    elector = lead();
-    const kubeconfig = await operatorKubeconfig(api, join(folder, 'operator'));
+    elector = startLeader();
+    const kubeconfig = await writeOperatorKubeconfig(api, join(folder, 'operator'));
     const server = await apiFromKubeconfig(controlPlane.kubeconfig);
-    s = await Scenario.start('restore', { kubeconfig, clock: scaledClock(10) }, server);
+    s = await Scenario.start('restore', { kubeconfig, clock: createScaledClock(10) }, server);
     for (const [cluster, policy] of [
       ['c', 'p'],
       ['d', 'q'],
@@ -115,7 +115,7 @@ test.each([
     });
     await s.waitFor('c', 'True', 'Succeeded', REQUEST);
     await s.waitFor('d', 'True', 'Succeeded', last);
-    const renewed = await leaseVersion();
-    await eventually(async () => expect(await leaseVersion()).not.toBe(renewed));
+    const renewed = await readLeaseVersion();
+    await eventually(async () => expect(await readLeaseVersion()).not.toBe(renewed));
   },
 );

@@ -6,10 +6,10 @@ import { ControlPlanes } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { configObjects, installObjects, operatorKubeconfig } from '../support/install-rbac.ts';
+import { readConfigObjects, installObjects, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { dig } from '../support/json.ts';
 import { auditPolicies, capiClusters, clusterDeployments } from '../support/kinds.ts';
-import { OperatorProcess, releasedProgram } from '../support/operator-process.ts';
+import { OperatorProcess, unpackReleasedProgram } from '../support/operator-process.ts';
 import { readDocuments } from '../support/read-documents.ts';
 import { Scenario } from '../support/scenario.ts';
 import { TimeLapse } from '../support/time-lapse.ts';
@@ -35,10 +35,13 @@ beforeAll(async () => {
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
   await installCrds(api);
   // The API server must never have the current roles. It would still grant their permissions for some time after the test replaces them.
-  const objects = [...(await configObjects('rbac')), ...(await readDocuments(join(RELEASED, 'role.yaml')))];
-  const byName = new Map(objects.map((object) => [`${String(object.kind)}/${nameOf(object)}`, object]));
+  const objects = [
+    ...(await readConfigObjects('rbac')),
+    ...(await readDocuments(join(RELEASED, 'role.yaml'))),
+  ];
+  const byName = new Map(objects.map((object) => [`${String(object.kind)}/${getName(object)}`, object]));
   await installObjects(api, [...byName.values()]);
-  kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, 'operator'));
+  kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator'));
   s = await Scenario.start(
     'rollback',
     { kubeconfig, clock: time.clock, settings: { pollIntervalMs: 300 } },
@@ -50,7 +53,7 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-const nameOf = (object: unknown) => String(dig(object, 'metadata', 'name'));
+const getName = (object: unknown) => String(dig(object, 'metadata', 'name'));
 
 const annotate = (path: string, name: string, value: string | null) =>
   api.mergePatch(path, { metadata: { annotations: { [`auditpolicy.dev/${name}`]: value } } });
@@ -78,8 +81,8 @@ test('no permission to annotate ControllerRevisions: a failed rollout is reporte
   await s.waitForHash('broken', REQUEST);
   const planes = new ControlPlanes(api, s.namespace);
   await planes.create('broken', 'OtherControlPlane');
-  await planes.down('broken');
-  await time.until(s, 'broken', 'RolloutFailed');
+  await planes.takeDown('broken');
+  await time.skipUntil(s, 'broken', 'RolloutFailed');
   await s.waitFor('broken', 'False', 'RolloutFailed', 'cannot patch resource "controllerrevisions"');
   await s.fleet.editPolicy('breaking', METADATA_RULES);
   await s.waitForHash('broken', METADATA);
@@ -102,7 +105,7 @@ test('after a rollback, the older release changes no paused cluster, and Hold st
 
   for (const name of ['p', 'other']) await annotate(auditPolicies(s.namespace, name), 'propagation', 'Hold');
   for (const name of clusters) await annotate(clusterDeployments(s.namespace, name), 'paused', 'true');
-  const program = releasedProgram('0.1.0-first');
+  const program = unpackReleasedProgram('0.1.0-first');
   const released = new OperatorProcess(program, kubeconfig, s.namespace);
   try {
     for (const name of clusters) await s.waitFor(name, 'False', 'Paused');

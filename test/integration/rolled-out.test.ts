@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { Metrics } from '../../src/framework/observability/metrics.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
-import { parsed, rowsOf, runOn } from '../support/cli.ts';
+import { parseOutput, parseTable, runOn } from '../support/cli.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 import { installCrdFiles, installCrds, type CrdSet } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { startKcm, type RunningKcm } from '../support/kcm-stand-in.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { runPrintedCommand } from '../support/printed-command.ts';
@@ -33,7 +33,7 @@ async function start(crds: CrdSet): Promise<void> {
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);
   await Promise.all([installCrds(api, crds), installControlPlaneCrds(api), installRbac(api)]);
   await installCrdFiles(api, ['config/crd/auditpolicy.dev_clusterauditreports.yaml']);
-  const kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, 'operator'));
+  const kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator'));
   metrics = new Metrics('test');
   s = await Scenario.start('shops', { kubeconfig, metrics, countIntervalMs: 300, settings: POLL }, api);
   planes = new ControlPlanes(api, s.namespace);
@@ -56,11 +56,11 @@ async function kubectl(...args: string[]): Promise<{ isOk: boolean; out: string 
 
 /** Waits until `kubectl get` shows these cells, without `-o wide`. */
 const expectRows = (kind: string, rows: object[]) =>
-  eventually(async () => expect(rowsOf((await kubectl('get', kind)).out)).toMatchObject(rows), {
+  eventually(async () => expect(parseTable((await kubectl('get', kind)).out)).toMatchObject(rows), {
     intervalMs: 200,
   });
 
-const waitsFor = async (object: string, condition: string) =>
+const kubectlWait = async (object: string, condition: string) =>
   (await kubectl('wait', object, `--for=condition=${condition}`, '--timeout=0')).isOk;
 
 /** Returns the states that the metric counts. */
@@ -73,7 +73,7 @@ async function status(): Promise<{ code: number; states: string[] }> {
   const ended = await runOn(controlPlane.kubeconfig, ['status', '-n', s.namespace, '-o', 'json']);
   return {
     code: ended.code,
-    states: (parsed(ended).clusters as { state: string }[]).map(({ state }) => state),
+    states: (parseOutput(ended).clusters as { state: string }[]).map(({ state }) => state),
   };
 }
 
@@ -94,7 +94,7 @@ async function breakCanary(): Promise<void> {
 /** Replaces the dead node, once the provider has the good revision again. */
 async function repairCanary(): Promise<void> {
   await render('shop-1', GOOD);
-  await planes.rolled('shop-1', KIND, true);
+  await planes.setRolledOut('shop-1', KIND, true);
 }
 
 describe('without KCM', () => {
@@ -113,14 +113,14 @@ describe('without KCM', () => {
 
   test('a finished rollout is True', async () => {
     await expectRows('cap', [{ 'ROLLED OUT': 'True', STATUS: `Running ${GOOD} on 3 clusters` }]);
-    expect(await waitsFor('cap/shops', 'RolledOut')).toBe(true);
+    expect(await kubectlWait('cap/shops', 'RolledOut')).toBe(true);
     expect(await status()).toEqual({ code: 0, states: ['InPlace', 'InPlace', 'InPlace'] });
     await s.pauseFlux();
   });
 
   test('a wait right after an edit does not see the previous success', async () => {
     await s.fleet.editPolicy('shops', REQUEST_RULES);
-    expect(await waitsFor('cap/shops', 'RolledOut')).toBe(false);
+    expect(await kubectlWait('cap/shops', 'RolledOut')).toBe(false);
     await expectRows('cap', [
       { 'ROLLED OUT': 'Unknown', STATUS: `Rolling out ${BAD}: 0 of 3 clusters updated` },
     ]);
@@ -134,9 +134,9 @@ describe('without KCM', () => {
       'clusterdeployments',
       ['RolloutFailed', 'ChangeHalted', 'ChangeHalted'].map((STATUS) => ({ 'AUDIT READY': 'False', STATUS })),
     );
-    expect(await waitsFor('cap/shops', 'RolledOut')).toBe(false);
-    expect(await waitsFor('cap/shops', 'RolledOut=false')).toBe(true);
-    expect(await waitsFor('cap/shops', 'Ready')).toBe(true);
+    expect(await kubectlWait('cap/shops', 'RolledOut')).toBe(false);
+    expect(await kubectlWait('cap/shops', 'RolledOut=false')).toBe(true);
+    expect(await kubectlWait('cap/shops', 'Ready')).toBe(true);
     await eventually(async () =>
       expect((await kubectl('describe', 'cap/shops')).out).toMatch(
         new RegExp(`Warning +ChangeHalted .* ${message}`),
@@ -204,7 +204,7 @@ describe('beside KCM', () => {
       'car',
       CLUSTERS.map((NAME) => ({ NAME, 'ROLLED OUT': 'True', STATUS: 'Succeeded' })),
     );
-    expect(await waitsFor('car/shop-1', 'RolledOut')).toBe(true);
+    expect(await kubectlWait('car/shop-1', 'RolledOut')).toBe(true);
     expect(await status()).toEqual({ code: 0, states: ['InPlace', 'InPlace', 'InPlace'] });
     await s.pauseFlux();
   });
@@ -214,8 +214,8 @@ describe('beside KCM', () => {
     await expectCanary({ POLICY: 'bad', 'ROLLED OUT': 'Unknown', STATUS: 'RollingOut' });
     await breakCanary();
     await expectCanary({ AGREES: 'True', 'ROLLED OUT': 'False', STATUS: 'RolloutFailed' });
-    expect(await waitsFor('car/shop-1', 'RolledOut')).toBe(false);
-    expect(await waitsFor('car/shop-2', 'RolledOut')).toBe(true);
+    expect(await kubectlWait('car/shop-1', 'RolledOut')).toBe(false);
+    expect(await kubectlWait('car/shop-2', 'RolledOut')).toBe(true);
     expect((await kubectl('describe', 'car/shop-1')).out).toMatch(
       /Policy "bad" \(hash 61d03756\): the rollout has failed.*\n +Reason: +RolloutFailed\n +Status: +False\n +Type: +RolledOut/,
     );

@@ -6,12 +6,12 @@ import { eventually } from '../support/eventually.ts';
 import { CONFIG_MAPS } from '../../src/api/kinds.ts';
 import {
   createTestClient,
-  inPagesOf,
+  withPageSize,
   startReflector,
   stopReflectors,
   type TestClient,
 } from '../support/kube-client.ts';
-import { scaledClock } from '../support/scaled-clock.ts';
+import { createScaledClock } from '../support/scaled-clock.ts';
 
 const compactionMs = 1000;
 const extraArgs = [`--etcd-compaction-interval=${compactionMs / 1000}s`];
@@ -52,7 +52,7 @@ describe('a reflector whose API server goes away', () => {
     const { changes, failures, reflector, store, synced } = startReflector({
       listWatcher,
       // The back-off after the crash takes a tenth of its usual time.
-      clock: scaledClock(10),
+      clock: createScaledClock(10),
     });
     await reflector.ready;
     const names = (): string[] =>
@@ -95,7 +95,7 @@ describe('a reflector whose API server goes away', () => {
   test('reads by lists where WatchList is switched off', async () => {
     await controlPlane.restartApiserver({ extraArgs: ['--feature-gates=WatchList=false'] });
     const { failures, reflector, store, synced } = startReflector({
-      listWatcher: inPagesOf(3, one.client.listWatcher(CONFIG_MAPS, { namespace })),
+      listWatcher: withPageSize(3, one.client.listWatcher(CONFIG_MAPS, { namespace })),
     });
     await reflector.ready;
     expect(synced).toMatchObject([{ by: 'list' }]);

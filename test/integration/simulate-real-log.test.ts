@@ -1,25 +1,30 @@
 import { explainMissingBody } from '../../src/analysis/recorded-bodies.ts';
 import type { AuditPolicy } from '../../src/policy/types.ts';
 import type { RuleResult, Simulation, Unknown } from '../../src/logs/simulate/model/result.ts';
-import { differences } from '../support/audit-log/differences.ts';
-import { masked } from '../support/audit-log/mask.ts';
+import { diffEvents } from '../support/audit-log/differences.ts';
+import { maskLine } from '../support/audit-log/mask.ts';
 import {
   BODIES,
-  comparedPolicies,
+  loadComparedPolicies,
   ENDS,
   EVERYTHING,
   USUAL_RECORDING,
 } from '../support/audit-log/policies.ts';
 import { recordDay } from '../support/audit-log/record.ts';
 import {
-  rulesOf,
+  indexRules,
   simulate,
-  simulatedVolumes,
-  volumesOf,
+  sumSimulatedVolumes,
+  sumVolumes,
   type Volumes,
 } from '../support/audit-log/simulate.ts';
 import { asRecord, dig } from '../support/json.ts';
-import { filtered, simulatedFrom, writtenIn, type WrittenEvent } from '../support/audit-log/written.ts';
+import {
+  filterLines,
+  simulateEvents,
+  readWrittenEvents,
+  type WrittenEvent,
+} from '../support/audit-log/written.ts';
 
 /**
  * Steps whose last event kube-apiserver cannot write from level Request on. The event would contain the patch, which is no JSON, so the
@@ -36,7 +41,7 @@ const NO_OBJECT = {
   name: '',
 };
 
-const policies = await comparedPolicies();
+const policies = await loadComparedPolicies();
 /** Policies to record. Each needs its own API server, so only `npm run test:long -- --only audit-logs` takes them all. */
 const recorded = process.env.AUDIT_POLICY_TEST_RECORDINGS === 'all' ? policies : policies.slice(-2);
 let steps: ReadonlyMap<string, { title: string; status: number }>;
@@ -47,7 +52,7 @@ let everything: readonly string[];
 beforeAll(async () => {
   const day = await recordDay(EVERYTHING);
   ({ steps, unwritten } = day);
-  everything = day.lines.map(masked);
+  everything = day.lines.map(maskLine);
 });
 
 test('the recording has the expected status, stages and events of its steps', () => {
@@ -57,7 +62,7 @@ test('the recording has the expected status, stages and events of its steps', ()
     return expected !== undefined && expected !== String(status);
   });
   expect(odd).toEqual([]);
-  const events = writtenIn(everything, EVERYTHING);
+  const events = readWrittenEvents(everything, EVERYTHING);
   expect([...new Set(events.map(({ event }) => event.stage))].sort()).toEqual([
     'RequestReceived',
     'ResponseComplete',
@@ -68,12 +73,14 @@ test('the recording has the expected status, stages and events of its steps', ()
   const answered = new Set(
     events.filter(({ event }) => event.stage !== 'RequestReceived').map(({ event }) => event.userAgent),
   );
-  expect(events.filter(({ event }) => !answered.has(event.userAgent)).map(titleOf)).toEqual(LOST_WITH_BODIES);
+  expect(events.filter(({ event }) => !answered.has(event.userAgent)).map(getStepTitle)).toEqual(
+    LOST_WITH_BODIES,
+  );
   expect(unwritten).toBe(LOST_WITH_BODIES.length);
 });
 
 test('every event of a request is parsed into the request that the audit rules saw', () => {
-  const events = writtenIn(everything, EVERYTHING);
+  const events = readWrittenEvents(everything, EVERYTHING);
   // At this stage, nothing has completed the objectRef yet. So it is what the audit rules of the API server have seen.
   for (const { event, request } of events.filter(({ event }) => event.stage === 'RequestReceived')) {
     const isResourceRequest = event.objectRef !== undefined;
@@ -91,14 +98,14 @@ test('every event of a request is parsed into the request that the audit rules s
 });
 
 test('no level records a body of a stream or a URL, unless the request fails', () => {
-  const events = writtenIn(everything, EVERYTHING).filter(
+  const events = readWrittenEvents(everything, EVERYTHING).filter(
     ({ event }) => Number(dig(event, 'responseStatus', 'code') ?? 0) < 400,
   );
   const [without = [], others = []] = [true, false].map((isExpected) =>
     events.filter(({ request }) => (explainMissingBody(request) !== undefined) === isExpected),
   );
   const hasBody = ({ requestBody, responseBody }: WrittenEvent) => requestBody + responseBody > 0;
-  expect(without.filter(hasBody).map(titleOf)).toEqual([]);
+  expect(without.filter(hasBody).map(getStepTitle)).toEqual([]);
   const streams = without.filter(({ request }) => request.isResourceRequest);
   expect([...new Set(streams.map(({ request }) => request.subresource || request.verb))].sort()).toEqual([
     'attach',
@@ -113,23 +120,25 @@ test('no level records a body of a stream or a URL, unless the request fails', (
 
 test.each(recorded)('%s: event for event, what a real kube-apiserver writes', async (_, policy) => {
   const { lines } = await recordDay(policy);
-  const real = writtenIn(lines.map(masked), policy);
+  const real = readWrittenEvents(lines.map(maskLine), policy);
   const lost = real.filter((event) => isLost(event) && event.event.stage === 'ResponseComplete');
   const comparable = real.filter((event) => !lost.includes(event));
 
-  expect(lost.map(titleOf)).toEqual(lostButWrittenBy(policy));
-  expect(differences(simulatedFrom(everything, policy), comparable)).toEqual([]);
-  expect(differences(writtenIn(filtered(everything, policy), policy), comparable)).toEqual([]);
+  expect(lost.map(getStepTitle)).toEqual(findLostEvents(policy));
+  expect(diffEvents(simulateEvents(everything, policy), comparable)).toEqual([]);
+  expect(diffEvents(readWrittenEvents(filterLines(everything, policy), policy), comparable)).toEqual([]);
   const simulation = await simulate(policy, everything, EVERYTHING);
-  expect(simulatedVolumes(simulation)).toEqual(volumesOf(comparable));
+  expect(sumSimulatedVolumes(simulation)).toEqual(sumVolumes(comparable));
   expect(simulation.policies[0]?.estimated.events).toBe(0);
-  expect(requestsIn(simulation)).toEqual(requestsOf(policy));
+  expect(countSimulatedRequests(simulation)).toEqual(countLoggedRequests(policy));
   expect(simulation.log).toMatchObject({ duplicates: 0, foreign: 0, recordedWith: { disagreeing: 0 } });
   // This log has less than the full recording. A simulation of other policies over it must still claim nothing false.
   for (const other of [BODIES, ENDS]) {
-    const narrow = await simulate(other, withoutLost(lines.map(masked)), policy);
-    const truth = volumesOf(simulatedFrom(withoutLost(everything), other));
-    expect(falseClaims(rulesOf(narrow), truth, ['unrecorded', 'stages', 'managed-fields'])).toEqual([]);
+    const narrow = await simulate(other, withoutLost(lines.map(maskLine)), policy);
+    const truth = sumVolumes(simulateEvents(withoutLost(everything), other));
+    expect(findFalseClaims(indexRules(narrow), truth, ['unrecorded', 'stages', 'managed-fields'])).toEqual(
+      [],
+    );
   }
   // A policy that writes almost nothing would prove nothing.
   expect(comparable.length).toBeGreaterThan(50);
@@ -139,25 +148,25 @@ describe('over a recording that lacks a stage and most bodies', () => {
   let usual: readonly string[];
   beforeAll(async () => {
     const { lines } = await recordDay(USUAL_RECORDING);
-    usual = withoutLost(lines.map(masked));
+    usual = withoutLost(lines.map(maskLine));
   });
 
   test.each([...policies, ['everything', EVERYTHING], ['bodies of some', BODIES]] as [string, AuditPolicy][])(
     '%s: the simulation makes no false claim about events and bodies',
     async (_, policy) => {
-      const truth = volumesOf(simulatedFrom(withoutLost(everything), policy));
-      const told = rulesOf(await simulate(policy, usual, USUAL_RECORDING));
-      const untold = rulesOf(await simulate(policy, usual));
-      expect(falseClaims(told, truth)).toEqual([]);
-      expect(falseClaims(untold, truth, ['recorder'])).toEqual([]);
+      const truth = sumVolumes(simulateEvents(withoutLost(everything), policy));
+      const told = indexRules(await simulate(policy, usual, USUAL_RECORDING));
+      const untold = indexRules(await simulate(policy, usual));
+      expect(findFalseClaims(told, truth)).toEqual([]);
+      expect(findFalseClaims(untold, truth, ['recorder'])).toEqual([]);
       const reached = [...untold.values()].filter(({ isDead }) => !isDead);
       expect(reached.every(({ unknown }) => unknown.some(({ reason }) => reason === 'recorder'))).toBe(true);
     },
   );
 
   test('missing bodies are estimated from recorded ones: the total is within 5% of the real size', async () => {
-    const rules = rulesOf(await simulate(BODIES, usual, USUAL_RECORDING));
-    const truth = volumesOf(simulatedFrom(withoutLost(everything), BODIES));
+    const rules = indexRules(await simulate(BODIES, usual, USUAL_RECORDING));
+    const truth = sumVolumes(simulateEvents(withoutLost(everything), BODIES));
     for (const number of [1, 3]) {
       const { written, estimated, unknown } = rules.get(number)!;
       expect(unknown.map(({ reason }) => reason)).not.toContain('bodies');
@@ -173,7 +182,7 @@ describe('over a recording that lacks a stage and most bodies', () => {
  * Returns the results of a simulation with estimates that contradict the known truth.
  * @param open reasons for unknown figures; where the simulation gives one of them, figures may be too low
  */
-function falseClaims(
+function findFalseClaims(
   rules: ReadonlyMap<number, RuleResult>,
   truth: Volumes,
   open: readonly Unknown['reason'][] = [],
@@ -200,23 +209,25 @@ function falseClaims(
   });
 }
 
-function titleOf({ event }: WrittenEvent): string {
+function getStepTitle({ event }: WrittenEvent): string {
   return steps.get(String(event.userAgent))?.title ?? '';
 }
 
 function isLost(event: WrittenEvent): boolean {
-  return LOST_WITH_BODIES.includes(titleOf(event));
+  return LOST_WITH_BODIES.includes(getStepTitle(event));
 }
 
 /** Returns how many requests each rule decides, by the simulation. */
-function requestsIn(simulation: Simulation): Record<number, number> {
-  const rules = [...rulesOf(simulation)].filter(([, { requests }]) => requests > 0);
+function countSimulatedRequests(simulation: Simulation): Record<number, number> {
+  const rules = [...indexRules(simulation)].filter(([, { requests }]) => requests > 0);
   return Object.fromEntries(rules.map(([number, { requests }]) => [number, requests]));
 }
 
 /** Returns how many requests each rule decides, by the recording. Requests without an end do not count. */
-function requestsOf(policy: AuditPolicy): Record<number, number> {
-  const ended = writtenIn(everything, policy).filter(({ event }) => event.stage !== 'RequestReceived');
+function countLoggedRequests(policy: AuditPolicy): Record<number, number> {
+  const ended = readWrittenEvents(everything, policy).filter(
+    ({ event }) => event.stage !== 'RequestReceived',
+  );
   const byRule = Map.groupBy(ended, ({ decision }) => decision.rule + 1);
   return Object.fromEntries(
     [...byRule].map(([number, of]) => [number, new Set(of.map(({ event }) => event.userAgent)).size]),
@@ -224,16 +235,16 @@ function requestsOf(policy: AuditPolicy): Record<number, number> {
 }
 
 function withoutLost(lines: readonly string[]): string[] {
-  const events = writtenIn(lines, EVERYTHING);
+  const events = readWrittenEvents(lines, EVERYTHING);
   return lines.filter((_, index) => !isLost(events[index]!));
 }
 
 /** Returns the titles of the lost steps that this policy does write. At Metadata the event has no patch, so it is not lost. */
-function lostButWrittenBy(policy: AuditPolicy): string[] {
-  return writtenIn(everything, policy)
+function findLostEvents(policy: AuditPolicy): string[] {
+  return readWrittenEvents(everything, policy)
     .filter(isLost)
     .filter(({ decision: { level, omitStages } }) => {
       return level === 'Metadata' && !omitStages.includes('ResponseComplete');
     })
-    .map(titleOf);
+    .map(getStepTitle);
 }

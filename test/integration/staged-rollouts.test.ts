@@ -2,18 +2,18 @@ import { readFileSync } from 'node:fs';
 import { cp, readdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
-import { kustomizeBuild, pathOf, type Manifest } from '../support/chart.ts';
+import { kustomizeBuild, manifestPath, type Manifest } from '../support/chart.ts';
 import { installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts';
 import { evaluateHealth } from '../support/flux-health.ts';
 import { isSettled } from '../support/flux-status.ts';
 import { installCrdFiles, installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asArray, asString, dig } from '../support/json.ts';
 import { startKcm, type RunningKcm } from '../support/kcm-stand-in.ts';
 import { auditPolicies, auditReports, helmReleases, namespaces } from '../support/kinds.ts';
@@ -55,15 +55,15 @@ describe('beside KCM', () => {
       installRbac(api),
       installCrdFiles(api, [
         join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml'),
-        ...(await upstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock'))),
+        ...(await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock'))),
       ]),
     ]);
     for (const name of ['fleet', 'flux-system'])
       await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
-    const kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, 'operator'));
+    const kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator'));
     s = Scenario.adopt(api, 'fleet', { kubeconfig, settings: POLL });
     kcm = startKcm(api, { namespace: 'fleet' });
-    for (const name of CLUSTERS) await steps.planesOf(s).create(name, KIND, 3);
+    for (const name of CLUSTERS) await steps.getControlPlanes(s).create(name, KIND, 3);
     repository = join(controlPlane.dir, 'repository');
     await cp(EXAMPLE, repository, { recursive: true });
   });
@@ -79,7 +79,7 @@ describe('beside KCM', () => {
 
   /** Simulates helm-controller and the provider for all changed values. A node with the bad revision dies. */
   async function rollNodes(): Promise<void> {
-    const planes = steps.planesOf(s);
+    const planes = steps.getControlPlanes(s);
     for (const release of await s.api.list(helmReleases('fleet'))) {
       const { name } = release.metadata;
       if (isSettled(release)) continue;
@@ -88,7 +88,7 @@ describe('beside KCM', () => {
       await s.flux.settle('fleet', name);
       await (hash === BAD
         ? planes.step(name, { isBad: (each) => each === BAD })
-        : planes.rolled(name, KIND, true));
+        : planes.setRolledOut(name, KIND, true));
     }
   }
 
@@ -117,7 +117,7 @@ describe('beside KCM', () => {
         force: true,
         fieldValidation: 'Strict',
       } as const;
-      for (const object of objects) await s.api.apply(pathOf(object), object, options);
+      for (const object of objects) await s.api.apply(manifestPath(object), object, options);
     }
 
     const build = (folder: string) => kustomizeBuild(relative(REPO_ROOT, folder));
@@ -153,7 +153,7 @@ describe('beside KCM', () => {
           const { namespace, name, ...type } = check as Record<string, string>;
           return evaluateHealth(
             wave?.spec,
-            await s.api.get(pathOf({ ...type, metadata: { namespace, name } })),
+            await s.api.get(manifestPath({ ...type, metadata: { namespace, name } })),
           );
         }),
       );
@@ -265,7 +265,7 @@ describe('beside KCM', () => {
     test('with the list of docs/minimum.md, a cluster without a report gets its first policy', async () => {
       await s.fleet.createPolicy('baseline');
       for (const name of ['unaudited', 'opted-out']) {
-        await steps.planesOf(s).create(name, KIND, 3);
+        await steps.getControlPlanes(s).create(name, KIND, 3);
         await s.fleet.createDeployment(name);
       }
       await steps.annotate(s, 'opted-out', 'default', 'false');
@@ -295,7 +295,7 @@ describe('without KCM', () => {
     expect(await check()).toBe('InProgress');
     await s.waitForHash('c', BAD);
     await steps.apply(s, 'c', BAD);
-    await steps.planesOf(s).step('c', { isBad: (hash) => hash === BAD });
+    await steps.getControlPlanes(s).step('c', { isBad: (hash) => hash === BAD });
     await s.restartOperator({ settings: { ...POLL, rollDeadlineMs: 300 } });
     await eventually(async () => expect(await check()).toBe('Failed'));
   });

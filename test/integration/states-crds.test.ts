@@ -4,7 +4,7 @@ import { CLUSTERS, RELEASES, removeKinds } from '../states/rows/definitions.ts';
 import { Stage } from '../states/stage.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { scaledClock } from '../support/scaled-clock.ts';
+import { createScaledClock } from '../support/scaled-clock.ts';
 
 /** An API server whose CRDs come and go. The operator asks ever more rarely for kinds that are not served, so its clock runs faster. */
 let controlPlane: ControlPlane;
@@ -20,7 +20,11 @@ describeStage(
     return await Stage.start('crds', {
       api,
       // Without Flux no rollout ends. The long deadline keeps rollouts from failing in the minutes that the test takes.
-      operator: { kubeconfig, clock: scaledClock(20), settings: { rollDeadlineMs: 7 * 24 * 3_600_000 } },
+      operator: {
+        kubeconfig,
+        clock: createScaledClock(20),
+        settings: { rollDeadlineMs: 7 * 24 * 3_600_000 },
+      },
       isWithoutFlux: true,
     });
   },

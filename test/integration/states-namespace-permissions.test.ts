@@ -7,7 +7,7 @@ import { Stage } from '../states/stage.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
 import { installControlPlaneCrds } from '../support/control-planes.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asArray, asRecord } from '../support/json.ts';
 import { clusterRoleBindings, clusterRoles, roleBindings } from '../support/kinds.ts';
 
@@ -27,11 +27,11 @@ describeStage(
     await installCrds(api);
     await installControlPlaneCrds(api);
     await installRbac(api);
-    await takePermissions(api);
+    await revokePermissions(api);
     return await Stage.start('whole', {
       api,
-      operator: { kubeconfig: await operatorKubeconfig(api, join(folder, 'operator')) },
-      prepareNamespace: (namespace) => givePermissions(api, namespace),
+      operator: { kubeconfig: await writeOperatorKubeconfig(api, join(folder, 'operator')) },
+      prepareNamespace: (namespace) => grantPermissions(api, namespace),
     });
   },
   async () => {
@@ -45,7 +45,7 @@ const RBAC = 'rbac.authorization.k8s.io';
 const OPERATOR = { kind: 'ServiceAccount', name: ROLE, namespace: 'audit-policy-system' };
 
 /** Leaves the operator all of its permissions in all namespaces, except those to write ConfigMaps and to list Machines. */
-async function takePermissions(api: Api): Promise<void> {
+async function revokePermissions(api: Api): Promise<void> {
   const shipped = await api.get(clusterRoles(ROLE));
   const rules = asArray(shipped.rules, 'rules')
     .map((rule) => asRecord(rule, 'rule'))
@@ -71,7 +71,7 @@ async function takePermissions(api: Api): Promise<void> {
   });
 }
 
-async function givePermissions(api: Api, namespace: string): Promise<void> {
+async function grantPermissions(api: Api, namespace: string): Promise<void> {
   await api.create(roleBindings(namespace), {
     apiVersion: `${RBAC}/v1`,
     kind: 'RoleBinding',

@@ -5,7 +5,7 @@ import { ApiError, sharedApi, type Api } from '../support/api.ts';
 import { OPERATOR_NAME, OPERATOR_NAMESPACE } from '../support/install-rbac.ts';
 import { asArray, asString, dig } from '../support/json.ts';
 import { clusterRoles, configMaps, leases, namespaces } from '../support/kinds.ts';
-import { createNamespace, serviceAccountToken } from '../support/namespace.ts';
+import { createNamespace, createToken } from '../support/namespace.ts';
 
 /** Tests which requests the API server allows to a thief with the operator's token, and which it forbids. */
 let api: Api;
@@ -14,7 +14,7 @@ let elsewhere: string;
 beforeAll(async () => {
   api = await sharedApi();
   elsewhere = await createNamespace(api, 'stolen-token');
-  thief = api.as(await serviceAccountToken(api, OPERATOR_NAMESPACE, OPERATOR_NAME));
+  thief = api.as(await createToken(api, OPERATOR_NAMESPACE, OPERATOR_NAME));
 });
 afterAll(() => {
   thief.close();
@@ -189,19 +189,19 @@ test('the API server answers forbidden requests of the operator with 403', async
 });
 
 /** Returns the permissions in a namespace like `kubectl auth can-i --list`, one permission per line. */
-async function rightsIn(namespace: string): Promise<string[]> {
+async function listPermissions(namespace: string): Promise<string[]> {
   const answer = await thief.create(`${REVIEWS}/selfsubjectrulesreviews`, {
     apiVersion: 'authorization.k8s.io/v1',
     kind: 'SelfSubjectRulesReview',
     spec: { namespace },
   });
-  const texts = (rule: unknown, field: string) =>
+  const readStrings = (rule: unknown, field: string) =>
     asArray(dig(rule, field) ?? [], field).map((text) => asString(text, field));
   const lines = asArray(dig(answer, 'status', 'resourceRules'), 'resourceRules').flatMap((rule) =>
-    texts(rule, 'apiGroups').flatMap((group) =>
-      texts(rule, 'resources').flatMap((resource) =>
-        texts(rule, 'verbs').flatMap((verb) => {
-          const names = texts(rule, 'resourceNames');
+    readStrings(rule, 'apiGroups').flatMap((group) =>
+      readStrings(rule, 'resources').flatMap((resource) =>
+        readStrings(rule, 'verbs').flatMap((verb) => {
+          const names = readStrings(rule, 'resourceNames');
           const what = `${resource}${group === '' ? '' : `.${group}`} ${verb}`;
           return names.length === 0 ? [what] : names.map((name) => `${what} ${name}`);
         }),
@@ -212,8 +212,8 @@ async function rightsIn(namespace: string): Promise<string[]> {
 }
 
 test('the permissions of the operator are exactly those of the golden file', async () => {
-  const everywhere = await rightsIn(elsewhere);
-  const own = (await rightsIn(OPERATOR_NAMESPACE)).filter((line) => !everywhere.includes(line));
+  const everywhere = await listPermissions(elsewhere);
+  const own = (await listPermissions(OPERATOR_NAMESPACE)).filter((line) => !everywhere.includes(line));
   const text = ['In every namespace, and in none:', ...everywhere, '', 'In its own namespace:', ...own, ''];
   const golden = await readFile(join(REPO_ROOT, 'test/integration/stolen-token.golden.txt'), 'utf8');
   expect(text.join('\n')).toBe(golden);

@@ -2,7 +2,7 @@ import { eventually } from '../support/eventually.ts';
 import { NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts';
 import { helmReleases } from '../support/kinds.ts';
 import { runPrintedCommand } from '../support/printed-command.ts';
-import { haltsIn, install, METADATA, REQUEST, rollOut, WITHOUT_BOB } from '../support/rollout-steps.ts';
+import { listHalts, install, METADATA, REQUEST, rollOut, WITHOUT_BOB } from '../support/rollout-steps.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /** Flux has rolled an edit back on the canary, which halts the edit, and a user has suspended that HelmRelease. */
@@ -38,15 +38,15 @@ test('the policy was the cause: its fix reaches all clusters after the printed r
   await rollOut(s, 'next', WITHOUT_BOB);
   await resumeCanary(WITHOUT_BOB);
   await rollOut(s, 'canary', WITHOUT_BOB);
-  expect(await haltsIn(s)).toHaveLength(1);
+  expect(await listHalts(s)).toHaveLength(1);
 });
 
 test('the policy was not the cause: the printed change-now command ends the halt, and the canary follows', async () => {
   await runPrintedCommand(await s.waitFor('next', 'False', 'ChangeHalted'), 'change-now');
   await s.waitForHash('next', REQUEST);
-  expect(await haltsIn(s)).toHaveLength(1);
+  expect(await listHalts(s)).toHaveLength(1);
   await rollOut(s, 'next', REQUEST);
-  await eventually(async () => expect(await haltsIn(s)).toEqual([]));
+  await eventually(async () => expect(await listHalts(s)).toEqual([]));
 
   await resumeCanary(REQUEST);
   await rollOut(s, 'canary', REQUEST);

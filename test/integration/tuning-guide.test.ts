@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { SHAPES } from '../corpus/logs/shapes.ts';
-import { outputPattern, commandsIn } from '../support/shown-commands.ts';
+import { toOutputPattern, parseShownCommands } from '../support/shown-commands.ts';
 import { TestFolder } from '../unit/cli/run.ts';
 
 const PAGE = readFileSync('docs/tuning.md', 'utf8');
@@ -47,11 +47,11 @@ test('the commands print what the page shows', () => {
   writeFileSync(join(folder.path, 'kubectl'), `#!/bin/sh\nshift\nexec node ${program} "$@"\n`, {
     mode: 0o755,
   });
-  const shown = commandsIn(PAGE);
+  const shown = parseShownCommands(PAGE);
   expect(shown).toHaveLength(11);
   for (const { command, output } of shown) {
     const printed = runLine(command);
-    expect(printed).toMatch(outputPattern(output));
+    expect(printed).toMatch(toOutputPattern(output));
     if (command.includes('--suggest')) paste(printed);
   }
 });

@@ -7,13 +7,13 @@ import { apiFromKubeconfig, type Api } from '../support/api.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrdFiles, installCrds, type CrdSet } from '../support/install-crds.ts';
 import { dig } from '../support/json.ts';
 import { startKcm } from '../support/kcm-stand-in.ts';
 import { auditPolicies, auditReports, clusterDeployments } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
-import { buildQuickProgram, OperatorProcess, releasedProgram } from '../support/operator-process.ts';
+import { buildQuickProgram, OperatorProcess, unpackReleasedProgram } from '../support/operator-process.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /** Helm may upgrade the operator and leave its CRDs as they are. Their schemas prune every field that the release did not know. */
@@ -53,10 +53,10 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
       const { kubeconfig } = controlPlane;
       const namespace = await createNamespace(api, 'old-crds');
       const f = fleet(api, namespace);
-      const program = buildQuickProgram(releasedProgram(version), 300);
+      const program = buildQuickProgram(unpackReleasedProgram(version), 300);
       const old = new OperatorProcess(program, kubeconfig, namespace);
       const others = [
-        fluxStandIn(api).run({ namespace, intervalMs: 50 }),
+        createFluxStandIn(api).run({ namespace, intervalMs: 50 }),
         ...(isKcm ? [startKcm(api, { namespace })] : []),
       ];
       const conditions = async (path: string) => dig(await api.get(path), 'status', 'conditions');

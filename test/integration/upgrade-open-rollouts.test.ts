@@ -6,12 +6,12 @@ import { createNamespace } from '../support/namespace.ts';
 import {
   annotate,
   expectNoRollout,
-  haltsIn,
+  listHalts,
   install,
   METADATA,
-  planesOf,
+  getControlPlanes,
   REQUEST,
-  revisionAnnotations,
+  listRevisionAnnotations,
   rollOut,
   waitForRecord,
   WITHOUT_BOB,
@@ -54,8 +54,8 @@ async function beginEdit(
 
 /** Flux stays busy, because releases before 0.3.0 take a ready HelmRelease with an outdated Cluster status for the end of the rollout. */
 async function replaceFirstNode(s: Scenario, cluster: string, isBad: boolean): Promise<void> {
-  await planesOf(s).render(cluster, 'KubeadmControlPlane', REQUEST);
-  await planesOf(s).step(cluster, { steps: 4, isBad: () => isBad });
+  await getControlPlanes(s).render(cluster, 'KubeadmControlPlane', REQUEST);
+  await getControlPlanes(s).step(cluster, { steps: 4, isBad: () => isBad });
 }
 
 describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (version) => {
@@ -76,9 +76,9 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
         await rollOut(s, cluster, REQUEST);
         await waitForRecord(s, cluster, 'done', REQUEST);
       }
-      await planesOf(s).exhaustQuota('no-quota');
-      for (const cluster of stuck) await planesOf(s).upgrade(cluster, 'v1.36.0');
-      for (const cluster of stuck) await planesOf(s).step(cluster, { isBad: () => true });
+      await getControlPlanes(s).exhaustQuota('no-quota');
+      for (const cluster of stuck) await getControlPlanes(s).upgrade(cluster, 'v1.36.0');
+      for (const cluster of stuck) await getControlPlanes(s).step(cluster, { isBad: () => true });
     });
     const time = new TimeLapse();
     const settings = { pollIntervalMs: POLL_MS, rollDeadlineMs: DEADLINE_MINUTES * 60_000 };
@@ -88,7 +88,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
     for (let round = 0; round < 2 * DEADLINE_MINUTES; round++)
       for (const cluster of stuck) await time.skipMinute(s, cluster);
     await expectNoRollout(s);
-    expect(await haltsIn(s)).toEqual([]);
+    expect(await listHalts(s)).toEqual([]);
     for (const cluster of stuck) expect((await s.condition(cluster))?.status).not.toBe('False');
     await s.fleet.createRelease('new');
     await s.fleet.createDeployment('new', { auditPolicy: 'p' });
@@ -106,7 +106,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
     await expectNoRollout(s);
     await s.waitFor('p-canary', 'Unknown', 'RollingOut');
 
-    await planesOf(s).step('p-canary');
+    await getControlPlanes(s).step('p-canary');
     await rollOut(s, 'p-next', REQUEST);
   });
 
@@ -119,17 +119,17 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
     expect(await s.hash('p-next')).toBe(METADATA);
     // Release 0.1.0 sometimes starts the next cluster when the deadline passes, before it has written the halt.
     await annotate(s, 'p-next', 'paused', 'true');
-    const untilHalted = async () => {
+    const waitUntilHalted = async () => {
       await s.waitFor('p-canary', 'False', 'RolloutFailed');
-      await eventually(async () => expect(await haltsIn(s)).toHaveLength(1));
+      await eventually(async () => expect(await listHalts(s)).toHaveLength(1));
     };
     // The clock of a release cannot skip time, so the release starts again with a short deadline.
-    await runRelease(s, version, untilHalted, ['--roll-deadline', '1s']);
+    await runRelease(s, version, waitUntilHalted, ['--roll-deadline', '1s']);
     await annotate(s, 'p-next', 'paused', null);
     await s.restartOperator();
     await expectNoRollout(s);
     await s.waitFor('p-next', 'False', 'ChangeHalted', `p-next auditpolicy.dev/change-now=${REQUEST}`);
-    expect(await haltsIn(s)).toEqual([expect.stringContaining('p-canary')]);
+    expect(await listHalts(s)).toEqual([expect.stringContaining('p-canary')]);
   });
 });
 
@@ -144,7 +144,7 @@ describe('the canary annotation', () => {
   async function expectWritten(parts: number): Promise<void> {
     await beginEdit(s, 'finished', REQUEST_RULES, REQUEST);
     await beginEdit(s, 'deleted', NONE_FOR_BOB, WITHOUT_BOB);
-    const canaries = await revisionAnnotations(s, 'canary');
+    const canaries = await listRevisionAnnotations(s, 'canary');
     expect(canaries.map((canary) => canary.split('/').length)).toEqual([parts, parts]);
   }
 
@@ -161,7 +161,7 @@ describe('the canary annotation', () => {
     await rollOut(s, 'finished-canary', REQUEST);
     await s.waitForHash('finished-next', REQUEST);
     await eventually(async () =>
-      expect(await revisionAnnotations(s, 'canary')).toEqual([expect.stringContaining('deleted-canary')]),
+      expect(await listRevisionAnnotations(s, 'canary')).toEqual([expect.stringContaining('deleted-canary')]),
     );
     expect(await s.hash('deleted-next')).toBe(METADATA);
   }

@@ -6,10 +6,10 @@ import {
   annotate,
   apply,
   expectNoRollout,
-  haltsIn,
+  listHalts,
   install,
   METADATA,
-  planesOf,
+  getControlPlanes,
   REQUEST,
   rollOut,
   waitForRecord,
@@ -40,21 +40,21 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
   afterEach(() => Promise.all([s.stop(), other.stop()]));
 
   /** Replaces the present operator by the release while `play` runs. */
-  async function underRelease(play: (editPolicy: EditPolicy) => Promise<void>): Promise<void> {
+  async function runWithRelease(play: (editPolicy: EditPolicy) => Promise<void>): Promise<void> {
     await s.operator.stop();
     await runRelease(s, version, play, ['--watch-namespace', other.namespace]);
     await s.restartOperator();
   }
 
   test('after an upgrade, a cluster on which Flux has failed holds up the others until it recovers', async () => {
-    await underRelease(async (editPolicy) => {
+    await runWithRelease(async (editPolicy) => {
       await Promise.all([install(s, 'canary'), install(s, 'next', { wave: 1 })]);
       await editPolicy('p', REQUEST_RULES);
       await s.waitForHash('canary', REQUEST);
       await s.flux.stall(s.namespace, 'canary');
       await s.waitFor('canary', 'False', 'RolloutFailed');
       // Only 0.1.0 halts a revision for this, and records no time with the halt.
-      await eventually(async () => expect(await haltsIn(s)).toHaveLength(version === '0.1.0' ? 1 : 0));
+      await eventually(async () => expect(await listHalts(s)).toHaveLength(version === '0.1.0' ? 1 : 0));
     });
     await s.waitFor('canary', 'False', 'RolloutFailed', 'Stalled (RetriesExceeded): Helm upgrade failed');
     await s.waitFor('next', 'False', version === '0.1.0' ? 'ChangeHalted' : 'ChangeQueued');
@@ -62,7 +62,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
 
     await rollOut(s, 'canary', REQUEST);
     await rollOut(s, 'next', REQUEST);
-    expect(await haltsIn(s)).toEqual([]);
+    expect(await listHalts(s)).toEqual([]);
   });
 
   test.each([
@@ -76,7 +76,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
         await rollOut(s, 'c', hash);
         await waitForRecord(s, 'c', 'done', hash);
       };
-      await underRelease(async () => {
+      await runWithRelease(async () => {
         await install(s, 'c');
         if (rollsOut) await edit(REQUEST_RULES, REQUEST);
       });
@@ -84,7 +84,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
       if (rollsOut) await edit(METADATA_RULES, METADATA);
       await waitForRecord(s, 'c', 'verified', METADATA);
 
-      await underRelease(async () => {
+      await runWithRelease(async () => {
         await edit(REQUEST_RULES, REQUEST);
         await s.fleet.editPolicy('p', METADATA_RULES);
         await s.waitForHash('c', METADATA);
@@ -94,7 +94,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
         else await waitForRecord(s, 'c', 'done', METADATA);
       });
       await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not begun');
-      await planesOf(s).step('c');
+      await getControlPlanes(s).step('c');
       await s.waitFor('c', 'True', 'Succeeded', METADATA);
       await expectNoRollout(s);
     },
@@ -110,8 +110,8 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     await s.waitForHash('canary', REQUEST);
     await other.fleet.editPolicy('p', REQUEST_RULES);
     await apply(s, 'canary', REQUEST);
-    await planesOf(s).step('canary', { isBad: (hash) => hash === REQUEST });
-    await time.until(s, 'canary', 'RolloutFailed');
+    await getControlPlanes(s).step('canary', { isBad: (hash) => hash === REQUEST });
+    await time.skipUntil(s, 'canary', 'RolloutFailed');
     const waiting = [
       [s, 'next'],
       [other, 'far'],
@@ -124,14 +124,14 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
         await annotate(where, cluster, 'paused', null);
         await where.waitFor(cluster, 'False', 'ChangeHalted');
         expect(await where.hash(cluster)).toBe(METADATA);
-        expect(await haltsIn(where)).toHaveLength(1);
+        expect(await listHalts(where)).toHaveLength(1);
       }
     };
     await expectHalted();
-    await underRelease(expectHalted);
+    await runWithRelease(expectHalted);
     await expectHalted();
     // The release has not seen the skipped time, and may have reopened the rollout.
-    await time.until(s, 'canary', 'RolloutFailed');
+    await time.skipUntil(s, 'canary', 'RolloutFailed');
     await expectNoRollout(s);
   });
 });

@@ -4,12 +4,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
-import { endState } from '../support/end-state.ts';
+import { readEndState } from '../support/end-state.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installAdmissionPolicy, installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installAdmissionPolicy, installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asRecord, dig } from '../support/json.ts';
 import { auditPolicies, clusterDeployments, configMaps, crds, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
@@ -17,11 +17,11 @@ import { startOperator } from '../support/operator.ts';
 import {
   buildProgram,
   OperatorProcess,
-  releasedProgram,
+  unpackReleasedProgram,
   type BuiltProgram,
 } from '../support/operator-process.ts';
 import { HISTORY_OPTIONS, playHistory } from '../support/previous-version/history.ts';
-import { restore, withoutWords, withSecondOwners, type Saved } from '../support/previous-version/saved.ts';
+import { restore, withoutMessages, withSecondOwners, type Saved } from '../support/previous-version/saved.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /**
@@ -41,13 +41,13 @@ let present: BuiltProgram;
 let latest: BuiltProgram;
 beforeAll(async () => {
   present = buildProgram();
-  latest = releasedProgram(LATEST);
+  latest = unpackReleasedProgram(LATEST);
   controlPlane = await startControlPlane();
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
   await installCrds(api);
   await installRbac(api);
   await installAdmissionPolicy(api);
-  kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, 'operator'));
+  kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator'));
 });
 afterAll(async () => {
   api.close();
@@ -62,9 +62,9 @@ test('the same history leaves the same ConfigMaps and values as the previous ver
   try {
     const history = await playHistory(api, namespace);
     await eventually(async () => {
-      const left = withoutWords(await endState(api, namespace), history);
+      const left = withoutMessages(await readEndState(api, namespace), history);
       for (const { version, end } of RELEASES)
-        expect([version, left]).toEqual([version, withoutWords(withSecondOwners(end), history)]);
+        expect([version, left]).toEqual([version, withoutMessages(withSecondOwners(end), history)]);
     });
   } finally {
     await operator.stop();
@@ -128,7 +128,7 @@ test('an upgrade, a downgrade and another upgrade during an edit write no HelmRe
       expect(await objects()).toEqual(before);
     }
     // The edit continues where the first process stopped.
-    await fluxStandIn(api).settle(namespace, rolls);
+    await createFluxStandIn(api).settle(namespace, rolls);
     await eventually(async () => {
       const release = await api.get(helmReleases(namespace, waits));
       expect(dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash')).toBe('61d03756');
@@ -149,12 +149,12 @@ test('an older version keeps the status fields, labels and annotations of a newe
   const status = '/spec/versions/0/schema/openAPIV3Schema/properties/status/properties';
   await api.jsonPatch(crd, [{ op: 'add', path: `${status}/future`, value: { type: 'string' } }]);
   const f = fleet(api, namespace);
-  const flux = fluxStandIn(api).run({ namespace, intervalMs: 50 });
+  const flux = createFluxStandIn(api).run({ namespace, intervalMs: 50 });
   await f.createPolicy('p', METADATA_RULES);
   await f.createRelease('c');
   await f.createDeployment('c', { auditPolicy: 'p' });
   const operator = startOperator({ namespace, kubeconfig });
-  const delivered = (hash: string) =>
+  const waitForDelivery = (hash: string) =>
     eventually(async () => {
       const deployment = await f.deployment('c');
       // The message also contains the hash while the edit waits for its turn, so the test checks the reason, too.
@@ -166,7 +166,7 @@ test('an older version keeps the status fields, labels and annotations of a newe
       return deployment;
     });
   try {
-    await delivered('da099788');
+    await waitForDelivery('da099788');
     // The newer version would use the same field manager. An apply removes every field of its manager that it does not send again.
     const fieldManager = 'audit-policy-operator';
     await eventually(async () => {
@@ -185,7 +185,7 @@ test('an older version keeps the status fields, labels and annotations of a newe
       { fieldManager },
     );
     await f.editPolicy('p', REQUEST_RULES);
-    const deployment = await delivered('61d03756');
+    const deployment = await waitForDelivery('61d03756');
     expect(deployment.status).toMatchObject({ future: { kept: 1 } });
     expect((await api.get(auditPolicies(namespace, 'p'))).status).toMatchObject({ future: 'kept' });
     const { metadata, data } = await api.get(configMaps(namespace, 'c-audit-policy'));

@@ -1,7 +1,7 @@
 import { ApiError, sharedApi, sharedKubeconfig, type Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { deploymentManifest, policyManifest } from '../support/fleet.ts';
-import { configObjects, installConfig, installObjects } from '../support/install-rbac.ts';
+import { readConfigObjects, installConfig, installObjects } from '../support/install-rbac.ts';
 import { asRecord, dig } from '../support/json.ts';
 import {
   auditPolicies,
@@ -10,7 +10,7 @@ import {
   helmReleases,
   roleBindings,
 } from '../support/kinds.ts';
-import { createNamespace, createServiceAccount, serviceAccountToken } from '../support/namespace.ts';
+import { createNamespace, createServiceAccount, createToken } from '../support/namespace.ts';
 import { run } from '../unit/cli/run.ts';
 
 /** Tests the roles that ship for users, with one ServiceAccount for each role. */
@@ -22,8 +22,8 @@ let namespace: string;
 const people = new Map<string, Api>();
 
 /** Returns the shipped roles that a label adds to another role. */
-async function rolesIn(label: string, folders = ['rbac']): Promise<string[]> {
-  return (await Promise.all(folders.map(configObjects)))
+async function findRoles(label: string, folders = ['rbac']): Promise<string[]> {
+  return (await Promise.all(folders.map(readConfigObjects)))
     .flat()
     .filter(({ metadata }) => dig(metadata, 'labels', label) === 'true')
     .map(({ metadata }) => String(dig(metadata, 'name')));
@@ -34,7 +34,7 @@ beforeAll(async () => {
   namespace = await createNamespace(api, 'user-roles');
   for (const person of ['admin', 'editor', 'viewer']) {
     await createServiceAccount(api, namespace, person);
-    for (const name of await rolesIn(`${K0RDENT}/aggregate-to-namespace-${person}`)) {
+    for (const name of await findRoles(`${K0RDENT}/aggregate-to-namespace-${person}`)) {
       await api.create(roleBindings(namespace), {
         apiVersion: `${RBAC}/v1`,
         kind: 'RoleBinding',
@@ -43,7 +43,7 @@ beforeAll(async () => {
         subjects: [{ kind: 'ServiceAccount', name: person, namespace }],
       });
     }
-    people.set(person, api.as(await serviceAccountToken(api, namespace, person)));
+    people.set(person, api.as(await createToken(api, namespace, person)));
   }
   await api.create(auditReports(namespace), {
     apiVersion: 'auditpolicy.dev/v1alpha1',
@@ -122,9 +122,9 @@ test('the same roles have the labels that add them to admin, edit and view of Ku
     ['editor', 'edit'],
     ['viewer', 'view'],
   ]) {
-    const roles = await rolesIn(`${K0RDENT}/aggregate-to-namespace-${k0rdent ?? ''}`);
+    const roles = await findRoles(`${K0RDENT}/aggregate-to-namespace-${k0rdent ?? ''}`);
     expect(roles.length).toBeGreaterThan(0);
-    expect(await rolesIn(`${RBAC}/aggregate-to-${kubernetes ?? ''}`)).toEqual(roles);
+    expect(await findRoles(`${RBAC}/aggregate-to-${kubernetes ?? ''}`)).toEqual(roles);
     // Kubernetes itself must use this label.
     const role = await api.get(`/apis/${RBAC}/v1/clusterroles/${kubernetes ?? ''}`);
     expect(JSON.stringify(asRecord(role.aggregationRule, 'rule'))).toContain(
@@ -138,7 +138,7 @@ describe('without KCM', () => {
   async function createUser(role: 'admin' | 'edit' | 'view'): Promise<Api> {
     const name = `kubernetes-${role}`;
     await createServiceAccount(api, namespace, name);
-    const shipped = await rolesIn(`${RBAC}/aggregate-to-${role}`, ['rbac', 'rbac-standalone']);
+    const shipped = await findRoles(`${RBAC}/aggregate-to-${role}`, ['rbac', 'rbac-standalone']);
     for (const bound of [...shipped, 'system:aggregate-to-view', FLUX_VIEW]) {
       await api.create(roleBindings(namespace), {
         apiVersion: `${RBAC}/v1`,
@@ -148,7 +148,7 @@ describe('without KCM', () => {
         subjects: [{ kind: 'ServiceAccount', name, namespace }],
       });
     }
-    const user = api.as(await serviceAccountToken(api, namespace, name));
+    const user = api.as(await createToken(api, namespace, name));
     people.set(name, user);
     // The API server applies new permissions with a delay. The last binding grants this request.
     await eventually(() => user.list(helmReleases(namespace)));

@@ -2,10 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apiFromKubeconfig, sharedApi, type Api } from '../support/api.ts';
-import { template, type Manifest } from '../support/chart.ts';
+import { renderChart, type Manifest } from '../support/chart.ts';
 import { eventually } from '../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
-import { OPERATOR_NAMESPACE, installObjects, operatorKubeconfig } from '../support/install-rbac.ts';
+import { OPERATOR_NAMESPACE, installObjects, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asArray, dig } from '../support/json.ts';
 import { configMaps, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
@@ -27,18 +27,18 @@ beforeAll(async () => {
   s = await Scenario.start('watched', { dryRun: true });
   await s.operator.stop();
   const name = s.namespace;
-  const all = await template([
+  const all = await renderChart([
     '--set',
     `watchNamespaces={${s.namespace}}`,
     '--set',
     `fullnameOverride=${name}`,
   ]);
   const kinds = ['ServiceAccount', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'];
-  const isOfTheOperator = ({ kind, metadata }: Manifest) =>
+  const isOperatorRequest = ({ kind, metadata }: Manifest) =>
     kinds.includes(String(kind)) && !/-(check|viewer|creator)$/.test(String(dig(metadata, 'name')));
-  permissions = all.filter(isOfTheOperator);
+  permissions = all.filter(isOperatorRequest);
   await installObjects(api, permissions);
-  const kubeconfig = await operatorKubeconfig(api, join(folder, 'kubeconfig'), name);
+  const kubeconfig = await writeOperatorKubeconfig(api, join(folder, 'kubeconfig'), name);
   operator = await apiFromKubeconfig(kubeconfig);
   await s.restartOperator({ dryRun: false, kubeconfig, settings: { configMapRetentionMs: 1 } });
 });

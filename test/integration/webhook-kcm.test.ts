@@ -7,7 +7,7 @@ import { deploymentManifest, fleet, policyManifest, type Fleet } from '../suppor
 import { dig } from '../support/json.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
-import { untilTrusted, WebhookStage, type Replica } from '../support/webhook.ts';
+import { waitUntilTrusted, WebhookStage, type Replica } from '../support/webhook.ts';
 
 /** The warnings of the webhooks on a management cluster with KCM's CRDs. The operator writes the cluster `own`. */
 
@@ -34,7 +34,7 @@ beforeAll(async () => {
   await clusters.createDeployment('kcm', { auditPolicy: 'kcm' });
   await stage.installWebhooks();
   replica = stage.startReplica();
-  await untilTrusted(stage, replica);
+  await waitUntilTrusted(stage, replica);
 });
 
 afterAll(async () => {

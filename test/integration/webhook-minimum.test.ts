@@ -8,7 +8,7 @@ import { policyManifest } from '../support/fleet.ts';
 import { dig } from '../support/json.ts';
 import { auditPolicies, configMaps } from '../support/kinds.ts';
 import { drop, EVERYTHING, MINIMUM } from '../support/webhook-minimum.ts';
-import { NAMESPACE, type Replica, untilTrusted, WebhookStage } from '../support/webhook.ts';
+import { NAMESPACE, type Replica, waitUntilTrusted, WebhookStage } from '../support/webhook.ts';
 
 const NO_SHELLS = [drop('pods/exec'), EVERYTHING];
 const SENTENCE =
@@ -40,7 +40,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
   }
 
   /** Waits until the API server calls the webhook, because it applies a new configuration with a delay. */
-  function untilAsked(): Promise<void> {
+  function waitForWebhook(): Promise<void> {
     return eventually(async () => expect((await check()).out).toContain('denies an invalid policy'));
   }
 
@@ -49,8 +49,8 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     stage = await WebhookStage.start(crds);
     await stage.installWebhooks(stage.port, (webhook) => ({ ...webhook, timeoutSeconds: 30 }));
     replica = stage.startReplica({ minimumDir: dir });
-    await untilTrusted(stage, replica);
-    await untilAsked();
+    await waitUntilTrusted(stage, replica);
+    await waitForWebhook();
   });
 
   afterAll(async () => {

@@ -8,7 +8,7 @@ import { asRecord, dig } from '../support/json.ts';
 import { auditPolicies, crds } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { readDocuments } from '../support/read-documents.ts';
-import { untilTrusted, WebhookStage, type Replica } from '../support/webhook.ts';
+import { waitUntilTrusted, WebhookStage, type Replica } from '../support/webhook.ts';
 import {
   SETTINGS,
   TYPOS,
@@ -78,18 +78,18 @@ async function arrange(setting: Setting): Promise<void> {
   await stage.removeWebhooks();
   await installCrd(setting);
   const bad = '{"policy":{"rules":[{"level":"None","nonResourceURLs":["x"]}]}}';
-  const untilStatus = (status: number) =>
+  const waitForStatus = (status: number) =>
     eventually(async () => expect((await submit('probe', bad, 'Warn')).status).toBe(status));
-  if (setting.webhook === 'off') return untilStatus(201);
+  if (setting.webhook === 'off') return waitForStatus(201);
   // The failure policy is the one of config/webhook, or the one of config/beside-kcm.
   const isBesideKcm = setting.crd === 'kcm';
   await stage.installWebhooks(stage.port, (webhook) =>
     isBesideKcm ? webhook : { ...webhook, failurePolicy: 'Ignore' },
   );
-  if (setting.webhook === 'down') return untilStatus(isBesideKcm ? 500 : 201);
+  if (setting.webhook === 'down') return waitForStatus(isBesideKcm ? 500 : 201);
   replica = stage.startReplica();
-  await untilTrusted(stage, replica);
-  return untilStatus(422);
+  await waitUntilTrusted(stage, replica);
+  return waitForStatus(422);
 }
 
 /**

@@ -12,7 +12,7 @@ const BINDINGS = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings';
 /** Start of every preset in earlier versions, where the policy omitted the stage, and not each rule. */
 const OMITTED_BY_THE_POLICY = 'omitStages: [RequestReceived]\nrules:\n';
 
-const presetNamed = (name: string): string => {
+const renderPreset = (name: string): string => {
   const preset = PRESETS.find((each) => each.name === name)!;
   return formatPreset(preset, preset.build({ knownApis: KUBERNETES_APIS, groups: [] }), 'generate');
 };
@@ -20,12 +20,12 @@ const presetNamed = (name: string): string => {
 test.each([
   [
     'a policy that omits RequestReceived has no line',
-    presetNamed('baseline').replace('rules:\n', OMITTED_BY_THE_POLICY),
+    renderPreset('baseline').replace('rules:\n', OMITTED_BY_THE_POLICY),
     ['json ResponseComplete'],
   ],
   ...['baseline', 'gke'].map((name): [string, string, string[]] => [
     `the preset ${name} has a line`,
-    presetNamed(name),
+    renderPreset(name),
     ['yaml RequestReceived', 'json RequestReceived', 'json ResponseComplete'],
   ]),
 ])('a server-side apply in YAML: %s', async (_, policy, expected) => {
@@ -55,13 +55,13 @@ test.each([
  */
 async function bindAdministrators({ controlPlane }: Node): Promise<void> {
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);
-  const errors = async (): Promise<string[]> => {
+  const readErrorMetrics = async (): Promise<string[]> => {
     const { text } = await api.raw('GET', '/metrics');
     return text.split('\n').filter((line) => line.startsWith('apiserver_audit_error_total'));
   };
   try {
     // The alert in docs/operations.md relies on this: the counter is missing until the first error.
-    expect(await errors()).toEqual([]);
+    expect(await readErrorMetrics()).toEqual([]);
     for (const [name, write] of [
       ['yaml', stringify],
       ['json', JSON.stringify],
@@ -74,7 +74,7 @@ async function bindAdministrators({ controlPlane }: Node): Promise<void> {
       expect(status).toBe(201);
     }
     await eventually(async () => {
-      expect(await errors()).toEqual(['apiserver_audit_error_total{plugin="log"} 1']);
+      expect(await readErrorMetrics()).toEqual(['apiserver_audit_error_total{plugin="log"} 1']);
     });
   } finally {
     api.close();

@@ -1,12 +1,7 @@
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { type Profile, PROFILES } from '../../src/analysis/lint/rule.ts';
-import {
-  faultsOfAdvice,
-  faultsOfAutomaticFixes,
-  generatedSample,
-  writtenSamples,
-} from '../support/advice.ts';
+import { checkAdvice, verifyAutomaticFixes, generatedSample, loadSamples } from '../support/advice.ts';
 
 /**
  * Follows all advice of lint, and checks what `--fix` writes: for the rule examples and the corpus under every profile, and for generated
@@ -19,7 +14,7 @@ const { values } = parseArgs({
   },
 });
 const samples = [
-  ...writtenSamples().flatMap((sample) =>
+  ...loadSamples().flatMap((sample) =>
     (Object.keys(PROFILES) as Profile[]).map((profile) => ({
       ...sample,
       options: { ...sample.options, profiles: [profile] },
@@ -31,9 +26,9 @@ const samples = [
 ];
 let [followed, fixes, failed] = [0, 0, 0];
 for (const sample of samples) {
-  const result = faultsOfAdvice(sample);
+  const result = checkAdvice(sample);
   followed += result.followed;
-  const automatic = faultsOfAutomaticFixes(sample);
+  const automatic = verifyAutomaticFixes(sample);
   fixes += automatic.fixes;
   const faults = [...result.faults, ...automatic.faults];
   if (faults.length === 0) continue;

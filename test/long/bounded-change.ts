@@ -9,15 +9,15 @@ import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asObject } from '../support/kube-object.ts';
 import { createTestClient, startReflector, stopReflectors } from '../support/kube-client.ts';
 import { auditPolicies } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { buildProgram, OperatorProcess } from '../support/operator-process.ts';
-import { ChangesSeen } from './bounded-change/changes-seen.ts';
+import { ChangeTracker } from './bounded-change/changes-seen.ts';
 
 /**
  * Tests the limit of concurrent changes with the built program and its default of `--max-concurrent-changes`. One policy of 1,000 clusters is edited. During a
@@ -34,7 +34,7 @@ const MEMORY_TARGET_MIB = 200;
 const PATIENCE = { timeoutMs: 1_200_000, intervalMs: 500 };
 
 /** Returns the peak of a process's resident memory in MiB, or undefined where the kernel does not report it. */
-async function peakMemory(pid: number | undefined): Promise<number | undefined> {
+async function readPeakMemory(pid: number | undefined): Promise<number | undefined> {
   const status = await readFile(`/proc/${String(pid)}/status`, 'utf8').catch(() => '');
   const kilobytes = /^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1];
   return kilobytes === undefined ? undefined : Math.round(Number(kilobytes) / 1024);
@@ -45,12 +45,14 @@ const names = Array.from({ length: CLUSTERS }, (_, i) => `c-${String(i).padStart
 let failed = 0;
 async function check(what: string, body: () => Promise<string>): Promise<void> {
   const started = performance.now();
-  const took = () => `(${((performance.now() - started) / 1000).toFixed(0)} s)`;
+  const formatElapsed = () => `(${((performance.now() - started) / 1000).toFixed(0)} s)`;
   try {
-    console.log(`ok     ${what}: ${await body()} ${took()}`);
+    console.log(`ok     ${what}: ${await body()} ${formatElapsed()}`);
   } catch (error) {
     failed++;
-    console.log(`FAILED ${what}: ${error instanceof Error ? error.message : String(error)} ${took()}`);
+    console.log(
+      `FAILED ${what}: ${error instanceof Error ? error.message : String(error)} ${formatElapsed()}`,
+    );
   }
 }
 
@@ -60,25 +62,25 @@ const controlPlane = await startControlPlane();
 const api = await apiFromKubeconfig(controlPlane.kubeconfig);
 await installCrds(api);
 await installRbac(api);
-const kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, 'operator'));
+const kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator'));
 const namespace = await createNamespace(api, 'bounded');
 const clusters = fleet(api, namespace);
 
-const seen = new ChangesSeen();
+const seen = new ChangeTracker();
 const direct = createTestClient(controlPlane.kubeconfig, 'witness');
 startReflector({
   listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace }),
   project: (raw) => {
-    seen.note(asObject(raw));
+    seen.record(asObject(raw));
     return readIdentity(raw);
   },
 });
-const flux = fluxStandIn(api).run({ namespace, intervalMs: 100, upgradeMs: 100 });
+const flux = createFluxStandIn(api).run({ namespace, intervalMs: 100, upgradeMs: 100 });
 const start = () => new OperatorProcess(program, kubeconfig, namespace);
 let operator = start();
 
 /** Writes the policy, and waits until Flux has rolled it out everywhere. Returns the most clusters that changed at one time. */
-async function everywhere(rules: unknown, isFirst = false): Promise<{ most: number }> {
+async function rollOutToFleet(rules: unknown, isFirst = false): Promise<{ most: number }> {
   seen.begin();
   const edited = isFirst ? await clusters.createPolicy('p', rules) : await clusters.editPolicy('p', rules);
   const hash = await eventually(async () => {
@@ -86,7 +88,7 @@ async function everywhere(rules: unknown, isFirst = false): Promise<{ most: numb
     assert.equal(status?.observedGeneration, edited.metadata.generation);
     return String(status?.hash);
   }, PATIENCE);
-  await eventually(() => assert.equal(seen.settledWith(hash), CLUSTERS), PATIENCE);
+  await eventually(() => assert.equal(seen.countSettled(hash), CLUSTERS), PATIENCE);
   return { most: seen.most };
 }
 
@@ -97,23 +99,23 @@ try {
       await clusters.createDeployment(name, { auditPolicy: 'p' });
     }
     // Clusters that are not installed yet would get the policy without waiting.
-    await eventually(() => assert.equal(seen.settledWith(undefined), CLUSTERS), PATIENCE);
-    const { most } = await everywhere(METADATA_RULES, true);
+    await eventually(() => assert.equal(seen.countSettled(undefined), CLUSTERS), PATIENCE);
+    const { most } = await rollOutToFleet(METADATA_RULES, true);
     assert.equal(most, MOST);
     return 'never more';
   });
 
   await check(`an edit changes ${MOST} at a time`, async () => {
-    const { most } = await everywhere(REQUEST_RULES);
+    const { most } = await rollOutToFleet(REQUEST_RULES);
     assert.equal(most, MOST);
-    assert.deepEqual(seen.generationsEach(), [1], 'some HelmRelease has changed more than once');
-    const memory = await peakMemory(operator.pid);
+    assert.deepEqual(seen.listGenerationSteps(), [1], 'some HelmRelease has changed more than once');
+    const memory = await readPeakMemory(operator.pid);
     assert.ok(memory === undefined || memory < MEMORY_TARGET_MIB, `${String(memory)} MiB resident`);
     return `never more in any state of the API server; ${memory === undefined ? 'memory unknown' : `${memory} MiB resident at most`}`;
   });
 
   await check(`the same while the program is killed ${KILLS} times`, async () => {
-    const done = everywhere(NONE_FOR_BOB);
+    const done = rollOutToFleet(NONE_FOR_BOB);
     for (let kill = 1; kill <= KILLS; kill++) {
       await eventually(() => assert.ok(seen.changed >= (CLUSTERS * kill) / (KILLS + 1)), PATIENCE);
       await operator.kill();
@@ -121,7 +123,7 @@ try {
     }
     const { most } = await done;
     assert.ok(most <= MOST, `${most} were changing`);
-    assert.deepEqual(seen.generationsEach(), [1], 'some HelmRelease has changed more than once');
+    assert.deepEqual(seen.listGenerationSteps(), [1], 'some HelmRelease has changed more than once');
     return `never more than ${most}`;
   });
 } finally {

@@ -9,7 +9,7 @@ import {
   prepareManagementCluster,
   startManagementCluster,
 } from '../cluster-api/management-cluster.ts';
-import { isIsolated, isolate, whyNotIsolable } from '../cluster-api/network-namespace.ts';
+import { isIsolated, rerunIsolated, findIsolationProblem } from '../cluster-api/network-namespace.ts';
 import { Fleet } from './cluster-api/fleet.ts';
 import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
 
@@ -25,7 +25,7 @@ const MAX_CONCURRENT_SCENARIOS = 5;
 async function run(
   management: ManagementCluster,
   scenario: Scenario,
-  untilAlone: () => Promise<void>,
+  waitForOtherWorkers: () => Promise<void>,
 ): Promise<boolean> {
   const file = join(management.controlPlane.dir, `scenario-${scenario.name}.log`);
   const started = performance.now();
@@ -37,7 +37,7 @@ async function run(
   let hasPassed = true;
   try {
     await fleet.start(scenario.operator);
-    await scenario.run(fleet, untilAlone);
+    await scenario.run(fleet, waitForOtherWorkers);
   } catch (error) {
     hasPassed = false;
     record(inspect(error));
@@ -53,11 +53,11 @@ async function runAll(management: ManagementCluster, scenarios: readonly Scenari
   const failed: string[] = [];
   const queue = [...scenarios];
   const workers: Promise<void>[] = Array.from({ length: MAX_CONCURRENT_SCENARIOS }, async (_, own) => {
-    const untilAlone = async (): Promise<void> => {
+    const waitForOtherWorkers = async (): Promise<void> => {
       await Promise.all(workers.toSpliced(own, 1));
     };
     for (let next = queue.shift(); next !== undefined; next = queue.shift())
-      if (!(await run(management, next, untilAlone))) failed.push(next.name);
+      if (!(await run(management, next, waitForOtherWorkers))) failed.push(next.name);
   });
   await Promise.all(workers);
   return failed;
@@ -70,7 +70,7 @@ const { scenario: chosen = names } = new Command('node test/long/cluster-api.ts'
   .opts<{ scenario?: string[] }>();
 
 if (!isIsolated()) {
-  const obstacle = whyNotIsolable();
+  const obstacle = findIsolationProblem();
   if (obstacle !== undefined) {
     console.error(
       `Cluster API listens on all addresses, so this test needs a network namespace.\n${obstacle}`,
@@ -79,7 +79,7 @@ if (!isIsolated()) {
   }
   await ensureBundle();
   await prepareManagementCluster();
-  isolate();
+  rerunIsolated();
 }
 
 const dir = mkdtempSync(join(tmpdir(), 'audit-policy-cluster-api-'));

@@ -11,13 +11,13 @@ import { run, type Lab, type Run } from '../support/crash-sweep/run.ts';
 import {
   EDITED_WHILE_DOWN,
   SCENARIOS,
-  scenarioNamed,
+  findScenario,
   WITH_CONTROL_PLANES,
   type CrashScenario,
 } from '../support/crash-sweep/scenarios.ts';
-import { killAfterEach, openLabs, sideBySide, sweep } from '../support/crash-sweep/sweep.ts';
+import { killAfterEach, openLabs, runInParallel, sweep } from '../support/crash-sweep/sweep.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { buildQuickProgram } from '../support/operator-process.ts';
 
 /**
@@ -41,7 +41,7 @@ const samples = Number(values.samples);
 const scenarios =
   values.only === undefined
     ? [...SCENARIOS, ...WITH_CONTROL_PLANES, ...EDITED_WHILE_DOWN]
-    : values.only.map(scenarioNamed);
+    : values.only.map(findScenario);
 
 /** Kills the operator twice in a row, after sampled writes that the scenario needs. Returns the number of kills. */
 async function killRepeatedly(
@@ -55,7 +55,7 @@ async function killRepeatedly(
     .chain((k) => fc.tuple(fc.constant(k), fc.integer({ min: 1, max: last + 1 - k })));
   const waiting = fc.sample(both, { seed, numRuns: samples });
   let killed = 0;
-  await sideBySide(labs, async (lab) => {
+  await runInParallel(labs, async (lab) => {
     const kills = waiting.pop();
     if (kills === undefined) return false;
     const { killedAfter } = await run(lab, scenario, { clusters, kills, expected: undisturbed.state });
@@ -94,7 +94,7 @@ try {
   await installCrds(api);
   await installControlPlaneCrds(api);
   await installRbac(api);
-  const kubeconfig = await operatorKubeconfig(api, join(folder, 'operator'));
+  const kubeconfig = await writeOperatorKubeconfig(api, join(folder, 'operator'));
   const { labs, close } = await openLabs(api, program, kubeconfig, SIDE_BY_SIDE);
   for (const scenario of scenarios) {
     const started = performance.now();

@@ -14,9 +14,9 @@ import { documentText, rareYaml } from '../unit/support/arbitraries/documents.ts
 import {
   plainPolicy,
   plainVocabulary,
-  policyOf,
+  arbitraryPolicy,
   request,
-  vocabularyOf,
+  buildVocabulary,
 } from '../unit/support/arbitraries/policies.ts';
 import { hostileString, nastyString, plainWord } from '../unit/support/arbitraries/strings.ts';
 
@@ -68,7 +68,7 @@ const group = fc.oneof(
     'é'.repeat(127),
   ),
 );
-const badPolicy = policyOf({
+const badPolicy = arbitraryPolicy({
   ...plainVocabulary,
   level: fc.oneof({ weight: 3, arbitrary: plainVocabulary.level }, { weight: 1, arbitrary: hostileString }),
   stage: fc.oneof({ weight: 3, arbitrary: plainVocabulary.stage }, { weight: 1, arbitrary: hostileString }),
@@ -92,25 +92,25 @@ const comparisons: Comparison[] = [
         rules: [{ level: text, users: [text, 'x', text], resources: [{ group: text, resources: [text] }] }],
       },
     })),
-    difference: asVector('render'),
+    difference: compareAsVector('render'),
   },
   {
     name: 'render: whole policies',
     cases: 20_000,
-    questions: policyOf(vocabularyOf(nastyString)).map((policy) => ({ kind: 'render', policy })),
-    difference: asVector('render'),
+    questions: arbitraryPolicy(buildVocabulary(nastyString)).map((policy) => ({ kind: 'render', policy })),
+    difference: compareAsVector('render'),
   },
   {
     name: `validate for ${formatVersion(NEWEST_TESTED)}`,
     cases: 20_000,
     questions: badPolicy.map((policy) => ({ kind: 'policy', policy })),
-    difference: asVector('validate'),
+    difference: compareAsVector('validate'),
   },
   {
     name: 'validate for 1.35',
     cases: 10_000,
     questions: badPolicy.map((policy) => ({ kind: 'policy', policy })),
-    difference: validateFor(V135),
+    difference: compareValidation(V135),
     oracle: 'v0.35',
   },
   {
@@ -121,47 +121,47 @@ const comparisons: Comparison[] = [
       policy,
       request: attributes,
     })),
-    difference: asVector('evaluate'),
+    difference: compareAsVector('evaluate'),
   },
   {
     name: 'scalars: words, numbers and dates',
     cases: 50_000,
     questions: plainWord.map((document) => ({ kind: 'scalar', document })),
-    difference: scalarDifference,
+    difference: compareScalar,
   },
   {
     name: 'decode: what we render',
     cases: 20_000,
-    questions: policyOf(vocabularyOf(readableString)).map((policy) => ({
+    questions: arbitraryPolicy(buildVocabulary(readableString)).map((policy) => ({
       kind: 'decode',
-      document: rendered(policy),
+      document: renderOrThrow(policy),
     })),
-    difference: asVector('validate'),
+    difference: compareAsVector('validate'),
     mayRefuse: 0.001,
   },
   {
     name: 'decode: documents, most of them damaged',
     cases: 50_000,
     questions: documentText.map((document) => ({ kind: 'decode', document })),
-    difference: asVector('validate'),
+    difference: compareAsVector('validate'),
     mayRefuse: 0.006,
   },
   {
     name: 'decode: rare parts of YAML',
     cases: 50_000,
     questions: rareYaml.map((document) => ({ kind: 'decode', document })),
-    difference: asVector('validate'),
+    difference: compareAsVector('validate'),
     mayRefuse: 0.001,
   },
 ];
 
-function rendered(policy: AuditPolicy): string {
+function renderOrThrow(policy: AuditPolicy): string {
   const outcome = renderPolicy(policy);
   if (!outcome.ok) throw new Error(outcome.error);
   return outcome.yaml;
 }
 
-function asVector(kind: FileKind): Comparison['difference'] {
+function compareAsVector(kind: FileKind): Comparison['difference'] {
   return (question, expect) => {
     const vector: Vector = { ...question, expect: object(expect) };
     const comparison = compareVector(kind, vector);
@@ -171,7 +171,7 @@ function asVector(kind: FileKind): Comparison['difference'] {
   };
 }
 
-function validateFor(version: KubernetesVersion): Comparison['difference'] {
+function compareValidation(version: KubernetesVersion): Comparison['difference'] {
   return (question, expect) => {
     const errors = validatePolicy(policyFromJson(object(question).policy), version);
     const ours = { errors: errors.map(({ message }) => message), aggregate: aggregate(errors) };
@@ -183,7 +183,7 @@ function validateFor(version: KubernetesVersion): Comparison['difference'] {
 }
 
 /** Returns the difference between two scalars. Floats are compared as numbers, and timestamps and merge keys as text. */
-function scalarDifference(question: object, expect: unknown): string | undefined {
+function compareScalar(question: object, expect: unknown): string | undefined {
   const { kind, value } = resolvePlainScalar(String(object(question).document));
   const isText = kind === 'timestamp' || kind === 'merge';
   const ours = { kind: isText ? 'str' : kind, value: value ?? undefined };
@@ -196,7 +196,7 @@ function scalarDifference(question: object, expect: unknown): string | undefined
 }
 
 /** Whether our reader refuses a document. Then a difference does no harm. */
-function isRefusal(question: object): boolean {
+function isRejection(question: object): boolean {
   return decodePolicyText(String(object(question).document)).policy === undefined;
 }
 
@@ -209,9 +209,9 @@ async function run(comparison: Comparison, seed: number, scale: number): Promise
     const questions = fc.sample(comparison.questions, { seed: seed + done, numRuns });
     const expected = await askOracle(questions, comparison.oracle);
     for (const [i, question] of questions.entries()) {
-      const difference = differenceOf(comparison, question, expected[i]);
+      const difference = findDifference(comparison, question, expected[i]);
       if (difference === undefined) continue;
-      if (comparison.mayRefuse !== undefined && isRefusal(question)) {
+      if (comparison.mayRefuse !== undefined && isRejection(question)) {
         counts.refused++;
         continue;
       }
@@ -225,7 +225,7 @@ async function run(comparison: Comparison, seed: number, scale: number): Promise
   return different + Math.max(0, refused - Math.floor(cases * (comparison.mayRefuse ?? 0)));
 }
 
-function differenceOf({ difference }: Comparison, question: object, expect: unknown): string | undefined {
+function findDifference({ difference }: Comparison, question: object, expect: unknown): string | undefined {
   try {
     return difference(question, expect);
   } catch (error) {

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureBinaries } from '../control-plane/build.ts';
 import { startDaemon, startWatchdog, type Daemon } from '../control-plane/daemon.ts';
-import { freePorts } from '../control-plane/ports.ts';
+import { findFreePorts } from '../control-plane/ports.ts';
 import { createAuthority } from '../support/certificates.ts';
 import { eventually } from '../support/eventually.ts';
-import { commandsIn } from '../support/shown-commands.ts';
+import { parseShownCommands } from '../support/shown-commands.ts';
 import { SKIPPED_EXIT_STATUS } from './checks.ts';
 
 /**
@@ -23,9 +23,9 @@ if (spawnSync('etcdctl', ['version']).status !== 0) {
 
 const [, section = ''] =
   /^### Remove the etcd member.*?\n(.*?)^## /ms.exec(readFileSync('docs/rollouts.md', 'utf8')) ?? [];
-const [setUp = '', snapshot = '', list = '', remove = '', health = '', ...untested] = commandsIn(section).map(
-  ({ command }) => command,
-);
+const [setUp = '', snapshot = '', list = '', remove = '', health = '', ...untested] = parseShownCommands(
+  section,
+).map(({ command }) => command);
 assert.deepEqual(untested, []);
 const { etcd } = await ensureBinaries();
 
@@ -63,7 +63,7 @@ class EtcdCluster {
   }
 
   /** Repeats a command until it succeeds: etcd rejects membership changes for five seconds after a member has connected. */
-  succeed(command: string, env = {}): Promise<string> {
+  retryUntilOk(command: string, env = {}): Promise<string> {
     return eventually(() => {
       const { isOk, output } = this.run(command, env);
       assert.ok(isOk, `${command}: ${output}`);
@@ -72,7 +72,7 @@ class EtcdCluster {
   }
 
   async join(): Promise<Member> {
-    const [clientPort, peerPort] = await freePorts(2);
+    const [clientPort, peerPort] = await findFreePorts(2);
     const member = {
       name: `node-${this.#daemons.size + 1}`,
       clientUrl: `https://127.0.0.1:${clientPort}`,
@@ -81,7 +81,7 @@ class EtcdCluster {
     const isFirst = this.#members.length === 0;
     const added = isFirst
       ? ''
-      : await this.succeed(`etcdctl member add ${member.name} --peer-urls ${member.peerUrl}`);
+      : await this.retryUntilOk(`etcdctl member add ${member.name} --peer-urls ${member.peerUrl}`);
     const [, peers = `${member.name}=${member.peerUrl}`] = /ETCD_INITIAL_CLUSTER="(.*)"/.exec(added) ?? [];
     const flags = [
       `--name=${member.name}`,
@@ -100,7 +100,7 @@ class EtcdCluster {
     ];
     this.#members.push(member);
     this.#daemons.set(member, await startDaemon(member.name, etcd, flags, this.#dir));
-    await this.succeed(health);
+    await this.retryUntilOk(health);
     return member;
   }
 
@@ -147,14 +147,14 @@ for (const size of [1, 3])
     `with the procedure, a cluster of ${size} accepts writes and the next member`,
     size,
     async (cluster, broken) => {
-      await cluster.succeed(snapshot);
-      const line = (await cluster.succeed(list))
+      await cluster.retryUntilOk(snapshot);
+      const line = (await cluster.retryUntilOk(list))
         .split('\n')
         .find((each) => each.includes(`${broken.peerUrl},`));
-      await cluster.succeed(remove, { MEMBER: line?.split(',')[0] });
-      assert.equal((await cluster.succeed(health)).match(/is healthy/g)?.length, size);
+      await cluster.retryUntilOk(remove, { MEMBER: line?.split(',')[0] });
+      assert.equal((await cluster.retryUntilOk(health)).match(/is healthy/g)?.length, size);
       await cluster.deleteMachine(broken);
-      await cluster.succeed('etcdctl put key value');
+      await cluster.retryUntilOk('etcdctl put key value');
       await cluster.join();
     },
   );

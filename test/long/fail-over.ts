@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { eventually } from '../support/eventually.ts';
 import { buildProgram } from '../support/operator-process.ts';
-import { loggedAt, Replicas } from '../support/replicas.ts';
+import { parseLogTime, Replicas } from '../support/replicas.ts';
 
 /**
  * Measures how long there is no leader, with the default lease times of `manager`: `node test/long/fail-over.ts`. The leader of two
@@ -32,7 +32,7 @@ async function measure(replicas: Replicas, signal: keyof typeof LIMITS_MS, round
     { timeoutMs: 60_000 },
   );
   await standby.stop();
-  return loggedAt(leading) - endedAt;
+  return parseLogTime(leading) - endedAt;
 }
 
 await ensureBundle();

@@ -52,7 +52,7 @@ interface Logs {
   resourceLogs: { scopeLogs: { logRecords: { body: { stringValue: string } }[] }[] }[];
 }
 
-async function events(): Promise<{ auditID: string; level: string }[]> {
+async function readEvents(): Promise<{ auditID: string; level: string }[]> {
   const text = await readFile(output, 'utf8').catch(() => '');
   return text
     .slice(0, text.lastIndexOf('\n') + 1)
@@ -65,8 +65,8 @@ async function events(): Promise<{ auditID: string; level: string }[]> {
 
 let written = 0;
 /** Writes lines until the collector's output meets the condition. */
-async function writeUntil(isDone: (found: Awaited<ReturnType<typeof events>>) => boolean): Promise<void> {
-  while (!isDone(await events())) {
+async function writeUntil(isDone: (found: Awaited<ReturnType<typeof readEvents>>) => boolean): Promise<void> {
+  while (!isDone(await readEvents())) {
     for (let i = 0; i < 20; i++) {
       const event = {
         kind: 'Event',
@@ -91,8 +91,8 @@ for (let reload = 1; reload <= RELOADS; reload++) {
   collector.kill('SIGHUP');
   await writeUntil((found) => found.at(-1)?.level === level);
 }
-while ((await events()).length < written && collector.exitCode === null) await sleep(100);
-const found = await events();
+while ((await readEvents()).length < written && collector.exitCode === null) await sleep(100);
+const found = await readEvents();
 const distinct = new Set(found.map(({ auditID }) => auditID)).size;
 console.log(
   `${written} events, ${RELOADS} reloads: ${written - distinct} lost, ${found.length - distinct} doubled`,

@@ -15,7 +15,7 @@ import { REPO_ROOT } from '../control-plane/paths.ts';
 import { RELEASES } from '../control-plane/releases.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../support/api.ts';
-import { createServiceAccount, serviceAccountToken } from '../support/namespace.ts';
+import { createServiceAccount, createToken } from '../support/namespace.ts';
 import { readDocuments } from '../support/read-documents.ts';
 import { readAuditLog, type Audited } from './policy-files/audit-log.ts';
 import { ADMIN, ANONYMOUS, CALLERS, SAMPLES, SERVICE_ACCOUNT, type Caller } from './policy-files/requests.ts';
@@ -51,7 +51,7 @@ class Server {
     const api = await apiFromKubeconfig(controlPlane.kubeconfig);
     const [, , namespace = '', name = ''] = SERVICE_ACCOUNT.user.split(':');
     await createServiceAccount(api, namespace, name);
-    const token = await serviceAccountToken(api, namespace, name);
+    const token = await createToken(api, namespace, name);
     api.close();
     return new Server(
       controlPlane,
@@ -104,7 +104,7 @@ class Server {
     return ids.map((id) => log.get(id));
   }
 
-  async levelOfGet(): Promise<string> {
+  async probeAuditLevel(): Promise<string> {
     const api = await apiFromKubeconfig(this.#controlPlane.kubeconfig);
     const sample = { method: 'GET', path: '/api/v1/namespaces/default/configmaps/sample' };
     const id = await send(api, this.#tokens.get(ADMIN) ?? '', sample);
@@ -134,7 +134,7 @@ async function send(
 }
 
 /** Returns the events that `sendAll` must find for each request with an accepted policy, by the evaluation in src/policy. */
-function expectedOf({ policy }: AcceptedPolicy): (Audited | undefined)[] {
+function predictAudit({ policy }: AcceptedPolicy): (Audited | undefined)[] {
   const evaluator = compilePolicy(policy);
   return CALLERS.flatMap(({ user, groups }) =>
     SAMPLES.map(({ path, attributes, isLongRunning }) => {
@@ -149,7 +149,7 @@ function expectedOf({ policy }: AcceptedPolicy): (Audited | undefined)[] {
   );
 }
 
-async function acceptedExamples(): Promise<Accepted[]> {
+async function loadExamples(): Promise<Accepted[]> {
   const folder = join(REPO_ROOT, 'examples/policies');
   const examples: Accepted[] = [];
   for (const file of (await readdir(folder)).sort()) {
@@ -162,14 +162,10 @@ async function acceptedExamples(): Promise<Accepted[]> {
   const anyGroup = { policy: { rules: [{ level: 'Metadata', resources: [{ group: '*' }] }] } };
   const { accepted } = readPolicySpec(anyGroup);
   if (!accepted) throw new Error('group "*" is refused');
-  return [
-    ...examples,
-    ...acceptedPresets(),
-    { name: 'a policy for the newest Kubernetes', content: accepted },
-  ];
+  return [...examples, ...loadPresets(), { name: 'a policy for the newest Kubernetes', content: accepted }];
 }
 
-function acceptedPresets(): Accepted[] {
+function loadPresets(): Accepted[] {
   return PRESETS.map((preset) => {
     const built = preset.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] });
     const { accepted, problems } = readPolicyFile(formatPreset(preset, built, 'generate'));
@@ -188,9 +184,9 @@ async function checkAccepted(server: Server, { content }: Accepted): Promise<str
   }
   if (!isUp) return [`it ends: ${lastLine(said)}`];
   if (said.includes(COMPLAINT)) return ['it falls back to its lenient reader'];
-  const [expected, actual] = [expectedOf(content), await server.sendAll()];
+  const [expected, actual] = [predictAudit(content), await server.sendAll()];
   return expected.flatMap((wanted, i) => {
-    if (sameAudit(wanted, actual[i])) return [];
+    if (isSameAudit(wanted, actual[i])) return [];
     const caller = CALLERS[Math.trunc(i / SAMPLES.length)]!.name;
     const { method, path } = SAMPLES[i % SAMPLES.length]!;
     return [
@@ -200,16 +196,16 @@ async function checkAccepted(server: Server, { content }: Accepted): Promise<str
 }
 
 /** Whether the audited events are the expected ones. With every stage omitted nothing is written, whatever the level. */
-function sameAudit(wanted: Audited | undefined, found: Audited | undefined): boolean {
-  return isDeepStrictEqual(wanted?.stages.length === 0 ? undefined : wanted, found);
+function isSameAudit(expected: Audited | undefined, found: Audited | undefined): boolean {
+  return isDeepStrictEqual(expected?.stages.length === 0 ? undefined : expected, found);
 }
 
-async function checkRefused(server: Server, { file, says = '', readOtherwise }: Row): Promise<string[]> {
+async function checkRejected(server: Server, { file, says = '', readOtherwise }: Row): Promise<string[]> {
   const accepted = readPolicyFile(file).accepted;
   if (accepted?.checkVersion(server.version).length === 0) return ['the validator accepts it'];
   const { isUp, said } = await server.restart(file);
   if (!readOtherwise) {
-    if (isUp) return [`kube-apiserver starts, and audits the GET at ${await server.levelOfGet()}`];
+    if (isUp) return [`kube-apiserver starts, and audits the GET at ${await server.probeAuditLevel()}`];
     const { policy } = decodePolicyText(file);
     const words = [says, policy ? (predictLoadError(policy, server.version) ?? '') : ''];
     return words
@@ -217,7 +213,7 @@ async function checkRefused(server: Server, { file, says = '', readOtherwise }: 
       .map((part) => `it ends, but does not say ${JSON.stringify(part)}: ${lastLine(said)}`);
   }
   if (!isUp) return [`it ends: ${lastLine(said)}`];
-  const level = await server.levelOfGet();
+  const level = await server.probeAuditLevel();
   return level === readOtherwise.gets ? [] : [`the GET is audited at ${level}, not at ${readOtherwise.gets}`];
 }
 
@@ -225,10 +221,10 @@ function lastLine(text: string): string {
   return text.trimEnd().split('\n').at(-1) ?? '';
 }
 
-const accepted = await acceptedExamples();
+const accepted = await loadExamples();
 let passed = 0;
 let failed = 0;
-const tell = (name: string, wrong: readonly string[]): void => {
+const printResult = (name: string, wrong: readonly string[]): void => {
   if (wrong.length === 0) passed++;
   else failed++;
   console.log(
@@ -242,11 +238,14 @@ for (const version of process.argv.length > 2 ? process.argv.slice(2) : RELEASES
   try {
     for (const example of accepted) {
       const isFit = example.content.checkVersion(server.version).length === 0;
-      tell(`${version} ${isFit ? 'takes' : 'refuses'} ${example.name}`, await checkAccepted(server, example));
+      printResult(
+        `${version} ${isFit ? 'takes' : 'refuses'} ${example.name}`,
+        await checkAccepted(server, example),
+      );
     }
     for (const row of ROWS) {
       const how = row.readOtherwise ? 'reads otherwise' : 'refuses';
-      tell(`${version} ${how}: ${row.what}`, await checkRefused(server, row));
+      printResult(`${version} ${how}: ${row.what}`, await checkRejected(server, row));
     }
   } finally {
     await server.stop();

@@ -17,7 +17,7 @@ interface ApiResourceList {
 }
 
 /** Returns one line for each resource, such as `apps deployments/scale, namespaced: get patch update`. */
-async function discovery(): Promise<Set<string>> {
+async function loadDiscovery(): Promise<Set<string>> {
   const module = await go(['mod', 'download', '-json', `k8s.io/kubernetes@v${version}`]);
   const folder = join((JSON.parse(module) as { Dir: string }).Dir, 'api', 'discovery');
   const files = (await readdir(folder)).filter((name) => name.includes('__'));
@@ -29,20 +29,25 @@ async function discovery(): Promise<Set<string>> {
       .filter(({ kind }) => kind === 'APIResourceList')
       .flatMap(({ groupVersion, resources }) => {
         const group = groupVersion.includes('/') ? groupVersion.replace(/\/.*/, '') : '';
-        return resources.map(({ name, namespaced, verbs }) => lineOf(group, name, namespaced, verbs));
+        return resources.map(({ name, namespaced, verbs }) => formatResource(group, name, namespaced, verbs));
       }),
   );
 }
 
-function lineOf(group: string, name: string, isNamespaced: boolean, verbs: readonly string[]): string {
+function formatResource(
+  group: string,
+  name: string,
+  isNamespaced: boolean,
+  verbs: readonly string[],
+): string {
   const scope = isNamespaced ? 'namespaced' : 'of the cluster';
   return `${group || 'core'} ${name}, ${scope}: ${verbs.toSorted().join(' ')}`;
 }
 
 const known = new Set(
-  KNOWN_RESOURCES.map((one) => lineOf(one.group, joinResource(one), one.isNamespaced, one.verbs)),
+  KNOWN_RESOURCES.map((one) => formatResource(one.group, joinResource(one), one.isNamespaced, one.verbs)),
 );
-const served = await discovery();
+const served = await loadDiscovery();
 const missing = [...served].filter((line) => !known.has(line));
 for (const line of missing) console.log(`missing: ${line}`);
 console.log(`Kubernetes ${version}: ${served.size} resources, ${missing.length} missing in the table`);

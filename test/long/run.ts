@@ -25,7 +25,7 @@ function describeStatus(status: Outcome['status']): string {
   return status === 0 ? 'passed' : `FAILED (${String(status)})`;
 }
 
-function summary(outcomes: readonly Outcome[], seed: number): string {
+function formatSummary(outcomes: readonly Outcome[], seed: number): string {
   const width = Math.max(...outcomes.map(({ check }) => check.name.length));
   const rows = outcomes.map(({ check, status, seconds }) =>
     [check.name.padEnd(width), describeStatus(status).padEnd(12), `${seconds.toFixed(0)} s`.padStart(7)].join(
@@ -64,6 +64,6 @@ for (const check of only.length > 0 ? only : CHECKS) outcomes.push(await run(che
 const passed = outcomes.filter(({ status }) => status === 0).length;
 const skipped = outcomes.filter(({ status }) => status === SKIPPED_EXIT_STATUS).length;
 const failed = outcomes.length - passed - skipped;
-console.log(summary(outcomes, seed));
+console.log(formatSummary(outcomes, seed));
 console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
 process.exitCode = failed > 0 ? 1 : 0;

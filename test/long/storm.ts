@@ -13,17 +13,17 @@ import { apiFromKubeconfig, type KubeObject } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { FaultProxy } from '../support/fault-proxy/index.ts';
 import { fleet, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, OPERATOR_NAMESPACE, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, OPERATOR_NAMESPACE, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { dig } from '../support/json.ts';
 import * as paths from '../support/kinds.ts';
 import { createTestClient, startReflector, stopReflectors } from '../support/kube-client.ts';
 import { asObject } from '../support/kube-object.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { buildProgram, OperatorProcess } from '../support/operator-process.ts';
-import { untilQuiet } from '../support/quiet.ts';
-import { ChangeLog, KINDS, mostAtOnce } from './storm/changes.ts';
+import { waitUntilQuiet } from '../support/quiet.ts';
+import { ChangeLog, KINDS, findPeakConcurrency } from './storm/changes.ts';
 
 /**
  * Disturbs a fleet in many ways at once. Users edit, rename and delete, vandals tamper, and two replicas of the built program are killed,
@@ -63,12 +63,12 @@ const CONTENTS = {
   refused: { rules: [{ level: 'None', user: ['x'] }], text: undefined },
 };
 type Content = keyof typeof CONTENTS;
-const hashOf = (content: Content | undefined): string | undefined => {
+const hashContent = (content: Content | undefined): string | undefined => {
   const text = content === undefined ? undefined : CONTENTS[content].text;
   return text === undefined ? undefined : createHash('sha256').update(text).digest('hex').slice(0, 8);
 };
-const textOf = new Map<unknown, string | undefined>(
-  (['metadata', 'request', 'bob'] as const).map((content) => [hashOf(content), CONTENTS[content].text]),
+const textByHash = new Map<unknown, string | undefined>(
+  (['metadata', 'request', 'bob'] as const).map((content) => [hashContent(content), CONTENTS[content].text]),
 );
 
 const clusterStep = fc.record({
@@ -95,7 +95,7 @@ const policyStep = fc.record({
   ),
   pauseMs: fc.nat(4_000),
 });
-const blow = fc.record({
+const fault = fc.record({
   do: fc.constantFrom('kill', 'stop', 'freeze', 'cut', 'expire', 'reset', 'refuse'),
   replica: fc.nat(1),
   pauseMs: fc.nat(8_000),
@@ -122,10 +122,10 @@ const controlPlane = await startControlPlane();
 const api = await apiFromKubeconfig(controlPlane.kubeconfig);
 await installCrds(api);
 await installRbac(api);
-const proxy = await FaultProxy.start(await operatorKubeconfig(api, join(controlPlane.dir, 'operator')));
+const proxy = await FaultProxy.start(await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator')));
 const namespace = await createNamespace(api, 'storm');
 const users = fleet(api, namespace);
-const flux = fluxStandIn(api).run({ namespace, intervalMs: 500, upgradeMs: 100 });
+const flux = createFluxStandIn(api).run({ namespace, intervalMs: 500, upgradeMs: 100 });
 
 /** Whether Cluster API knows a cluster, also while its HelmRelease has no status. It knows every second one of the first fleet. */
 const hasCluster = (name: string) => /[02468]$/.test(name);
@@ -134,11 +134,11 @@ const direct = createTestClient(controlPlane.kubeconfig, 'witness');
 startReflector({
   listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace }),
   project: (raw) => {
-    changeLog.note(asObject(raw));
+    changeLog.record(asObject(raw));
     return readIdentity(raw);
   },
 }).store.subscribe(({ after, key }) => {
-  if (after === undefined) changeLog.noteDeletion(key.slice(namespace.length + 1));
+  if (after === undefined) changeLog.recordDeletion(key.slice(namespace.length + 1));
 });
 
 const lease = ['--leader-elect', '--lease-duration', '6s', '--renew-deadline', '4s', '--retry-period', '1s'];
@@ -156,7 +156,7 @@ let before = new Map<string, Deployed>();
 let least = 0;
 
 /** Returns the operators' writes, except those of Events and the Lease. */
-const written = () => proxy.writes.filter(({ kind }) => kind !== 'events' && kind !== 'leases');
+const listWrites = () => proxy.writes.filter(({ kind }) => kind !== 'events' && kind !== 'leases');
 
 async function create({ name, policy }: Cluster): Promise<void> {
   if (hasCluster(name))
@@ -192,7 +192,7 @@ async function setPolicy(name: string, content: Content | 'deleted'): Promise<vo
  * Tampers with the ConfigMap of a delivered cluster, and waits until the operator has repaired it. If no values named the ConfigMap, the
  * operator would treat the changed bytes as foreign.
  */
-async function vandalise({ name, policy }: Cluster, patch: object | undefined): Promise<void> {
+async function tamper({ name, policy }: Cluster, patch: object | undefined): Promise<void> {
   const conditions = dig(await users.deployment(name), 'status', 'conditions');
   if (policy === null || dig(conditions, 0, 'reason') !== 'Succeeded') return;
   // The condition may still describe an earlier HelmRelease that was replaced since.
@@ -202,7 +202,7 @@ async function vandalise({ name, policy }: Cluster, patch: object | undefined): 
   await eventually(async () => {
     const map = await api.find(path);
     const hash = dig(await users.release(name), 'spec', 'values', 'audit', 'policyRef', 'hash');
-    assert.equal(map?.data?.policy, textOf.get(hash), `${name}: the ConfigMap is not repaired`);
+    assert.equal(map?.data?.policy, textByHash.get(hash), `${name}: the ConfigMap is not repaired`);
     assert.ok(map?.metadata.labels, `${name}: the label is not repaired`);
   }, PATIENCE);
 }
@@ -234,16 +234,16 @@ async function change(
       await users.createRelease(cluster.name, { replicas: 1 });
       return;
     case 'deleteMap':
-      return vandalise(cluster, undefined);
+      return tamper(cluster, undefined);
     case 'emptyMap':
-      return vandalise(cluster, { data: { policy: 'rules: []', extra: 'x' } });
+      return tamper(cluster, { data: { policy: 'rules: []', extra: 'x' } });
     case 'stripMap':
-      return vandalise(cluster, { metadata: { labels: null, ownerReferences: null } });
+      return tamper(cluster, { metadata: { labels: null, ownerReferences: null } });
     case 'dropReference':
       if (cluster.hasLostReference) return;
       // While the policy is refused or missing, the operator does not restore the reference.
       Object.assign(cluster, { hasLostReference: true, mustKeep: false });
-      changeLog.noteForeignWrite(await api.mergePatch(release, { spec: { values: { audit: null } } }));
+      changeLog.recordForeignWrite(await api.mergePatch(release, { spec: { values: { audit: null } } }));
       return;
     case 'editRelease':
       await api.mergePatch(release, { spec: { values: { replicas: step.pauseMs } } });
@@ -253,11 +253,11 @@ async function change(
 /** Matches every write except those of the Lease. With 20 refused Lease writes, there would be no leader for 20 seconds. */
 const match = { isWrite: true, also: ({ kind }: { kind: string }) => kind !== 'leases' };
 
-async function strike({
+async function injectFault({
   do: what,
   replica,
   pauseMs,
-}: ReturnType<typeof blow.generate>['value']): Promise<void> {
+}: ReturnType<typeof fault.generate>['value']): Promise<void> {
   const operator = replicas[replica];
   if (what === 'kill' || what === 'stop') {
     await operator?.stop(what === 'kill' ? 'SIGKILL' : 'SIGTERM');
@@ -300,7 +300,7 @@ async function compare(): Promise<Map<string, Deployed>> {
   const problems: string[] = [];
   for (const { name, policy, mustKeep } of clusters) {
     const wished = policy === null ? undefined : policies.get(policy);
-    const good = hashOf(wished);
+    const good = hashContent(wished);
     const condition = dig(deployments?.get(name), 'status', 'conditions', 0);
     const ref = dig(releases?.get(name), 'spec', 'values', 'audit', 'policyRef');
     const hash = dig(ref, 'hash');
@@ -312,8 +312,8 @@ async function compare(): Promise<Map<string, Deployed>> {
     const isRight =
       (hash === undefined
         ? ref === undefined
-        : dig(ref, 'name') === `${name}-audit-policy` && textOf.has(hash)) &&
-      (map?.data?.policy === textOf.get(hash) || (hash === undefined && isHeld)) &&
+        : dig(ref, 'name') === `${name}-audit-policy` && textByHash.has(hash)) &&
+      (map?.data?.policy === textByHash.get(hash) || (hash === undefined && isHeld)) &&
       dig(condition, 'status') === (policy === null ? undefined : isHeld ? 'False' : 'True') &&
       (isHeld ? hash !== undefined || !mustKeep : hash === good);
     const seen = JSON.stringify({ ref, data: map?.data, marks: map?.metadata, condition });
@@ -334,7 +334,7 @@ async function compare(): Promise<Map<string, Deployed>> {
 /** Waits until the operators write nothing more, and the fleet matches the model. */
 async function settle(): Promise<void> {
   await eventually(compare, PATIENCE);
-  await untilQuiet(api, 3_000, () => written().length);
+  await waitUntilQuiet(api, 3_000, () => listWrites().length);
   const now = await compare();
   for (const cluster of clusters) {
     const { uid, hash } = now.get(cluster.name)!;
@@ -347,14 +347,14 @@ async function settle(): Promise<void> {
 
 /** Prints how many clusters were changing at one time, and checks those that the limit applies to. */
 function checkLimit(): void {
-  const changes = changeLog.changes();
-  const ofKind = (kind: string) => changes.filter((change) => change.kind === kind);
+  const changes = changeLog.listChanges();
+  const filterByKind = (kind: string) => changes.filter((change) => change.kind === kind);
   for (const kind of KINDS)
     console.log(
-      `${kind}: ${ofKind(kind).length} changes, at most ${mostAtOnce(ofKind(kind)).length} at once`,
+      `${kind}: ${filterByKind(kind).length} changes, at most ${findPeakConcurrency(filterByKind(kind)).length} at once`,
     );
-  console.log(`all kinds: at most ${mostAtOnce(changes).length} at once`);
-  const most = mostAtOnce(ofKind('limited'));
+  console.log(`all kinds: at most ${findPeakConcurrency(changes).length} at once`);
+  const most = findPeakConcurrency(filterByKind('limited'));
   assert.notEqual(most.length, 0, 'the watch has seen no change');
   const lines = most.map(
     ({ begin, end, hash, name }) => `${name} to ${String(hash)}, versions ${begin} to ${end}`,
@@ -370,7 +370,7 @@ async function printMemory(): Promise<void> {
     return `${(Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1] ?? 0) / 1024).toFixed(0).padStart(4)} MiB`;
   });
   console.log(
-    `${seconds()}  resident ${(await Promise.all(resident)).join(' ')}  ${written().length} writes`,
+    `${seconds()}  resident ${(await Promise.all(resident)).join(' ')}  ${listWrites().length} writes`,
   );
 }
 const memory = setInterval(() => void printMemory(), MEMORY_EVERY_MS);
@@ -394,30 +394,30 @@ try {
         await sleep(step.pauseMs);
       }
     });
-    const edits = async () => {
+    const runEdits = async () => {
       for (const { policy, content, pauseMs } of sample(policyStep, 15)) {
         await setPolicy(`p${policy}`, content);
         await sleep(pauseMs);
       }
     };
-    const blows = async () => {
-      for (const each of args.calm === true ? [] : sample(blow, 8)) await strike(each);
+    const runFaults = async () => {
+      for (const each of args.calm === true ? [] : sample(fault, 8)) await injectFault(each);
     };
-    await Promise.all([...lanes, edits(), blows()]);
+    await Promise.all([...lanes, runEdits(), runFaults()]);
     proxy.clearRules();
     console.log(`${seconds()}  round ${round} is over`);
     await settle();
     console.log(`${seconds()}  round ${round} has settled as wished`);
   }
   checkLimit();
-  const length = await untilQuiet(api, COUNTS_MS, () => written().length);
+  const length = await waitUntilQuiet(api, COUNTS_MS, () => listWrites().length);
   await sleep(IDLE_MS);
-  const late = written().slice(length);
+  const late = listWrites().slice(length);
   assert.deepEqual(
     late.map(({ method, path, body }) => `${method} ${path} ${body}`),
     [],
   );
-  const changes = written().filter(({ kind, status }) => kind === 'helmreleases' && status < 300).length;
+  const changes = listWrites().filter(({ kind, status }) => kind === 'helmreleases' && status < 300).length;
   console.log(`HelmRelease changes: ${changes}; ${least} would have done`);
   console.log(`ok     all ${ROUNDS} rounds end as wished, and ${IDLE_MS / 1000} idle seconds have no write`);
 } catch (error) {

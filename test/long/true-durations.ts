@@ -7,14 +7,14 @@ import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { fleet, METADATA_RULES, REQUEST_RULES, type Fleet } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { dig } from '../support/json.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { startOperator } from '../support/operator.ts';
 import { readKubeconfig, writeKubeconfig } from '../support/kubeconfig.ts';
-import { auditedRequests, countRequests, type Counted } from './true-durations/audited-requests.ts';
+import { readAuditedRequests, countRequests, type Counted } from './true-durations/audited-requests.ts';
 import { FreezingProxy } from './true-durations/freezing-proxy.ts';
 
 /**
@@ -54,7 +54,7 @@ async function seed(clusters: Fleet): Promise<void> {
 }
 
 /** Resolves when every cluster has this hash in its values and its condition is True. */
-async function allHave(clusters: Fleet, hash: string, timeoutMs: number): Promise<void> {
+async function waitForHash(clusters: Fleet, hash: string, timeoutMs: number): Promise<void> {
   for (let i = 0; i < CLUSTERS; i++) {
     await eventually(
       async () => {
@@ -104,23 +104,23 @@ const proxy = await FreezingProxy.start(new URL(controlPlane.url));
 const api = await apiFromKubeconfig(controlPlane.kubeconfig);
 await installCrds(api);
 await installRbac(api);
-const direct = await readKubeconfig(await operatorKubeconfig(api, join(folder, 'direct')));
+const direct = await readKubeconfig(await writeOperatorKubeconfig(api, join(folder, 'direct')));
 const kubeconfig = await writeKubeconfig(join(folder, 'operator'), { ...direct, server: proxy.url });
 
 const namespace = await createNamespace(api, 'durations');
 const clusters = fleet(api, namespace);
-const flux = fluxStandIn(api).run({ namespace });
+const flux = createFluxStandIn(api).run({ namespace });
 await seed(clusters);
 const operator = startOperator({ namespace, kubeconfig });
 try {
-  await allHave(clusters, METADATA_HASH, 30_000);
+  await waitForHash(clusters, METADATA_HASH, 30_000);
   // The Events of the deliveries follow within seconds.
   await sleep(15_000);
 
   await check(`${CLUSTERS} delivered clusters, ${IDLE_MS / 1000} idle s`, async () => {
-    const before = await auditedRequests(controlPlane.logs.audit, OPERATOR);
+    const before = await readAuditedRequests(controlPlane.logs.audit, OPERATOR);
     await sleep(IDLE_MS);
-    const sent = (await auditedRequests(controlPlane.logs.audit, OPERATOR)).slice(before.length);
+    const sent = (await readAuditedRequests(controlPlane.logs.audit, OPERATOR)).slice(before.length);
     const other = countRequests(sent.filter(({ isResumedWatch }) => !isResumedWatch));
     assert.deepEqual(other, [], `it sent ${explain(other)}`);
     assert.equal(operator.writes.length, before.filter(({ isWrite }) => isWrite).length);
@@ -129,7 +129,7 @@ try {
 
   await check('the watches it kept are alive: an edit reaches every cluster', async () => {
     await clusters.editPolicy('policy', REQUEST_RULES);
-    await allHave(clusters, REQUEST_HASH, 15_000);
+    await waitForHash(clusters, REQUEST_HASH, 15_000);
     return 'all have it';
   });
 
@@ -138,7 +138,7 @@ try {
     proxy.freeze();
     const frozenAt = performance.now();
     await clusters.editPolicy('policy', METADATA_RULES);
-    await allHave(clusters, METADATA_HASH, SILENCE_NOTICED_BY_MS);
+    await waitForHash(clusters, METADATA_HASH, SILENCE_NOTICED_BY_MS);
     const tookMs = performance.now() - frozenAt;
     assert.ok(tookMs > SILENCE_NOTICED_AFTER_MS, `after ${tookMs} ms: the streams were not frozen`);
     return `an edit reaches every cluster after ${(tookMs / 1000).toFixed(0)} s`;

@@ -12,9 +12,9 @@ import { installControlPlaneCrds, type ControlPlaneKind } from '../support/contr
 import { eventually } from '../support/eventually.ts';
 import { FaultProxy } from '../support/fault-proxy/index.ts';
 import { deploymentManifest, fleet, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../support/fleet.ts';
-import { fluxStandIn } from '../support/flux-stand-in.ts';
+import { createFluxStandIn } from '../support/flux-stand-in.ts';
 import { installCrds } from '../support/install-crds.ts';
-import { installRbac, operatorKubeconfig } from '../support/install-rbac.ts';
+import { installRbac, writeOperatorKubeconfig } from '../support/install-rbac.ts';
 import { asArray, asRecord, dig } from '../support/json.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { createTestClient, startReflector, stopReflectors } from '../support/kube-client.ts';
@@ -22,7 +22,7 @@ import { asObject } from '../support/kube-object.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { buildQuickProgram, OperatorProcess } from '../support/operator-process.ts';
 import { Providers } from '../support/providers.ts';
-import { untilQuiet } from '../support/quiet.ts';
+import { waitUntilQuiet } from '../support/quiet.ts';
 
 /**
  * Gives a fleet with simulated control planes in three waves a policy that breaks some of them, and then a good one. Meanwhile the operator
@@ -43,13 +43,13 @@ const seed = Number(values.seed);
 const count = Number(values.clusters);
 const names = Array.from({ length: count }, (_, index) => `c-${String(index).padStart(3, '0')}`);
 /** A tenth of the clusters is in wave 0, three tenths are in wave 1. */
-const waveOf = (name: string): number => [0, 1, 1, 1][Number(name.slice(-1))] ?? 2;
+const getWave = (name: string): number => [0, 1, 1, 1][Number(name.slice(-1))] ?? 2;
 const KINDS: readonly ControlPlaneKind[] = ['K0sControlPlane', 'KubeadmControlPlane', 'RKE2ControlPlane'];
-const shapeOf = (name: string) => ({
+const getShape = (name: string) => ({
   kind: KINDS[Number(name.slice(-1)) % KINDS.length] ?? 'K0sControlPlane',
   nodes: 3,
 });
-const victims = fc.sample(fc.constantFrom(...names.filter((name) => waveOf(name) === 1)), {
+const victims = fc.sample(fc.constantFrom(...names.filter((name) => getWave(name) === 1)), {
   seed,
   numRuns: 3,
 });
@@ -69,21 +69,21 @@ const api = await apiFromKubeconfig(controlPlane.kubeconfig);
 await installCrds(api);
 await installControlPlaneCrds(api);
 await installRbac(api);
-const proxy = await FaultProxy.start(await operatorKubeconfig(api, join(controlPlane.dir, 'operator')));
+const proxy = await FaultProxy.start(await writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator')));
 const namespace = await createNamespace(api, 'waves');
 const clusters = fleet(api, namespace);
 let deadly = '';
 const providers = new Providers(
   api,
   namespace,
-  shapeOf,
+  getShape,
   (name, hash) => hash === deadly && victims.includes(name),
 );
 const direct = createTestClient(controlPlane.kubeconfig, 'witness');
 startReflector({
   listWatcher: direct.client.listWatcher(HELM_RELEASES, { namespace }),
   project: (raw) => {
-    providers.note(asObject(raw));
+    providers.record(asObject(raw));
     return readIdentity(raw);
   },
 });
@@ -119,7 +119,7 @@ async function edit(rules: unknown): Promise<string> {
 }
 
 /** Returns how many clusters have each reason. */
-async function reasons(): Promise<Map<string, number>> {
+async function countReasons(): Promise<Map<string, number>> {
   const found = new Map<string, number>();
   for (const deployment of await api.list(clusterDeployments(namespace))) {
     const conditions = asArray(dig(deployment, 'status', 'conditions') ?? [], 'conditions');
@@ -129,15 +129,15 @@ async function reasons(): Promise<Map<string, number>> {
   return found;
 }
 
-const allHave = (hash: string) =>
+const waitForHash = (hash: string) =>
   eventually(async () => {
     assert.equal(providers.with(hash).length, count);
-    assert.deepEqual([...(await reasons())], [['Succeeded', count]]);
+    assert.deepEqual([...(await countReasons())], [['Succeeded', count]]);
   }, PATIENCE);
 
 /** Returns the most clusters that were changing at one time, by the order of the API server's own history. */
-function mostAtOnce(): number {
-  const steps = providers.changes().flatMap(({ begin, end }) => [
+function findPeakConcurrency(): number {
+  const steps = providers.listChanges().flatMap(({ begin, end }) => [
     { version: begin, change: 1 },
     { version: end, change: -1 },
   ]);
@@ -147,9 +147,9 @@ function mostAtOnce(): number {
 
 /** Checks that no cluster began with a revision before all lower waves were done with it. */
 function checkWaves(hash: string): void {
-  const changes = providers.changes().filter((change) => change.hash === hash);
+  const changes = providers.listChanges().filter((change) => change.hash === hash);
   for (const { name, begin } of changes) {
-    const lower = changes.filter((other) => waveOf(other.name) < waveOf(name));
+    const lower = changes.filter((other) => getWave(other.name) < getWave(name));
     const early = lower.find(({ end }) => end > begin);
     assert.equal(early, undefined, `${name} did not wait for ${early?.name ?? ''}`);
   }
@@ -159,20 +159,20 @@ try {
   await clusters.createPolicy('p', METADATA_RULES);
   await forEachLimit(names, 16, async (name) => {
     await providers.create(name);
-    const wave = { 'auditpolicy.dev/wave': String(waveOf(name)) };
+    const wave = { 'auditpolicy.dev/wave': String(getWave(name)) };
     await api.create(clusterDeployments(namespace), deploymentManifest(name, { auditPolicy: 'p' }, wave));
     await clusters.createRelease(name);
     // Cluster API knows the cluster, so its first policy waits until Flux has tried the values.
-    await fluxStandIn(api).settle(namespace, name);
+    await createFluxStandIn(api).settle(namespace, name);
   });
-  await allHave('da099788');
+  await waitForHash('da099788');
   console.log(`${count} clusters have their first policy`);
 
   beginKilling();
   deadly = '61d03756';
   await edit(REQUEST_RULES);
-  await eventually(async () => assert.ok((await reasons()).has('ChangeHalted')), PATIENCE);
-  await untilQuiet(api, 5000, () => proxy.writes.length);
+  await eventually(async () => assert.ok((await countReasons()).has('ChangeHalted')), PATIENCE);
+  await waitUntilQuiet(api, 5000, () => proxy.writes.length);
   const reached = providers.with(deadly).toSorted();
   console.log(
     `halted at ${reached.length} clusters, ${providers.broken.size} of them broken; ${killed} kills`,
@@ -181,14 +181,14 @@ try {
   await operator.kill();
   operator = start();
   await operator.waitForLog('ready');
-  await untilQuiet(api, 5000, () => proxy.writes.length);
+  await waitUntilQuiet(api, 5000, () => proxy.writes.length);
   assert.deepEqual(providers.with(deadly).toSorted(), reached, 'a deadly content went on after a restart');
   checkWaves(deadly);
 
   const good = await edit(NONE_FOR_BOB);
-  await allHave(good);
+  await waitForHash(good);
   checkWaves(good);
-  const most = mostAtOnce();
+  const most = findPeakConcurrency();
   assert.ok(most <= LIMIT, `${most} clusters were changing at the same time`);
   assert.equal(killed, kills.length, 'too few writes for all kills');
   console.log(`ok: never more than ${most} changing, wave after wave, ${killed} kills (seed ${seed})`);
@@ -196,7 +196,7 @@ try {
   console.log(
     `FAILED (seed ${seed}, ${killed} kills): ${String(error)}\n${operator.out.slice(-2000)}${operator.err}`,
   );
-  console.log(await reasons());
+  console.log(await countReasons());
   process.exitCode = 1;
 } finally {
   proxy.onWriteAnswered = undefined;

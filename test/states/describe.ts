@@ -3,13 +3,14 @@ import type { Group, StageName, StateRow } from './row.ts';
 import { Stage, type StageOptions } from './stage.ts';
 import { STATES } from './table.ts';
 
-const titled = (rows: readonly StateRow[]) => rows.map((row) => [`${row.id}: ${row.given}`, row] as const);
+const withTitles = (rows: readonly StateRow[]) =>
+  rows.map((row) => [`${row.id}: ${row.given}`, row] as const);
 
 /** Defines a test for each row of some groups. Each row gets its own operator and namespace on the shared API server. */
 export function describeStates(groups: readonly Group[], options: StageOptions = {}): void {
   describe.each(groups)('%s', (group) => {
     const rows = STATES.filter((row) => row.group === group && row.stage === undefined);
-    test.concurrent.each(titled(rows))('%s', async (_title, row) => {
+    test.concurrent.each(withTitles(rows))('%s', async (_title, row) => {
       const stage = await Stage.start('states', options);
       await play(row, stage).finally(() => stage.stop());
     });
@@ -26,5 +27,5 @@ export function describeStage(name: StageName, start: () => Promise<Stage>, stop
     await stage?.stop();
     await stop();
   });
-  test.each(titled(STATES.filter((row) => row.stage === name)))('%s', (_title, row) => play(row, stage!));
+  test.each(withTitles(STATES.filter((row) => row.stage === name)))('%s', (_title, row) => play(row, stage!));
 }

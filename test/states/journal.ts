@@ -36,9 +36,9 @@ export class Journal {
     return this.#since(writes, this.#writesFrom)
       .filter((write) => this.#isAboutTheCluster(write))
       .map((write) => {
-        const answer = seen.find((exchange) => !answered.has(exchange) && isAnswerTo(write, exchange));
+        const answer = seen.find((exchange) => !answered.has(exchange) && isResponseTo(write, exchange));
         if (answer) answered.add(answer);
-        return `${inWords(write)}${answer?.error === undefined ? '' : ' (refused)'}`;
+        return `${describeWrite(write)}${answer?.error === undefined ? '' : ' (refused)'}`;
       });
   }
 
@@ -75,7 +75,7 @@ const NOT_COUNTED = ['Event', 'ClusterAuditPolicy', 'ClusterAuditReport'];
 
 const METHODS = { create: 'POST', mergePatch: 'PATCH', jsonPatch: 'PATCH', apply: 'PATCH', delete: 'DELETE' };
 
-function isAnswerTo({ verb, resource, name, subresource }: WriteRequest, exchange: ExchangeInfo): boolean {
+function isResponseTo({ verb, resource, name, subresource }: WriteRequest, exchange: ExchangeInfo): boolean {
   if (exchange.method !== METHODS[verb]) return false;
   if (verb !== 'create') return exchange.path === objectPath(resource, name, subresource);
   // Only the error message of a refusal names the object that was to be created. If all creations are refused, the
@@ -85,7 +85,7 @@ function isAnswerTo({ verb, resource, name, subresource }: WriteRequest, exchang
   return path === collectionPath(resource, name.namespace) && isRefused;
 }
 
-function inWords({ verb, resource, subresource }: WriteRequest): string {
+function describeWrite({ verb, resource, subresource }: WriteRequest): string {
   if (subresource === 'status' && resource.kind === 'ClusterDeployment') return 'status';
   const word = verb === 'mergePatch' || verb === 'jsonPatch' ? 'patch' : verb;
   return `${word} ${resource.kind}${subresource === undefined ? '' : `/${subresource}`}`;

@@ -30,11 +30,11 @@ function isJustBelow(ms: number, limitMs: number): boolean {
  * Then checks that a second reconcile of the same state changes nothing.
  */
 export async function play(row: StateRow, stage: Stage): Promise<void> {
-  const world = new World(stage, row, await stage.namespace(row.id));
+  const world = new World(stage, row, await stage.createNamespace(row.id));
   try {
     await row.arrange(world);
-    await world.idle();
-    const before = await snapshot(world);
+    await world.waitUntilIdle();
+    const before = await takeSnapshot(world);
     const journal = new Journal(world);
     await row.act(world);
     const check = async (): Promise<void> => {
@@ -48,12 +48,12 @@ export async function play(row: StateRow, stage: Stage): Promise<void> {
         cause: error,
       });
     });
-    await world.idle();
+    await world.waitUntilIdle();
     await check();
     await row.verify?.(world);
     await reconcileAgain(row, world, journal, stage);
   } finally {
-    await world.end();
+    await world.cleanUp();
   }
 }
 
@@ -63,10 +63,10 @@ interface Snapshot {
   events: Map<string, number>;
 }
 
-async function snapshot(world: World): Promise<Snapshot> {
+async function takeSnapshot(world: World): Promise<Snapshot> {
   return {
     condition: await world.condition(),
-    deployed: await world.deployed(),
+    deployed: await world.readDeployed(),
     events: new Map((await world.events()).map(({ name, count }) => [name, count])),
   };
 }
@@ -79,7 +79,7 @@ async function expectOutcome(row: StateRow, world: World, journal: Journal, befo
   else expect(found).toMatchObject({ ...condition });
   await expectMessage(found?.message, row.message, world);
   const isCertain = (write: string) => !row.racing?.some((each) => each === write);
-  expect(writesOf(row, journal).filter(isCertain)).toEqual(row.writes.filter(isCertain));
+  expect(listWrites(row, journal).filter(isCertain)).toEqual(row.writes.filter(isCertain));
   await expectDeployed(row, world, before.deployed);
   const events = (await world.events()).filter(({ name, count }) => count > (before.events.get(name) ?? 0));
   expect(events.map(({ text }) => text)).toEqual(row.events);
@@ -89,7 +89,7 @@ async function expectOutcome(row: StateRow, world: World, journal: Journal, befo
 /** Compares a message with the text of a row, which has placeholders. */
 async function expectMessage(found: unknown, expected: string | undefined, world: World): Promise<void> {
   if (expected === undefined) return;
-  const { hash } = await world.deployed();
+  const { hash } = await world.readDeployed();
   const message = String(found)
     .replaceAll(world.namespace, '<namespace>')
     .replaceAll(/\b[0-9a-f]{64}\b/g, '<sha256>')
@@ -100,14 +100,14 @@ async function expectMessage(found: unknown, expected: string | undefined, world
 }
 
 /** Returns the operator's writes. With back-off, the operator repeats them, so each counts once. */
-function writesOf({ requeue }: StateRow, journal: Journal): string[] {
+function listWrites({ requeue }: StateRow, journal: Journal): string[] {
   const writes = journal.writes();
   return requeue === 'with back-off' ? [...new Set(writes)] : writes;
 }
 
 async function expectDeployed({ deployed }: StateRow, world: World, before: Deployed): Promise<void> {
   if (deployed === 'other') return;
-  const now = await world.deployed();
+  const now = await world.readDeployed();
   if (deployed === 'as before') expect(now).toEqual(before);
   else if (deployed === 'previous') expect(now).toEqual(world.firstRevision);
   else if (deployed === 'nothing') expect(now.hash).toBeUndefined();
@@ -130,9 +130,9 @@ async function reconcileAgain(row: StateRow, world: World, journal: Journal, sta
   const isThere = await world.touch();
   if (isThere) {
     await eventually(() => expect(second.outcomes()).not.toEqual([]));
-    await world.idle();
+    await world.waitUntilIdle();
   }
-  expect(writesOf(row, second)).toEqual(row.again ?? []);
+  expect(listWrites(row, second)).toEqual(row.again ?? []);
   // Right after a rollout, the operator reconciles once more without a change.
   await eventually(() => {
     const last = (isThere ? second : journal).outcomes().at(-1);

@@ -26,35 +26,35 @@ export const CANARY_UPDATED = {
 } as const;
 
 /** Creates a running cluster that references no policy yet. From then on, the row simulates Flux itself. */
-export async function running(
+export async function setUpRunning(
   w: World,
   kind: ControlPlaneKind = 'K0sControlPlane',
   nodes = 3,
 ): Promise<void> {
   await w.createPolicy();
   await w.createRelease();
-  await w.settled();
+  await w.waitUntilSettled();
   w.pauseFlux();
   await w.planes.create(w.name, kind, nodes);
   await w.createDeployment({ auditPolicy: null });
 }
 
 /** Lets a running cluster name its first policy. Flux has not tried the values yet. */
-export async function delivering(w: World, kind?: ControlPlaneKind, nodes?: number): Promise<void> {
-  await running(w, kind, nodes);
+export async function setUpDelivering(w: World, kind?: ControlPlaneKind, nodes?: number): Promise<void> {
+  await setUpRunning(w, kind, nodes);
   await w.setReference();
-  await w.until('Unknown', 'RollingOut');
+  await w.waitForCondition('Unknown', 'RollingOut');
 }
 
 /** Starts the rollout of a first policy. Flux is Ready, and the provider has begun to replace the nodes. */
-export async function rollingOut(w: World, kind?: ControlPlaneKind, nodes?: number): Promise<void> {
-  await delivering(w, kind, nodes);
+export async function setUpRollingOut(w: World, kind?: ControlPlaneKind, nodes?: number): Promise<void> {
+  await setUpDelivering(w, kind, nodes);
   await w.beginRollout(kind);
 }
 
 /** Creates a cluster whose nodes all run the first revision. */
-export async function rolledOut(w: World, kind?: ControlPlaneKind): Promise<void> {
-  await rollingOut(w, kind);
+export async function setUpRolledOut(w: World, kind?: ControlPlaneKind): Promise<void> {
+  await setUpRollingOut(w, kind);
   await w.replaceNodes();
-  await w.until('True', 'Succeeded');
+  await w.waitForCondition('True', 'Succeeded');
 }

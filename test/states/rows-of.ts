@@ -6,7 +6,7 @@ type Outcome = 'writes' | 'condition' | 'events' | 'requeue' | 'deployed';
 type ShortRow = Omit<StateRow, Outcome | 'group'> & Partial<Pick<StateRow, Outcome | 'group'>>;
 
 /** Completes rows. By default, the operator changes nothing, and a new condition is one write. */
-export function rowsOf(
+export function defineRows(
   shared: Pick<StateRow, 'group' | 'stage'>,
   rows: readonly ShortRow[],
 ): readonly StateRow[] {

@@ -64,7 +64,7 @@ export class Stage {
   }
 
   /** Returns the namespace for a row: a new one, or the same for all rows. */
-  async namespace(prefix: string): Promise<string> {
+  async createNamespace(prefix: string): Promise<string> {
     const { prepareNamespace } = this.#options;
     if (prepareNamespace === undefined) return this.s.namespace;
     const namespace = await createNamespace(this.s.api, prefix);

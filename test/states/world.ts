@@ -4,7 +4,7 @@ import type { Api, KubeObject } from '../support/api.ts';
 import { ControlPlanes, type ControlPlaneKind } from '../support/control-planes.ts';
 import { eventually } from '../support/eventually.ts';
 import { deploymentManifest, policyManifest, releaseManifest } from '../support/fleet.ts';
-import { nextStatus } from '../support/flux-status.ts';
+import { computeNextStatus } from '../support/flux-status.ts';
 import { asArray, asRecord, dig } from '../support/json.ts';
 import {
   auditPolicies,
@@ -73,37 +73,37 @@ export class World {
   }
 
   /** Registers a step that cleans up when the row is over, even after a failure. The last one runs first. */
-  afterwards(undo: () => unknown): void {
+  addCleanup(undo: () => unknown): void {
     this.#undo.unshift(undo);
   }
 
-  async end(): Promise<void> {
+  async cleanUp(): Promise<void> {
     for (const undo of this.#undo.splice(0)) await undo();
   }
 
   /** Returns another cluster with its own policy, in the same namespace or in another one. */
-  async neighbour(where: 'here' | 'elsewhere'): Promise<World> {
+  async createNeighbour(where: 'here' | 'elsewhere'): Promise<World> {
     const id = `${this.id}-neighbour`;
-    const namespace = where === 'here' ? this.namespace : await this.#stage.namespace(id);
+    const namespace = where === 'here' ? this.namespace : await this.#stage.createNamespace(id);
     const world = new World(this.#stage, { id }, namespace);
-    this.afterwards(() => world.end());
+    this.addCleanup(() => world.cleanUp());
     return world;
   }
 
   /** Returns another cluster that names the same policy. */
-  partner(name = 'partner'): World {
+  createPartner(name = 'partner'): World {
     const { id, namespace } = this;
     const world = new World(this.#stage, { id, cluster: `${id}-${name}` }, namespace);
-    this.afterwards(() => world.end());
+    this.addCleanup(() => world.cleanUp());
     return world;
   }
 
   /** Creates the cluster and its release for a policy that exists already. */
-  async joined(): Promise<World> {
+  async join(): Promise<World> {
     await this.createRelease();
     await this.createDeployment();
-    await this.until('True', 'Succeeded');
-    await this.settled();
+    await this.waitForCondition('True', 'Succeeded');
+    await this.waitUntilSettled();
     return this;
   }
 
@@ -113,8 +113,8 @@ export class World {
   }
 
   /** Lets Cluster API show that all nodes run the deployed policy. */
-  async seen(): Promise<void> {
-    const hash = String((await this.deployed()).hash);
+  async makeObservable(): Promise<void> {
+    const hash = String((await this.readDeployed()).hash);
     await this.planes.create(this.name, 'K0sControlPlane', 3, hash);
     await eventually(async () => {
       const annotations = (await this.configMap())?.metadata.annotations;
@@ -139,19 +139,19 @@ export class World {
 
   /** Lets Cluster API report for some minutes that it does not reach the API server. */
   async loseApiServer(minutes: number): Promise<void> {
-    await this.planes.down(this.name);
-    await this.later(minutes);
+    await this.planes.takeDown(this.name);
+    await this.advanceMinutes(minutes);
   }
 
   /**
    * Lets time pass for the operator, so that its timers fire. Only for a row on the shared server. The operator measures
    * each duration from the moment when it saw a state, so it first gets to see the present state of this cluster.
    */
-  async later(minutes: number): Promise<void> {
+  async advanceMinutes(minutes: number): Promise<void> {
     const journal = new Journal(this);
     await this.touch();
     await eventually(() => expect(journal.outcomes()).not.toEqual([]));
-    await this.idle();
+    await this.waitUntilIdle();
     this.#stage.clock.shift(minutes * 60_000);
     // The watches seem to have been silent all that time, so the operator opens them again after a back-off.
     await sleep(SILENT_WATCH_MS);
@@ -188,16 +188,16 @@ export class World {
   }
 
   /** Creates the policy, the cluster and its release. Resolves when the first revision is deployed and Flux has settled. */
-  async delivered(values: Json = {}, spec: Json = {}): Promise<void> {
+  async deliver(values: Json = {}, spec: Json = {}): Promise<void> {
     await this.createPolicy();
     await this.createRelease(values);
     await this.createDeployment(spec);
-    await this.until('True', 'Succeeded');
-    await this.settled();
+    await this.waitForCondition('True', 'Succeeded');
+    await this.waitUntilSettled();
   }
 
   /** Creates a policy, a settled release, and a cluster that references no policy yet. */
-  async ready(values: Json = {}, spec: Json = {}): Promise<void> {
+  async prepare(values: Json = {}, spec: Json = {}): Promise<void> {
     await this.createPolicy();
     await this.createRelease(values, spec);
     await this.createDeployment({ auditPolicy: null });
@@ -232,7 +232,7 @@ export class World {
   }
 
   /** Creates a ConfigMap with the cluster's name that does not belong to the operator. */
-  foreignConfigMap(data: Json, metadata: Json = {}): Promise<KubeObject> {
+  createForeignConfigMap(data: Json, metadata: Json = {}): Promise<KubeObject> {
     return this.api.create(configMaps(this.namespace), {
       apiVersion: 'v1',
       kind: 'ConfigMap',
@@ -257,12 +257,12 @@ export class World {
   pauseFlux(): void {
     const { skippedByFlux } = this.#stage;
     skippedByFlux.add(this.name);
-    this.afterwards(() => skippedByFlux.delete(this.name));
+    this.addCleanup(() => skippedByFlux.delete(this.name));
   }
 
   /** Lets Flux fail with a message of Helm. */
   async failUpgrade(outcome: 'failed' | 'stalled', words: string): Promise<void> {
-    const status = nextStatus(await this.release(), outcome, new Date());
+    const status = computeNextStatus(await this.release(), outcome, new Date());
     const conditions = asArray(status.conditions, 'conditions').map((each) => ({
       ...asRecord(each, 'condition'),
       message: `Helm upgrade failed for release ${this.name} ${words}`,
@@ -280,11 +280,11 @@ export class World {
 
   /** Returns the path of the ControllerRevision that keeps a copy of the ConfigMap's current content. */
   async revisionPath(): Promise<string> {
-    const sha256 = sha256Hex((await this.deployed()).content ?? '');
+    const sha256 = sha256Hex((await this.readDeployed()).content ?? '');
     return controllerRevisions(this.namespace, `audit-policy-${sha256}`);
   }
 
-  async deployed(): Promise<Deployed> {
+  async readDeployed(): Promise<Deployed> {
     const release = await this.api.find(this.paths.release);
     return {
       hash: dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash'),
@@ -307,7 +307,7 @@ export class World {
   }
 
   /** Returns `firstRevision`, and checks its hash against the one that the operator reports. */
-  async rendered(): Promise<{ hash: string; content: string }> {
+  async readRendered(): Promise<{ hash: string; content: string }> {
     const said = await this.policyHash(this.policy);
     if (said !== undefined) expect(this.firstRevision.hash).toBe(said);
     return this.firstRevision;
@@ -329,21 +329,21 @@ export class World {
       : { status: dig(found, 'status'), reason: dig(found, 'reason'), message: dig(found, 'message') };
   }
 
-  until(status: 'True' | 'False' | 'Unknown', reason: string): Promise<void> {
+  waitForCondition(status: 'True' | 'False' | 'Unknown', reason: string): Promise<void> {
     return eventually(async () => expect(await this.condition()).toMatchObject({ status, reason }));
   }
 
-  untilNoCondition(): Promise<void> {
+  waitForNoCondition(): Promise<void> {
     return eventually(async () => expect(await this.condition()).toBeUndefined());
   }
 
   /** Waits until the values name the current revision of the policy. */
-  untilDesired(): Promise<void> {
-    return eventually(async () => expect((await this.deployed()).hash).toBe(await this.policyHash()));
+  waitForDesiredHash(): Promise<void> {
+    return eventually(async () => expect((await this.readDeployed()).hash).toBe(await this.policyHash()));
   }
 
   /** Waits until Flux has processed the current generation of the release. */
-  settled(): Promise<void> {
+  waitUntilSettled(): Promise<void> {
     return eventually(async () => {
       const release = await this.release();
       expect(dig(release, 'status', 'observedGeneration')).toBe(release.metadata.generation);
@@ -380,7 +380,7 @@ export class World {
   }
 
   /** Resolves when the operator has nothing left to do about the cluster. */
-  async idle(): Promise<void> {
+  async waitUntilIdle(): Promise<void> {
     const journal = new Journal(this);
     await this.s.settledWrites(() => journal.writes().length + journal.outcomes().length);
   }

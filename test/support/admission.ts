@@ -41,12 +41,12 @@ export async function deny(
   const removeProbe = await addPolicy(api, namespace, probe, creations, {
     expression: `object.metadata.name != '${probe}'`,
   });
-  const isRefused = () =>
+  const isDenied = () =>
     api.create(configMaps(namespace), { metadata: { name: probe } }, { dryRun: true }).then(
       () => false,
       (error: unknown) => String(error).includes(probe),
     );
-  await eventually(async () => expect(await isRefused()).toBe(true));
+  await eventually(async () => expect(await isDenied()).toBe(true));
   await removeProbe();
   return allow;
 }
@@ -95,7 +95,7 @@ const MUTATING_BINDINGS = '/apis/admissionregistration.k8s.io/v1/mutatingadmissi
 export async function dropAuditValues(api: Api, name: string): Promise<() => Promise<void>> {
   const probe = helmReleases(name, 'admission-probe');
   await api.create(helmReleases(name), releaseManifest('admission-probe'));
-  const untilKept = (isKept: boolean) =>
+  const waitUntilKept = (isKept: boolean) =>
     eventually(async () => {
       const patch = { spec: { values: { audit: { probe: true } } } };
       const answer = await api.mergePatch(probe, patch, { dryRun: true });
@@ -136,10 +136,10 @@ export async function dropAuditValues(api: Api, name: string): Promise<() => Pro
     metadata: { name },
     spec: { policyName: name },
   });
-  await untilKept(false);
+  await waitUntilKept(false);
   return async () => {
     await api.delete(`${MUTATING_BINDINGS}/${name}`);
     await api.delete(`${MUTATING_POLICIES}/${name}`);
-    await untilKept(true);
+    await waitUntilKept(true);
   };
 }

@@ -39,20 +39,20 @@ export function corpusFiles(): string[] {
 }
 
 /** The bad examples of the lint rules and the valid policies of the corpus, each under its own profile. */
-export function writtenSamples(): Sample[] {
-  const samplesOf = (name: string, text: string, options: LintOptions): Sample[] =>
+export function loadSamples(): Sample[] {
+  const toSamples = (name: string, text: string, options: LintOptions): Sample[] =>
     checkInput({ name, text, isNamed: true }, { version: NEWEST_TESTED, isChosen: false }).flatMap(
       ({ accepted }) => (accepted ? [{ name, policy: accepted.policy, options }] : []),
     );
   return [
     // The example of AP042 is two hundred copies of one rule.
     ...LINT_RULES.filter(({ id }) => id !== 'AP042').flatMap((rule) =>
-      samplesOf(rule.id, toExampleFile(rule.docs.bad), toExampleOptions(rule)),
+      toSamples(rule.id, toExampleFile(rule.docs.bad), toExampleOptions(rule)),
     ),
     ...corpusFiles().flatMap((file) => {
       const text = readFileSync(file, 'utf8');
       const [, profile = 'baseline'] = /^# profile: (\S+)$/m.exec(text) ?? [];
-      return samplesOf(basename(file), text, { profiles: [profile as Profile] });
+      return toSamples(basename(file), text, { profiles: [profile as Profile] });
     }),
   ];
 }
@@ -146,16 +146,16 @@ const OF_GAPS = ['AP025', 'AP027', 'AP039', 'AP046', 'AP050', 'AP051', 'AP055', 
 const REVIVING = /^AP(?:00\d|01[0145]|03[178]|05[23])$/;
 
 /** Returns what is wrong with the advice for a policy, and how many corrections were followed. */
-export function faultsOfAdvice({ policy, options }: Sample): { followed: number; faults: string[] } {
+export function checkAdvice({ policy, options }: Sample): { followed: number; faults: string[] } {
   const findings = lint(policy, options);
   const faults = findings.flatMap((finding) =>
-    faultsOf(finding, policy, findings, options).map(
+    checkFinding(finding, policy, findings, options).map(
       (fault) => `${finding.id} ${finding.path} (${finding.hint}): ${fault}`,
     ),
   );
   return {
     followed: findings.filter(({ fix }) => fix).length,
-    faults: [...faults, ...circleOf(policy, options)],
+    faults: [...faults, ...findCycle(policy, options)],
   };
 }
 
@@ -167,7 +167,7 @@ rules:
 `);
 
 /** Checks `--fix` for a policy, and for one variant of it: with a typo that makes it invalid, or with a minimum. */
-export function faultsOfAutomaticFixes({ policy, options }: Sample): { fixes: number; faults: string[] } {
+export function verifyAutomaticFixes({ policy, options }: Sample): { fixes: number; faults: string[] } {
   const text = JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', ...policy }, null, 1);
   const variants: [string, LintOptions][] = [
     [text.replace(/"(user|verb|namespace)s"/, '"$1"'), options],
@@ -184,13 +184,13 @@ export function faultsOfAutomaticFixes({ policy, options }: Sample): { fixes: nu
 }
 
 /** Counts the rules that decide no real request. */
-function idleRules(policy: AuditPolicy): number {
+function countIdleRules(policy: AuditPolicy): number {
   const { rules, space } = analyzePolicy(policy);
   return rules.filter((_, index) => space.findRequest(index, {}) === undefined).length;
 }
 
 /** @param findings all of the policy */
-export function faultsOf(
+export function checkFinding(
   finding: Finding,
   policy: AuditPolicy,
   findings: Finding[],
@@ -204,11 +204,12 @@ export function faultsOf(
   // The only rule of a policy may match nothing, and `--fix` keeps it.
   if (after.rules?.length === 0) return [];
   const now = lint(after, { ...options, skipFixTrials: true });
-  const recordOf = (one: AuditPolicy, { request }: Witness) => {
+  const describeDecision = (one: AuditPolicy, { request }: Witness) => {
     const { level, omitStages } = evaluate(one, request);
     return JSON.stringify([level, omitStages]);
   };
-  const isUnchanged = (example: Witness) => recordOf(policy, example) === recordOf(after, example);
+  const isUnchanged = (example: Witness) =>
+    describeDecision(policy, example) === describeDecision(after, example);
   const isRevealed = (one: Finding): boolean => {
     // A finding about all events needs events, which a gap may have prevented.
     if (OF_EVERY_EVENT.includes(one.id)) return OF_GAPS.includes(id);
@@ -217,7 +218,8 @@ export function faultsOf(
     // The removal of a leak must not lower other requests, so a rule may be left with requests that never had a body.
     if (one.id === 'AP047') return id === 'AP021';
     // The rule was reached only by requests that no client sends, such as a patch of pods/exec.
-    if (one.id === 'AP011') return idleRules(policy) > 0 && idleRules(after) <= idleRules(policy);
+    if (one.id === 'AP011')
+      return countIdleRules(policy) > 0 && countIdleRules(after) <= countIdleRules(policy);
     // The mistakes of a rule that nothing reached before.
     const own = JSON.stringify(after.rules?.[one.ruleIndex ?? -1]);
     return REVIVING.test(one.id) && policy.rules!.some((old) => JSON.stringify(old) === own);
@@ -235,16 +237,16 @@ export function faultsOf(
       ? ['inserts a rule without a comment']
       : []),
     ...(isLeft ? ['its example is recorded as before'] : []),
-    ...(wordiness(after) > wordiness(policy) && REVIVING.test(id)
+    ...(measurePolicySize(after) > measurePolicySize(policy) && REVIVING.test(id)
       ? ['repeats a word, or lists all verbs']
       : []),
-    ...strayChanges(finding, policy, after),
-    ...textFaults(policy, finding, after),
+    ...findStrayChanges(finding, policy, after),
+    ...checkTextFix(policy, finding, after),
   ];
 }
 
 /** Counts the lists that have a word twice, or all verbs. */
-function wordiness({ rules = [] }: AuditPolicy): number {
+function measurePolicySize({ rules = [] }: AuditPolicy): number {
   return rules
     .flatMap(({ users, userGroups, verbs, resources = [] }) => [
       users,
@@ -257,7 +259,7 @@ function wordiness({ rules = [] }: AuditPolicy): number {
     ).length;
 }
 
-function strayChanges(
+function findStrayChanges(
   { id, ruleIndex, message, hint }: Finding,
   before: AuditPolicy,
   after: AuditPolicy,
@@ -286,13 +288,13 @@ function strayChanges(
     rules: [...patterns.map((pattern) => ({ ...pattern, level: 'None' })), ...(policy.rules ?? [])],
   });
   const isOfStrangers = /failed logins|anonymous/.test(message);
-  const stray = changesOf(without(before, about), without(after, about)).filter(
+  const stray = findChanges(without(before, about), without(after, about)).filter(
     ({ request, before: old, after: now }) =>
       !(isOfStrangers && STRANGERS.includes(request.user)) &&
       !(OF_EVERY_EVENT.includes(id) && old.ruleLevel === now.ruleLevel),
   );
   const isCredential = compileRule({ level: '', ...CREDENTIALS });
-  const lost = OF_GAPS.includes(id) && !isWholeRule ? changesOf(before, after) : [];
+  const lost = OF_GAPS.includes(id) && !isWholeRule ? findChanges(before, after) : [];
   return [
     ...stray.map(({ request }) => `also changes ${describeRequest(request)}`),
     ...lost
@@ -305,7 +307,7 @@ function strayChanges(
 }
 
 /** Leaves out requests that the API does not have. Those without a login are refused, so their bodies are no loss. */
-function changesOf(before: AuditPolicy, after: AuditPolicy) {
+function findChanges(before: AuditPolicy, after: AuditPolicy) {
   const possible = (policy: AuditPolicy) => ({
     ...policy,
     rules: (policy.rules ?? []).flatMap((one) => toMatchable(one) ?? []),
@@ -318,7 +320,7 @@ function changesOf(before: AuditPolicy, after: AuditPolicy) {
 }
 
 /** The correction must also be possible in a text. */
-function textFaults(before: AuditPolicy, { fix }: Finding, after: AuditPolicy): string[] {
+function checkTextFix(before: AuditPolicy, { fix }: Finding, after: AuditPolicy): string[] {
   const text = JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', ...before }, null, 2);
   const written = editText(text, readPolicyFile(text), fix?.changes ?? []);
   const expected = readPolicySpec({ policy: after }).accepted?.hash;
@@ -330,7 +332,7 @@ function textFaults(before: AuditPolicy, { fix }: Finding, after: AuditPolicy): 
 const MAX_STEPS = 60;
 
 /** Whoever follows the first advice again and again must come to an end. */
-function circleOf(start: AuditPolicy, options: LintOptions): string[] {
+function findCycle(start: AuditPolicy, options: LintOptions): string[] {
   const steps: string[] = [];
   for (let policy = start; steps.length < MAX_STEPS;) {
     const finding = lint(policy, { ...options, skipFixTrials: true }).find(({ fix }) => fix);

@@ -1,4 +1,4 @@
-import { httpClient, type HttpResponse } from './http.ts';
+import { createHttpClient, type HttpResponse } from './http.ts';
 import { asArray, asRecord, dig } from './json.ts';
 import { asObject, type KubeObject } from './kube-object.ts';
 import { readKubeconfig } from './kubeconfig.ts';
@@ -119,7 +119,7 @@ export async function apiFromKubeconfig(path: string): Promise<Api> {
 const PAGE = 500;
 
 export function createApi(server: string, ca: string, token: string): Api {
-  const http = httpClient(server, ca);
+  const http = createHttpClient(server, ca);
   const raw: Api['raw'] = async (
     method,
     path,
@@ -173,7 +173,7 @@ export function createApi(server: string, ca: string, token: string): Api {
       let token: string | undefined;
       do {
         const page = await send('GET', path, { query: { limit: PAGE, ...query, continue: token } });
-        items.push(...itemsOf(page));
+        items.push(...extractItems(page));
         const next = dig(page, 'metadata', 'continue');
         token = typeof next === 'string' && next !== '' ? next : undefined;
       } while (token !== undefined);
@@ -229,7 +229,7 @@ function parseBody(text: string): unknown {
 }
 
 /** Returns the items of a list. Items of built-in kinds have no apiVersion and kind of their own. */
-function itemsOf(list: unknown): KubeObject[] {
+function extractItems(list: unknown): KubeObject[] {
   const { apiVersion, kind, items } = asRecord(list, 'list');
   const itemKind = typeof kind === 'string' ? kind.replace(/List$/, '') : '';
   return asArray(items, 'items').map((item) =>

@@ -18,7 +18,7 @@ export interface Authority {
 /** Creates a certificate authority that is valid from a day ago, for a year. */
 export function createAuthority(commonName: string): Authority {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const ca = certificate({
+  const ca = createCertificate({
     subject: commonName,
     issuer: commonName,
     publicKey,
@@ -31,7 +31,7 @@ export function createAuthority(commonName: string): Authority {
     issue(subject, hosts = []) {
       const own = generateKeyPairSync('ec', { namedCurve: 'P-256' });
       return {
-        cert: certificate({
+        cert: createCertificate({
           subject,
           issuer: commonName,
           publicKey: own.publicKey,
@@ -57,19 +57,19 @@ interface CertificateFacts {
 // Only those parts of RFC 5280 that TLS in Node.js reads.
 const ecdsaWithSha256 = sequence(oid('2a8648ce3d040302'));
 
-function certificate({ hosts, isCa, issuer, publicKey, signer, subject }: CertificateFacts): string {
+function createCertificate({ hosts, isCa, issuer, publicKey, signer, subject }: CertificateFacts): string {
   const day = 86_400_000;
   const extensions = [
     ...(isCa ? [sequence(oid('551d13'), der(0x01, [0xff]), octets(sequence(der(0x01, [0xff]))))] : []),
-    ...(hosts.length > 0 ? [sequence(oid('551d11'), octets(sequence(...hosts.map(generalName))))] : []),
+    ...(hosts.length > 0 ? [sequence(oid('551d11'), octets(sequence(...hosts.map(encodeGeneralName))))] : []),
   ];
   const body = sequence(
     der(0xa0, integer(Buffer.from([2]))),
     integer(Buffer.concat([Buffer.from([1]), randomBytes(8)])),
     ecdsaWithSha256,
-    name(issuer),
-    sequence(time(Date.now() - day), time(Date.now() + 365 * day)),
-    name(subject),
+    encodeName(issuer),
+    sequence(encodeTime(Date.now() - day), encodeTime(Date.now() + 365 * day)),
+    encodeName(subject),
     publicKey.export({ type: 'spki', format: 'der' }),
     ...(extensions.length > 0 ? [der(0xa3, sequence(...extensions))] : []),
   );
@@ -78,15 +78,15 @@ function certificate({ hosts, isCa, issuer, publicKey, signer, subject }: Certif
   return `-----BEGIN CERTIFICATE-----\n${base64}\n-----END CERTIFICATE-----\n`;
 }
 
-function generalName(host: string): Buffer {
+function encodeGeneralName(host: string): Buffer {
   return isIPv4(host) ? der(0x87, host.split('.').map(Number)) : der(0x82, Buffer.from(host));
 }
 
-function name(commonName: string): Buffer {
+function encodeName(commonName: string): Buffer {
   return sequence(der(0x31, sequence(oid('550403'), der(0x0c, Buffer.from(commonName)))));
 }
 
-function time(epochMs: number): Buffer {
+function encodeTime(epochMs: number): Buffer {
   const text = new Date(epochMs).toISOString().replace(/[-:T]|\.\d+/g, '');
   return der(0x18, Buffer.from(text));
 }

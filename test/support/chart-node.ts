@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../control-plane/ports.ts';
+import { findFreePorts } from '../control-plane/ports.ts';
 import { type Api, ApiError, type KubeObject } from './api.ts';
 import { NAMESPACE, RELEASE } from './chart.ts';
 import { asArray, asString, dig } from './json.ts';
 import { deployments, leases, namespaces, services, webhookConfigurations } from './kinds.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
-import { serviceAccountToken } from './namespace.ts';
+import { createToken } from './namespace.ts';
 import { type BuiltProgram, Program } from './operator-process.ts';
 
 const JOB = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RELEASE}-check`;
@@ -62,7 +62,7 @@ export class ChartNode {
   async #runDeployment(): Promise<void> {
     const deployment = await this.#api.find(deployments(NAMESPACE, RELEASE));
     const replicas = Number(dig(deployment, 'spec', 'replicas') ?? 0);
-    const args = deployment === undefined || replicas === 0 ? undefined : argsOf(deployment);
+    const args = deployment === undefined || replicas === 0 ? undefined : getContainerArgs(deployment);
     if (args?.join(' ') !== this.#manager?.args) {
       await this.#manager?.process.stop();
       this.#manager = args && deployment && (await this.#startManager(deployment, args));
@@ -76,7 +76,7 @@ export class ChartNode {
   }
 
   async #startManager(deployment: KubeObject, args: readonly string[]): Promise<Manager> {
-    const [probes = 0, metrics = 0, webhookPort = 0] = await freePorts(3);
+    const [probes = 0, metrics = 0, webhookPort = 0] = await findFreePorts(3);
     const process = await this.#start(deployment, [
       ...args,
       `--health-probe-bind-address=localhost:${probes}`,
@@ -89,7 +89,7 @@ export class ChartNode {
   /** Starts the program as a Pod of this workload would. */
   async #start(workload: KubeObject, args: readonly string[]): Promise<Program> {
     const account = asString(dig(workload, 'spec', 'template', 'spec', 'serviceAccountName'), 'account');
-    const token = await serviceAccountToken(this.#api, NAMESPACE, account);
+    const token = await createToken(this.#api, NAMESPACE, account);
     const { server, ca } = this.#api;
     const KUBECONFIG = await writeKubeconfig(join(this.#program.home, account), { server, ca, token });
     return new Program(this.#program, args, { KUBECONFIG, POD_NAMESPACE: NAMESPACE });
@@ -99,8 +99,8 @@ export class ChartNode {
   async #routeWebhooks(port: number): Promise<void> {
     const configuration = await this.#api.find(webhookConfigurations(RELEASE));
     const webhooks = asArray(configuration?.webhooks ?? [], 'webhooks');
-    const portOf = (webhook: unknown) => dig(webhook, 'clientConfig', 'service', 'port');
-    if (webhooks.every((webhook) => portOf(webhook) === port)) return;
+    const getServicePort = (webhook: unknown) => dig(webhook, 'clientConfig', 'service', 'port');
+    if (webhooks.every((webhook) => getServicePort(webhook) === port)) return;
     const spec = { type: 'ExternalName', externalName: 'localhost', clusterIP: null, clusterIPs: null };
     await this.#api.mergePatch(services(NAMESPACE, `${RELEASE}-webhook`), { spec });
     const patch = webhooks.map((_, index) => ({
@@ -135,7 +135,7 @@ export class ChartNode {
     const job = await this.#api.find(JOB);
     if (job === undefined || job.metadata.uid === this.#job) return;
     this.#job = job.metadata.uid;
-    const { code } = await (await this.#start(job, argsOf(job))).ended;
+    const { code } = await (await this.#start(job, getContainerArgs(job))).ended;
     const now = new Date().toISOString();
     const [counts, types] =
       code === 0
@@ -163,6 +163,6 @@ export class ChartNode {
   }
 }
 
-function argsOf(workload: KubeObject): string[] {
+function getContainerArgs(workload: KubeObject): string[] {
   return asArray(dig(workload, 'spec', 'template', 'spec', 'containers', 0, 'args'), 'args').map(String);
 }

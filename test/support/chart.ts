@@ -25,47 +25,47 @@ export function set(values: Record<string, string | number | boolean>): string[]
 }
 
 /** Renders the chart with `helm template`. Rejects with Helm's message. */
-export async function template(
+export async function renderChart(
   args: readonly string[] = [],
   release = RELEASE,
   chart = CHART,
 ): Promise<Manifest[]> {
   const fixed = ['template', release, chart, '--namespace', NAMESPACE, '--kube-version', KUBE_VERSION];
-  return manifests(await runHelm([...fixed, ...args]));
+  return parseManifests(await runHelm([...fixed, ...args]));
 }
 
 /** Renders a folder of the repository with `kubectl kustomize`. */
 export async function kustomizeBuild(folder: string): Promise<Manifest[]> {
   const { kubectl } = await ensureTools();
   const { stdout } = await promisify(execFile)(kubectl, ['kustomize', join(REPO_ROOT, folder)]);
-  return manifests(stdout);
+  return parseManifests(stdout);
 }
 
-export function manifests(text: string): Manifest[] {
+export function parseManifests(text: string): Manifest[] {
   const values = parseAllDocuments(text).map((document) => document.toJS() as unknown);
   return values.filter((value) => value !== null).map((value) => asRecord(value, 'manifest'));
 }
 
 /** Returns `Kind namespace/name`, or `Kind name`. */
-export function idOf(manifest: Manifest): string {
+export function formatId(manifest: Manifest): string {
   const text = (...path: string[]): string => asString(dig(manifest, ...path), path.join('.'));
   const isNamespaced = dig(manifest, 'metadata', 'namespace') !== undefined;
   return `${text('kind')} ${isNamespaced ? `${text('metadata', 'namespace')}/` : ''}${text('metadata', 'name')}`;
 }
 
 /** Returns the only manifest of a kind, or of a kind and a name. */
-export function only(all: readonly Manifest[], kind: string, name?: string): Manifest {
+export function findOnly(all: readonly Manifest[], kind: string, name?: string): Manifest {
   const found = all.filter(
     (each) => each.kind === kind && (name === undefined || dig(each, 'metadata', 'name') === name),
   );
   const [first] = found;
   if (first === undefined || found.length > 1)
-    throw new Error(`${found.length} of ${kind} ${name ?? ''} among ${all.map(idOf).join(', ')}`);
+    throw new Error(`${found.length} of ${kind} ${name ?? ''} among ${all.map(formatId).join(', ')}`);
   return first;
 }
 
 /** Returns the API server's path of an object. Supports the kinds of the chart. */
-export function pathOf(manifest: Manifest): string {
+export function manifestPath(manifest: Manifest): string {
   const text = (...path: string[]): string => asString(dig(manifest, ...path), path.join('.'));
   const version = text('apiVersion');
   const plural = `${text('kind').toLowerCase()}s`.replace(/ys$/, 'ies');

@@ -62,7 +62,7 @@ export async function ensureChromium(
 ): Promise<Chromium> {
   const installed = findChromium(env);
   if (installed !== undefined) return { executablePath: installed, env: {} };
-  if (platform === PACKAGE_PLATFORM) return await unpackedChromium();
+  if (platform === PACKAGE_PLATFORM) return await unpackChromium();
   throw new ChromiumMissingError(`Chromium is not on PATH. ${WHAT_TO_INSTALL}`);
 }
 
@@ -78,7 +78,7 @@ function findChromium(env: Readonly<Record<string, string | undefined>>): string
   return NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(isProgram);
 }
 
-async function unpackedChromium(): Promise<Chromium> {
+async function unpackChromium(): Promise<Chromium> {
   const { version } = JSON.parse(await readFile(join(PACKAGE, 'package.json'), 'utf8')) as {
     version: string;
   };

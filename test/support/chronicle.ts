@@ -3,7 +3,7 @@ import { CONFIG_MAPS, HELM_RELEASES, type Resource } from '../../src/api/kinds.t
 import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { sharedKubeconfig } from './api.ts';
 import { dig } from './json.ts';
-import { scaledClock } from './scaled-clock.ts';
+import { createScaledClock } from './scaled-clock.ts';
 import { createTestClient, startReflector, stopReflectors } from './kube-client.ts';
 
 /** A state of a cluster's ConfigMap and HelmRelease that the API server has held. */
@@ -32,7 +32,7 @@ export class Chronicle {
       const { reflector, store } = startReflector({
         listWatcher: direct.client.listWatcher(kind, { namespace }),
         // With a faster clock, the watch of a restarted server resumes within a second or two.
-        clock: scaledClock(10),
+        clock: createScaledClock(10),
         project: (raw) => {
           note(raw);
           return readIdentity(raw);
@@ -49,22 +49,22 @@ export class Chronicle {
   }
 
   /** Returns the states of a cluster, oldest first. Equal consecutive states count as one. */
-  of(cluster: string): readonly Moment[] {
+  listMoments(cluster: string): readonly Moment[] {
     return this.#moments.get(cluster) ?? [];
   }
 
   /** Returns the hashes that the values have named, oldest first. Each change is a rollout of the control plane. */
-  rolls(cluster: string): (string | undefined)[] {
+  listRollouts(cluster: string): (string | undefined)[] {
     return this.#steps(cluster, ({ values }) => values);
   }
 
   /** Returns the contents that the ConfigMap has held, oldest first. */
-  contents(cluster: string): (string | undefined)[] {
+  listContents(cluster: string): (string | undefined)[] {
     return this.#steps(cluster, ({ content }) => content);
   }
 
   /** Returns the number of the HelmRelease's generations, each of which Flux and Helm would have processed. */
-  generations(cluster: string): number {
+  countGenerations(cluster: string): number {
     return this.#generations.get(cluster)?.size ?? 0;
   }
 
@@ -82,14 +82,14 @@ export class Chronicle {
   }
 
   #configMap(raw: unknown): void {
-    const cluster = clusterOf(String(dig(raw, 'metadata', 'name')));
+    const cluster = parseClusterName(String(dig(raw, 'metadata', 'name')));
     const policy = dig(raw, 'data', 'policy');
     if (cluster !== undefined) this.#note(cluster, { content: shortHash(policy) });
   }
 
   #gone(kind: Resource, name: string): void {
     if (kind === HELM_RELEASES) this.#note(name, { values: undefined });
-    const cluster = clusterOf(name);
+    const cluster = parseClusterName(name);
     if (kind === CONFIG_MAPS && cluster !== undefined) this.#note(cluster, { content: undefined });
   }
 
@@ -104,7 +104,7 @@ export class Chronicle {
   }
 
   #steps(cluster: string, part: (moment: Moment) => string | undefined): (string | undefined)[] {
-    return this.of(cluster)
+    return this.listMoments(cluster)
       .map(part)
       .filter((value, index, all) => index === 0 || value !== all[index - 1]);
   }
@@ -112,7 +112,7 @@ export class Chronicle {
 
 const SUFFIX = '-audit-policy';
 
-function clusterOf(configMap: string): string | undefined {
+function parseClusterName(configMap: string): string | undefined {
   return configMap.endsWith(SUFFIX) ? configMap.slice(0, -SUFFIX.length) : undefined;
 }
 

@@ -19,12 +19,12 @@ export async function runOn(
 }
 
 /** Returns the output of a command with `-o json`. */
-export function parsed({ out }: RunResult): Record<string, unknown> {
+export function parseOutput({ out }: RunResult): Record<string, unknown> {
   return asRecord(JSON.parse(out), 'output');
 }
 
 /** Returns the cells of the first table in a text, by header. The last column takes the rest of the line. */
-export function rowsOf(table: string): Record<string, string>[] {
+export function parseTable(table: string): Record<string, string>[] {
   const start = Math.max(0, table.search(/^(?:NAMESPACE|CLUSTER|NAME) /m));
   const [head = '', ...lines] = table.slice(start).split('\n\n')[0]?.split('\n').filter(Boolean) ?? [];
   const starts = [...head.matchAll(/(?:^| {2,})(\S+(?: \S+)*)/g)].map(

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { type Api, type KubeObject, apiFromKubeconfig } from './api.ts';
-import { type Manifest, manifests, pathOf } from './chart.ts';
+import { type Manifest, parseManifests, manifestPath } from './chart.ts';
 import { installCrdFiles } from './install-crds.ts';
 import { asRecord } from './json.ts';
 import { configMaps } from './kinds.ts';
@@ -28,7 +28,7 @@ export interface ChartBench {
 export async function startChartBench(kubeconfig: string): Promise<ChartBench> {
   const api = await apiFromKubeconfig(kubeconfig);
   const namespace = await createNamespace(api, 'charts');
-  const healthChecks = await upstreamCrds(join(REPO_ROOT, 'test/crds-cluster-templates.lock'));
+  const healthChecks = await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-cluster-templates.lock'));
   await installCrdFiles(api, healthChecks);
   const options = { fieldManager: 'helm-controller', force: true, fieldValidation: 'Strict' } as const;
   return {
@@ -45,13 +45,13 @@ export async function startChartBench(kubeconfig: string): Promise<ChartBench> {
         ([key, value]) => `--set-json=${key}=${JSON.stringify(value)}`,
       );
       const args = ['template', name, folder, '--namespace', namespace, '--dry-run=server', ...flags];
-      return manifests(await runHelm(args, kubeconfig));
+      return parseManifests(await runHelm(args, kubeconfig));
     },
     apply: (objects) =>
       Promise.all(
         objects.map((object) => {
           const metadata = { ...asRecord(object.metadata, 'metadata'), namespace };
-          return api.apply(pathOf({ ...object, metadata }), object, options);
+          return api.apply(manifestPath({ ...object, metadata }), object, options);
         }),
       ),
     stop: () => api.close(),

@@ -49,7 +49,7 @@ interface Specs {
  * Simulates a provider of Cluster API: converts a control-plane object to the files, mounts and flags of one of its API
  * servers.
  */
-export async function clusterNode(
+export async function buildNodeLayout(
   api: Api,
   controlPlane: Pick<KubeObject, 'kind' | 'spec'> & { metadata: { namespace?: string } },
 ): Promise<NodeLayout> {
@@ -62,7 +62,7 @@ export async function clusterNode(
       'base64',
     ).toString();
 
-  async function written(files: readonly File[]): Promise<Record<string, string>> {
+  async function resolveFiles(files: readonly File[]): Promise<Record<string, string>> {
     const contents: Record<string, string> = {};
     for (const { path, content, encoding, contentFrom = {} } of files) {
       const configMap = contentFrom.configMapRef ?? contentFrom.configMap;
@@ -74,7 +74,7 @@ export async function clusterNode(
     return contents;
   }
 
-  async function mounted(volumes: readonly Volume[]): Promise<Record<string, string>> {
+  async function resolveVolumes(volumes: readonly Volume[]): Promise<Record<string, string>> {
     const contents: Record<string, string> = {};
     for (const { path: directory, configMap, secret } of volumes) {
       for (const { key, path } of configMap?.items ?? [])
@@ -88,17 +88,17 @@ export async function clusterNode(
   switch (controlPlane.kind) {
     case 'K0sControlPlane': {
       const { k0sConfigSpec } = controlPlane.spec as Specs['K0sControlPlane'];
-      return { files: await written(k0sConfigSpec.files), flags: k0sFlags(k0sConfigSpec.k0s) };
+      return { files: await resolveFiles(k0sConfigSpec.files), flags: buildK0sFlags(k0sConfigSpec.k0s) };
     }
     case 'K0smotronControlPlane': {
       const { mounts, k0sConfig } = controlPlane.spec as Specs['K0smotronControlPlane'];
-      return { files: await mounted(mounts), flags: k0sFlags(k0sConfig) };
+      return { files: await resolveVolumes(mounts), flags: buildK0sFlags(k0sConfig) };
     }
     case 'KubeadmControlPlane': {
       const { kubeadmConfigSpec } = controlPlane.spec as Specs['KubeadmControlPlane'];
       const { extraArgs, extraVolumes } = kubeadmConfigSpec.clusterConfiguration.apiServer;
       return {
-        files: await written(kubeadmConfigSpec.files),
+        files: await resolveFiles(kubeadmConfigSpec.files),
         flags: extraArgs.map(({ name, value }) => `--${name}=${value}`),
         mounts: extraVolumes.map(({ hostPath, mountPath, readOnly = false }) => ({
           host: hostPath,
@@ -111,7 +111,7 @@ export async function clusterNode(
     case 'RKE2ControlPlane': {
       const { files, serverConfig } = controlPlane.spec as Specs['RKE2ControlPlane'];
       return {
-        files: await written(files),
+        files: await resolveFiles(files),
         flags: serverConfig.kubeAPIServer.extraArgs.map((arg) => `--${arg}`),
       };
     }
@@ -120,7 +120,7 @@ export async function clusterNode(
   }
 }
 
-function k0sFlags({ spec }: K0sConfig): string[] {
+function buildK0sFlags({ spec }: K0sConfig): string[] {
   return Object.entries(spec.api.extraArgs).map(([name, value]) => `--${name}=${value}`);
 }
 

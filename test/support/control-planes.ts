@@ -2,27 +2,27 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { collectionPath, objectPath } from '../../src/framework/kube/resources.ts';
 import { getControlPlaneVersions } from '../../src/operator/plan/objects/control-plane-kinds.ts';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import type { Api, KubeObject } from './api.ts';
-import { installCrdFiles, yamlFiles } from './install-crds.ts';
+import { installCrdFiles, listYamlFiles } from './install-crds.ts';
 import { asString, dig } from './json.ts';
 import { capiClusters, hostedClusters } from './kinds.ts';
 import {
-  begun,
-  finished,
-  running,
-  stepsToRest,
-  unreachable,
+  beginRollout,
+  finishRollout,
+  createRunningPlane,
+  stepUntilStable,
+  makeUnreachable,
   withoutNode,
   withSpec,
-  woken,
+  wake,
   type IsBad,
   type Pause,
   type Plane,
 } from './provider/model.ts';
 import { publish, type Place } from './provider/publish.ts';
-import { auditSpec, hasObject, specOf, type ControlPlaneKind } from './provider/specs.ts';
+import { buildAuditSpec, hasObject, buildSpec, type ControlPlaneKind } from './provider/specs.ts';
 
 export type { ControlPlaneKind };
 
@@ -30,8 +30,8 @@ export type { ControlPlaneKind };
 export async function installControlPlaneCrds(api: Api): Promise<void> {
   const lock = join(REPO_ROOT, 'test/crds-control-planes.lock');
   await installCrdFiles(api, [
-    ...(await yamlFiles('test/crds/control-planes')),
-    ...(await upstreamCrds(lock)),
+    ...(await listYamlFiles('test/crds/control-planes')),
+    ...(await fetchUpstreamCrds(lock)),
   ]);
 }
 
@@ -70,7 +70,7 @@ export class ControlPlanes {
         apiVersion: `${version.group}/${version.version}`,
         kind,
         metadata: { name: cluster },
-        spec: specOf(kind, cluster, nodes, hash),
+        spec: buildSpec(kind, cluster, nodes, hash),
       });
     }
     if (kind === 'K0smotronControlPlane') await this.createHosted(cluster, nodes);
@@ -80,7 +80,7 @@ export class ControlPlanes {
       metadata: { name: cluster, labels: { 'helm.toolkit.fluxcd.io/name': cluster } },
       spec: { controlPlaneRef: { apiGroup: 'controlplane.cluster.x-k8s.io', kind, name: cluster } },
     });
-    await this.rolled(cluster, kind, true, nodes);
+    await this.setRolledOut(cluster, kind, true, nodes);
   }
 
   /** Creates the object that k0smotron makes from a K0smotronControlPlane. */
@@ -98,7 +98,10 @@ export class ControlPlanes {
     const [version] = getControlPlaneVersions(kind);
     const path = objectPath(version, { namespace: this.#namespace, name: cluster });
     const found = await this.#api.get(path);
-    return this.#api.replace(path, { ...found, spec: { ...found.spec, ...auditSpec(kind, cluster, hash) } });
+    return this.#api.replace(path, {
+      ...found,
+      spec: { ...found.spec, ...buildAuditSpec(kind, cluster, hash) },
+    });
   }
 
   /** Updates the control plane to the values of its HelmRelease, like a chart that reads `audit.policyRef`. */
@@ -112,9 +115,9 @@ export class ControlPlanes {
    * present spec.
    * @param nodes the size of a kind that has no object
    */
-  rolled(cluster: string, kind: ControlPlaneKind, isDone: boolean, nodes = 3): Promise<Published> {
+  setRolledOut(cluster: string, kind: ControlPlaneKind, isDone: boolean, nodes = 3): Promise<Published> {
     return this.#change(cluster, (plane) =>
-      (isDone ? finished : begun)(hasObject(kind) ? plane : { ...plane, replicas: nodes }),
+      (isDone ? finishRollout : beginRollout)(hasObject(kind) ? plane : { ...plane, replicas: nodes }),
     );
   }
 
@@ -123,7 +126,7 @@ export class ControlPlanes {
     cluster: string,
     { steps = Infinity, isBad }: { steps?: number; isBad?: IsBad } = {},
   ): Promise<Published> {
-    return this.#change(cluster, (plane) => stepsToRest(plane, isBad).slice(0, steps).at(-1) ?? plane);
+    return this.#change(cluster, (plane) => stepUntilStable(plane, isBad).slice(0, steps).at(-1) ?? plane);
   }
 
   /** Deletes a Machine or pod, as a person does. */
@@ -143,8 +146,8 @@ export class ControlPlanes {
   }
 
   /** Stops the provider's controller, or starts it again. */
-  idle(cluster: string, isIdle = true): Promise<Published> {
-    return this.#change(cluster, (plane) => woken({ ...plane, isIdle }));
+  setIdle(cluster: string, isIdle = true): Promise<Published> {
+    return this.#change(cluster, (plane) => wake({ ...plane, isIdle }));
   }
 
   /** Pauses a cluster in one way, or ends its pause. The conditions `Paused` follow with the next step. */
@@ -163,8 +166,8 @@ export class ControlPlanes {
   }
 
   /** Makes the API servers stop answering, and lets Cluster API report it. No node changes. */
-  down(cluster: string): Promise<Published> {
-    return this.#change(cluster, unreachable);
+  takeDown(cluster: string): Promise<Published> {
+    return this.#change(cluster, makeUnreachable);
   }
 
   /** Changes the state of a control plane and writes it, after all earlier changes of that control plane. */
@@ -182,10 +185,12 @@ export class ControlPlanes {
     const { spec = { replicas: 3 }, metadata } = place.controlPlane?.object ?? {};
     const { generation = 1, annotations } = metadata ?? {};
     const before = states.get(uid);
-    let plane = before?.plane ?? running(cluster, kindOf(place.cluster.object), spec, generation);
+    let plane =
+      before?.plane ??
+      createRunningPlane(cluster, getControlPlaneKind(place.cluster.object), spec, generation);
     if (plane.desired.generation !== generation) plane = withSpec(plane, spec, generation);
-    plane = { ...plane, pause: pauseOf(place) };
-    plane = change(isDeepStrictEqual(before?.annotations, annotations) ? plane : woken(plane));
+    plane = { ...plane, pause: detectPause(place) };
+    plane = change(isDeepStrictEqual(before?.annotations, annotations) ? plane : wake(plane));
     states.set(uid, { plane, annotations });
     return { plane, version: await publish(place, plane, before?.plane) };
   }
@@ -194,7 +199,7 @@ export class ControlPlanes {
     const [api, namespace] = [this.#api, this.#namespace];
     const get = async (path: string) => ({ path, object: await api.get(path) });
     const found = await get(capiClusters(namespace, cluster));
-    const kind = kindOf(found.object);
+    const kind = getControlPlaneKind(found.object);
     const name = asString(dig(found.object, 'spec', 'controlPlaneRef', 'name'), 'controlPlaneRef.name');
     const controlPlane = hasObject(kind)
       ? await get(objectPath(getControlPlaneVersions(kind)[0], { namespace, name }))
@@ -203,11 +208,11 @@ export class ControlPlanes {
   }
 }
 
-function kindOf(cluster: KubeObject): ControlPlaneKind {
+function getControlPlaneKind(cluster: KubeObject): ControlPlaneKind {
   return dig(cluster, 'spec', 'controlPlaneRef', 'kind') as ControlPlaneKind;
 }
 
-function pauseOf({ cluster, controlPlane }: Place): Pause | undefined {
+function detectPause({ cluster, controlPlane }: Place): Pause | undefined {
   if (cluster.object.spec?.paused === true) return 'spec';
   if (controlPlane?.object.metadata.annotations?.[PAUSED] !== undefined) return 'control-plane-annotation';
   return cluster.object.metadata.annotations?.[PAUSED] === undefined ? undefined : 'cluster-annotation';

@@ -46,13 +46,13 @@ export function readDockerfile(path = 'Dockerfile'): Dockerfile {
   return { args, stages };
 }
 
-export function textsOf(stage: Stage | undefined, name: string): string[] {
+export function findInstructions(stage: Stage | undefined, name: string): string[] {
   return (stage?.instructions ?? []).filter((one) => one.name === name).map(({ text }) => text);
 }
 
 /** Returns the words of an instruction in its JSON form. */
-export function wordsOf(stage: Stage | undefined, name: string): string[] {
-  const [text = '[]'] = textsOf(stage, name);
+export function parseExecForm(stage: Stage | undefined, name: string): string[] {
+  const [text = '[]'] = findInstructions(stage, name);
   return asArray(JSON.parse(text), name).map((word) => asString(word, name));
 }
 
@@ -66,11 +66,11 @@ export interface Copied {
  * Returns the files that the last stage copies. For files from the stage `build`, paths below its WORKDIR are those of
  * the repository after a build.
  */
-export function copied({ stages }: Dockerfile): Copied[] {
+export function listCopies({ stages }: Dockerfile): Copied[] {
   const last = stages.at(-1);
-  const [workdir = '/'] = textsOf(last, 'WORKDIR');
-  const [buildDir = '/'] = textsOf(stages[0], 'WORKDIR');
-  return textsOf(last, 'COPY').flatMap((text) => {
+  const [workdir = '/'] = findInstructions(last, 'WORKDIR');
+  const [buildDir = '/'] = findInstructions(stages[0], 'WORKDIR');
+  return findInstructions(last, 'COPY').flatMap((text) => {
     const words = text.split(/\s+/);
     const sources = words.filter((word) => !word.startsWith('--')).slice(0, -1);
     const isBuilt = words.includes('--from=build');
@@ -85,8 +85,8 @@ export function copied({ stages }: Dockerfile): Copied[] {
  * Copies to `root` all files that the image has besides Node.js.
  * @param dist folder with the bundled program
  */
-export function layOut(dockerfile: Dockerfile, root: string, dist: string): void {
-  for (const { source, target } of copied(dockerfile)) {
+export function copyImageFiles(dockerfile: Dockerfile, root: string, dist: string): void {
+  for (const { source, target } of listCopies(dockerfile)) {
     const from = source.startsWith('dist/') ? join(dist, relative('dist', source)) : source;
     mkdirSync(join(root, target, '..'), { recursive: true });
     cpSync(from, join(root, target), { recursive: true });

@@ -34,7 +34,7 @@ const BEFORE_CHANGE = new Set(['auditpolicy.dev/well', 'auditpolicy.dev/release'
 const REVERTED = 'auditpolicy.dev/reverted';
 
 /** Reads the end state of a namespace. Skips the objects for whose name `only` returns false. */
-export async function endState(
+export async function readEndState(
   api: Api,
   namespace: string,
   only: (name: string) => boolean = () => true,
@@ -49,7 +49,7 @@ export async function endState(
   const names = new Map(
     all.flat().map(({ kind, metadata }) => [metadata.uid, `<uid of ${kind}/${metadata.name}>`]),
   );
-  const named = (objects: KubeObject[] | undefined, view: (object: KubeObject) => Json): Named =>
+  const indexByName = (objects: KubeObject[] | undefined, view: (object: KubeObject) => Json): Named =>
     Object.fromEntries(
       (objects ?? [])
         .filter(({ metadata }) => only(metadata.name))
@@ -57,28 +57,28 @@ export async function endState(
         .map((object) => [object.metadata.name, withoutIdentity(view(object), names, namespace)]),
     );
   return {
-    policies: named(policies, policyView),
-    deployments: named(deployments, deploymentView),
-    helmReleases: named(releases, releaseView),
-    configMaps: named(maps, configMapView),
-    revisions: named(revisions, revisionView),
+    policies: indexByName(policies, summarizePolicy),
+    deployments: indexByName(deployments, summarizeDeployment),
+    helmReleases: indexByName(releases, summarizeRelease),
+    configMaps: indexByName(maps, summarizeConfigMap),
+    revisions: indexByName(revisions, summarizeRevision),
   };
 }
 
-function policyView(policy: KubeObject): Json {
+function summarizePolicy(policy: KubeObject): Json {
   const { hash, sha256, rules } = policy.status ?? {};
-  return { spec: policy.spec, hash, sha256, rules, ...conditionsView(policy) };
+  return { spec: policy.spec, hash, sha256, rules, ...summarizeConditions(policy) };
 }
 
-function deploymentView(deployment: KubeObject): Json {
-  return { spec: deployment.spec, ...conditionsView(deployment) };
+function summarizeDeployment(deployment: KubeObject): Json {
+  return { spec: deployment.spec, ...summarizeConditions(deployment) };
 }
 
 /**
  * Returns the compared parts of a HelmRelease. `generation` counts the writes that changed it, and each of them causes
  * a rollout.
  */
-function releaseView(release: KubeObject): Json {
+function summarizeRelease(release: KubeObject): Json {
   const { generation, labels, annotations, managedFields = [] } = release.metadata;
   const ours = managedFields
     .filter(({ manager }) => manager === FIELD_MANAGER)
@@ -87,7 +87,7 @@ function releaseView(release: KubeObject): Json {
   return { generation, labels, annotations, spec: release.spec, ours, isSettled };
 }
 
-function configMapView({ metadata, data, binaryData, immutable }: KubeObject): Json {
+function summarizeConfigMap({ metadata, data, binaryData, immutable }: KubeObject): Json {
   const { labels, ownerReferences } = metadata;
   const annotations = Object.fromEntries(
     Object.entries(metadata.annotations ?? {}).filter(([name]) => !BEFORE_CHANGE.has(name)),
@@ -99,12 +99,12 @@ function configMapView({ metadata, data, binaryData, immutable }: KubeObject): J
   return { labels, annotations, ownerReferences, data, binaryData, immutable };
 }
 
-function revisionView({ metadata, data, revision }: KubeObject): Json {
+function summarizeRevision({ metadata, data, revision }: KubeObject): Json {
   const { labels, annotations, ownerReferences } = metadata;
   return { labels, annotations, ownerReferences, data, revision };
 }
 
-function conditionsView(object: KubeObject): Json {
+function summarizeConditions(object: KubeObject): Json {
   const list = dig(object, 'status', 'conditions');
   // Like the counts of a policy, RolledOut follows the clusters with a delay that is hours long in most tests.
   const conditions = (Array.isArray(list) ? list : [])
@@ -131,12 +131,12 @@ function withoutIdentity(value: Json, names: ReadonlyMap<string, string>, namesp
 }
 
 /** Replaces a name that differs between runs, wherever it occurs: `renamed(state, 'order-7', '<name>')`. */
-export function renamed(state: unknown, from: string, to: string): unknown {
+export function replaceName(state: unknown, from: string, to: string): unknown {
   return JSON.parse(JSON.stringify(state).replaceAll(from, to));
 }
 
 /** Returns the count of reverts on each ConfigMap. A run without a competing writer should leave none. */
-export function revertMarks({ configMaps: maps }: EndState): Record<string, unknown> {
+export function pickRevertAnnotations({ configMaps: maps }: EndState): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(maps).flatMap(([name, map]) => {
       const mark = dig(map, 'annotations', REVERTED);

@@ -66,7 +66,7 @@ export async function expectAsExplained(
       .map((stage) => `${decision.level} at ${stage}`)
       .sort();
   });
-  expect(titled(written)).toEqual(titled(explained));
+  expect(indexByTitle(written)).toEqual(indexByTitle(explained));
   // If the policy recorded none of these requests, the test would prove nothing.
   expect(written.flat()).not.toEqual([]);
 }
@@ -98,7 +98,7 @@ async function sendAll({ controlPlane }: Node): Promise<string[]> {
 }
 
 /** Adds its request to each result, so that a failing test shows it. */
-function titled(results: readonly string[][]): Record<string, string[] | undefined> {
+function indexByTitle(results: readonly string[][]): Record<string, string[] | undefined> {
   return Object.fromEntries(
     REQUESTS.map(([sender, method, path], index) => [`${sender} ${method} ${path}`, results[index]]),
   );

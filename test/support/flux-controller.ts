@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { startDaemon, logPath } from '../control-plane/daemon.ts';
-import { freePorts } from '../control-plane/ports.ts';
+import { findFreePorts } from '../control-plane/ports.ts';
 import { waitUntilReady } from '../control-plane/ready.ts';
 import type { ControlPlane } from '../control-plane/start.ts';
 import { ensureTools } from '../tools/build.ts';
@@ -19,7 +19,7 @@ const NAME = 'helm-controller';
 /** Starts helm-controller with administrator's permissions in all namespaces. It ends with the processes of its control plane. */
 export async function startHelmController({ dir, kubeconfig }: ControlPlane): Promise<HelmController> {
   const { helmController } = await ensureTools();
-  const [port = 0] = await freePorts(1);
+  const [port = 0] = await findFreePorts(1);
   const args = [
     `--health-addr=127.0.0.1:${String(port)}`,
     '--metrics-addr=0',

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Api, ApiError, type KubeObject } from './api.ts';
-import { isSettled, nextStatus, type Outcome } from './flux-status.ts';
+import { isSettled, computeNextStatus, type Outcome } from './flux-status.ts';
 import { dig } from './json.ts';
 import { helmReleases } from './kinds.ts';
 
@@ -52,10 +52,10 @@ const FIELD_MANAGER = 'helm-controller';
 const ALL_NAMESPACES = '/apis/helm.toolkit.fluxcd.io/v2/helmreleases';
 
 /** Returns a simulated helm-controller for the server of `api`. */
-export function fluxStandIn(api: Api): FluxStandIn {
+export function createFluxStandIn(api: Api): FluxStandIn {
   const write = async (release: KubeObject, outcome: Outcome): Promise<KubeObject> => {
     const { namespace = '', name } = release.metadata;
-    const status = nextStatus(release, outcome, new Date());
+    const status = computeNextStatus(release, outcome, new Date());
     return await api.patchStatus(helmReleases(namespace, name), status, { fieldManager: FIELD_MANAGER });
   };
   const play = (outcome: Outcome) => async (namespace: string, name: string) =>

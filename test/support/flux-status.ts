@@ -15,16 +15,16 @@ type Conditions = Map<string, Record<string, unknown>>;
  * A suspended release gets only `observedGeneration`, as from helm-controller itself. The config digest uses another
  * encoding of spec.values than Flux: it only shows whether values differ, and ignores `valuesFrom`.
  */
-export function nextStatus(release: KubeObject, outcome: Outcome, now: Date): Record<string, unknown> {
+export function computeNextStatus(release: KubeObject, outcome: Outcome, now: Date): Record<string, unknown> {
   const generation = release.metadata.generation ?? 1;
   if (dig(release, 'spec', 'suspend') === true) return { observedGeneration: generation };
   const digest = configDigest(release);
-  const history = historyOf(release);
+  const history = getHistory(release);
   const action: Action = history.length === 0 ? 'install' : 'upgrade';
-  const conditions = conditionsOf(release);
+  const conditions = getConditions(release);
   const set = (type: string, status: string, reason: string, message: string): void => {
     const old = conditions.get(type);
-    const lastTransitionTime = old?.status === status ? old.lastTransitionTime : timestamp(now);
+    const lastTransitionTime = old?.status === status ? old.lastTransitionTime : formatTimestamp(now);
     conditions.set(type, {
       type,
       status,
@@ -62,14 +62,14 @@ export function nextStatus(release: KubeObject, outcome: Outcome, now: Date): Re
     set('Ready', 'True', `${verb}Succeeded`, message);
     return {
       ...done,
-      history: withNewest(history, snapshot(release, history, 'deployed', digest, now)),
+      history: withNewest(history, buildSnapshot(release, history, 'deployed', digest, now)),
       ...NO_FAILURES,
       conditions: [...conditions.values()],
     };
   }
   const message = `Helm ${action} failed for release ${name}: timed out waiting for the condition`;
   const failures = (isRetry ? Number(dig(release, 'status', 'failures') ?? 0) : 0) + 1;
-  const afterFailure = [snapshot(release, history, 'failed', digest, now), ...history];
+  const afterFailure = [buildSnapshot(release, history, 'failed', digest, now), ...history];
   set('Released', 'False', `${verb}Failed`, message);
   set('Ready', 'False', `${verb}Failed`, message);
   if (outcome === 'failed') {
@@ -89,7 +89,7 @@ export function nextStatus(release: KubeObject, outcome: Outcome, now: Date): Re
   const old = String(dig(target, 'configDigest'));
   return {
     ...counted,
-    history: withNewest(afterFailure, snapshot(release, afterFailure, 'deployed', old, now)),
+    history: withNewest(afterFailure, buildSnapshot(release, afterFailure, 'deployed', old, now)),
     conditions: [...conditions.values()],
   };
 }
@@ -102,7 +102,7 @@ export function isSettled(release: KubeObject): boolean {
     dig(release, 'spec', 'suspend') !== true &&
     dig(status, 'lastAttemptedGeneration') === generation &&
     dig(status, 'observedGeneration') === generation &&
-    conditionsOf(release).get('Ready')?.status === 'True' &&
+    getConditions(release).get('Ready')?.status === 'True' &&
     dig(status, 'history', 0, 'status') === 'deployed' &&
     dig(status, 'history', 0, 'configDigest') === dig(status, 'lastAttemptedConfigDigest')
   );
@@ -113,7 +113,7 @@ const CHART_VERSION = '1.0.0';
 /** The status has no zeros. Failures are counted for one version of the values. */
 const NO_FAILURES = { failures: null, installFailures: null, upgradeFailures: null };
 
-function snapshot(
+function buildSnapshot(
   release: KubeObject,
   history: unknown[],
   status: 'deployed' | 'failed',
@@ -132,8 +132,8 @@ function snapshot(
     chartVersion: CHART_VERSION,
     configDigest,
     digest: sha256(`${release.metadata.uid}/${String(version)}/${configDigest}`),
-    firstDeployed: dig(history, 0, 'firstDeployed') ?? timestamp(now),
-    lastDeployed: timestamp(now),
+    firstDeployed: dig(history, 0, 'firstDeployed') ?? formatTimestamp(now),
+    lastDeployed: formatTimestamp(now),
   };
 }
 
@@ -155,22 +155,22 @@ function withNewest(history: unknown[], newest: Record<string, unknown>): unknow
   return [newest, ...kept];
 }
 
-function historyOf(release: KubeObject): unknown[] {
+function getHistory(release: KubeObject): unknown[] {
   const history = dig(release, 'status', 'history');
   return Array.isArray(history) ? history : [];
 }
 
-function conditionsOf(release: KubeObject): Conditions {
+function getConditions(release: KubeObject): Conditions {
   const conditions = dig(release, 'status', 'conditions');
   const list = Array.isArray(conditions) ? conditions.filter(isRecord) : [];
   return new Map(list.map((condition) => [String(condition.type), condition]));
 }
 
 function configDigest(release: KubeObject): string {
-  return sha256(stableJson(dig(release, 'spec', 'values') ?? {}));
+  return sha256(toStableJson(dig(release, 'spec', 'values') ?? {}));
 }
 
-function stableJson(value: unknown): string {
+function toStableJson(value: unknown): string {
   return JSON.stringify(value, (_key, inner: unknown) =>
     isRecord(inner) ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1))) : inner,
   );
@@ -181,6 +181,6 @@ function sha256(text: string): string {
 }
 
 /** Returns a time in RFC 3339 with whole seconds, like the API server. */
-function timestamp(date: Date): string {
+function formatTimestamp(date: Date): string {
   return date.toISOString().replace(/\.\d+Z$/, 'Z');
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { PlanSettings } from '../../src/operator/plan/types.ts';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from './api.ts';
@@ -8,7 +8,7 @@ import { eventually } from './eventually.ts';
 import { serveChart, type ChartServer } from './flux-charts.ts';
 import { startHelmController } from './flux-controller.ts';
 import { installCrdFiles, installCrds } from './install-crds.ts';
-import { installAdmissionPolicy, installRbac, operatorKubeconfig } from './install-rbac.ts';
+import { installAdmissionPolicy, installRbac, writeOperatorKubeconfig } from './install-rbac.ts';
 import { Scenario } from './scenario.ts';
 
 /** A separate management cluster, on which the real helm-controller rolls out test/charts/cluster-template. */
@@ -38,11 +38,11 @@ export async function startFluxWorld(): Promise<FluxWorld> {
 
 async function startAround(charts: ChartServer, controlPlane: ControlPlane): Promise<FluxWorld> {
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);
-  const sources = await upstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock'));
+  const sources = await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock'));
   await Promise.all([installCrds(api), installRbac(api), installCrdFiles(api, sources)]);
   await installAdmissionPolicy(api);
   const [kubeconfig, controller] = await Promise.all([
-    operatorKubeconfig(api, join(controlPlane.dir, 'operator')),
+    writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator')),
     startHelmController(controlPlane),
   ]);
   return {

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { shownCommands } from './shown-commands.ts';
+import { readShownCommands } from './shown-commands.ts';
 import { eventually } from './eventually.ts';
 import { Reader } from './reader.ts';
 
@@ -35,7 +35,7 @@ const RUNNABLE = /^(kubectl|jq) /;
  */
 export async function followQuickStart(quickStart: QuickStart): Promise<string> {
   const { page, kubeconfig, placeholders = {}, notRun, afterCommand } = quickStart;
-  const shown = shownCommands(page);
+  const shown = readShownCommands(page);
   expect(notRun.filter((entry) => !shown.some(({ command }) => command.startsWith(entry.command)))).toEqual(
     [],
   );

@@ -7,7 +7,7 @@ import { apiFromKubeconfig } from './api.ts';
 import { installControlPlaneCrds } from './control-planes.ts';
 import { GO_SETTINGS } from './go-settings.ts';
 import { installCrds } from './install-crds.ts';
-import { installAdmissionPolicy, installRbac, operatorKubeconfig } from './install-rbac.ts';
+import { installAdmissionPolicy, installRbac, writeOperatorKubeconfig } from './install-rbac.ts';
 import { shared } from './shared.ts';
 
 /**
@@ -31,7 +31,7 @@ export default async function globalSetup(): Promise<void> {
     await installRbac(api);
     await installAdmissionPolicy(api);
     shared.folder = await mkdtemp(join(tmpdir(), 'audit-policy-test-'));
-    process.env.AUDIT_POLICY_TEST_OPERATOR_KUBECONFIG = await operatorKubeconfig(
+    process.env.AUDIT_POLICY_TEST_OPERATOR_KUBECONFIG = await writeOperatorKubeconfig(
       api,
       join(shared.folder, 'operator'),
     );

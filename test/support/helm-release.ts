@@ -15,7 +15,7 @@ export interface HelmRelease {
  * Returns a release of the chart on a bare API server. Without a kubelet, no Job runs and no Pod becomes ready. So Helm
  * skips the check after an install, and does not wait for Pods.
  */
-export function helmRelease(
+export function createHelmRelease(
   kubeconfig: string,
   chart = CHART,
   name = RELEASE,

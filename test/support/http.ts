@@ -31,7 +31,7 @@ export interface HttpClient {
 const TIMEOUT_MS = 30_000;
 
 /** Returns an HTTPS client for one server, with kept-alive connections. */
-export function httpClient(server: string, ca: string | undefined): HttpClient {
+export function createHttpClient(server: string, ca: string | undefined): HttpClient {
   const agent = new Agent({ keepAlive: true, maxSockets: 16, secureContext: createSecureContext({ ca }) });
   return {
     send: ({ method, path, headers = {}, body }) =>

@@ -54,33 +54,33 @@ export class IdleDetector {
   }
 
   /** Resolves when no key is queued, no reconcile is running and no Event is waiting. */
-  untilQueuesEmpty(): Promise<void> {
-    return until('empty queues', () => this.#controllers?.isIdle === true);
+  waitForEmptyQueues(): Promise<void> {
+    return waitUntil('empty queues', () => this.#controllers?.isIdle === true);
   }
 
   /** Resolves when the operator has reconciled every change that the API server had stored before this call. */
-  async untilReconciled(api: Api): Promise<void> {
-    await this.untilQueuesEmpty();
+  async waitUntilReconciled(api: Api): Promise<void> {
+    await this.waitForEmptyQueues();
     const cache = this.#cache!;
     for (const namespace of this.#namespaces) {
       // One list at a time, because each further connection costs a TLS handshake.
       const waits = mapPlannedKinds(
         cache,
         (versions, store, _, labelSelector) => () =>
-          untilCaughtUp(api, versions, store, namespace, labelSelector),
+          waitForCache(api, versions, store, namespace, labelSelector),
       );
       for (const wait of waits) await wait();
-      await untilCaughtUp(api, [CLUSTER_AUDIT_REPORTS], cache.reports, namespace);
+      await waitForCache(api, [CLUSTER_AUDIT_REPORTS], cache.reports, namespace);
     }
-    await this.untilQueuesEmpty();
+    await this.waitForEmptyQueues();
     const timers = [...this.#shortTimers];
-    await until('short timers', () => !timers.some((timer) => this.#shortTimers.has(timer)));
-    await this.untilQueuesEmpty();
+    await waitUntil('short timers', () => !timers.some((timer) => this.#shortTimers.has(timer)));
+    await this.waitForEmptyQueues();
   }
 }
 
 /** Resolves when a store has reached the resourceVersion of every object on the API server, and has dropped the deleted objects. */
-async function untilCaughtUp<T extends StoreItem>(
+async function waitForCache<T extends StoreItem>(
   api: Api,
   versions: KindVersions,
   store: Store<T>,
@@ -98,7 +98,7 @@ async function untilCaughtUp<T extends StoreItem>(
     [store.get(key), store.getSink(key)].some(
       (seen) => seen?.resourceVersion !== undefined && !isOlder(seen.resourceVersion, version),
     );
-  await until(
+  await waitUntil(
     `the watch of ${versions[0].plural}`,
     () => [...listed].every(hasSeen) && deleted.every((item) => store.get(item.key) !== item),
   );
@@ -121,7 +121,7 @@ async function listServed(
   return undefined;
 }
 
-async function until(what: string, isDone: () => boolean): Promise<void> {
+async function waitUntil(what: string, isDone: () => boolean): Promise<void> {
   await eventually(
     async () => {
       // A key reaches its worker through a promise, and is in neither place until that promise has resolved.

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { upstreamCrds } from '../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import type { Api } from './api.ts';
 import { eventually } from './eventually.ts';
@@ -26,8 +26,8 @@ const FOLDERS: Record<CrdSet, string[]> = {
 
 /** Installs a set of CRDs and resolves when the API server serves them all. Returns their names. */
 export async function installCrds(api: Api, set: CrdSet = 'standalone'): Promise<string[]> {
-  const files = (await Promise.all(FOLDERS[set].map(yamlFiles))).flat();
-  return await installCrdFiles(api, [...files, ...(await upstreamCrds())]);
+  const files = (await Promise.all(FOLDERS[set].map(listYamlFiles))).flat();
+  return await installCrdFiles(api, [...files, ...(await fetchUpstreamCrds())]);
 }
 
 /** Installs the CRDs of some YAML files by server-side apply and resolves when all are served. Returns their names. */
@@ -63,7 +63,7 @@ async function assertServed(api: Api, name: string): Promise<void> {
   await api.list(`/apis/${group}/${version}/${plural}`, { limit: 1 });
 }
 
-export async function yamlFiles(folder: string): Promise<string[]> {
+export async function listYamlFiles(folder: string): Promise<string[]> {
   const dir = join(REPO_ROOT, folder);
   const names = (await readdir(dir)).filter(
     (name) => name.endsWith('.yaml') && name !== 'kustomization.yaml',

@@ -17,7 +17,7 @@ import {
   serviceAccounts,
   webhookConfigurations,
 } from './kinds.ts';
-import { serviceAccountToken } from './namespace.ts';
+import { createToken } from './namespace.ts';
 import { readDocuments } from './read-documents.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 
@@ -39,7 +39,7 @@ const PATHS: Record<string, (namespace: string, name: string) => string> = {
 };
 
 /** Returns the objects of a folder of config/ that its kustomization lists. */
-export async function configObjects(folder: string): Promise<Record<string, unknown>[]> {
+export async function readConfigObjects(folder: string): Promise<Record<string, unknown>[]> {
   const dir = join(REPO_ROOT, 'config', folder);
   const [kustomization] = await readDocuments(join(dir, 'kustomization.yaml'));
   const files = asArray(kustomization?.resources, `${folder}: resources`).map((file) =>
@@ -59,14 +59,14 @@ export async function installRbac(api: Api): Promise<void> {
  */
 export async function installAdmissionPolicy(api: Api): Promise<void> {
   await installConfig(api, 'admission-policy');
-  const operator = api.as(await serviceAccountToken(api, OPERATOR_NAMESPACE, OPERATOR_NAME));
+  const operator = api.as(await createToken(api, OPERATOR_NAMESPACE, OPERATOR_NAME));
   const name = 'admission-probe';
   await api.create(helmReleases(OPERATOR_NAMESPACE), releaseManifest(name));
   try {
     const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } };
-    await untilRefused(() => operator.create(configMaps(OPERATOR_NAMESPACE), configMap, { dryRun: true }));
+    await waitUntilDenied(() => operator.create(configMaps(OPERATOR_NAMESPACE), configMap, { dryRun: true }));
     const patch = { metadata: { labels: { probe: 'true' } } };
-    await untilRefused(() =>
+    await waitUntilDenied(() =>
       operator.mergePatch(helmReleases(OPERATOR_NAMESPACE, name), patch, { dryRun: true }),
     );
   } finally {
@@ -79,7 +79,7 @@ export async function installAdmissionPolicy(api: Api): Promise<void> {
  * Waits until the admission policy refuses a request. The API server reads admission policies, and the permissions of a new
  * account, with a delay.
  */
-function untilRefused(request: () => Promise<unknown>): Promise<void> {
+function waitUntilDenied(request: () => Promise<unknown>): Promise<void> {
   return eventually(
     async () => {
       try {
@@ -96,13 +96,13 @@ function untilRefused(request: () => Promise<unknown>): Promise<void> {
 
 /** Installs a folder of config/ unchanged. */
 export async function installConfig(api: Api, folder: string): Promise<void> {
-  await installObjects(api, await configObjects(folder));
+  await installObjects(api, await readConfigObjects(folder));
 }
 
 /** Applies objects for permissions and admission. */
 export async function installObjects(api: Api, objects: readonly Record<string, unknown>[]): Promise<void> {
   for (const body of objects) {
-    await api.apply(pathOf(body), body, {
+    await api.apply(resourcePath(body), body, {
       fieldManager: 'install-config',
       force: true,
       fieldValidation: 'Strict',
@@ -115,12 +115,12 @@ export async function installObjects(api: Api, objects: readonly Record<string, 
  * its deletion would never end.
  */
 export async function removeConfig(api: Api, folder: string): Promise<void> {
-  for (const body of (await configObjects(folder)).toReversed()) {
-    if (body.kind !== 'Namespace') await api.delete(pathOf(body));
+  for (const body of (await readConfigObjects(folder)).toReversed()) {
+    if (body.kind !== 'Namespace') await api.delete(resourcePath(body));
   }
 }
 
-function pathOf(body: Record<string, unknown>): string {
+function resourcePath(body: Record<string, unknown>): string {
   const kind = asString(body.kind, 'kind');
   const { name, namespace = '' } = asRecord(body.metadata, 'metadata');
   const path = PATHS[kind];
@@ -129,7 +129,7 @@ function pathOf(body: Record<string, unknown>): string {
 }
 
 /** Writes a kubeconfig that logs in as the operator's ServiceAccount, or as another one of its namespace. */
-export async function operatorKubeconfig(api: Api, path: string, name = OPERATOR_NAME): Promise<string> {
-  const token = await serviceAccountToken(api, OPERATOR_NAMESPACE, name);
+export async function writeOperatorKubeconfig(api: Api, path: string, name = OPERATOR_NAME): Promise<string> {
+  const token = await createToken(api, OPERATOR_NAMESPACE, name);
   return await writeKubeconfig(path, { server: api.server, ca: api.ca, token });
 }

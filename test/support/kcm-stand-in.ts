@@ -152,7 +152,7 @@ class Kcm {
 
     if (policy !== undefined) await this.#putConfigMap(name, policy, cluster);
     else if (knowsAudit && now.some(({ type }) => type === AUDIT_CONDITION)) {
-      await this.#api.delete(configMaps(namespace, configMapOf(name)));
+      await this.#api.delete(configMaps(namespace, configMapName(name)));
       now.splice(0, now.length, ...now.filter(({ type }) => type !== AUDIT_CONDITION));
     }
     const release = await this.#putRelease(deployment, policy);
@@ -192,16 +192,16 @@ class Kcm {
 
   async #putConfigMap(name: string, policy: KubeObject, cluster: KubeObject | undefined): Promise<void> {
     const { namespace } = this.#options;
-    const path = configMaps(namespace, configMapOf(name));
+    const path = configMaps(namespace, configMapName(name));
     const data = { policy: this.#options.render(renderAsKcm(policy)) };
     const found = await this.#api.find(path);
     const fieldManager = KCM_MANAGER;
     if (found === undefined) {
-      const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: configMapOf(name) }, data };
+      const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: configMapName(name) }, data };
       await this.#api.create(configMaps(namespace), body, { fieldManager });
       return;
     }
-    const owned = cluster && { ownerReferences: [referTo(cluster)] };
+    const owned = cluster && { ownerReferences: [buildOwnerReference(cluster)] };
     const mutated = { ...found, metadata: { ...found.metadata, ...owned }, data };
     if (!isDeepStrictEqual(mutated, found)) await this.#api.replace(path, mutated, { fieldManager });
   }
@@ -215,7 +215,10 @@ class Kcm {
       metadata: {
         ...(found?.metadata ?? { name }),
         ...(labels
-          ? { labels: { ...found?.metadata.labels, ...MANAGED }, ownerReferences: [referTo(deployment)] }
+          ? {
+              labels: { ...found?.metadata.labels, ...MANAGED },
+              ownerReferences: [buildOwnerReference(deployment)],
+            }
           : {}),
       },
       spec: {
@@ -248,7 +251,7 @@ class Kcm {
       const audit = isRecord(config.audit) ? config.audit : {};
       const yaml = render(renderAsKcm(policy));
       const hash = createHash('sha256').update(yaml).digest('hex').slice(0, 8);
-      const policyRef = { name: configMapOf(metadata.name), key: 'policy', hash };
+      const policyRef = { name: configMapName(metadata.name), key: 'policy', hash };
       return { ...config, ...added, audit: { ...audit, policyRef } };
     }
     if (!isRecord(config.audit)) return { ...config, ...added };
@@ -287,11 +290,11 @@ async function isDone(turn: Promise<void>): Promise<boolean> {
   }
 }
 
-function referTo({ apiVersion, kind, metadata: { name, uid } }: KubeObject): object {
+function buildOwnerReference({ apiVersion, kind, metadata: { name, uid } }: KubeObject): object {
   return { apiVersion, kind, name, uid };
 }
 
-function configMapOf(name: string): string {
+function configMapName(name: string): string {
   return `${name}-audit-policy`;
 }
 

@@ -7,14 +7,14 @@ type Kind = Pick<kinds.Resource, 'group' | 'version' | 'plural'>;
 
 function namespaced({ plural, ...api }: Kind): NamespacedPath {
   return (namespace, name) =>
-    `${rootOf(api)}/namespaces/${namespace}/${plural}${name === undefined ? '' : `/${name}`}`;
+    `${apiRoot(api)}/namespaces/${namespace}/${plural}${name === undefined ? '' : `/${name}`}`;
 }
 
 function cluster({ plural, ...api }: Kind): ClusterPath {
-  return (name) => `${rootOf(api)}/${plural}${name === undefined ? '' : `/${name}`}`;
+  return (name) => `${apiRoot(api)}/${plural}${name === undefined ? '' : `/${name}`}`;
 }
 
-function rootOf({ group, version }: Omit<Kind, 'plural'>): string {
+function apiRoot({ group, version }: Omit<Kind, 'plural'>): string {
   return group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
 }
 

@@ -30,16 +30,20 @@ export function createTestClient(kubeconfig: string, fieldManager = 'kube-test')
 }
 
 /** Reads lists in pages of `limit` objects. */
-export function inPagesOf(limit: number, listWatcher: ListWatcher): ListWatcher {
+export function withPageSize(limit: number, listWatcher: ListWatcher): ListWatcher {
   return { ...listWatcher, list: (request) => listWatcher.list({ ...request, limit }) };
 }
 
 /** Refuses WatchList as an older API server does. */
 export function withoutWatchList(listWatcher: ListWatcher): ListWatcher {
-  const refusal = new KubeError({ code: 'Invalid', status: 422, message: 'sendInitialEvents is forbidden' });
+  const rejection = new KubeError({
+    code: 'Invalid',
+    status: 422,
+    message: 'sendInitialEvents is forbidden',
+  });
   return {
     ...listWatcher,
-    watch: (request) => (request.sendInitialEvents ? Promise.reject(refusal) : listWatcher.watch(request)),
+    watch: (request) => (request.sendInitialEvents ? Promise.reject(rejection) : listWatcher.watch(request)),
   };
 }
 

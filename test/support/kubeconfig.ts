@@ -1,24 +1,24 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { parse } from 'yaml';
-import { type KubeconfigParts, kubeconfigText } from '../control-plane/credentials.ts';
+import { type KubeconfigParts, renderKubeconfig } from '../control-plane/credentials.ts';
 import { asArray, asRecord, asString } from './json.ts';
 
 /** Reads the server, certificate authority and token of a kubeconfig's current context. Throws for other ways to log in. */
 export async function readKubeconfig(path: string): Promise<KubeconfigParts> {
   const config = asRecord(parse(await readFile(path, 'utf8')), path);
-  const named = (list: string, name: string, kind: string): Record<string, unknown> => {
+  const findEntry = (list: string, name: string, kind: string): Record<string, unknown> => {
     const entries = asArray(config[list], `${path}: ${list}`).map((entry) =>
       asRecord(entry, `${path}: ${list}`),
     );
     return asRecord(entries.find((entry) => entry.name === name)?.[kind], `${path}: ${kind} ${name}`);
   };
-  const context = named(
+  const context = findEntry(
     'contexts',
     asString(config['current-context'], `${path}: current-context`),
     'context',
   );
-  const cluster = named('clusters', asString(context.cluster, `${path}: cluster`), 'cluster');
-  const user = named('users', asString(context.user, `${path}: user`), 'user');
+  const cluster = findEntry('clusters', asString(context.cluster, `${path}: cluster`), 'cluster');
+  const user = findEntry('users', asString(context.user, `${path}: user`), 'user');
   const data = cluster['certificate-authority-data'];
   return {
     server: asString(cluster.server, `${path}: server`),
@@ -35,6 +35,6 @@ export async function readKubeconfig(path: string): Promise<KubeconfigParts> {
 
 /** Writes a kubeconfig that logs in with a token. Only this user can read the file. Returns its path. */
 export async function writeKubeconfig(path: string, parts: KubeconfigParts): Promise<string> {
-  await writeFile(path, kubeconfigText(parts), { mode: 0o600 });
+  await writeFile(path, renderKubeconfig(parts), { mode: 0o600 });
   return path;
 }

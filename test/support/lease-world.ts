@@ -44,7 +44,7 @@ export class LeaseWorld {
   #version = 0;
 
   /** @param rate speed of the replica's clocks */
-  replica(
+  addReplica(
     name: string,
     options: { rate?: number; wallClockOffMs?: number; random?: () => number } = {},
   ): Replica {
@@ -61,7 +61,7 @@ export class LeaseWorld {
   /** Changes the lease, as a user would with kubectl. With undefined, deletes it. */
   edit(change: Partial<LeaseRecord> | undefined): void {
     if (this.lease !== undefined && change !== undefined) {
-      this.keep({ ...this.lease, ...change });
+      this.storeLease({ ...this.lease, ...change });
       return;
     }
     this.lease = undefined;
@@ -72,7 +72,7 @@ export class LeaseWorld {
    * Advances the time.
    * @param onEach called after each event
    */
-  async pass(byMs: number, onEach: () => void = () => undefined): Promise<void> {
+  async advance(byMs: number, onEach: () => void = () => undefined): Promise<void> {
     const until = this.now + byMs;
     await settle();
     for (let next = this.#next(until); next !== undefined; next = this.#next(until)) {
@@ -120,7 +120,7 @@ export class LeaseWorld {
     });
   }
 
-  keep(record: LeaseRecord): StoredLease {
+  storeLease(record: LeaseRecord): StoredLease {
     this.#version += 1;
     const lease = { ...record, resourceVersion: String(this.#version) };
     this.lease = lease;
@@ -201,12 +201,12 @@ export class Replica {
       create: (record, signal) =>
         world.ask(this, signal, () => {
           if (world.lease !== undefined) throw world.conflict();
-          return world.keep(record);
+          return world.storeLease(record);
         }),
       update: (record, before, signal) =>
         world.ask(this, signal, () => {
           if (world.lease?.resourceVersion !== before.resourceVersion) throw world.conflict();
-          return world.keep(record);
+          return world.storeLease(record);
         }),
       watch: (onChange, signal) => world.watch(this, onChange, signal),
     };

@@ -22,7 +22,7 @@ export async function createServiceAccount(api: Api, namespace: string, name: st
 }
 
 /** Returns a token for an existing ServiceAccount. It comes from a TokenRequest, like that of a Pod. */
-export async function serviceAccountToken(
+export async function createToken(
   api: Api,
   namespace: string,
   name: string,
@@ -38,8 +38,8 @@ export async function serviceAccountToken(
 }
 
 /** Writes a kubeconfig that logs in as an existing ServiceAccount, in a new temporary folder that the caller removes. */
-export async function serviceAccountKubeconfig(api: Api, namespace: string, name: string): Promise<string> {
-  const token = await serviceAccountToken(api, namespace, name);
+export async function createKubeconfig(api: Api, namespace: string, name: string): Promise<string> {
+  const token = await createToken(api, namespace, name);
   const dir = await mkdtemp(join(tmpdir(), 'audit-policy-test-'));
   return await writeKubeconfig(join(dir, 'kubeconfig'), { server: api.server, ca: api.ca, token, namespace });
 }

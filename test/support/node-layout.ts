@@ -45,16 +45,16 @@ export async function startNode(layout: NodeLayout): Promise<Node> {
       await mkdir(dirname(hostFile(path)), { recursive: true });
       await writeFile(hostFile(path), isKubeconfig(content) ? withPaths(content, locate) : content);
     }
-    const extraArgs = layout.flags.map((flag) => translated(flag, layout.mounts, hostFile));
+    const extraArgs = layout.flags.map((flag) => translateFlag(flag, layout.mounts, hostFile));
     const controlPlane = await startControlPlane({ extraArgs });
-    const logPath = valueOf(extraArgs, 'audit-log-path');
+    const logPath = findFlagValue(extraArgs, 'audit-log-path');
     return {
       controlPlane,
       hostFile,
       async loggedEvents() {
         if (logPath === undefined || logPath === '') return [];
         const log = logPath === '-' ? controlPlane.logs.apiserver : logPath;
-        return eventLines(await readFile(log, 'utf8'));
+        return parseEvents(await readFile(log, 'utf8'));
       },
       async stop() {
         await controlPlane.stop();
@@ -69,7 +69,7 @@ export async function startNode(layout: NodeLayout): Promise<Node> {
 
 const FLAG = /^--([a-z0-9-]+)=(.*)$/s;
 
-function translated(
+function translateFlag(
   flag: string,
   mounts: readonly Mount[] | undefined,
   hostFile: (path: string) => string,
@@ -103,7 +103,7 @@ function hostPath(path: string, mounts: readonly Mount[] | undefined): { path: s
 }
 
 /** Returns the value of a flag. The last one takes precedence, as for kube-apiserver. */
-function valueOf(flags: readonly string[], name: string): string | undefined {
+function findFlagValue(flags: readonly string[], name: string): string | undefined {
   return flags.findLast((flag) => flag.startsWith(`--${name}=`))?.slice(name.length + 3);
 }
 
@@ -120,7 +120,7 @@ function withPaths(kubeconfig: string, locate: (path: string) => string): string
 }
 
 /** Returns the events in a log. Standard output also has other lines. */
-function eventLines(log: string): unknown[] {
+function parseEvents(log: string): unknown[] {
   return log
     .split('\n')
     .filter((line) => line.startsWith('{"kind":"Event","apiVersion":"audit.k8s.io/'))

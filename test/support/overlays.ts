@@ -11,7 +11,7 @@ spec:
 `;
 
 /** Returns a strategic merge patch with this `spec.policy`. */
-export function patchOf(policy: string, metadata = '{ name: trail, namespace: fleet }'): string {
+export function buildPatch(policy: string, metadata = '{ name: trail, namespace: fleet }'): string {
   return `apiVersion: k0rdent.mirantis.com/v1beta1
 kind: ClusterAuditPolicy
 metadata: ${metadata}
@@ -21,7 +21,7 @@ spec:
 }
 
 /** Returns the files of a repository with the folders `base` and `prod`. */
-export function repository(
+export function buildRepository(
   kustomization: string,
   files: Record<string, string> = {},
 ): Record<string, string> {

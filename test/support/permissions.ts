@@ -18,7 +18,7 @@ export interface MadeRequest extends Permission {
 }
 
 /** Returns all permissions that the bindings among these objects grant to one subject, one by one. */
-export function grantedTo(account: string, objects: readonly Record<string, unknown>[]): Permission[] {
+export function listGrants(account: string, objects: readonly Record<string, unknown>[]): Permission[] {
   const bound = objects
     .filter(({ subjects }) => Array.isArray(subjects) && subjects.some((one) => dig(one, 'name') === account))
     .map(({ roleRef }) => `${String(dig(roleRef, 'kind'))}/${String(dig(roleRef, 'name'))}`);
@@ -45,7 +45,7 @@ export function grantedTo(account: string, objects: readonly Record<string, unkn
 }
 
 /** Returns the permissions that no request has used, each as a line. */
-export function unused(permissions: readonly Permission[], requests: readonly MadeRequest[]): string[] {
+export function findUnused(permissions: readonly Permission[], requests: readonly MadeRequest[]): string[] {
   return permissions
     .filter(
       (permission) =>
@@ -65,7 +65,7 @@ export function describePermission({ verb, group, resource, name }: Permission):
 }
 
 /** Returns a program's requests for resources as one user, from an audit log at level Metadata. */
-export function requestsOf(auditLog: string, user: string, userAgent: string): MadeRequest[] {
+export function parseRequests(auditLog: string, user: string, userAgent: string): MadeRequest[] {
   return auditLog
     .split('\n')
     .slice(0, -1)

@@ -1,7 +1,7 @@
 import type { Api, KubeObject } from './api.ts';
 import { ControlPlanes, type ControlPlaneKind } from './control-planes.ts';
 import { isSettled } from './flux-status.ts';
-import { fluxStandIn, type FluxStandIn } from './flux-stand-in.ts';
+import { createFluxStandIn, type FluxStandIn } from './flux-stand-in.ts';
 import { dig } from './json.ts';
 import { helmReleases } from './kinds.ts';
 import { isUpToDate } from './provider/model.ts';
@@ -44,14 +44,14 @@ export class Providers {
   constructor(
     api: Api,
     namespace: string,
-    shapeOf: (name: string) => Shape,
+    getShape: (name: string) => Shape,
     isDeadly: (name: string, hash: unknown) => boolean = () => false,
   ) {
     this.#api = api;
     this.#namespace = namespace;
-    this.#flux = fluxStandIn(api);
+    this.#flux = createFluxStandIn(api);
     this.#planes = new ControlPlanes(api, namespace);
-    this.#shapeOf = shapeOf;
+    this.#shapeOf = getShape;
     this.#isDeadly = isDeadly;
   }
 
@@ -61,9 +61,9 @@ export class Providers {
   }
 
   /** Processes a new state of a HelmRelease. Must be called for every state, in their order. */
-  note(release: KubeObject): void {
+  record(release: KubeObject): void {
     const { name, resourceVersion } = release.metadata;
-    const hash = hashOf(release);
+    const hash = getPolicyHash(release);
     const before = this.#hashes.get(name);
     this.#hashes.set(name, hash);
     if (before !== undefined && before !== hash)
@@ -76,7 +76,7 @@ export class Providers {
     this.#busy.add(name);
     while (this.#dirty.delete(name)) {
       const release = await this.#api.get(helmReleases(this.#namespace, name));
-      const hash = hashOf(release);
+      const hash = getPolicyHash(release);
       const isInstalled = dig(release, 'status', 'history', 0) !== undefined;
       // The first policy arrives before the installation, which is faster than a change.
       if (hash === undefined && !isInstalled) continue;
@@ -110,7 +110,7 @@ export class Providers {
   }
 
   /** Returns all changes since the first delivery. Leaves out repairs of broken clusters, because they begin at once. */
-  changes(): { name: string; hash: unknown; begin: number; end: number }[] {
+  listChanges(): { name: string; hash: unknown; begin: number; end: number }[] {
     return this.#begun
       .filter(({ isMended }) => !isMended)
       .map(({ name, hash, version: begin }) => {
@@ -122,6 +122,6 @@ export class Providers {
   }
 }
 
-function hashOf(release: KubeObject): unknown {
+function getPolicyHash(release: KubeObject): unknown {
   return dig(release, 'spec', 'values', 'audit', 'policyRef', 'hash');
 }

@@ -8,7 +8,7 @@ const STEP_MS = 50;
  * Resolves with the count when it has not changed for `quietMs`. Sends a request to the API server between the steps.
  * If the server answers late, the operator also hears of changes late, and this gives it more time.
  */
-export async function untilQuiet(api: Api, quietMs: number, count: () => number): Promise<number> {
+export async function waitUntilQuiet(api: Api, quietMs: number, count: () => number): Promise<number> {
   for (;;) {
     const before = count();
     for (let step = 0; step < quietMs / STEP_MS; step += 1) {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { ensureTools } from '../tools/build.ts';
-import { commandsIn } from './shown-commands.ts';
+import { parseShownCommands } from './shown-commands.ts';
 import { eventually } from './eventually.ts';
 
 /** The result of a command. */
@@ -17,12 +17,12 @@ export interface Answer {
 }
 
 /** Returns the commands in the console blocks of a page, or of one of its sections, without their output. */
-export function commandsOf(page: string, heading?: string): string[] {
+export function readSectionCommands(page: string, heading?: string): string[] {
   const text = readFileSync(join(REPO_ROOT, page), 'utf8');
   const sections = text.split(/^(?=## )/m);
   const section = heading === undefined ? text : sections.find((each) => each.startsWith(`## ${heading}\n`));
   if (section === undefined) throw new Error(`${page} has no section "${heading}"`);
-  return commandsIn(section).map(({ command }) => command);
+  return parseShownCommands(section).map(({ command }) => command);
 }
 
 /**
@@ -85,7 +85,7 @@ export class Reader {
    */
   async follow(page: string, heading?: string): Promise<string> {
     let all = '';
-    for (const command of commandsOf(page, heading)) {
+    for (const command of readSectionCommands(page, heading)) {
       const tryIt = async (): Promise<string> => {
         const { code, out } = await this.run(command);
         if (code !== 0) throw new Error(`exit code ${String(code)}: ${command}\n${out}`);

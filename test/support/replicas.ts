@@ -8,7 +8,7 @@ import { FaultProxy } from './fault-proxy/index.ts';
 import { installCrds } from './install-crds.ts';
 import { dig } from './json.ts';
 import { clusterRoleBindings, clusterRoles, roleBindings, roles } from './kinds.ts';
-import { createNamespace, createServiceAccount, serviceAccountKubeconfig } from './namespace.ts';
+import { createNamespace, createServiceAccount, createKubeconfig } from './namespace.ts';
 import { OperatorProcess, type BuiltProgram, type LogLine } from './operator-process.ts';
 import { readDocuments } from './read-documents.ts';
 
@@ -82,12 +82,12 @@ export class Replicas {
   }
 
   /** Starts a fault proxy for the ServiceAccount of this name. The caller closes it. */
-  async proxyFor(name: string): Promise<FaultProxy> {
+  async startProxy(name: string): Promise<FaultProxy> {
     return await FaultProxy.start(await this.#kubeconfigOf(name));
   }
 
   /** Returns the writes of this replica, oldest first, without those of its Lease. */
-  async writesOf(name: string): Promise<AuditedWrite[]> {
+  async listWrites(name: string): Promise<AuditedWrite[]> {
     const user = `system:serviceaccount:${this.ownNamespace}:${name}`;
     const lines = (await readFile(this.controlPlane.logs.audit, 'utf8')).split('\n').slice(0, -1);
     return lines
@@ -116,7 +116,7 @@ export class Replicas {
   async #kubeconfigOf(name: string): Promise<string> {
     await createServiceAccount(this.api, this.ownNamespace, name);
     await this.#bind(name);
-    const kubeconfig = await serviceAccountKubeconfig(this.api, this.ownNamespace, name);
+    const kubeconfig = await createKubeconfig(this.api, this.ownNamespace, name);
     this.#kubeconfigs.push(kubeconfig);
     return kubeconfig;
   }
@@ -157,6 +157,6 @@ function binding(kind: string, name: string, subject: object): object {
 }
 
 /** Returns the time of a log line, in epoch milliseconds. */
-export function loggedAt({ time }: LogLine): number {
+export function parseLogTime({ time }: LogLine): number {
   return Date.parse(String(time));
 }

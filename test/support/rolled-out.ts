@@ -20,7 +20,7 @@ export interface RolledOut {
 }
 
 /** Returns the state of a rollout. A release that was never installed has no file, mount or note. */
-export async function rolledOut(api: Api, namespace: string, cluster: string): Promise<RolledOut> {
+export async function readRolledOut(api: Api, namespace: string, cluster: string): Promise<RolledOut> {
   const [release, kept, template] = await Promise.all([
     api.get(helmReleases(namespace, cluster)),
     api.list(secrets(namespace), { labelSelector: `owner=helm,name=${cluster}` }),
@@ -40,12 +40,12 @@ export async function rolledOut(api: Api, namespace: string, cluster: string): P
     generation,
     versions,
     policyFile: flag?.slice(flag.lastIndexOf('/') + 1),
-    mount: mountOf(dig(spec, 'volumes', 0, 'configMap')),
+    mount: describeMount(dig(spec, 'volumes', 0, 'configMap')),
     note: template?.metadata.annotations?.['example.com/note'],
   };
 }
 
-function mountOf(volume: unknown): string | undefined {
+function describeMount(volume: unknown): string | undefined {
   if (volume === undefined) return undefined;
   const { key, path } = asRecord(dig(volume, 'items', 0), 'items[0]');
   return `${String(dig(volume, 'name'))}: ${String(key)} as ${String(path)}`;

@@ -19,7 +19,8 @@ export interface ClusterOptions {
   kind?: ControlPlaneKind;
 }
 
-export const planesOf = ({ api, namespace }: Scenario): ControlPlanes => new ControlPlanes(api, namespace);
+export const getControlPlanes = ({ api, namespace }: Scenario): ControlPlanes =>
+  new ControlPlanes(api, namespace);
 
 /** Creates a cluster with three nodes, and waits until the operator has recorded that they run the policy. */
 export async function install(s: Scenario, cluster: string, options: ClusterOptions = {}): Promise<void> {
@@ -28,7 +29,7 @@ export async function install(s: Scenario, cluster: string, options: ClusterOpti
   await s.fleet.createDeployment(cluster, { auditPolicy: policy });
   await annotate(s, cluster, 'wave', String(wave));
   await s.waitForHash(cluster, METADATA);
-  await planesOf(s).create(cluster, kind, 3, METADATA);
+  await getControlPlanes(s).create(cluster, kind, 3, METADATA);
   await s.flux.settle(s.namespace, cluster);
   await waitForRecord(s, cluster, 'done', METADATA);
   await s.waitFor(cluster, 'True', 'Succeeded', METADATA);
@@ -36,7 +37,7 @@ export async function install(s: Scenario, cluster: string, options: ClusterOpti
 
 /** Simulates Flux and the chart of a kubeadm cluster for the next values. The provider does nothing yet. */
 export async function apply(s: Scenario, cluster: string, hash: string): Promise<void> {
-  await planesOf(s).render(cluster, KIND, hash);
+  await getControlPlanes(s).render(cluster, KIND, hash);
   await s.flux.settle(s.namespace, cluster);
 }
 
@@ -44,7 +45,7 @@ export async function apply(s: Scenario, cluster: string, hash: string): Promise
 export async function rollOut(s: Scenario, cluster: string, hash: string): Promise<void> {
   await s.waitForHash(cluster, hash);
   await apply(s, cluster, hash);
-  await planesOf(s).step(cluster);
+  await getControlPlanes(s).step(cluster);
   await s.waitFor(cluster, 'True', 'Succeeded', hash);
 }
 
@@ -76,12 +77,12 @@ export function waitForRecord(s: Scenario, cluster: string, name: string, hash: 
 }
 
 /** Returns the values of the annotation `auditpolicy.dev/<name>` on all ControllerRevisions. */
-export async function revisionAnnotations({ api, namespace }: Scenario, name: string): Promise<string[]> {
+export async function listRevisionAnnotations({ api, namespace }: Scenario, name: string): Promise<string[]> {
   const revisions = await api.list(controllerRevisions(namespace));
   return revisions.flatMap(({ metadata }) => metadata.annotations?.[`auditpolicy.dev/${name}`] ?? []);
 }
 
-export const haltsIn = (s: Scenario): Promise<string[]> => revisionAnnotations(s, 'broke');
+export const listHalts = (s: Scenario): Promise<string[]> => listRevisionAnnotations(s, 'broke');
 
 /** Checks that the running operator comes to rest without having written a HelmRelease. */
 export async function expectNoRollout(s: Scenario): Promise<void> {

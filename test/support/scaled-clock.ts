@@ -1,7 +1,7 @@
 import { type Clock, sleepOn, systemClock } from '../../src/framework/runtime/clock.ts';
 
 /** Returns a clock that runs `speed` times as fast as the machine's, so that waits are shorter. */
-export function scaledClock(speed: number): Clock {
+export function createScaledClock(speed: number): Clock {
   const startedAt = systemClock.now();
   const clock: Clock = {
     now: () => startedAt + (systemClock.now() - startedAt) * speed,

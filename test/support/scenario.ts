@@ -1,11 +1,16 @@
 import { sharedApi, type Api, type KubeObject } from './api.ts';
 import { eventually } from './eventually.ts';
 import { fleet, type Fleet } from './fleet.ts';
-import { fluxStandIn, type FluxStandIn, type RunningStandIn, type RunOptions } from './flux-stand-in.ts';
+import {
+  createFluxStandIn,
+  type FluxStandIn,
+  type RunningStandIn,
+  type RunOptions,
+} from './flux-stand-in.ts';
 import { asArray, asRecord, dig } from './json.ts';
 import { configMaps, coreEvents, helmReleases } from './kinds.ts';
 import { createNamespace } from './namespace.ts';
-import { untilQuiet } from './quiet.ts';
+import { waitUntilQuiet } from './quiet.ts';
 import { startOperator, type OperatorOptions, type RunningOperator } from './operator.ts';
 
 /** The operator's condition, reduced to the parts that tests compare. */
@@ -29,7 +34,7 @@ export class Scenario {
     this.api = api;
     this.namespace = namespace;
     this.fleet = fleet(api, namespace);
-    this.flux = fluxStandIn(api);
+    this.flux = createFluxStandIn(api);
     this.#options = options;
     this.operator = startOperator({ namespace, ...options });
   }
@@ -183,15 +188,15 @@ export class Scenario {
   async settledWrites(count = () => this.operator.writes.length): Promise<number> {
     for (;;) {
       const before = count();
-      await this.operator.idle.untilQueuesEmpty();
+      await this.operator.idle.waitForEmptyQueues();
       await this.#standIn?.poll();
-      await this.operator.idle.untilReconciled(this.api);
+      await this.operator.idle.waitUntilReconciled(this.api);
       if (count() === before) return before;
     }
   }
 
   /** Resolves with the number of writes when the operator has sent none for `quietMs`. Only for tests of back-offs and other delays. */
   writesAfterQuiet(quietMs: number): Promise<number> {
-    return untilQuiet(this.api, quietMs, () => this.operator.writes.length);
+    return waitUntilQuiet(this.api, quietMs, () => this.operator.writes.length);
   }
 }

@@ -8,7 +8,7 @@ export interface ShownCommand {
 }
 
 /** Returns the commands in the `console` blocks of a text. */
-export function commandsIn(text: string): ShownCommand[] {
+export function parseShownCommands(text: string): ShownCommand[] {
   return [...text.matchAll(/^```console\n(.*?)^```/gms)].flatMap(([, block = '']) =>
     [...block.matchAll(/^\$ ((?:.*\\\n)*.*?)(?: +#.*)?\n((?:(?!\$ ).*\n)*)/gm)].map(
       ([, command = '', output = '']) => ({ command, output }),
@@ -17,19 +17,19 @@ export function commandsIn(text: string): ShownCommand[] {
 }
 
 /** Returns the commands in the `console` blocks of a page. */
-export function shownCommands(page: string): ShownCommand[] {
-  return commandsIn(readFileSync(page, 'utf8'));
+export function readShownCommands(page: string): ShownCommand[] {
+  return parseShownCommands(readFileSync(page, 'utf8'));
 }
 
 /** Returns the output that a page shows for a command. */
-export function shownOutput(page: string, command: string): string {
-  const found = shownCommands(page).find((shown) => shown.command === command);
+export function readShownOutput(page: string, command: string): string {
+  const found = readShownCommands(page).find((shown) => shown.command === command);
   if (found === undefined) throw new Error(`${page} does not show: ${command}`);
   return found.output;
 }
 
 /** Returns a pattern for the whole output. A line with "…" alone stands for any lines, "…" elsewhere for the rest of its line. */
-export function outputPattern(output: string): RegExp {
+export function toOutputPattern(output: string): RegExp {
   const escaped = output
     .replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
     .replace(/^…\n/gm, '(?:.*\n)*?')

@@ -142,8 +142,8 @@ const NOW = ['None', 'None', 'RequestResponse', 'Metadata', 'Request', 'Metadata
 const NEXT = ['None', 'None', 'RequestResponse', 'Metadata', 'None', 'Request', 'Metadata'] as const;
 
 export function simulation(): Simulation {
-  const policies = [policyResult('policies/now.yaml', NOW, 9.4), next()];
-  const all = sumVolumes(ROWS.map(recordedOf));
+  const policies = [buildPolicyResult('policies/now.yaml', NOW, 9.4), next()];
+  const all = sumVolumes(ROWS.map(getRecordedVolume));
   const [before = 0, after = 0] = policies.map(({ perDay }) => perDay?.bytes);
   return {
     log: {
@@ -171,8 +171,8 @@ export function simulation(): Simulation {
       truncated: 6,
       bodiesFrom: [],
       apiServers: 1,
-      activities: ROWS.map((row) => ({ ...activity(row), written: recordedOf(row), rules: [] })),
-      timeline: timelineOf(recordedOf),
+      activities: ROWS.map((row) => ({ ...activity(row), written: getRecordedVolume(row), rules: [] })),
+      timeline: buildTimeline(getRecordedVolume),
       recordedWith: { title: 'policies/now.yaml', disagreeing: 0 },
     },
     policies,
@@ -180,7 +180,7 @@ export function simulation(): Simulation {
       {
         from: 0,
         to: 1,
-        ...requestsByChange(),
+        ...countRequestsByChange(),
         gained: 0,
         saving: {
           bytes: before - after,
@@ -249,24 +249,24 @@ export function policyTexts(): PolicyText[] {
 
 /** Returns a simulation in which every name, title and message is hostile and unique. */
 export function hostileSimulation(): Simulation {
-  return renamed((count) => `${HOSTILE_NAMES[count % HOSTILE_NAMES.length] ?? ''}${count}`);
+  return withNames((count) => `${HOSTILE_NAMES[count % HOSTILE_NAMES.length] ?? ''}${count}`);
 }
 
 /** Fields with fixed words, which are not replaced. */
 const WORDS = new Set(['kind', 'level', 'before', 'after', 'reason', 'requester']);
 
 /** Returns the simulation with other names, each of which gets a number. */
-export function renamed(nameOf: (count: number) => string): Simulation {
+export function withNames(makeName: (count: number) => string): Simulation {
   let count = 0;
-  const next = (): string => nameOf((count += 1));
-  const anew = (key: string, value: unknown): unknown => {
+  const next = (): string => makeName((count += 1));
+  const replaceNames = (key: string, value: unknown): unknown => {
     if (typeof value === 'string') return WORDS.has(key) ? value : next();
-    if (Array.isArray(value)) return value.map((one) => anew(key, one));
+    if (Array.isArray(value)) return value.map((one) => replaceNames(key, one));
     if (typeof value === 'object' && value !== null)
-      return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, anew(name, one)]));
+      return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, replaceNames(name, one)]));
     return value;
   };
-  const { log, ...rest } = anew('', simulation()) as Simulation;
+  const { log, ...rest } = replaceNames('', simulation()) as Simulation;
   const counts = (): Record<string, number> =>
     Object.fromEntries(HOSTILE_NAMES.map((_, at) => [next(), at + 1]));
   return { ...rest, log: { ...log, stages: counts(), levels: counts() } };
@@ -275,7 +275,7 @@ export function renamed(nameOf: (count: number) => string): Simulation {
 const ESTIMATED = { events: 0, bytes: 61_220_400, lowBytes: 0, highBytes: 122_440_800 };
 
 function next(): PolicyResult {
-  const policy = policyResult('policies/next.yaml', NEXT, 31.2);
+  const policy = buildPolicyResult('policies/next.yaml', NEXT, 31.2);
   const estimated = ESTIMATED;
   const bodies =
     'The log does not tell how large these bodies are: create pods. They count with usual sizes.';
@@ -299,32 +299,32 @@ const PRICE = 0.5;
 const NOTHING = { events: 0, bytes: 0, lowBytes: 0, highBytes: 0 };
 type Levels = typeof NOW | typeof NEXT;
 
-function recordedOf([, , , events, bytes]: Row): Volume {
+function getRecordedVolume([, , , events, bytes]: Row): Volume {
   return { events, bytes };
 }
 
-function ruleOf(row: Row, levels: Levels): number {
+function getRuleNumber(row: Row, levels: Levels): number {
   return levels === NOW ? row[5] : row[6];
 }
 
-function levelOf(row: Row, levels: Levels): Level {
-  return levels[ruleOf(row, levels)] ?? 'None';
+function getLevel(row: Row, levels: Levels): Level {
+  return levels[getRuleNumber(row, levels)] ?? 'None';
 }
 
-function writtenOf(row: Row, levels: Levels): Volume {
-  const { events, bytes } = recordedOf(row);
-  const level = levelOf(row, levels);
+function computeWrittenVolume(row: Row, levels: Levels): Volume {
+  const { events, bytes } = getRecordedVolume(row);
+  const level = getLevel(row, levels);
   if (level === 'None') return { events: 0, bytes: 0 };
   return { events, bytes: level === 'Metadata' ? Math.min(bytes, events * 1_100) : bytes };
 }
 
 function activity(row: Row): Omit<Activity, 'written' | 'rules'> {
   const [user, verb, resource] = row;
-  return { ...classifyUser(user), verb, resource, seen: recordedOf(row), evidence: 0 };
+  return { ...classifyUser(user), verb, resource, seen: getRecordedVolume(row), evidence: 0 };
 }
 
-function policyResult(title: string, levels: Levels, retentionDays: number): PolicyResult {
-  const written = sumVolumes(ROWS.map((row) => writtenOf(row, levels)));
+function buildPolicyResult(title: string, levels: Levels, retentionDays: number): PolicyResult {
+  const written = sumVolumes(ROWS.map((row) => computeWrittenVolume(row, levels)));
   const indices = [...levels.keys(), -1];
   return {
     title,
@@ -335,25 +335,25 @@ function policyResult(title: string, levels: Levels, retentionDays: number): Pol
     usualBodies: 0,
     retentionDays,
     costPerDay: (written.bytes / 1e9) * PRICE,
-    rules: indices.map((rule) => ruleResult(rule, levels)),
+    rules: indices.map((rule) => buildRuleResult(rule, levels)),
     cells: [...Map.groupBy(ROWS, ([, verb, resource]) => `${verb} ${resource}`).values()].map((rows) =>
       cell(rows, levels),
     ),
     activities: ROWS.map((row) => ({
       ...activity(row),
-      written: writtenOf(row, levels),
-      rules: [{ rule: ruleOf(row, levels), events: row[3] }],
+      written: computeWrittenVolume(row, levels),
+      rules: [{ rule: getRuleNumber(row, levels), events: row[3] }],
     })),
-    timeline: timelineOf((row) => writtenOf(row, levels)),
+    timeline: buildTimeline((row) => computeWrittenVolume(row, levels)),
   };
 }
 
-function ruleResult(rule: number, levels: Levels): RuleResult {
-  const rows = ROWS.filter((row) => ruleOf(row, levels) === rule);
-  const seen = sumVolumes(rows.map(recordedOf));
-  const written = sumVolumes(rows.map((row) => writtenOf(row, levels)));
+function buildRuleResult(rule: number, levels: Levels): RuleResult {
+  const rows = ROWS.filter((row) => getRuleNumber(row, levels) === rule);
+  const seen = sumVolumes(rows.map(getRecordedVolume));
+  const written = sumVolumes(rows.map((row) => computeWrittenVolume(row, levels)));
   const counts = (index: 0 | 2): Count[] =>
-    rows.slice(0, 10).map((row) => ({ name: row[index], ...recordedOf(row) }));
+    rows.slice(0, 10).map((row) => ({ name: row[index], ...getRecordedVolume(row) }));
   return {
     rule,
     level: levels[rule] ?? 'None',
@@ -370,7 +370,7 @@ function ruleResult(rule: number, levels: Levels): RuleResult {
     unknownBodies: 0,
     usualBodies: 0,
     unknown: [],
-    series: dayOf(written.bytes, rule),
+    series: spreadOverDay(written.bytes, rule),
   };
 }
 
@@ -382,22 +382,22 @@ const LINES = [
 /** @param rows all with the same verb and resource */
 function cell(rows: readonly Row[], levels: Levels): Cell {
   const counts: Record<Level, number> = { None: 0, Metadata: 0, Request: 0, RequestResponse: 0 };
-  for (const row of rows) counts[levelOf(row, levels)] += row[3];
+  for (const row of rows) counts[getLevel(row, levels)] += row[3];
   return {
     verb: rows[0]?.[1] ?? '',
     resource: rows[0]?.[2] ?? '',
-    seen: sumVolumes(rows.map(recordedOf)).events,
-    written: sumVolumes(rows.map((row) => writtenOf(row, levels))),
+    seen: sumVolumes(rows.map(getRecordedVolume)).events,
+    written: sumVolumes(rows.map((row) => computeWrittenVolume(row, levels))),
     levels: counts,
-    rules: rows.map((row) => ({ rule: ruleOf(row, levels), events: row[3] })),
+    rules: rows.map((row) => ({ rule: getRuleNumber(row, levels), events: row[3] })),
   };
 }
 
-function timelineOf(volumeOf: (row: Row) => Volume): Timeline {
+function buildTimeline(getVolume: (row: Row) => Volume): Timeline {
   const byRequester = { person: [], workload: [], node: [], 'control-plane': [], unauthenticated: [] };
   const series = Object.keys(byRequester).map((requester, index) => {
     const rows = ROWS.filter(([user]) => classifyUser(user).requester === requester);
-    return [requester, dayOf(sumVolumes(rows.map(volumeOf)).bytes, index)] as const;
+    return [requester, spreadOverDay(sumVolumes(rows.map(getVolume)).bytes, index)] as const;
   });
   return {
     startMs: START_MS,
@@ -410,7 +410,7 @@ function timelineOf(volumeOf: (row: Row) => Volume): Timeline {
 }
 
 /** Spreads the bytes over a day with more events at daytime. Series 2 has a deployment in the afternoon. */
-function dayOf(bytes: number, series: number): number[] {
+function spreadOverDay(bytes: number, series: number): number[] {
   const weights = Array.from({ length: BUCKETS }, (_, at) => {
     const byDay = 1 + 0.55 * Math.sin(((at - 8) / BUCKETS) * 2 * Math.PI);
     const roughness = 0.12 * Math.sin(at * (2.3 + series)) + 0.07 * Math.cos(at * 5.1);
@@ -426,7 +426,10 @@ const KINDS: readonly Change['kind'][] = ['lost', 'less-body', 'more-body', 'gai
 function changes(): Change[] {
   return ROWS.flatMap((row) => {
     const [user, verb, resource, requests] = row;
-    const sides = [NOW, NEXT].map((levels) => ({ rule: ruleOf(row, levels), level: levelOf(row, levels) }));
+    const sides = [NOW, NEXT].map((levels) => ({
+      rule: getRuleNumber(row, levels),
+      level: getLevel(row, levels),
+    }));
     const [before, after] = sides;
     if (!before || !after || before.level === after.level) return [];
     const kind: Change['kind'] =
@@ -442,10 +445,10 @@ function changes(): Change[] {
   }).sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind) || b.requests - a.requests);
 }
 
-function requestsByChange(): Record<'lost' | 'lessBody' | 'moreBody', number> {
-  const of = (kind: Change['kind']): number =>
+function countRequestsByChange(): Record<'lost' | 'lessBody' | 'moreBody', number> {
+  const count = (kind: Change['kind']): number =>
     changes().reduce((sum, change) => sum + (change.kind === kind ? change.requests : 0), 0);
-  return { lost: of('lost'), lessBody: of('less-body'), moreBody: of('more-body') };
+  return { lost: count('lost'), lessBody: count('less-body'), moreBody: count('more-body') };
 }
 
 function request(user: string, verb: string, resource: string): Change['example'] {

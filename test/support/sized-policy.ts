@@ -5,7 +5,7 @@ type Rules = { level: string; users: string[] }[];
 const LINE = 1000;
 
 /** Returns rules whose rendered YAML has exactly `bytes` bytes. The minimum is a few thousand. */
-export function rulesOfSize(bytes: number): Rules {
+export function buildRulesWithSize(bytes: number): Rules {
   return fill(bytes, 'a'.repeat(LINE), (yaml) => Buffer.byteLength(yaml));
 }
 
@@ -13,7 +13,7 @@ export function rulesOfSize(bytes: number): Rules {
  * Returns rules whose rendered YAML has exactly `bytes` bytes as a JSON string, which is twice its own size. A tab
  * forces the YAML into double quotes, so all its quotation marks are escaped.
  */
-export function rulesOfJsonSize(bytes: number): Rules {
+export function buildRulesWithJsonSize(bytes: number): Rules {
   return fill(bytes, `\t${'"'.repeat(LINE)}`, (yaml) => Buffer.byteLength(JSON.stringify(yaml)));
 }
 

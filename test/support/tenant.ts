@@ -1,6 +1,6 @@
 import type { Api } from './api.ts';
 import { roleBindings, roles } from './kinds.ts';
-import { createServiceAccount, serviceAccountToken } from './namespace.ts';
+import { createServiceAccount, createToken } from './namespace.ts';
 
 const NAME = 'tenant';
 
@@ -15,7 +15,7 @@ const RULES = [
 ];
 
 /** Returns a client that may write ConfigMaps in one namespace, but none of the objects that decide about the audit policy. */
-export async function asTenant(api: Api, namespace: string): Promise<Api> {
+export async function createTenantApi(api: Api, namespace: string): Promise<Api> {
   await createServiceAccount(api, namespace, NAME);
   const rbac = 'rbac.authorization.k8s.io';
   const metadata = { name: NAME };
@@ -27,5 +27,5 @@ export async function asTenant(api: Api, namespace: string): Promise<Api> {
     roleRef: { apiGroup: rbac, kind: 'Role', name: NAME },
     subjects: [{ kind: 'ServiceAccount', name: NAME, namespace }],
   });
-  return api.as(await serviceAccountToken(api, namespace, NAME));
+  return api.as(await createToken(api, namespace, NAME));
 }

@@ -26,7 +26,7 @@ export class TestConnection implements Connection {
 }
 
 /** Returns a clock that stands still, except for `skewMs`. Sleeping takes no time, and is recorded in `slept`. */
-export function sleeplessClock(): Clock & { readonly slept: number[]; skewMs: number } {
+export function createSleeplessClock(): Clock & { readonly slept: number[]; skewMs: number } {
   const slept: number[] = [];
   return {
     slept,

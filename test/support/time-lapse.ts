@@ -14,18 +14,18 @@ export class TimeLapse {
 
   /** Skips one minute, and waits until the operator has reconciled the cluster. */
   async skipMinute(s: Scenario, cluster: string): Promise<void> {
-    const reconciles = () =>
+    const countReconciles = () =>
       s.operator.outcomes.filter(({ key }) => key === `${s.namespace}/${cluster}`).length;
-    const before = reconciles();
+    const before = countReconciles();
     this.#skippedMs += STEP_MS;
     await s.api.mergePatch(clusterDeployments(s.namespace, cluster), {
       metadata: { annotations: { [ANNOTATION_REQUESTED_AT]: String(this.#skippedMs) } },
     });
-    await eventually(() => expect(reconciles()).toBeGreaterThan(before), { intervalMs: 5 });
+    await eventually(() => expect(countReconciles()).toBeGreaterThan(before), { intervalMs: 5 });
   }
 
   /** Skips one minute for each reconcile of a cluster, until its condition has this reason and this text. */
-  until(s: Scenario, cluster: string, reason: string, message = ''): Promise<void> {
+  skipUntil(s: Scenario, cluster: string, reason: string, message = ''): Promise<void> {
     return eventually(
       async () => {
         const found = await s.condition(cluster);

@@ -1,6 +1,6 @@
 import { sharedOperatorKubeconfig } from './api.ts';
 import type { Fleet } from './fleet.ts';
-import { buildQuickProgram, OperatorProcess, releasedProgram } from './operator-process.ts';
+import { buildQuickProgram, OperatorProcess, unpackReleasedProgram } from './operator-process.ts';
 import type { Scenario } from './scenario.ts';
 
 export const POLL_MS = 300;
@@ -18,7 +18,7 @@ export async function runRelease(
   play: (editPolicy: EditPolicy) => Promise<unknown>,
   args: readonly string[] = [],
 ): Promise<void> {
-  const program = buildQuickProgram(releasedProgram(version), POLL_MS);
+  const program = buildQuickProgram(unpackReleasedProgram(version), POLL_MS);
   const start = () => new OperatorProcess(program, sharedOperatorKubeconfig(), s.namespace, args);
   let released = start();
   const editPolicy: EditPolicy = async (name, rules) => {

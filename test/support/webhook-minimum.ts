@@ -13,7 +13,7 @@ rules:
 
 export const EVERYTHING = { level: 'Metadata' };
 
-export function minimumText(rules: readonly object[]): string {
+export function formatMinimum(rules: readonly object[]): string {
   return JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
 }
 

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { chmod, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { fetchFile, PLATFORM, reasonOf } from '../control-plane/fetch-file.ts';
+import { fetchFile, PLATFORM, describeError } from '../control-plane/fetch-file.ts';
 
 const LOCK = join(import.meta.dirname, 'tools.lock');
 const INDEX = 'application/vnd.oci.image.index.v1+json';
@@ -42,7 +42,7 @@ export async function downloadTools(
         await chmod(join(dir, offer.name), 0o755);
         return [offer.name];
       } catch (error) {
-        log(`the download of ${offer.name} failed: ${reasonOf(error)}`);
+        log(`the download of ${offer.name} failed: ${describeError(error)}`);
         return [];
       }
     }),

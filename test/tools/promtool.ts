@@ -3,7 +3,7 @@ import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { fillCache } from '../control-plane/cache.ts';
-import { PLATFORM, reasonOf } from '../control-plane/fetch-file.ts';
+import { PLATFORM, describeError } from '../control-plane/fetch-file.ts';
 
 const run = promisify(execFile);
 
@@ -19,7 +19,7 @@ export async function ensurePromtool(log: (line: string) => void = () => undefin
     return join(dir, 'promtool');
   } catch (error) {
     const { stderr = '' } = error as { stderr?: string };
-    const problem = `apt-get cannot download promtool (${/^E: (.+)/m.exec(stderr)?.[1] ?? reasonOf(error)})`;
+    const problem = `apt-get cannot download promtool (${/^E: (.+)/m.exec(stderr)?.[1] ?? describeError(error)})`;
     if (spawnSync('promtool', ['--version']).status !== 0)
       throw new Error(`${problem}. Put promtool on the PATH: it comes with Prometheus.`, { cause: error });
     log(`${problem}, so the tests use the promtool on the PATH`);

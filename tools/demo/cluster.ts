@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { kubeconfigText, writeCredentials } from '../../test/control-plane/credentials.ts';
+import { renderKubeconfig, writeCredentials } from '../../test/control-plane/credentials.ts';
 import { type Daemon, logPath, startDaemon } from '../../test/control-plane/daemon.ts';
 import { READY_TIMEOUT_MS, withFreePorts } from '../../test/control-plane/etcd.ts';
-import { apiserverArgs } from '../../test/control-plane/flags.ts';
+import { buildApiserverArgs } from '../../test/control-plane/flags.ts';
 import { waitUntilReady } from '../../test/control-plane/ready.ts';
 import type { ControlPlane } from '../../test/control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../test/support/api.ts';
@@ -48,7 +48,7 @@ export class Cluster {
     const log = logPath(dir, this.name);
     await withFreePorts(1, log, async ([port = 0]) => {
       const auditLog = join(this.#dir, 'audit.log');
-      const args = apiserverArgs({ etcdUrl, port, credentials, auditLog }, options);
+      const args = buildApiserverArgs({ etcdUrl, port, credentials, auditLog }, options);
       if (this.#isClosed) throw new Error(`${this.name} has been stopped`);
       this.#spawned = startDaemon(this.name, this.#binary, args, dir);
       this.#daemon = await this.#spawned;
@@ -57,7 +57,7 @@ export class Cluster {
       const probe = { url: `${server}/readyz`, token, caFile, timeoutMs: READY_TIMEOUT_MS, log };
       await waitUntilReady(this.#daemon, `the API server of ${this.name}`, probe);
       const ca = await readFile(caFile, 'utf8');
-      const kubeconfig = kubeconfigText({ server, ca, token: this.#alice.token });
+      const kubeconfig = renderKubeconfig({ server, ca, token: this.#alice.token });
       await writeFile(join(this.#dir, 'kubeconfig'), kubeconfig, { mode: 0o600 });
     });
   }

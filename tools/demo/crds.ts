@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { upstreamCrds } from '../../test/control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../../test/control-plane/crds.ts';
 import { GoMissingError } from '../../test/control-plane/go.ts';
 import { REPO_ROOT } from '../../test/control-plane/paths.ts';
-import { yamlFiles } from '../../test/support/install-crds.ts';
+import { listYamlFiles } from '../../test/support/install-crds.ts';
 
 const K0SMOTRON_CRDS = [
   'controlplane.cluster.x-k8s.io_k0smotroncontrolplanes.yaml',
@@ -11,14 +11,14 @@ const K0SMOTRON_CRDS = [
 
 /** Returns the CRD files of a fleet without KCM. Go downloads those of Flux and Cluster API; without Go, stand-ins replace them. */
 export async function crdFiles(log: (line: string) => void): Promise<string[]> {
-  const upstream = await upstreamCrds().catch((error: unknown) => {
+  const upstream = await fetchUpstreamCrds().catch((error: unknown) => {
     if (!(error instanceof GoMissingError)) throw error;
     log('Without Go 1.26, the CRDs of Flux and Cluster API are stand-ins that accept any field.');
     return [join(import.meta.dirname, 'stand-in-crds.yaml')];
   });
   return [
-    ...(await yamlFiles('config/crd')),
-    ...(await yamlFiles('config/crd-standalone')),
+    ...(await listYamlFiles('config/crd')),
+    ...(await listYamlFiles('config/crd-standalone')),
     ...upstream,
     ...K0SMOTRON_CRDS,
   ];

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Api } from '../../test/support/api.ts';
 import { ControlPlanes } from '../../test/support/control-planes.ts';
 import { deploymentManifest, releaseManifest } from '../../test/support/fleet.ts';
-import { fluxStandIn, type RunningStandIn } from '../../test/support/flux-stand-in.ts';
+import { createFluxStandIn, type RunningStandIn } from '../../test/support/flux-stand-in.ts';
 import { asString } from '../../test/support/json.ts';
 import { clusterDeployments, configMaps, helmReleases } from '../../test/support/kinds.ts';
 import { statefulSetName } from '../../test/support/provider/specs.ts';
@@ -55,7 +55,7 @@ export class Fleet {
   async start(): Promise<void> {
     await Promise.all(this.clusters.map((cluster, index) => this.#create(cluster, index === 0 ? 0 : 1)));
     const find = (name: string) => this.clusters.find((cluster) => cluster.name === name);
-    this.#flux = fluxStandIn(this.#api).run({
+    this.#flux = createFluxStandIn(this.#api).run({
       namespace: NAMESPACE,
       upgrade: (release) =>
         this.#enqueue(find(release.metadata.name), async ({ name }) => {

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { ensureBinaries } from '../../test/control-plane/build.ts';
 import { type Daemon, logPath, startDaemon } from '../../test/control-plane/daemon.ts';
 import { REPO_ROOT } from '../../test/control-plane/paths.ts';
-import { freePorts } from '../../test/control-plane/ports.ts';
+import { findFreePorts } from '../../test/control-plane/ports.ts';
 import { type ControlPlane, startControlPlane } from '../../test/control-plane/start.ts';
 import { type Api, apiFromKubeconfig } from '../../test/support/api.ts';
 import { installCrdFiles } from '../../test/support/install-crds.ts';
 import {
-  configObjects,
+  readConfigObjects,
   installObjects,
   installRbac,
   OPERATOR_NAMESPACE,
-  operatorKubeconfig,
+  writeOperatorKubeconfig,
 } from '../../test/support/install-rbac.ts';
 import { asArray, asRecord, dig } from '../../test/support/json.ts';
 import { namespaces, services } from '../../test/support/kinds.ts';
@@ -70,13 +70,13 @@ export class Stage {
   /** Starts the program with the permissions of config/rbac. It ends with this process. */
   async #startOperator(): Promise<void> {
     const { dir } = this.controlPlane;
-    const kubeconfig = await operatorKubeconfig(this.api, join(dir, 'operator.kubeconfig'));
+    const kubeconfig = await writeOperatorKubeconfig(this.api, join(dir, 'operator.kubeconfig'));
     const program = await writeQuickProgram(dir);
     // No kubelet runs here, so this folder stands in for the mounted ConfigMap with the minimum.
     const minimumDir = join(dir, 'minimum');
     await mkdir(minimumDir);
     await copyFile(join(REPO_ROOT, 'examples/minimum.yaml'), join(minimumDir, 'refuse'));
-    [this.#webhookPort = 0] = await freePorts(1);
+    [this.#webhookPort = 0] = await findFreePorts(1);
     const args = [
       program,
       'manager',
@@ -99,7 +99,7 @@ export class Stage {
       metadata: { name: `${OPERATOR}-webhook` },
       spec: { type: 'ExternalName', externalName: 'localhost' },
     });
-    const objects = await configObjects('webhook');
+    const objects = await readConfigObjects('webhook');
     for (const webhook of asArray(objects[0]?.webhooks, 'webhooks'))
       asRecord(dig(webhook, 'clientConfig', 'service'), 'service').port = this.#webhookPort;
     await installObjects(this.api, objects);

@@ -1,4 +1,4 @@
-import { randomFrom } from '../../../test/support/random.ts';
+import { createRandom } from '../../../test/support/random.ts';
 import { uuidOf } from './clients.ts';
 import { linesOf, type Line, type Request } from './event.ts';
 import { PODS, ROUTINES, type Routine } from './routines.ts';
@@ -14,7 +14,7 @@ const WARM_UP_MINUTES = 10;
  * @param seed another one gives another log of the same cluster
  */
 export function* auditLog(minutes: number, hasBodies = false, seed = 20261124): Generator<string> {
-  const random = randomFrom(seed);
+  const random = createRandom(seed);
   const timers = ROUTINES.map((routine) => ({
     routine,
     nextMs: START_MS - WARM_UP_MINUTES * MINUTE_MS + random() * routine.everySeconds * 1000,

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { freePorts } from '../../control-plane/ports.ts';
+import { findFreePorts } from '../../control-plane/ports.ts';
 import { systemClock, type Clock } from '../../../src/framework/runtime/clock.ts';
 import { createAuthority, type Issued } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -16,7 +16,7 @@ import {
   CONFIGURATION,
   NAMESPACE,
   SECRET,
-  untilTrusted,
+  waitUntilTrusted,
   type WebhookStage,
   type Replica,
   type Webhook,
@@ -50,7 +50,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
   }
 
   /** Returns the machine's clock with an offset that tests can move. Its long waits end after 100 ms. */
-  function movedClock(): Clock & { offset: number } {
+  function createOffsetClock(): Clock & { offset: number } {
     const clock = {
       ...systemClock,
       offset: 0,
@@ -61,7 +61,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
   }
 
   /** Returns the certificate that a server presents at this port, as PEM. */
-  function served(port = stage.port): Promise<string> {
+  function fetchServedCertificate(port = stage.port): Promise<string> {
     return new Promise((resolve, reject) => {
       const socket = connect({ host: 'localhost', port, rejectUnauthorized: false }, () => {
         const raw = socket.getPeerX509Certificate()?.toString() ?? '';
@@ -73,7 +73,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
   }
 
   /** Whether the API server gets an answer from the webhook. Only the webhook can refuse this policy. */
-  async function isAsked(): Promise<boolean> {
+  async function isWebhookCalled(): Promise<boolean> {
     const { status } = await stage.api.raw('POST', auditPolicies(namespace), {
       body: policyManifest('probe', [{ level: 'Metdata' }]),
       query: { dryRun: 'All' },
@@ -81,24 +81,24 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     return status === 422;
   }
 
-  const untilAsked = () => eventually(async () => expect(await isAsked()).toBe(true));
+  const waitForWebhook = () => eventually(async () => expect(await isWebhookCalled()).toBe(true));
 
   async function fromSecret(key: string): Promise<string> {
     return Buffer.from((await stage.secret())?.data?.[key] ?? '', 'base64').toString();
   }
 
-  const countOf = (bundle: string) => bundle.match(/BEGIN CERTIFICATE/g)?.length ?? 0;
+  const countCertificates = (bundle: string) => bundle.match(/BEGIN CERTIFICATE/g)?.length ?? 0;
 
   test('two replicas that start together serve the same certificate from one Secret', async () => {
     await stage.installWebhooks();
-    const [other = 0] = await freePorts(1);
+    const [other = 0] = await findFreePorts(1);
     const both = [start(), start({ port: other })];
-    for (const replica of both) await untilTrusted(stage, replica);
+    for (const replica of both) await waitUntilTrusted(stage, replica);
     await eventually(async () => {
-      expect(new X509Certificate(await served()).toString()).toBe(
+      expect(new X509Certificate(await fetchServedCertificate()).toString()).toBe(
         new X509Certificate(await fromSecret('tls.crt')).toString(),
       );
-      expect(await served(other)).toBe(await served());
+      expect(await fetchServedCertificate(other)).toBe(await fetchServedCertificate());
     });
     const bundle = await fromSecret('ca.crt');
     expect(await stage.caBundles()).toEqual([bundle, bundle, bundle, bundle]);
@@ -107,8 +107,10 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     });
     const created = both.flatMap(({ writes }) => writes).filter(({ verb }) => verb === 'create');
     expect(created.length).toBeGreaterThanOrEqual(1);
-    await untilAsked();
-    expect(both[0]?.certificates.at(-1)).toEqual(new X509Certificate(await served()).validToDate);
+    await waitForWebhook();
+    expect(both[0]?.certificates.at(-1)).toEqual(
+      new X509Certificate(await fetchServedCertificate()).validToDate,
+    );
   });
 
   test('the operator changes only the caBundle of webhooks that call its Service', async () => {
@@ -127,15 +129,15 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     const replica = start();
     await eventually(async () => {
       const bundles = await stage.caBundles();
-      expect(bundles.map(countOf)).toEqual([0, 1, 1, 1, 1]);
+      expect(bundles.map(countCertificates)).toEqual([0, 1, 1, 1, 1]);
     });
     const after = await stage.configuration();
-    const bare = (webhooks: unknown) =>
+    const withoutCaBundles = (webhooks: unknown) =>
       (webhooks as Webhook[]).map((webhook) => ({
         ...webhook,
         clientConfig: { ...webhook.clientConfig, caBundle: '' },
       }));
-    expect(bare(after.webhooks)).toEqual(bare(before.webhooks));
+    expect(withoutCaBundles(after.webhooks)).toEqual(withoutCaBundles(before.webhooks));
     expect(after.metadata.labels).toEqual(before.metadata.labels);
     expect(replica.writes.map(({ verb, resource }) => `${verb} ${resource.kind}`)).toEqual([
       'create Secret',
@@ -147,7 +149,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     const replica = start();
     await eventually(() => expect(replica.service.isReady()).toBe(true));
     await stage.installWebhooks();
-    await untilAsked();
+    await waitForWebhook();
     const path = webhookConfigurations(CONFIGURATION);
     await stage.api.jsonPatch(path, [
       {
@@ -157,57 +159,61 @@ export function describeCertificates(getStage: () => WebhookStage): void {
       },
       { op: 'remove', path: '/webhooks/1/clientConfig/caBundle' },
     ]);
-    await eventually(async () => expect((await stage.caBundles()).map(countOf)).toEqual([1, 1, 1, 1]));
+    await eventually(async () =>
+      expect((await stage.caBundles()).map(countCertificates)).toEqual([1, 1, 1, 1]),
+    );
     await stage.removeWebhooks();
     await stage.installWebhooks();
-    await eventually(async () => expect((await stage.caBundles()).map(countOf)).toEqual([1, 1, 1, 1]));
-    await untilAsked();
+    await eventually(async () =>
+      expect((await stage.caBundles()).map(countCertificates)).toEqual([1, 1, 1, 1]),
+    );
+    await waitForWebhook();
   });
 
   test('certificate and authority are renewed without a restart, and stay trusted at each step', async () => {
-    const clock = movedClock();
+    const clock = createOffsetClock();
     clock.offset = -250 * DAY;
     await stage.installWebhooks();
-    const [other = 0] = await freePorts(1);
+    const [other = 0] = await findFreePorts(1);
     const replica = start({ clock });
     start({ clock, port: other });
-    await untilTrusted(stage, replica);
+    await waitUntilTrusted(stage, replica);
     const authority = await fromSecret('ca.crt');
 
     // Only the certificate is renewed.
     clock.offset = -31 * DAY;
     await eventually(() => expect(replica.certificates).toHaveLength(2));
     expect(await fromSecret('ca.crt')).toBe(authority);
-    await untilAsked();
+    await waitForWebhook();
 
     // A new authority is added beside the old one.
-    const old = await served();
+    const old = await fetchServedCertificate();
     clock.offset = -3 * HOUR;
     await eventually(async () => {
       const bundle = await fromSecret('ca.crt');
-      expect(countOf(bundle)).toBe(2);
+      expect(countCertificates(bundle)).toBe(2);
       expect(bundle).toContain(authority.trim());
       expect(await stage.caBundles()).toEqual([bundle, bundle, bundle, bundle]);
     });
-    expect(await served()).toBe(old);
-    await untilAsked();
+    expect(await fetchServedCertificate()).toBe(old);
+    await waitForWebhook();
 
     // The new authority issues a certificate while both authorities are trusted.
     clock.offset = -1.5 * HOUR;
-    await eventually(async () => expect(await served()).not.toBe(old));
-    expect(countOf(await fromSecret('ca.crt'))).toBe(2);
-    await untilAsked();
+    await eventually(async () => expect(await fetchServedCertificate()).not.toBe(old));
+    expect(countCertificates(await fromSecret('ca.crt'))).toBe(2);
+    await waitForWebhook();
 
     // The old authority is removed.
     clock.offset = 0;
     await eventually(async () => {
       const bundle = await fromSecret('ca.crt');
-      expect(countOf(bundle)).toBe(1);
+      expect(countCertificates(bundle)).toBe(1);
       expect(bundle).not.toContain(authority.trim());
       expect(await stage.caBundles()).toEqual([bundle, bundle, bundle, bundle]);
-      expect(await served(other)).toBe(await served());
+      expect(await fetchServedCertificate(other)).toBe(await fetchServedCertificate());
     });
-    expect(await isAsked()).toBe(true);
+    expect(await isWebhookCalled()).toBe(true);
   });
 
   test.each([
@@ -215,12 +221,12 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     ['is broken', () => stage.api.mergePatch(secrets(NAMESPACE, SECRET), { data: { 'tls.key': 'eA==' } })],
   ])('a Secret that %s is replaced, and the API server trusts the new certificate', async (_, harm) => {
     await stage.installWebhooks();
-    const replica = start({ clock: movedClock() });
-    await untilTrusted(stage, replica);
-    const before = await served();
+    const replica = start({ clock: createOffsetClock() });
+    await waitUntilTrusted(stage, replica);
+    const before = await fetchServedCertificate();
     await harm();
-    await eventually(async () => expect(await served()).not.toBe(before));
-    await untilAsked();
+    await eventually(async () => expect(await fetchServedCertificate()).not.toBe(before));
+    await waitForWebhook();
   });
 
   describe('certificates of another issuer in a folder', () => {
@@ -246,20 +252,22 @@ export function describeCertificates(getStage: () => WebhookStage): void {
         ...webhook,
         clientConfig: { ...webhook.clientConfig, caBundle },
       }));
-      const replica = start({ clock: movedClock(), certificates: { dir: join(dir, 'data') } });
+      const replica = start({ clock: createOffsetClock(), certificates: { dir: join(dir, 'data') } });
       expect(replica.service.isReady()).toBe(false);
       const first = authority.issue('webhook', [HOST]);
       await mount('1', first);
-      await untilAsked();
+      await waitForWebhook();
       expect(replica.service.isReady()).toBe(true);
-      expect(await served()).toBe(new X509Certificate(first.cert).toString());
+      expect(await fetchServedCertificate()).toBe(new X509Certificate(first.cert).toString());
       // A certificate and a key that do not match are no reason to stop.
       const second = authority.issue('webhook', [HOST]);
       await mount('2', { ...second, key: first.key });
-      expect(await isAsked()).toBe(true);
+      expect(await isWebhookCalled()).toBe(true);
       await mount('3', second);
-      await eventually(async () => expect(await served()).toBe(new X509Certificate(second.cert).toString()));
-      expect(await isAsked()).toBe(true);
+      await eventually(async () =>
+        expect(await fetchServedCertificate()).toBe(new X509Certificate(second.cert).toString()),
+      );
+      expect(await isWebhookCalled()).toBe(true);
       expect(replica.writes).toEqual([]);
       expect(replica.certificates).toHaveLength(2);
       expect(await stage.secret()).toBeUndefined();
@@ -287,7 +295,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
 
     test('creates its certificate, serves until SIGTERM, and exits with code 0', async () => {
       manager = run();
-      await untilAsked();
+      await waitForWebhook();
       expect(await fromSecret('tls.crt')).toContain('BEGIN CERTIFICATE');
       expect(manager.out).not.toContain('PRIVATE KEY');
       expect(await manager.stop()).toEqual({ code: 0, signal: null });
@@ -295,12 +303,12 @@ export function describeCertificates(getStage: () => WebhookStage): void {
 
     test('serves in a dry run, too, but writes neither the Secret nor a caBundle', async () => {
       manager = run('--dry-run');
-      await eventually(async () => expect(await served()).toContain('BEGIN CERTIFICATE'));
+      await eventually(async () => expect(await fetchServedCertificate()).toContain('BEGIN CERTIFICATE'));
       const told = manager.log('dry run: not written').find(({ kind }) => kind === 'Secret');
       expect(told).toMatchObject({ verb: 'create', name: SECRET });
       expect(JSON.stringify(told?.changes)).toMatch(/"tls\.key":"sha256:[0-9a-f]{64} \(\d+ bytes\)"/);
       expect(await stage.secret()).toBeUndefined();
-      expect((await stage.caBundles()).map(countOf)).toEqual([0, 0, 0, 0]);
+      expect((await stage.caBundles()).map(countCertificates)).toEqual([0, 0, 0, 0]);
     });
   });
 }

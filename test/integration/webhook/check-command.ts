@@ -5,7 +5,7 @@ import { runOn } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
 import { auditPolicies } from '../../support/kinds.ts';
 import { writeKubeconfig } from '../../support/kubeconfig.ts';
-import { untilTrusted, type WebhookStage, type Replica } from '../../support/webhook.ts';
+import { waitUntilTrusted, type WebhookStage, type Replica } from '../../support/webhook.ts';
 import type { RunResult } from '../../unit/cli/run.ts';
 
 export function describeCheckCommand(getStage: () => WebhookStage): void {
@@ -22,7 +22,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     administrator = await writeKubeconfig(join(folder, 'kubeconfig'), { server, ca, token: stage.token });
     await stage.installWebhooks();
     replica = stage.startReplica();
-    await untilTrusted(stage, replica);
+    await waitUntilTrusted(stage, replica);
   });
 
   afterAll(async () => {
@@ -33,7 +33,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
   const check = (...args: string[]): Promise<RunResult> =>
     runOn(administrator, ['check', '--require-webhook', ...args]);
 
-  async function untilSaid(part: string, ...args: string[]): Promise<RunResult> {
+  async function waitForOutput(part: string, ...args: string[]): Promise<RunResult> {
     return await eventually(
       async () => {
         const ended = await check(...args);
@@ -45,7 +45,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
   }
 
   test('a running webhook passes the check, which creates no policy', async () => {
-    const ended = await untilSaid(
+    const ended = await waitForOutput(
       '✔ webhook policies.auditpolicy.dev: denies an invalid policy and allows a valid one\n',
     );
     expect(ended.code).toBe(0);
@@ -53,7 +53,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
   });
 
   test('the check fails for the namespace of the operator, where the webhook is not called', async () => {
-    const ended = await untilSaid(
+    const ended = await waitForOutput(
       'but namespace "audit-policy-system" accepted a bad policy',
       '--webhook-namespace',
       'audit-policy-system',
@@ -63,7 +63,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
 
   test('a stopped webhook fails the check with the reason; --wait succeeds once the webhook runs again', async () => {
     await replica.stop();
-    const ended = await untilSaid('✗ webhook policies.auditpolicy.dev: the API server cannot call it. ');
+    const ended = await waitForOutput('✗ webhook policies.auditpolicy.dev: the API server cannot call it. ');
     expect(ended.code).toBe(1);
     expect(ended.out).toContain('connection refused');
     const waiting = check('--wait', '5m', '--interval', '200ms');

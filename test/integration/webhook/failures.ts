@@ -12,7 +12,7 @@ import {
   NAMESPACE,
   SECRET,
   startValidator,
-  untilTrusted,
+  waitUntilTrusted,
   type WebhookStage,
   type Webhook,
 } from '../../support/webhook.ts';
@@ -39,7 +39,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
   });
 
   /** Makes the API server wait one second for a required webhook, instead of ten. */
-  const impatient = (webhook: Webhook): Webhook =>
+  const withShortTimeout = (webhook: Webhook): Webhook =>
     webhook.failurePolicy === 'Fail' ? { ...webhook, timeoutSeconds: 1 } : webhook;
 
   const createPolicy = (name: string, rules: unknown = METADATA_RULES, api = stage.api) =>
@@ -52,7 +52,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
     stage.api.raw('PATCH', path, { body, contentType: 'application/merge-patch+json' });
 
   /** Waits until the API server refuses a new policy because the webhook does not answer, and gives this reason. */
-  function untilNobodyCanBeAsked(why: RegExp): Promise<void> {
+  function waitUntilUnreachable(why: RegExp): Promise<void> {
     return eventually(async () => {
       const { status, text } = await createPolicy('new');
       expect(status).toBe(500);
@@ -62,7 +62,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
   }
 
   /** Checks the writes that must succeed whatever the webhook does. */
-  async function expectTheRestGoesOn(round: string): Promise<void> {
+  async function expectOtherWritesToSucceed(round: string): Promise<void> {
     const path = auditPolicies(namespace, 'there');
     expect((await patch(path, { metadata: { labels: { round } } })).status).toBe(200);
     expect((await patch(path, { metadata: { finalizers: ['example.com/x'] } })).status).toBe(200);
@@ -76,13 +76,13 @@ export function describeFailures(getStage: () => WebhookStage): void {
 
   describe('new policies are refused, but other writes succeed, while the webhook', () => {
     test('is down; a new policy is accepted once the webhook is up again', async () => {
-      await stage.installWebhooks(stage.port, impatient);
+      await stage.installWebhooks(stage.port, withShortTimeout);
       let replica = stage.startReplica();
-      await untilTrusted(stage, replica);
+      await waitUntilTrusted(stage, replica);
       await eventually(async () => expect((await createPolicy('new', BAD_RULES)).status).toBe(422));
       await replica.stop();
-      await untilNobodyCanBeAsked(/connection refused/);
-      await expectTheRestGoesOn('down');
+      await waitUntilUnreachable(/connection refused/);
+      await expectOtherWritesToSucceed('down');
       replica = stage.startReplica();
       await eventually(async () => expect((await createPolicy('new')).status).toBe(201));
       await replica.stop();
@@ -91,9 +91,9 @@ export function describeFailures(getStage: () => WebhookStage): void {
     test('does not answer', async () => {
       const server = await listenWith(createTcpServer());
       try {
-        await stage.installWebhooks(stage.port, impatient);
-        await untilNobodyCanBeAsked(/deadline|timeout/i);
-        await expectTheRestGoesOn('slow');
+        await stage.installWebhooks(stage.port, withShortTimeout);
+        await waitUntilUnreachable(/deadline|timeout/i);
+        await expectOtherWritesToSucceed('slow');
       } finally {
         await server.close();
       }
@@ -105,11 +105,11 @@ export function describeFailures(getStage: () => WebhookStage): void {
       const caBundle = Buffer.from(createAuthority('right').ca).toString('base64');
       try {
         await stage.installWebhooks(stage.port, (webhook) => {
-          const trusting = impatient(webhook);
+          const trusting = withShortTimeout(webhook);
           return { ...trusting, clientConfig: { ...trusting.clientConfig, caBundle } };
         });
-        await untilNobodyCanBeAsked(/unknown authority/);
-        await expectTheRestGoesOn('impostor');
+        await waitUntilUnreachable(/unknown authority/);
+        await expectOtherWritesToSucceed('impostor');
       } finally {
         await server.close();
       }
@@ -122,12 +122,12 @@ export function describeFailures(getStage: () => WebhookStage): void {
         now: () => systemClock.now() + offset,
         sleep: (ms, signal) => systemClock.sleep(Math.min(ms, 200), signal),
       };
-      await stage.installWebhooks(stage.port, impatient);
+      await stage.installWebhooks(stage.port, withShortTimeout);
       const replica = stage.startReplica({ clock });
       try {
-        await untilTrusted(stage, replica);
-        await untilNobodyCanBeAsked(/expired/);
-        await expectTheRestGoesOn('expired');
+        await waitUntilTrusted(stage, replica);
+        await waitUntilUnreachable(/expired/);
+        await expectOtherWritesToSucceed('expired');
         offset = 0;
         await eventually(async () => expect((await createPolicy('new')).status).toBe(201));
       } finally {
@@ -169,7 +169,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
     const other = stage.api.as(stage.token);
     const replica = stage.startReplica({ startThread });
     try {
-      await untilTrusted(stage, replica);
+      await waitUntilTrusted(stage, replica);
       await eventually(async () => expect((await createPolicy('new', BAD_RULES)).status).toBe(422));
       await threads[0]?.terminate();
       // The webhook checks one object while sixteen wait, so one of these requests is too many. One client has only sixteen connections.
@@ -193,11 +193,11 @@ export function describeFailures(getStage: () => WebhookStage): void {
   /** Listens at the port of the webhook, and never answers a request. */
   async function listenWith(server: Server): Promise<{ close: () => Promise<void> }> {
     const sockets = new Set<Socket>();
-    const keep = (socket: Socket): void => {
+    const trackSocket = (socket: Socket): void => {
       sockets.add(socket);
       socket.on('error', () => undefined);
     };
-    server.on('connection', keep);
+    server.on('connection', trackSocket);
     server.on('secureConnection', (socket: Socket) => socket.on('error', () => undefined));
     server.on('tlsClientError', () => undefined);
     await new Promise<void>((resolve) => server.listen(stage.port, 'localhost', resolve));

@@ -3,7 +3,7 @@ import { eventually } from '../../support/eventually.ts';
 import { policyManifest } from '../../support/fleet.ts';
 import { auditPolicies } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
-import { untilTrusted, type WebhookStage, type Replica } from '../../support/webhook.ts';
+import { waitUntilTrusted, type WebhookStage, type Replica } from '../../support/webhook.ts';
 
 export function describeLintWarnings(getStage: () => WebhookStage): void {
   /** Tests the findings of lint that the API server returns as warnings to the writer of a policy. */
@@ -33,7 +33,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
 
   async function start(lint: { profiles: ['baseline'] } | undefined): Promise<void> {
     replica = stage.startReplica({ lint });
-    await untilTrusted(stage, replica);
+    await waitUntilTrusted(stage, replica);
     await eventually(async () => {
       const { status } = await create('probe', [{ level: 'Metdata' }], { query: { dryRun: 'All' } });
       expect(status).toBe(422);
@@ -47,7 +47,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     stage.api.raw('PATCH', path, { body, contentType: 'application/merge-patch+json' });
 
   /** Returns the warnings as kubectl prints them. The client reads headers as Latin-1, but the API server writes UTF-8. */
-  function warningsOf({ headers }: RawResponse): string[] {
+  function parseWarnings({ headers }: RawResponse): string[] {
     const text = Buffer.from(headers.warning ?? '', 'latin1').toString('utf8');
     return [...text.matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)].map(([, one = '']) =>
       one.replaceAll(/\\(.)/g, '$1'),
@@ -57,16 +57,16 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
   test('lint findings are warnings on create, dry run and edit, and the policy is accepted', async () => {
     const unreached = 'AP011 rule 2: rule 3 never matches, because this rule already matches every request';
     const dryRun = await create('poor', POOR, { query: { dryRun: 'All' } });
-    expect(warningsOf(dryRun)).toContain(unreached);
+    expect(parseWarnings(dryRun)).toContain(unreached);
     const made = await create('poor', POOR);
     expect(made.status).toBe(201);
-    expect(warningsOf(made)[0]).toMatch(/^AP009 rule 1, verbs\[0\]: no request .* has the verb "edit"$/);
-    expect(warningsOf(made)).toContain(unreached);
+    expect(parseWarnings(made)[0]).toMatch(/^AP009 rule 1, verbs\[0\]: no request .* has the verb "edit"$/);
+    expect(parseWarnings(made)).toContain(unreached);
     const edited = await patch(auditPolicies(namespace, 'poor'), {
       spec: { policy: { rules: [...POOR, { level: 'None' }] } },
     });
     expect(edited.status).toBe(200);
-    expect(warningsOf(edited)).toContain(
+    expect(parseWarnings(edited)).toContain(
       unreached.replace('rule 3 never matches', 'rule 3 and rule 4 never match'),
     );
   });
@@ -76,13 +76,13 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     const rules = [{ level: 'None' }];
     const edited = await patch(auditPolicies(namespace, 'weakened'), { spec: { policy: { rules } } });
     expect(edited.status).toBe(200);
-    expect(warningsOf(edited)[0]).toMatch(/^AP014 rules: the policy records nothing/);
+    expect(parseWarnings(edited)[0]).toMatch(/^AP014 rules: the policy records nothing/);
   });
 
   test('the webhook sends at most five lint warnings, each of at most 256 characters', async () => {
     const response = await create('very-poor', VERY_POOR);
     expect(response.status).toBe(201);
-    const warnings = warningsOf(response);
+    const warnings = parseWarnings(response);
     expect(warnings).toHaveLength(5);
     expect(warnings[4]).toMatch(/^and \d+ more\. Run kubectl audit-policy lint to see all$/);
     for (const warning of warnings) expect(warning.length).toBeLessThanOrEqual(256);
@@ -90,7 +90,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
 
   test('a lint warning shows its example request, with all characters intact', async () => {
     const response = await create('tokens', [{ level: 'Request' }]);
-    expect(warningsOf(response).join('\n')).toMatch(
+    expect(parseWarnings(response).join('\n')).toMatch(
       /AP021 rule 1, level: .*\(user=jane verb=create secrets .* → Request by rule 1\)/,
     );
   });
@@ -99,15 +99,15 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     await create('touched', POOR);
     const path = auditPolicies(namespace, 'touched');
     const labelled = await patch(path, { metadata: { labels: { a: 'b' }, annotations: { c: 'd' } } });
-    expect([labelled.status, warningsOf(labelled)]).toEqual([200, []]);
+    expect([labelled.status, parseWarnings(labelled)]).toEqual([200, []]);
     const counted = await patch(`${path}/status`, { status: { rules: 2 } });
-    expect([counted.status, warningsOf(counted)]).toEqual([200, []]);
+    expect([counted.status, parseWarnings(counted)]).toEqual([200, []]);
   });
 
   test('no lint warnings when lint is switched off', async () => {
     await replica.stop();
     await start(undefined);
     const response = await create('off', POOR);
-    expect([response.status, warningsOf(response)]).toEqual([201, []]);
+    expect([response.status, parseWarnings(response)]).toEqual([201, []]);
   });
 }

@@ -6,8 +6,8 @@ import { deploymentManifest, METADATA_RULES, policyManifest } from '../../suppor
 import { auditPolicies, clusterDeployments, namespaces } from '../../support/kinds.ts';
 import { createTestClient } from '../../support/kube-client.ts';
 import { createNamespace } from '../../support/namespace.ts';
-import { rulesOfSize } from '../../support/sized-policy.ts';
-import { untilTrusted, type WebhookStage, type Replica, type Webhook } from '../../support/webhook.ts';
+import { buildRulesWithSize } from '../../support/sized-policy.ts';
+import { waitUntilTrusted, type WebhookStage, type Replica, type Webhook } from '../../support/webhook.ts';
 
 export function describeValidation(getStage: () => WebhookStage): void {
   const REFUSED = 'the ClusterAuditPolicy is invalid: invalid audit policy provided: ';
@@ -16,7 +16,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   const MIB = 1024 * 1024;
 
   /** Sets the longest timeout that the API server allows, because some tests send a megabyte. */
-  const patient = (webhook: Webhook): Webhook => ({ ...webhook, timeoutSeconds: 30 });
+  const withLongTimeout = (webhook: Webhook): Webhook => ({ ...webhook, timeoutSeconds: 30 });
 
   let stage: WebhookStage;
   let replica: Replica;
@@ -28,10 +28,13 @@ export function describeValidation(getStage: () => WebhookStage): void {
     // This policy is older than the webhook.
     await createPolicy('bad-already', BAD_RULES);
     // Without `matchConditions`, the API server sends the webhook every object. The webhook must not rely on this filter.
-    await stage.installWebhooks(stage.port, (webhook) => ({ ...patient(webhook), matchConditions: [] }));
+    await stage.installWebhooks(stage.port, (webhook) => ({
+      ...withLongTimeout(webhook),
+      matchConditions: [],
+    }));
     replica = stage.startReplica();
-    await untilTrusted(stage, replica);
-    await untilAsked();
+    await waitUntilTrusted(stage, replica);
+    await waitForWebhook();
   });
 
   afterAll(async () => {
@@ -39,7 +42,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   });
 
   /** Waits until the API server calls the webhook, because it applies a new webhook configuration with a delay. */
-  function untilAsked(): Promise<void> {
+  function waitForWebhook(): Promise<void> {
     return eventually(async () => {
       const { status } = await createPolicy('probe', BAD_RULES, { query: { dryRun: 'All' } });
       expect(status).toBe(422);
@@ -64,20 +67,20 @@ export function describeValidation(getStage: () => WebhookStage): void {
    * Waits until the webhook protects a policy, and returns its refusal. Uses dry runs, because a real deletion succeeds
    * as long as the webhook's watch has not seen the clusters.
    */
-  function untilProtected(path: string, clusters: string): Promise<RawResponse> {
+  function waitUntilProtected(path: string, clusters: string): Promise<RawResponse> {
     return eventually(async () => {
       const response = await stage.api.raw('DELETE', path, { query: { dryRun: 'All' } });
       expect(response.status).toBe(403);
-      expect(messageOf(response)).toContain(`ClusterDeployments: ${clusters}`);
+      expect(readMessage(response)).toContain(`ClusterDeployments: ${clusters}`);
       return response;
     });
   }
 
-  function messageOf({ body }: RawResponse): unknown {
+  function readMessage({ body }: RawResponse): unknown {
     return typeof body === 'object' && body !== null && 'message' in body ? body.message : body;
   }
 
-  function warningsOf({ headers }: RawResponse): string[] {
+  function parseWarnings({ headers }: RawResponse): string[] {
     return [...(headers.warning ?? '').matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)].map(([, text = '']) =>
       text.replaceAll(/\\(.)/g, '$1'),
     );
@@ -87,7 +90,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     test("is refused on creation, with k0rdent's wording and a suggestion", async () => {
       const response = await createPolicy('typo', BAD_RULES);
       expect(response.status).toBe(422);
-      expect(messageOf(response)).toBe(
+      expect(readMessage(response)).toBe(
         `admission webhook "policies.auditpolicy.dev" denied the request: ${REFUSED}rules[0].level: Unsupported value: "Metdata": supported values: "None", "Metadata", "Request", "RequestResponse"; rules[0].level: did you mean "Metadata"?`,
       );
       expect(await stage.api.find(auditPolicies(namespace, 'typo'))).toBeUndefined();
@@ -95,7 +98,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
 
     test('with a misspelt field is refused, and the message suggests the right field', async () => {
       const response = await createPolicy('field', [{ level: 'None', user: ['x'] }]);
-      expect(messageOf(response)).toContain(
+      expect(readMessage(response)).toContain(
         `denied the request: rule 1: unknown field "user", did you mean "users"?`,
       );
     });
@@ -103,7 +106,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     test('with Jinja syntax is denied, and the message gives the reason', async () => {
       const response = await createPolicy('jinja', [{ level: 'None', users: ['team{#1'] }]);
       expect(response.status).toBe(422);
-      expect(messageOf(response)).toContain(
+      expect(readMessage(response)).toContain(
         `denied the request: rule 1, users[0] contains "{#", which cloud-init would run`,
       );
     });
@@ -160,7 +163,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   test('a policy of 40,000 rules is refused, and the message names the limit', async () => {
     const response = await createPolicy('huge', Array(40_000).fill({ level: 'None' }));
     expect(response.status).toBe(422);
-    expect(messageOf(response)).toContain('more than 20000 fields and list entries');
+    expect(readMessage(response)).toContain('more than 20000 fields and list entries');
   });
 
   test('a policy with more mistakes than are reported is refused, and the message names the first', async () => {
@@ -169,16 +172,16 @@ export function describeValidation(getStage: () => WebhookStage): void {
     const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
     const response = await createPolicy('mistaken', rules, { query: { dryRun: 'All' } });
     expect(response.status).toBe(422);
-    expect(messageOf(response)).toMatch(
+    expect(readMessage(response)).toMatch(
       /rule 1: unknown field "user-0", did you mean "users"\?.*; and more\./,
     );
   });
 
   test('a policy too large for a ConfigMap is refused, and the message names the limit', async () => {
-    const response = await createPolicy('too-large', rulesOfSize(MIB + 1));
-    expect(messageOf(response)).toContain(`has ${MIB + 1} bytes; a ConfigMap holds at most ${MIB}`);
-    expect((await createPolicy('just-fits', rulesOfSize(MIB))).status).toBe(201);
-    expect((await setRules('just-fits', rulesOfSize(MIB - 1))).status).toBe(200);
+    const response = await createPolicy('too-large', buildRulesWithSize(MIB + 1));
+    expect(readMessage(response)).toContain(`has ${MIB + 1} bytes; a ConfigMap holds at most ${MIB}`);
+    expect((await createPolicy('just-fits', buildRulesWithSize(MIB))).status).toBe(201);
+    expect((await setRules('just-fits', buildRulesWithSize(MIB - 1))).status).toBe(200);
   });
 
   describe('clusters whose Kubernetes version does not support a policy', () => {
@@ -190,7 +193,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       await eventually(async () => {
         const response = await createPolicy('newest', FROM_1_36, { query: { dryRun: 'All' } });
         expect(response.status).toBe(201);
-        expect(warningsOf(response)).toEqual([
+        expect(parseWarnings(response)).toEqual([
           expect.stringContaining(
             'ClusterAuditPolicy "newest": may not be supported by 1 of 2 clusters (too-old), whose version was not determined. The assumed kube-apiserver 1.34 would reject it: rule 1, resources[0].group: Invalid value: "*"',
           ),
@@ -206,7 +209,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       await createCluster('user-b', { auditPolicy: 'used' });
       await createCluster('user-a', { auditPolicy: 'used' });
       const path = auditPolicies(namespace, 'used');
-      expect(messageOf(await untilProtected(path, 'user-a, user-b'))).toBe(
+      expect(readMessage(await waitUntilProtected(path, 'user-a, user-b'))).toBe(
         `admission webhook "policy-deletions.auditpolicy.dev" denied the request: cannot delete ClusterAuditPolicy ${namespace}/used: it is still referenced by one or more ClusterDeployments: user-a, user-b`,
       );
       expect((await remove(path)).status).toBe(403);
@@ -225,7 +228,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
         metadata: { name: 'slow', finalizers: ['example.com/slow'] },
       });
       const path = auditPolicies(namespace, 'released');
-      await untilProtected(path, 'other, slow');
+      await waitUntilProtected(path, 'other, slow');
       expect((await remove(path)).status).toBe(403);
       await remove(clusterDeployments(namespace, 'slow'));
       expect((await remove(path)).status).toBe(403);
@@ -238,7 +241,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       await createPolicy('used', METADATA_RULES, {}, doomed);
       await createCluster('user', { auditPolicy: 'used' }, doomed);
       const path = auditPolicies(doomed, 'used');
-      await untilProtected(path, 'user');
+      await waitUntilProtected(path, 'user');
       expect((await remove(path)).status).toBe(403);
       await remove(namespaces(doomed));
       // The namespace controller does the same, with the policies first.
@@ -257,7 +260,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     test('when its policy does not exist yet: a warning names the policy', async () => {
       const response = await createCluster('early', { auditPolicy: 'late' });
       expect(response.status).toBe(201);
-      expect(warningsOf(response)).toEqual([
+      expect(parseWarnings(response)).toEqual([
         `ClusterAuditPolicy "late": does not exist in namespace "${namespace}" yet. It will be delivered automatically once it does.`,
       ]);
       expect((await createPolicy('late', METADATA_RULES)).status).toBe(201);
@@ -266,7 +269,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
         const again = await patch(clusterDeployments(namespace, 'after'), { spec: { auditPolicy: null } });
         expect(again.status).toBe(200);
         const named = await patch(clusterDeployments(namespace, 'after'), { spec: { auditPolicy: 'late' } });
-        expect(warningsOf(named)).toEqual([]);
+        expect(parseWarnings(named)).toEqual([]);
       });
     });
 
@@ -278,7 +281,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
           query: { dryRun: 'All' },
         });
         expect(response.status).toBe(201);
-        expect(warningsOf(response)).toEqual([
+        expect(parseWarnings(response)).toEqual([
           expect.stringContaining('ClusterAuditPolicy "for-1-36": may not be supported by this cluster'),
           expect.stringContaining('The control plane has 1 node'),
         ]);
@@ -286,7 +289,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     });
 
     test('with a misspelled reference: the warning names the field', async () => {
-      expect(warningsOf(await createCluster('typo', { 'audit-policy': 'baseline' }))).toEqual([
+      expect(parseWarnings(await createCluster('typo', { 'audit-policy': 'baseline' }))).toEqual([
         'ClusterDeployment "typo": spec has a field "audit-policy", which references no policy. Write spec.auditPolicy.',
       ]);
     });
@@ -298,21 +301,21 @@ export function describeValidation(getStage: () => WebhookStage): void {
         spec: { template: 'template-2' },
       });
       expect(response.status).toBe(200);
-      expect(warningsOf(response)).toEqual([]);
+      expect(parseWarnings(response)).toEqual([]);
     });
   });
 
   describe('the shipped webhook configuration, with its match conditions', () => {
     beforeAll(async () => {
       await stage.removeWebhooks();
-      await stage.installWebhooks(stage.port, patient);
-      await untilTrusted(stage, replica);
-      await untilAsked();
+      await stage.installWebhooks(stage.port, withLongTimeout);
+      await waitUntilTrusted(stage, replica);
+      await waitForWebhook();
     });
 
     test.each([
-      ['of the largest size', rulesOfSize(MIB), rulesOfSize(MIB - 1)],
-      ['of very many entries', manyRules(4_000), manyRules(3_999)],
+      ['of the largest size', buildRulesWithSize(MIB), buildRulesWithSize(MIB - 1)],
+      ['of very many entries', buildRules(4_000), buildRules(3_999)],
     ])('a policy %s can be made and edited', async (size, rules, edited) => {
       const name = size.replaceAll(' ', '-');
       expect((await createPolicy(name, rules)).status).toBe(201);
@@ -336,7 +339,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     }
   });
 
-  function manyRules(count: number) {
+  function buildRules(count: number) {
     return Array.from({ length: count }, (_, i) => ({ level: 'None', users: [`user-${i}`] }));
   }
 }

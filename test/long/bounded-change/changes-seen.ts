@@ -8,7 +8,7 @@ interface Seen {
 }
 
 /** Tracks which HelmReleases of a fleet are changing, from every state that a watch has delivered, in order. */
-export class ChangesSeen {
+export class ChangeTracker {
   readonly #now = new Map<string, Seen>();
   #before = new Map<string, Seen>();
   #rolling = new Set<string>();
@@ -28,7 +28,7 @@ export class ChangesSeen {
     return this.#changed.size;
   }
 
-  note(release: KubeObject): void {
+  record(release: KubeObject): void {
     const { name, generation, settled, policyRef } = readHelmRelease(release);
     const hash = policyRef?.hash;
     this.#now.set(name, { generation, hash, settled });
@@ -39,12 +39,12 @@ export class ChangesSeen {
   }
 
   /** Returns how many HelmReleases are rolled out with this hash, or with none. */
-  settledWith(hash: string | undefined): number {
+  countSettled(hash: string | undefined): number {
     return [...this.#now.values()].filter((seen) => seen.settled && seen.hash === hash).length;
   }
 
   /** Returns by how many generations the HelmReleases have advanced since `begin`, as distinct numbers in ascending order. */
-  generationsEach(): number[] {
+  listGenerationSteps(): number[] {
     const steps = [...this.#now].map(
       ([name, { generation }]) => generation - (this.#before.get(name)?.generation ?? 0),
     );

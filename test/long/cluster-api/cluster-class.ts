@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { referenceTo } from '../../cluster-api/kinds.ts';
+import { buildReference } from '../../cluster-api/kinds.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { dig } from '../../support/json.ts';
 import { readDocuments } from '../../support/read-documents.ts';
@@ -25,17 +25,17 @@ export async function applyClass(fleet: Fleet, controlPlane: object, isPatched =
   await fleet.apply('DevClusterTemplate', CLASS, { template: { spec: { backend: { inMemory: {} } } } });
   await fleet.apply('KubeadmControlPlaneTemplate', CLASS, template);
   await fleet.apply('ClusterClass', CLASS, {
-    infrastructure: { templateRef: referenceTo('DevClusterTemplate', CLASS) },
+    infrastructure: { templateRef: buildReference('DevClusterTemplate', CLASS) },
     controlPlane: {
-      templateRef: referenceTo('KubeadmControlPlaneTemplate', CLASS),
+      templateRef: buildReference('KubeadmControlPlaneTemplate', CLASS),
       machineInfrastructure: { templateRef: MACHINE_TEMPLATE },
     },
-    ...(isPatched ? await additionsFor({ spec: template }) : {}),
+    ...(isPatched ? await selectAdditions({ spec: template }) : {}),
   });
 }
 
 /** Follows docs/cluster-class.md: removes each operation whose field the template has, and then each empty patch. */
-async function additionsFor(template: object): Promise<Additions> {
+async function selectAdditions(template: object): Promise<Additions> {
   const additions = dig(await readDocuments(ADDITIONS), 0, 'spec') as Additions;
   const isMissing = ({ path }: { path: string }): boolean =>
     dig(template, ...path.split('/').slice(1)) === undefined;

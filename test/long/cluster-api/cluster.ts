@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { parse } from 'yaml';
 import { CLUSTER_CONDITION, type Reason } from '../../../src/api/reasons.ts';
-import { pathOf, referenceTo } from '../../cluster-api/kinds.ts';
+import { resourcePath, buildReference } from '../../cluster-api/kinds.ts';
 import type { Node } from '../../cluster-api/kubeadm.ts';
 import type { KubeObject } from '../../support/api.ts';
 import { deploymentManifest, releaseManifest } from '../../support/fleet.ts';
@@ -73,7 +73,7 @@ export class Cluster {
     const reference = hasPolicy ? { auditPolicy: POLICY } : {};
     await api.create(clusterDeployments(namespace), deploymentManifest(name, reference));
     if (hasPolicy)
-      await until(async () => assert.ok(await cluster.hashInValues(), 'no policy in the values'));
+      await until(async () => assert.ok(await cluster.readValuesHash(), 'no policy in the values'));
     await cluster.#patchRelease({ chartRef: { name: chart } });
     return cluster;
   }
@@ -107,13 +107,13 @@ export class Cluster {
 
   /** Changes the chart, and resolves when Flux has upgraded the release. */
   async moveTo(chart: Chart): Promise<void> {
-    const chartVersion = async (): Promise<unknown> =>
+    const readChartVersion = async (): Promise<unknown> =>
       dig(await this.#release(), 'status', 'history', 0, 'chartVersion');
-    const before = await chartVersion();
+    const before = await readChartVersion();
     this.#record(`move to the chart ${chart}`);
     await this.#patchRelease({ chartRef: { name: chart } });
     await until(async () => {
-      assert.notEqual(await chartVersion(), before, 'Flux has not applied the chart');
+      assert.notEqual(await readChartVersion(), before, 'Flux has not applied the chart');
       assertTrue(await this.#release(), 'Ready');
     });
   }
@@ -123,40 +123,40 @@ export class Cluster {
     const { api, namespace } = this.#fleet;
     const name = kind === 'Cluster' ? this.name : (await this.#controlPlane()).metadata.name;
     this.#record(`patch the ${kind} with ${JSON.stringify(patch)}`);
-    await api.mergePatch(pathOf(kind, namespace, name), patch);
+    await api.mergePatch(resourcePath(kind, namespace, name), patch);
   }
 
   /** Returns the hash that the operator has written into the values of the HelmRelease. */
-  async hashInValues(): Promise<unknown> {
+  async readValuesHash(): Promise<unknown> {
     return dig(await this.#release(), 'spec', 'values', 'audit', 'policyRef', 'hash');
   }
 
   /** Returns the generation of the HelmRelease, which every write of the values raises. */
-  async releaseGeneration(): Promise<number | undefined> {
+  async readGeneration(): Promise<number | undefined> {
     return (await this.#release()).metadata.generation;
   }
 
-  async untilValuesName({ hash }: Revision): Promise<void> {
-    await until(async () => assert.equal(await this.hashInValues(), hash, `the values of ${this.name}`));
+  async waitForValues({ hash }: Revision): Promise<void> {
+    await until(async () => assert.equal(await this.readValuesHash(), hash, `the values of ${this.name}`));
     this.#record(`the values name hash ${hash}`);
   }
 
-  async untilFluxIsReady(): Promise<void> {
+  async waitForFlux(): Promise<void> {
     await until(async () => assertTrue(await this.#release(), 'Ready'));
   }
 
   /** Checks that the Cluster's conditions on its control plane are True, however old they are. */
   async assertLooksHealthy(): Promise<void> {
-    const cluster = await this.#fleet.api.get(pathOf('Cluster', this.#fleet.namespace, this.name));
+    const cluster = await this.#fleet.api.get(resourcePath('Cluster', this.#fleet.namespace, this.name));
     for (const type of NODE_CONDITIONS.map((each) => `ControlPlane${each}`))
-      assert.equal(dig(conditionOf(cluster, type), 'status'), 'True', `${type} of Cluster ${this.name}`);
+      assert.equal(dig(findCondition(cluster, type), 'status'), 'True', `${type} of Cluster ${this.name}`);
   }
 
   /** Waits until the operator's condition has this reason and message. Records and returns both. */
-  async untilCondition(reason: Reason, message = /^/): Promise<string> {
+  async waitForCondition(reason: Reason, message = /^/): Promise<string> {
     const path = clusterDeployments(this.#fleet.namespace, this.name);
     const found = await until(async () => {
-      const condition = conditionOf(await this.#fleet.api.get(path), CLUSTER_CONDITION);
+      const condition = findCondition(await this.#fleet.api.get(path), CLUSTER_CONDITION);
       const text = `${String(dig(condition, 'reason'))}: ${String(dig(condition, 'message'))}`;
       assert.ok(text.startsWith(`${reason}:`), `${this.name} is not ${reason}, but ${text}`);
       assert.match(text, message);
@@ -166,19 +166,19 @@ export class Cluster {
     return found;
   }
 
-  async machines(): Promise<Machine[]> {
+  async listMachines(): Promise<Machine[]> {
     const { api, kubeadm, namespace } = this.#fleet;
     const labelSelector = `cluster.x-k8s.io/cluster-name=${this.name}`;
-    return (await api.list(pathOf('Machine', namespace), { labelSelector })).map((object) => {
+    return (await api.list(resourcePath('Machine', namespace), { labelSelector })).map((object) => {
       const { name } = object.metadata;
       return { name, object, node: kubeadm.nodes.get(name) };
     });
   }
 
   /** @param what describes the Machine in the error after a timeout */
-  untilMachine(what: string, matches: (machine: Machine) => boolean): Promise<Machine> {
+  waitForMachine(what: string, matches: (machine: Machine) => boolean): Promise<Machine> {
     return until(async () => {
-      const found = (await this.machines()).find(matches);
+      const found = (await this.listMachines()).find(matches);
       assert.ok(found, `no Machine of ${this.name} ${what}`);
       return found;
     });
@@ -188,12 +188,12 @@ export class Cluster {
   async recordProviderStatus(): Promise<void> {
     const { status: { version, replicas, readyReplicas, upToDateReplicas } = {} } =
       await this.#controlPlane();
-    const cluster = await this.#fleet.api.get(pathOf('Cluster', this.#fleet.namespace, this.name));
+    const cluster = await this.#fleet.api.get(resourcePath('Cluster', this.#fleet.namespace, this.name));
     const lines = [
       `KubeadmControlPlane ${JSON.stringify({ version, replicas, readyReplicas, upToDateReplicas })}`,
       '  Cluster',
       ...describeConditions(cluster, ['ControlPlaneAvailable', 'RemoteConnectionProbe']),
-      ...(await this.machines()).flatMap(({ name, object }) => [
+      ...(await this.listMachines()).flatMap(({ name, object }) => [
         `  Machine ${name} ${JSON.stringify(object.status?.initialization)}`,
         ...describeConditions(object, ['Ready', 'InfrastructureReady', 'Deleting']),
       ]),
@@ -202,8 +202,8 @@ export class Cluster {
   }
 
   /** Waits for a Machine whose kube-apiserver does not start. */
-  async untilBroken(): Promise<Machine> {
-    const broken = await this.untilMachine('is broken', ({ node }) => node?.fault !== undefined);
+  async waitUntilBroken(): Promise<Machine> {
+    const broken = await this.waitForMachine('is broken', ({ node }) => node?.fault !== undefined);
     this.#record(`Machine ${broken.name} does not start, because ${broken.node?.fault}`);
     return broken;
   }
@@ -211,7 +211,7 @@ export class Cluster {
   /** Checks that all Machines have booted with this revision, or without a policy, and with the cluster's version. */
   async assertMachinesHave(revision: Revision | undefined): Promise<Machine[]> {
     const { api, kubeadm, namespace } = this.#fleet;
-    const machines = await this.machines();
+    const machines = await this.listMachines();
     const delivered =
       revision && (await api.get(configMaps(namespace, `${this.name}-audit-policy`))).data?.policy;
     for (const { name, node, object } of machines) {
@@ -226,7 +226,7 @@ export class Cluster {
   }
 
   /** Waits until Flux and Cluster API have finished and all Machines have this revision. Records the Machines. */
-  async untilRuns(revision: Revision | undefined): Promise<Machine[]> {
+  async waitUntilRunning(revision: Revision | undefined): Promise<Machine[]> {
     const machines = await until(async () => {
       assertTrue(await this.#release(), 'Ready');
       const controlPlane = await this.#controlPlane();
@@ -239,9 +239,9 @@ export class Cluster {
   }
 
   /** Waits until `status` reports this state with this exit code, and records it. */
-  async untilStatus(state: string, exitCode = 0): Promise<void> {
+  async waitForStatus(state: string, exitCode = 0): Promise<void> {
     // One watching process costs less CPU than a new process every second.
-    if (exitCode === 0) await this.#fleet.untilStatusSucceeds(this.name);
+    if (exitCode === 0) await this.#fleet.waitForSuccess(this.name);
     await until(async () => {
       const { code, output } = await this.#fleet.command('status', this.name, '-o', 'json');
       assert.deepEqual([dig(JSON.parse(output), 'clusters', 0, 'state'), code], [state, exitCode], output);
@@ -254,15 +254,15 @@ export class Cluster {
     const version = this.#version;
     if (chart === 'clusterclass')
       return { topology: { classRef: { name: CLASS }, version, controlPlane: { replicas } }, ...values };
-    const infrastructureRef = referenceTo('DevCluster', this.name);
+    const infrastructureRef = buildReference('DevCluster', this.name);
     return { version, replicas, infrastructureRef, machineTemplateRef: MACHINE_TEMPLATE, ...values };
   }
 
   async #controlPlane(): Promise<KubeObject> {
     const { api, namespace } = this.#fleet;
-    const cluster = await api.get(pathOf('Cluster', namespace, this.name));
+    const cluster = await api.get(resourcePath('Cluster', namespace, this.name));
     const name = asString(dig(cluster, 'spec', 'controlPlaneRef', 'name'), 'controlPlaneRef.name');
-    return await api.get(pathOf('KubeadmControlPlane', namespace, name));
+    return await api.get(resourcePath('KubeadmControlPlane', namespace, name));
   }
 
   #release(): Promise<KubeObject> {
@@ -282,14 +282,14 @@ export class Cluster {
   }
 }
 
-export function conditionOf({ status }: KubeObject, type: string): unknown {
+export function findCondition({ status }: KubeObject, type: string): unknown {
   return asArray(status?.conditions ?? [], 'conditions').find((each) => dig(each, 'type') === type);
 }
 
 /** Checks that a condition is True for the current generation of its object. */
 function assertTrue(object: KubeObject, type: string): void {
   const { kind, metadata } = object;
-  const condition = conditionOf(object, type);
+  const condition = findCondition(object, type);
   const actual = [dig(condition, 'status'), dig(condition, 'observedGeneration')];
   const message = `${kind} at generation ${metadata.generation}: ${type} is ${JSON.stringify(condition)}`;
   assert.deepEqual(actual, ['True', metadata.generation], message);
@@ -325,7 +325,7 @@ function describe({ name, node, object }: Machine): string {
 
 function describeConditions(object: KubeObject, types: readonly string[]): string[] {
   return types.map((type) => {
-    const fields = ['status', 'reason', 'message'].map((field) => dig(conditionOf(object, type), field));
+    const fields = ['status', 'reason', 'message'].map((field) => dig(findCondition(object, type), field));
     return `    ${type} ${JSON.stringify(fields)}`;
   });
 }

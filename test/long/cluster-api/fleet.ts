@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { ANNOTATION_CHANGE_NOW } from '../../../src/api/names.ts';
-import { type Kind, pathOf, referenceTo } from '../../cluster-api/kinds.ts';
+import { type Kind, resourcePath, buildReference } from '../../cluster-api/kinds.ts';
 import { KubeadmStandIn, WAITING_MACHINE } from '../../cluster-api/kubeadm.ts';
 import type { ManagementCluster } from '../../cluster-api/management-cluster.ts';
 import type { Api } from '../../support/api.ts';
@@ -16,7 +16,7 @@ import { type Operator, type OperatorOptions, startOperator } from './operator.t
 import { STEP_TIMEOUT_SECONDS, until } from './until.ts';
 
 export const POLICY = 'baseline';
-export const MACHINE_TEMPLATE = referenceTo('DevMachineTemplate', 'machines');
+export const MACHINE_TEMPLATE = buildReference('DevMachineTemplate', 'machines');
 
 const CHARTS = {
   kubeadm: 'charts/cluster-templates/kubeadm',
@@ -68,8 +68,8 @@ export class Fleet {
   async stop(): Promise<void> {
     const closing = this.#chartServers.map((server) => server.close());
     await Promise.all([this.kubeadm.stop(), this.#operator?.stop(), ...closing]);
-    for (const { metadata } of await this.api.list(pathOf('Cluster', this.namespace))) {
-      const path = pathOf('Cluster', this.namespace, metadata.name);
+    for (const { metadata } of await this.api.list(resourcePath('Cluster', this.namespace))) {
+      const path = resourcePath('Cluster', this.namespace, metadata.name);
       // This fails if the scenario has stopped the manager with the webhook.
       await this.api.mergePatch(path, { spec: { paused: true } }).catch(() => undefined);
     }
@@ -77,11 +77,15 @@ export class Fleet {
 
   /** Creates or changes an object of Cluster API. */
   async apply(kind: Kind, name: string, spec: object): Promise<void> {
-    const { apiVersion } = referenceTo(kind, name);
+    const { apiVersion } = buildReference(kind, name);
     // The in-memory provider panics on a DevCluster without annotations.
     const metadata = { name, annotations: { scenario: this.namespace } };
     const options = { fieldManager: 'test', fieldValidation: 'Strict' } as const;
-    await this.api.apply(pathOf(kind, this.namespace, name), { apiVersion, kind, metadata, spec }, options);
+    await this.api.apply(
+      resourcePath(kind, this.namespace, name),
+      { apiVersion, kind, metadata, spec },
+      options,
+    );
   }
 
   /** Creates or edits the policy. No Machine starts with a revision whose name contains FATAL. */
@@ -109,7 +113,7 @@ export class Fleet {
    * Records the output of `status`, and returns the commands in it that repair something. The plugin's own commands only show
    * information, and `change-now` would skip the rules under test.
    */
-  async advice(): Promise<string[]> {
+  async readAdvice(): Promise<string[]> {
     const { output } = await this.command('status');
     this.record(`$ kubectl audit-policy status\n${output}`);
     const commands = output.match(/(?<=")kubectl\s+(?!\s|audit-policy\s)[^"]+/g) ?? [];
@@ -120,7 +124,7 @@ export class Fleet {
   async followAdvice(): Promise<void> {
     const { dir, kubeconfig } = this.management.controlPlane;
     const env = { HOME: dir, KUBECONFIG: kubeconfig, PATH: dirname((await ensureTools()).kubectl) };
-    const commands = await this.advice();
+    const commands = await this.readAdvice();
     assert.notDeepEqual(commands, [], 'status prints no command');
     for (const command of commands) {
       const timeout = STEP_TIMEOUT_SECONDS * 1000;
@@ -130,7 +134,7 @@ export class Fleet {
   }
 
   /** Waits as a user's pipeline does, until `status --watch` ends with exit code 0. */
-  async untilStatusSucceeds(...clusters: string[]): Promise<void> {
+  async waitForSuccess(...clusters: string[]): Promise<void> {
     const watch = ['--watch', '--timeout', `${STEP_TIMEOUT_SECONDS}s`];
     const { code, output } = await this.command('status', ...clusters, ...watch);
     assert.equal(code, 0, output);

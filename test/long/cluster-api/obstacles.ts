@@ -1,5 +1,5 @@
-import { pathOf, referenceTo } from '../../cluster-api/kinds.ts';
-import { machineSpec, NEVER } from '../../cluster-api/kubeadm.ts';
+import { resourcePath, buildReference } from '../../cluster-api/kinds.ts';
+import { buildMachineSpec, NEVER } from '../../cluster-api/kubeadm.ts';
 import { asString, dig } from '../../support/json.ts';
 import { pods } from '../../support/kinds.ts';
 import type { Cluster, Machine } from './cluster.ts';
@@ -34,8 +34,8 @@ export async function blockDrain(
 
 /** Returns the chart values of a cluster whose Machines get no host until `setStartup` lets their VM start. */
 export async function withholdHosts(fleet: Fleet): Promise<Record<string, unknown>> {
-  const template = referenceTo('DevMachineTemplate', 'without-host');
-  const spec = machineSpec({ vm: NEVER, node: NEVER, apiServer: NEVER });
+  const template = buildReference('DevMachineTemplate', 'without-host');
+  const spec = buildMachineSpec({ vm: NEVER, node: NEVER, apiServer: NEVER });
   await fleet.apply(template.kind, template.name, { template: { spec } });
   return { machineTemplateRef: template };
 }
@@ -44,11 +44,11 @@ export async function withholdHosts(fleet: Fleet): Promise<Record<string, unknow
 export async function setStartup(
   fleet: Fleet,
   { name, object }: Machine,
-  durations: Parameters<typeof machineSpec>[0],
+  durations: Parameters<typeof buildMachineSpec>[0],
 ): Promise<void> {
   const devMachine = asString(dig(object, 'spec', 'infrastructureRef', 'name'), 'infrastructureRef.name');
   fleet.record(`  Machine ${name} starts after ${JSON.stringify(durations)}`);
-  await fleet.api.mergePatch(pathOf('DevMachine', fleet.namespace, devMachine), {
-    spec: machineSpec(durations),
+  await fleet.api.mergePatch(resourcePath('DevMachine', fleet.namespace, devMachine), {
+    spec: buildMachineSpec(durations),
   });
 }

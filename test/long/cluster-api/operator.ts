@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ManagementCluster } from '../../cluster-api/management-cluster.ts';
 import { startDaemon } from '../../control-plane/daemon.ts';
-import { operatorKubeconfig } from '../../support/install-rbac.ts';
+import { writeOperatorKubeconfig } from '../../support/install-rbac.ts';
 import { buildProgram, type BuiltProgram, Program } from '../../support/operator-process.ts';
 
 export interface OperatorOptions {
@@ -31,7 +31,7 @@ export async function startOperator(
   const program = buildProgram();
   if (minuteSeconds !== 60) shortenMinute(program, minuteSeconds * 1000);
   const name = `operator-${namespace}`;
-  const kubeconfig = await operatorKubeconfig(api, join(controlPlane.dir, `${name}.kubeconfig`));
+  const kubeconfig = await writeOperatorKubeconfig(api, join(controlPlane.dir, `${name}.kubeconfig`));
   const manager = ['manager', '--kubeconfig', kubeconfig, '--watch-namespace', namespace, ...args];
   const daemon = await startDaemon(name, process.execPath, [program.path, ...manager], controlPlane.dir, {});
   return {

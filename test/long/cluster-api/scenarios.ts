@@ -5,8 +5,8 @@ import { Cluster } from './cluster.ts';
 import { applyClass } from './cluster-class.ts';
 import type { Chart, Fleet, Revision } from './fleet.ts';
 import type { OperatorOptions } from './operator.ts';
-import { pausedBeyondDeadline, silentCanary } from './silent-canary.ts';
-import { stuckDrain } from './stuck-drain.ts';
+import { testPauseBeyondDeadline, testSilentCanary } from './silent-canary.ts';
+import { testStuckDrain } from './stuck-drain.ts';
 import { QUIET_MS } from './until.ts';
 
 export interface Scenario {
@@ -24,83 +24,83 @@ export const SCENARIOS: readonly Scenario[] = [
     what: 'a bad edit stays with a canary that is paused, or whose controller is idle or down, and a correction heals it',
     // With such a minute, an operator that took silence for health would promote the revision within QUIET_MS.
     operator: { minuteSeconds: 20, args: ['--roll-deadline', '24h'] },
-    run: silentCanary,
+    run: testSilentCanary,
   },
   {
     name: 'kubeadm',
     what: 'the life of a cluster of the kubeadm chart',
-    run: (fleet) => life(fleet, 'kubeadm'),
+    run: (fleet) => testLifecycle(fleet, 'kubeadm'),
   },
   {
     name: 'clusterclass',
     what: 'the life of a cluster of the clusterclass chart, whose template has no files and no extraArgs',
     async run(fleet) {
       await applyClass(fleet, { rollout: { strategy: { type: 'RollingUpdate' } } });
-      await life(fleet, 'clusterclass');
+      await testLifecycle(fleet, 'clusterclass');
     },
   },
   {
     name: 'long-pause',
     what: 'a canary that stays paused loses the bad edit to another cluster, and only that one breaks',
     operator: { minuteSeconds: 20, args: ['--roll-deadline', '1m'] },
-    run: pausedBeyondDeadline,
+    run: testPauseBeyondDeadline,
   },
   {
     name: 'existing-class',
     what: 'the patches alone replace no Machine, and keep the files and extraArgs of the template',
-    run: existingClass,
+    run: testExistingClass,
   },
   {
     name: 'health-check',
     what: "the kubeadm chart's MachineHealthCheck lets a correction heal a cluster",
-    run: healthCheck,
+    run: testHealthCheck,
   },
   {
     name: 'chart-upgrade',
     what: 'the move from the kubeadm chart of 0.2.0 replaces no Machine',
-    run: chartUpgrade,
+    run: testChartUpgrade,
   },
   {
     name: 'stuck-drain',
     what: 'a node that cannot be drained and a Machine that gets no host do not halt a good edit',
     // A healthy Machine must start within this deadline, also while other scenarios run.
     operator: { minuteSeconds: 20, args: ['--roll-deadline', '2m'] },
-    run: stuckDrain,
+    run: testStuckDrain,
   },
 ];
 
-async function life(fleet: Fleet, chart: Chart): Promise<void> {
+async function testLifecycle(fleet: Fleet, chart: Chart): Promise<void> {
   const cluster = await Cluster.install(fleet, 'a', { chart, replicas: 3 });
-  const reaches = async (revision: Revision | undefined, state: string): Promise<void> => {
-    await cluster.untilRuns(revision);
-    await cluster.untilStatus(state);
+  const waitForState = async (revision: Revision | undefined, state: string): Promise<void> => {
+    await cluster.waitUntilRunning(revision);
+    await cluster.waitForStatus(state);
   };
   /** Also checks that `status` reports success no earlier than the last Machine has the revision. */
-  const rollsOut = async (revision: Revision | undefined, state: string): Promise<void> => {
-    await fleet.untilStatusSucceeds();
+  const expectRollout = async (revision: Revision | undefined, state: string): Promise<void> => {
+    await fleet.waitForSuccess();
     await cluster.assertMachinesHave(revision);
-    await reaches(revision, state);
+    await waitForState(revision, state);
   };
-  await reaches(undefined, 'NoPolicy');
+  await waitForState(undefined, 'NoPolicy');
 
   const first = await fleet.writePolicy('first');
   await cluster.setPolicy();
-  await rollsOut(first, 'InPlace');
+  await expectRollout(first, 'InPlace');
 
   const edited = await fleet.writePolicy('edited');
-  await rollsOut(edited, 'InPlace');
+  await expectRollout(edited, 'InPlace');
 
   await cluster.upgrade('v1.35.0');
-  await reaches(edited, 'InPlace');
+  await waitForState(edited, 'InPlace');
 
   await cluster.clearPolicy();
-  await rollsOut(undefined, 'Cleared');
+  await expectRollout(undefined, 'Cleared');
 
   await cluster.upgrade('v1.36.0');
-  await reaches(undefined, 'Cleared');
+  await waitForState(undefined, 'Cleared');
 }
 
-async function existingClass(fleet: Fleet): Promise<void> {
+async function testExistingClass(fleet: Fleet): Promise<void> {
   const template = {
     kubeadmConfigSpec: {
       files: [{ path: '/etc/motd', content: 'Welcome\n' }],
@@ -114,28 +114,28 @@ async function existingClass(fleet: Fleet): Promise<void> {
 
   const first = await fleet.writePolicy('first');
   await cluster.setPolicy();
-  await cluster.untilRuns(first);
-  await cluster.untilStatus('InPlace');
+  await cluster.waitUntilRunning(first);
+  await cluster.waitForStatus('InPlace');
 
   await cluster.clearPolicy();
-  await cluster.untilRuns(undefined);
-  await cluster.untilStatus('Cleared');
+  await cluster.waitUntilRunning(undefined);
+  await cluster.waitForStatus('Cleared');
 }
 
-async function healthCheck(fleet: Fleet): Promise<void> {
+async function testHealthCheck(fleet: Fleet): Promise<void> {
   const first = await fleet.writePolicy('first');
   const values = { machineHealthCheck: { enabled: true, nodeStartupTimeoutSeconds: 90 } };
   const cluster = await Cluster.install(fleet, 'a', { replicas: 3, hasPolicy: true, values });
-  await cluster.untilRuns(first);
-  await cluster.untilStatus('InPlace');
+  await cluster.waitUntilRunning(first);
+  await cluster.waitForStatus('InPlace');
 
   await fleet.writePolicy(FATAL);
-  await cluster.untilBroken();
-  await cluster.untilStatus('RollingOut', 1);
+  await cluster.waitUntilBroken();
+  await cluster.waitForStatus('RollingOut', 1);
 
   // The revision is a new one, because Cluster API needs no health check for a return to the first.
   const corrected = await fleet.writePolicy('corrected');
-  const machines = await cluster.untilRuns(corrected);
+  const machines = await cluster.waitUntilRunning(corrected);
   const remediations = machines.flatMap(
     ({ object }) => object.metadata.annotations?.['controlplane.cluster.x-k8s.io/remediation-for'] ?? [],
   );
@@ -143,22 +143,22 @@ async function healthCheck(fleet: Fleet): Promise<void> {
   const broken = replaced.find((name) => fleet.kubeadm.nodes.get(name)?.fault !== undefined);
   assert.ok(broken, 'the health check has replaced no broken Machine');
   fleet.record(`  the health check has replaced ${broken}`);
-  await cluster.untilStatus('InPlace');
+  await cluster.waitForStatus('InPlace');
 }
 
-async function chartUpgrade(fleet: Fleet): Promise<void> {
+async function testChartUpgrade(fleet: Fleet): Promise<void> {
   const first = await fleet.writePolicy('first');
   const plain = await Cluster.install(fleet, 'plain', { chart: 'kubeadm-0.2.0' });
   const audited = await Cluster.install(fleet, 'audited', { chart: 'kubeadm-0.2.0', hasPolicy: true });
   await assertKeepsMachines(plain, undefined, () => plain.moveTo('kubeadm'));
   await assertKeepsMachines(audited, first, () => audited.moveTo('kubeadm'));
-  await audited.untilStatus('InPlace');
+  await audited.waitForStatus('InPlace');
 
   // With the chart of 0.2.0, the provider's webhook refused the clearing and every later change.
   await audited.clearPolicy();
   const label = { cluster: { metadata: { labels: { team: 'a' } } } };
   await assertKeepsMachines(audited, undefined, () => audited.setValues(label));
-  await audited.untilStatus('Cleared');
+  await audited.waitForStatus('Cleared');
 }
 
 async function assertKeepsMachines(
@@ -166,9 +166,10 @@ async function assertKeepsMachines(
   revision: Revision | undefined,
   change: () => Promise<void>,
 ): Promise<void> {
-  const names = async (): Promise<string[]> => (await cluster.untilRuns(revision)).map(({ name }) => name);
-  const before = await names();
+  const listMachineNames = async (): Promise<string[]> =>
+    (await cluster.waitUntilRunning(revision)).map(({ name }) => name);
+  const before = await listMachineNames();
   await change();
   await sleep(QUIET_MS);
-  assert.deepEqual(await names(), before);
+  assert.deepEqual(await listMachineNames(), before);
 }

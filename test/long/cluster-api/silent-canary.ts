@@ -23,7 +23,10 @@ interface Pair {
 }
 
 /** Takes one fleet through every silence. No deadline ends meanwhile, so each correction supersedes an open rollout. */
-export async function silentCanary(fleet: Fleet, untilAlone: () => Promise<void>): Promise<void> {
+export async function testSilentCanary(
+  fleet: Fleet,
+  waitForOtherWorkers: () => Promise<void>,
+): Promise<void> {
   const first = await fleet.writePolicy('first');
   // The canary has three nodes, because a correction supersedes no rollout on a single one.
   const pair = await install(fleet, first, 3);
@@ -34,9 +37,9 @@ export async function silentCanary(fleet: Fleet, untilAlone: () => Promise<void>
   await breakSilently(pair, ANNOTATED_CONTROL_PLANE, `${FATAL}-2`);
   await undo(pair, first);
   await breakSilently(pair, ANNOTATED_CLUSTER, `${FATAL}-3`);
-  const corrected = await correct(fleet, canary, other);
+  const corrected = await fixPolicy(fleet, canary, other);
 
-  await untilAlone();
+  await waitForOtherWorkers();
   for (const [index, silence] of [IDLE_PROVIDER, STOPPED_PROVIDER, STOPPED_CORE].entries()) {
     await breakSilently(pair, silence, `${FATAL}-${index + 4}`);
     await undo(pair, corrected);
@@ -44,22 +47,22 @@ export async function silentCanary(fleet: Fleet, untilAlone: () => Promise<void>
 }
 
 /** Keeps the canary paused beyond its deadline, so that the other cluster takes its place. */
-export async function pausedBeyondDeadline(fleet: Fleet): Promise<void> {
+export async function testPauseBeyondDeadline(fleet: Fleet): Promise<void> {
   const first = await fleet.writePolicy('first');
   const pair = await install(fleet, first, 1);
   const { canary: paused, other } = pair;
 
   await editSilently(pair, PAUSED_CLUSTER, FATAL);
-  const broken = await other.untilBroken();
-  await paused.untilValuesName(first);
-  await paused.untilFluxIsReady();
+  const broken = await other.waitUntilBroken();
+  await paused.waitForValues(first);
+  await paused.waitForFlux();
   await PAUSED_CLUSTER.end(paused, fleet.management.managers);
-  await other.untilCondition('RolloutFailed', new RegExp(`waits for Machine "${broken.name}"`));
-  await paused.untilCondition('ChangeHalted', new RegExp(`it broke cluster "${other.name}"`));
+  await other.waitForCondition('RolloutFailed', new RegExp(`waits for Machine "${broken.name}"`));
+  await paused.waitForCondition('ChangeHalted', new RegExp(`it broke cluster "${other.name}"`));
   await sleep(QUIET_MS);
-  await paused.untilRuns(first);
+  await paused.waitUntilRunning(first);
 
-  await correct(fleet, other, paused);
+  await fixPolicy(fleet, other, paused);
   const failed = [...fleet.kubeadm.nodes].filter(([, { fault }]) => fault !== undefined);
   assert.deepEqual(Object.keys(Object.fromEntries(failed)), [broken.name], 'Machines that did not start');
 }
@@ -69,9 +72,9 @@ async function install(fleet: Fleet, revision: Revision, replicas: number): Prom
   const options = { hasPolicy: true, release: { upgrade: { disableWait: true } } };
   const canary = await Cluster.install(fleet, 'a', { ...options, replicas });
   const other = await Cluster.install(fleet, 'b', options);
-  await canary.untilRuns(revision);
-  await other.untilRuns(revision);
-  await fleet.untilStatusSucceeds();
+  await canary.waitUntilRunning(revision);
+  await other.waitUntilRunning(revision);
+  await fleet.waitForSuccess();
   return { fleet, canary, other };
 }
 
@@ -85,9 +88,9 @@ async function editSilently({ fleet, canary, other }: Pair, silence: Silence, na
   fleet.record(`SILENCE: ${silence.what}`);
   // The operator skips the other cluster for a moment, or either one could become the canary.
   await other.annotate(ANNOTATION_PAUSED, 'true');
-  await other.untilCondition('Paused');
+  await other.waitForCondition('Paused');
   await management.whileFluxIsFrozen(async () => {
-    await canary.untilValuesName(await fleet.writePolicy(name));
+    await canary.waitForValues(await fleet.writePolicy(name));
     await silence.begin(canary, management.managers);
   });
   await other.annotate(ANNOTATION_PAUSED, null);
@@ -96,24 +99,24 @@ async function editSilently({ fleet, canary, other }: Pair, silence: Silence, na
 /** Checks that a bad revision stays with the canary, during a silence and after it, and that the operator names the Machine. */
 async function breakSilently(pair: Pair, silence: Silence, name: string): Promise<void> {
   const { fleet, canary, other } = pair;
-  const generation = await other.releaseGeneration();
+  const generation = await other.readGeneration();
   const assertOtherWaits = async (): Promise<void> => {
-    assert.equal(await other.releaseGeneration(), generation, `the values of ${other.name} have changed`);
-    await other.untilCondition('ChangeQueued', /as the canary/);
+    assert.equal(await other.readGeneration(), generation, `the values of ${other.name} have changed`);
+    await other.waitForCondition('ChangeQueued', /as the canary/);
   };
 
   await editSilently(pair, silence, name);
-  if (!silence.failsFlux) await canary.untilFluxIsReady();
+  if (!silence.failsFlux) await canary.waitForFlux();
   await sleep(QUIET_MS);
   await canary.assertLooksHealthy();
   await assertOtherWaits();
-  await canary.untilCondition(silence.failsFlux ? 'RolloutFailed' : 'RollingOut', silence.message);
+  await canary.waitForCondition(silence.failsFlux ? 'RolloutFailed' : 'RollingOut', silence.message);
 
   fleet.record('the silence ends');
   await silence.end(canary, fleet.management.managers);
   if (silence.failsFlux) await fleet.followAdvice();
-  const broken = await canary.untilBroken();
-  await canary.untilCondition(
+  const broken = await canary.waitUntilBroken();
+  await canary.waitForCondition(
     'RollingOut',
     new RegExp(`yet\\. The provider waits for Machine "${broken.name}"`),
   );
@@ -122,29 +125,32 @@ async function breakSilently(pair: Pair, silence: Silence, name: string): Promis
 
 /** Returns to the last good revision, which needs no further help. */
 async function undo({ fleet, canary, other }: Pair, good: Revision): Promise<void> {
-  const generation = await other.releaseGeneration();
+  const generation = await other.readGeneration();
   await fleet.writePolicy(good.name);
-  await canary.untilRuns(good);
-  await canary.untilCondition('Succeeded');
-  assert.equal(await other.releaseGeneration(), generation, `the values of ${other.name} have changed`);
+  await canary.waitUntilRunning(good);
+  await canary.waitForCondition('Succeeded');
+  assert.equal(await other.readGeneration(), generation, `the values of ${other.name} have changed`);
 }
 
 /** Writes a new, good revision, heals the broken cluster as `status` says, and checks that the revision reaches both. */
-async function correct(fleet: Fleet, broken: Cluster, healthy: Cluster): Promise<Revision> {
-  const machine = await broken.untilBroken();
+async function fixPolicy(fleet: Fleet, broken: Cluster, healthy: Cluster): Promise<Revision> {
+  const machine = await broken.waitUntilBroken();
   // Until the correction, a replacement of the Machine would break, too.
-  assert.deepEqual(await fleet.advice(), []);
+  assert.deepEqual(await fleet.readAdvice(), []);
 
   const corrected = await fleet.writePolicy('corrected');
-  await broken.untilValuesName(corrected);
-  await broken.untilCondition('RollingOut', new RegExp(`Machine "${machine.name}" has an earlier revision`));
-  assert.notEqual(await healthy.hashInValues(), corrected.hash, 'the broken cluster must go first');
+  await broken.waitForValues(corrected);
+  await broken.waitForCondition(
+    'RollingOut',
+    new RegExp(`Machine "${machine.name}" has an earlier revision`),
+  );
+  assert.notEqual(await healthy.readValuesHash(), corrected.hash, 'the broken cluster must go first');
   await fleet.followAdvice();
 
-  await fleet.untilStatusSucceeds();
+  await fleet.waitForSuccess();
   for (const cluster of [broken, healthy]) {
     await cluster.assertMachinesHave(corrected);
-    await cluster.untilRuns(corrected);
+    await cluster.waitUntilRunning(corrected);
   }
   return corrected;
 }

@@ -4,12 +4,12 @@ import { readMachine } from '../../../src/operator/plan/objects/machine.ts';
 import { NEVER } from '../../cluster-api/kubeadm.ts';
 import { asString, dig } from '../../support/json.ts';
 import { controllerRevisions } from '../../support/kinds.ts';
-import { Cluster, conditionOf, type Machine } from './cluster.ts';
+import { Cluster, findCondition, type Machine } from './cluster.ts';
 import type { Fleet } from './fleet.ts';
 import { blockDrain, setStartup, withholdHosts } from './obstacles.ts';
 
 /** A good edit passes the canary. Both clusters of wave 1 then miss the deadline for reasons of their own, and wave 2 still gets it. */
-export async function stuckDrain(fleet: Fleet): Promise<void> {
+export async function testStuckDrain(fleet: Fleet): Promise<void> {
   const first = await fleet.writePolicy('first');
   const install = async (name: string, wave: number, values = {}): Promise<Cluster> => {
     const cluster = await Cluster.install(fleet, name, { hasPolicy: true, values });
@@ -21,25 +21,25 @@ export async function stuckDrain(fleet: Fleet): Promise<void> {
   const noHost = await install('no-host', 1, await withholdHosts(fleet));
   const later = await install('later', 2);
   const clusters = [canary, noDrain, noHost, later];
-  await setStartup(fleet, await noHost.untilMachine('exists', () => true), { vm: '1s' });
-  for (const cluster of clusters) await cluster.untilRuns(first);
-  await fleet.untilStatusSucceeds();
-  const releaseDrain = await blockDrain(fleet, noDrain, await noDrain.untilMachine('exists', () => true));
+  await setStartup(fleet, await noHost.waitForMachine('exists', () => true), { vm: '1s' });
+  for (const cluster of clusters) await cluster.waitUntilRunning(first);
+  await fleet.waitForSuccess();
+  const releaseDrain = await blockDrain(fleet, noDrain, await noDrain.waitForMachine('exists', () => true));
 
   const edited = await fleet.writePolicy('edited');
-  const old = await noDrain.untilMachine('is being drained', isDraining);
-  await noDrain.untilMachine(
+  const old = await noDrain.waitForMachine('is being drained', isDraining);
+  await noDrain.waitForMachine(
     'is new and ready',
-    ({ name, object }) => name !== old.name && dig(conditionOf(object, 'Ready'), 'status') === 'True',
+    ({ name, object }) => name !== old.name && dig(findCondition(object, 'Ready'), 'status') === 'True',
   );
-  const waiting = await noHost.untilMachine(
+  const waiting = await noHost.waitForMachine(
     'waits for a host',
     ({ object }) => readMachine(object).isProvisioning,
   );
-  await untilStuck(noDrain, old, 'Deleting');
-  await untilStuck(noHost, waiting, 'InfrastructureReady');
-  await later.untilRuns(edited);
-  await later.untilCondition('Succeeded');
+  await waitUntilStuck(noDrain, old, 'Deleting');
+  await waitUntilStuck(noHost, waiting, 'InfrastructureReady');
+  await later.waitUntilRunning(edited);
+  await later.waitForCondition('Succeeded');
   await assertNothingIsHalted(fleet);
   const { output } = await fleet.command('status');
   fleet.record(`$ kubectl audit-policy status\n${output}`);
@@ -48,24 +48,24 @@ export async function stuckDrain(fleet: Fleet): Promise<void> {
   await releaseDrain();
   await provideHost(fleet, noHost, waiting);
   for (const cluster of [noDrain, noHost]) {
-    await cluster.untilRuns(edited);
-    await cluster.untilCondition('Succeeded');
+    await cluster.waitUntilRunning(edited);
+    await cluster.waitForCondition('Succeeded');
   }
-  await fleet.untilStatusSucceeds();
+  await fleet.waitForSuccess();
   await assertNothingIsHalted(fleet);
 }
 
 function isDraining({ object }: Machine): boolean {
-  return String(dig(conditionOf(object, 'Deleting'), 'message')).includes('default/backup');
+  return String(dig(findCondition(object, 'Deleting'), 'message')).includes('default/backup');
 }
 
 /** Waits for the deadline, and checks that the operator quotes this condition of the Machine instead of blaming the policy. */
-async function untilStuck(cluster: Cluster, { name }: Machine, type: string): Promise<void> {
-  const text = await cluster.untilCondition('RolloutFailed');
+async function waitUntilStuck(cluster: Cluster, { name }: Machine, type: string): Promise<void> {
+  const text = await cluster.waitForCondition('RolloutFailed');
   await cluster.recordProviderStatus();
-  const { object } = await cluster.untilMachine(`is named ${name}`, (machine) => machine.name === name);
+  const { object } = await cluster.waitForMachine(`is named ${name}`, (machine) => machine.name === name);
   const [reason, message] = ['reason', 'message'].map((field) =>
-    asString(dig(conditionOf(object, type), field), field),
+    asString(dig(findCondition(object, type), field), field),
   );
   assert.match(
     text,
@@ -81,7 +81,7 @@ async function untilStuck(cluster: Cluster, { name }: Machine, type: string): Pr
 /** Starts the VM before the kubelet. In between, the Machine looks like one that a policy has broken, so it must count as booted. */
 async function provideHost(fleet: Fleet, cluster: Cluster, machine: Machine): Promise<void> {
   await setStartup(fleet, machine, { vm: '1s', node: NEVER });
-  const { object } = await cluster.untilMachine(
+  const { object } = await cluster.waitForMachine(
     'has got its host',
     ({ name, object: { status } }) =>
       name === machine.name && dig(status, 'initialization', 'infrastructureProvisioned') === true,

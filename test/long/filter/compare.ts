@@ -35,7 +35,7 @@ const OTHER_LINES = [
  * are none, it writes the proved text for the unit test.
  */
 export async function compareFilter(collector: Collector, share: number): Promise<number> {
-  const cases = await casesOf(share);
+  const cases = await loadCases(share);
   let different = 0;
   for (const form of FORMS[collector]) different += await compareForm(collector, cases, form);
   if (different === 0)
@@ -88,7 +88,7 @@ function isSame(answer: string | null, expected: string | null, original: string
   return isDeepStrictEqual(JSON.parse(answer), JSON.parse(expected));
 }
 
-async function casesOf(share: number): Promise<Case[]> {
+async function loadCases(share: number): Promise<Case[]> {
   const vectors = readLines('test/vectors/evaluate.jsonl.gz')
     .map((line) => JSON.parse(line) as JsonObject)
     .filter((_, i) => i % share === 0)

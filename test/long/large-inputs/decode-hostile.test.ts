@@ -14,7 +14,7 @@ const bomb = `${HEAD}rules:\n- {level: None, users: &a [x,x,x,x,x,x,x,x,x]}\n${'
  * Measures how long it takes to read a text, in milliseconds. The limit in the tests is far below the time of an
  * unbounded reader.
  */
-function timed(text: string): { ms: number; codes: string[]; line: number | undefined } {
+function timeDecode(text: string): { ms: number; codes: string[]; line: number | undefined } {
   const start = processorMs();
   const { problems } = decodePolicyText(text);
   const ms = processorMs() - start;
@@ -44,7 +44,7 @@ test.each<[string, string, string, number]>([
   ['control characters', HEAD + fill('\0'), 'SyntaxError', 3],
   ['a template', fill('{{'), 'TooDeep', 1],
 ])('%s: refused in under 500 ms, with the line', (_, text, code, line) => {
-  const outcome = timed(text);
+  const outcome = timeDecode(text);
   expect(outcome).toMatchObject({ codes: [code], line });
   expect(outcome.ms).toBeLessThan(500);
 });
@@ -69,7 +69,7 @@ test.each<[string, string, string]>([
   ['dollar signs', `${HEAD}rules: "${fill('${')}"`, 'WrongType'],
   ['escapes', `${HEAD}rules: "${fill('\\n', 300_000)}"`, 'WrongType'],
 ])('a mass of %s is reported as a problem in under 8 seconds', (_, text, code) => {
-  const outcome = timed(text);
+  const outcome = timeDecode(text);
   expect(outcome.codes).toContain(code);
   expect(outcome.ms).toBeLessThan(8_000);
 });

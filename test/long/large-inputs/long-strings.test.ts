@@ -56,7 +56,7 @@ const FIELDS: Record<string, (text: string) => object> = {
 };
 
 /** Returns the texts that took too long twice in a row. Once may be due to a garbage collection. */
-function slowOnes(read: (text: string) => unknown): string[] {
+function findSlowInputs(read: (text: string) => unknown): string[] {
   const time = (text: string): number => {
     const started = processorMs();
     read(text);
@@ -69,14 +69,14 @@ function slowOnes(read: (text: string) => unknown): string[] {
 
 test.each(Object.keys(FIELDS))('100 KB in %s of a policy are read, validated and rendered soon', (field) => {
   const rule = FIELDS[field];
-  expect(slowOnes((text) => readPolicySpec({ policy: { rules: [rule?.(text)] } }))).toEqual([]);
+  expect(findSlowInputs((text) => readPolicySpec({ policy: { rules: [rule?.(text)] } }))).toEqual([]);
 });
 
 test('100 KB as a user name in a policy file are read in under 1.5 seconds', () => {
   const file = (text: string) =>
     `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\n  users: [${text}]\n`;
-  expect(slowOnes((text) => readPolicyFile(file(JSON.stringify(text))))).toEqual([]);
-  expect(slowOnes((text) => readPolicyFile(file(text)))).toEqual([]);
+  expect(findSlowInputs((text) => readPolicyFile(file(JSON.stringify(text))))).toEqual([]);
+  expect(findSlowInputs((text) => readPolicyFile(file(text)))).toEqual([]);
 });
 
 test.each<[string, (text: string) => unknown]>([
@@ -113,5 +113,5 @@ test.each<[string, (text: string) => unknown]>([
       }),
   ],
 ])('100 KB in %s take under 1.5 seconds', (_, read) => {
-  expect(slowOnes(read)).toEqual([]);
+  expect(findSlowInputs(read)).toEqual([]);
 });

@@ -6,7 +6,7 @@ const ABOUT = { program: 'audit-policy-operator 0.1.0', atMs: Date.UTC(2026, 10,
 const NO_TEXT: PolicyText = { text: '', ruleLines: [], findings: [] };
 
 /** Returns a simulation of a policy with many rules, with as many and as long names as a simulation keeps. */
-function huge(rules: number, name: string): Simulation {
+function buildHugeSimulation(rules: number, name: string): Simulation {
   const { log, policies, comparisons } = simulation();
   const [policy] = policies;
   const [rule] = policy?.rules.slice(2) ?? [];
@@ -51,7 +51,7 @@ function huge(rules: number, name: string): Simulation {
     comparisons: Array.from({ length: 19 }, (_, index) => ({
       ...comparison,
       to: index + 1,
-      changes: Array.from({ length: 1000 }, () => comparison.changes[0] ?? neverChange()),
+      changes: Array.from({ length: 1000 }, () => comparison.changes[0] ?? failOnChange()),
       detections: Array.from({ length: 1000 }, () => ({
         name,
         before: 'sees' as const,
@@ -64,7 +64,7 @@ function huge(rules: number, name: string): Simulation {
   };
 }
 
-function neverChange(): never {
+function failOnChange(): never {
   throw new Error('the simulation has changed');
 }
 
@@ -75,14 +75,17 @@ test('the report on twenty policies of ten thousand rules stays below 10 million
     ruleLines: Array.from({ length: 10_000 }, (_, index) => index + 1),
     findings: [],
   };
-  const page = renderReport(huge(10_000, quote), Array<PolicyText>(20).fill(text), ABOUT);
+  const page = renderReport(buildHugeSimulation(10_000, quote), Array<PolicyText>(20).fill(text), ABOUT);
   expect(page.length).toBeLessThan(10_000_000);
   expect(page).toContain('and 9,900 more rules');
   expect(page).toContain('and 14 more policies');
 });
 
 test('the report on one policy of ten thousand rules stays below 2 million characters', () => {
-  const { policies, ...rest } = huge(10_000, 'system:serviceaccount:kube-system:generic-garbage-collector');
+  const { policies, ...rest } = buildHugeSimulation(
+    10_000,
+    'system:serviceaccount:kube-system:generic-garbage-collector',
+  );
   const page = renderReport({ ...rest, policies: policies.slice(0, 1), comparisons: [] }, [NO_TEXT], ABOUT);
   expect(page.length).toBeLessThan(2_000_000);
 });

@@ -8,7 +8,7 @@ beforeAll(() => {
 afterAll(() => program.remove());
 
 /** Adds up the numbers that the first group of a pattern finds. */
-function sumIn(text: string, pattern: RegExp): number {
+function sumMatches(text: string, pattern: RegExp): number {
   return [...text.matchAll(pattern)].reduce(
     (sum, [, found = '']) => sum + Number(found.replaceAll(',', '')),
     0,
@@ -19,12 +19,12 @@ test.each([10, 1000, 15_000])(
   'with %d namespaces, the tables of the output add up to the log, within the memory limit',
   async (namespaces) => {
     const { events, output, peakMegabytes } = await simulateLargeCluster(program.path, namespaces);
-    const tableAfter = (header: string): string => output.split(header)[1]?.split('\n\n')[0] ?? '';
-    const [rules, activities] = [tableAfter('MOSTLY'), tableAfter('WHO DOES WHAT')];
-    const dropped = sumIn(rules, / None +([\d,]+) /g);
-    const shown = sumIn(activities, /^ +([\d,]+) /gm);
-    const rest = sumIn(activities, /more rows, ([\d,]+) events/g);
-    expect(sumIn(output, /^Log: ([\d,]+) events/g)).toBe(events);
+    const extractTable = (header: string): string => output.split(header)[1]?.split('\n\n')[0] ?? '';
+    const [rules, activities] = [extractTable('MOSTLY'), extractTable('WHO DOES WHAT')];
+    const dropped = sumMatches(rules, / None +([\d,]+) /g);
+    const shown = sumMatches(activities, /^ +([\d,]+) /gm);
+    const rest = sumMatches(activities, /more rows, ([\d,]+) events/g);
+    expect(sumMatches(output, /^Log: ([\d,]+) events/g)).toBe(events);
     expect(rest).toBeGreaterThan(0);
     expect(dropped + shown + rest).toBe(events);
     expect(peakMegabytes).toBeLessThan(MAX_MEGABYTES);

@@ -69,7 +69,7 @@ async function simulate(
   return { code, out, err: told, rssMib: Number(rss) / 1024 };
 }
 
-function* repeated(chunk: Buffer, times: number, ...behind: string[]): Generator<Buffer> {
+function* repeatChunk(chunk: Buffer, times: number, ...behind: string[]): Generator<Buffer> {
   for (let i = 0; i < times; i++) yield chunk;
   for (const one of behind) yield Buffer.from(one);
 }
@@ -85,7 +85,7 @@ test.each([
   'a line of 1 GiB, %s, is skipped and reported within the memory limit',
   async (_, fill) => {
     const start = fill === 'x' ? '{"kind":"Event","requestObject":{"a":"' : '';
-    const stdin = repeated(Buffer.alloc(MIB, fill), 1024, `\n${good()}`);
+    const stdin = repeatChunk(Buffer.alloc(MIB, fill), 1024, `\n${good()}`);
     const { code, out, err, rssMib } = await simulate(
       ['-'],
       prepend(`${toJsonLines([event()])}${start}`, stdin),
@@ -108,7 +108,7 @@ function* prepend(before: string, rest: Iterable<Buffer>): Generator<Buffer> {
 test('an unclosed list of 256 MiB is refused within the memory limit', async () => {
   const { code, err, rssMib } = await simulate(
     ['-'],
-    prepend('[\n', repeated(Buffer.alloc(MIB, `  {"auditID": "${'x'.repeat(100)}",\n`), 256)),
+    prepend('[\n', repeatChunk(Buffer.alloc(MIB, `  {"auditID": "${'x'.repeat(100)}",\n`), 256)),
   );
   expect(code).toBe(2);
   expect(err).toMatch(/no audit event found\. standard input:1: the JSON value is larger than 128 MiB/);

@@ -20,7 +20,7 @@ const PLAN = {
 };
 
 /** Returns an event with its own user, verb, resource, URL and stage. */
-function hostile(index: number): Json {
+function buildHostileEvent(index: number): Json {
   const user = { username: `user-${index}`, groups: [`group-${index}`] };
   const time = new Date(Date.UTC(1970 + (index % 9000), index % 12, 1 + (index % 28))).toISOString();
   const fields = { user, verb: index % 2 === 0 ? 'get' : `verb-${index}`, requestReceivedTimestamp: time };
@@ -34,7 +34,7 @@ function hostile(index: number): Json {
 
 test('a log with 100,000 users: the result stays bounded, and the totals are exact', () => {
   const log = readTestLog(
-    Array.from({ length: DISTINCT }, (_, index) => hostile(index)),
+    Array.from({ length: DISTINCT }, (_, index) => buildHostileEvent(index)),
     PLAN,
   );
   expect(log.table.rows.length).toBeLessThanOrEqual(20_000);
@@ -75,7 +75,7 @@ test('a policy of ten thousand rules: table and result stay bounded', () => {
   );
   const plan = { policies: [policyWithRules(...rules)] };
   const log = readTestLog(
-    Array.from({ length: 3000 }, (_, index) => hostile(index)),
+    Array.from({ length: 3000 }, (_, index) => buildHostileEvent(index)),
     plan,
   );
   expect(serialize(log.table.rows).length).toBeLessThan(20 * MB);

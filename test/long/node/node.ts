@@ -28,7 +28,7 @@ export class Node {
   run(script: string, input?: string): Promise<string> {
     const { dir } = this.workspace;
     const target = [`--target=${this.#pid}`, `--pid=/proc/${this.#pid}/ns/pid_for_children`, '--mount'];
-    const shell = [...cleanEnvironment(dir), 'bash', '-e', '-c', script];
+    const shell = [...buildCleanEnvCommand(dir), 'bash', '-e', '-c', script];
     return execute(['nsenter', ...target, ...NAMESPACES, `--wdns=${dir}`, ...shell], input);
   }
 
@@ -86,7 +86,7 @@ function boot({ dir, pauseImage }: Workspace, folder: string, cgroups: readonly 
   // The process joins the cgroups first, so that they become the root of its cgroup namespace.
   const joinCgroups = 'while [ "$1" != -- ]; do echo $$ >"$1/cgroup.procs"; shift; done; shift; exec "$@"';
   const script = [join(import.meta.dirname, 'boot.sh'), dir, folder, pauseImage];
-  const command = [...cleanEnvironment(dir), ...UNSHARE, ...NAMESPACES, ...script];
+  const command = [...buildCleanEnvCommand(dir), ...UNSHARE, ...NAMESPACES, ...script];
   const paths = cgroups.map(({ path }) => path);
   const hierarchies = cgroups.map(({ hierarchy }) => hierarchy);
   return spawn('sh', ['-e', '-c', joinCgroups, 'sh', ...paths, '--', ...command, ...hierarchies], {
@@ -97,7 +97,7 @@ function boot({ dir, pauseImage }: Workspace, folder: string, cgroups: readonly 
 }
 
 /** Returns the start of a command line that hides the environment of the host, such as its kubeconfig and proxies. */
-function cleanEnvironment(dir: string): string[] {
+function buildCleanEnvCommand(dir: string): string[] {
   return [
     ...['env', '-i', `PATH=${dir}/bin:${process.env.PATH ?? ''}`, 'KUBECONFIG=/etc/kubernetes/admin.conf'],
     // The root is read-only. Without XDG_RUNTIME_DIR, containerd cannot serve "kubectl exec".

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
-import { upstreamCrds } from '../../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { asString, dig } from '../../support/json.ts';
 import { assertConfigMapLevel, AUDIT_LOG, CONFIG_MAP_RULE, findEvent } from './audit-log.ts';
@@ -51,8 +51,8 @@ export async function deliverPolicies(node: Node): Promise<void> {
 
 async function installOperator(node: Node): Promise<void> {
   console.log('install the chart under restricted Pod Security');
-  const controlPlaneCrds = await upstreamCrds(join(REPO_ROOT, 'test/crds-control-planes.lock'));
-  for (const file of [...(await upstreamCrds()), ...controlPlaneCrds])
+  const controlPlaneCrds = await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-control-planes.lock'));
+  for (const file of [...(await fetchUpstreamCrds()), ...controlPlaneCrds])
     await node.run('kubectl apply --server-side -f -', await readFile(file, 'utf8'));
   // Flux lets namespace admins read HelmReleases with a role like this one.
   await node.run(`kubectl create clusterrole flux-view --verb=get,list,watch --resource=helmreleases.helm.toolkit.fluxcd.io

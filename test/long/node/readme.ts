@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
-import { commandsIn, type ShownCommand } from '../../support/shown-commands.ts';
+import { parseShownCommands, type ShownCommand } from '../../support/shown-commands.ts';
 
 export const EXAMPLE = 'examples/hosts/kubeadm';
 
@@ -11,7 +11,7 @@ export function readCommands(heading: string): ShownCommand[] {
   const sections = readFileSync(join(REPO_ROOT, EXAMPLE, 'README.md'), 'utf8').split(/^##+ /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? '';
   // The README shows the prompt of root.
-  const commands = commandsIn(section.replaceAll(/^# /gm, '$ '));
+  const commands = parseShownCommands(section.replaceAll(/^# /gm, '$ '));
   assert.ok(commands.length > 0, `${EXAMPLE}/README.md has no commands below "${heading}"`);
   return commands;
 }

@@ -44,9 +44,9 @@ export class ChangeLog {
   }
 
   /** Adds a state of a HelmRelease. Must be called for every state, in their order. */
-  note(release: KubeObject): void {
+  record(release: KubeObject): void {
     const { generation = 0, name, uid } = release.metadata;
-    this.#version = versionOf(release);
+    this.#version = getResourceVersion(release);
     const states = this.#states.get(name) ?? [];
     this.#states.set(name, states);
     states.push({
@@ -60,23 +60,23 @@ export class ChangeLog {
   }
 
   /** Records that the watch has shown the deletion of a HelmRelease. */
-  noteDeletion(name: string): void {
+  recordDeletion(name: string): void {
     const last = this.#states.get(name)?.at(-1);
     if (last !== undefined) this.#deletions.set(last.uid, this.#version);
   }
 
   /** Records that this state of a HelmRelease does not come from the operator. */
-  noteForeignWrite(release: KubeObject): void {
-    this.#foreignWrites.add(versionOf(release));
+  recordForeignWrite(release: KubeObject): void {
+    this.#foreignWrites.add(getResourceVersion(release));
   }
 
   /** Runs a function that deletes a ClusterDeployment and returns its successor. */
   async whileOrphaned(name: string, recreate: () => Promise<KubeObject>): Promise<void> {
     const begin = this.#version;
-    this.#orphaned.push({ name, begin, end: versionOf(await recreate()) });
+    this.#orphaned.push({ name, begin, end: getResourceVersion(await recreate()) });
   }
 
-  changes(): Change[] {
+  listChanges(): Change[] {
     return [...this.#states.values()].flatMap((states) => this.#changesOf(states));
   }
 
@@ -103,7 +103,7 @@ export class ChangeLog {
 }
 
 /** Returns the largest group of changes that were in progress at one time. */
-export function mostAtOnce(changes: readonly Change[]): Change[] {
+export function findPeakConcurrency(changes: readonly Change[]): Change[] {
   let most: Change[] = [];
   let open: Change[] = [];
   for (const change of changes.toSorted((a, b) => a.begin - b.begin)) {
@@ -113,6 +113,6 @@ export function mostAtOnce(changes: readonly Change[]): Change[] {
   return most;
 }
 
-function versionOf({ metadata }: KubeObject): number {
+function getResourceVersion({ metadata }: KubeObject): number {
   return Number(metadata.resourceVersion);
 }

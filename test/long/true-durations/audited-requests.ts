@@ -20,7 +20,7 @@ export interface Counted {
 const READS = new Set(['get', 'list', 'watch']);
 
 /** Returns every request of a user that the API server has received, oldest first. */
-export async function auditedRequests(auditLog: string, user: string): Promise<AuditedRequest[]> {
+export async function readAuditedRequests(auditLog: string, user: string): Promise<AuditedRequest[]> {
   const requests: AuditedRequest[] = [];
   for (const line of (await readFile(auditLog, 'utf8')).split('\n').slice(0, -1)) {
     const event: unknown = JSON.parse(line);

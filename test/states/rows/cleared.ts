@@ -1,33 +1,33 @@
-import { CREATED, REPAIRED, rowsOf } from '../rows-of.ts';
+import { CREATED, REPAIRED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
-import { takenOver } from './ownership.ts';
-import { givenUp } from './other-writers.ts';
+import { setUpAdopted } from './ownership.ts';
+import { setUpGivenUp } from './other-writers.ts';
 
 const group = 'The reference is cleared';
 const RETENTION_PASSED_MINUTES = 61;
 const WEBHOOK_DENIAL = 'admission webhook denied the request: clusterConfiguration: cannot be removed';
 
 /** Clears the reference while Flux is paused, so that the release has not settled without the reference. */
-async function clearedUnsettled(w: World): Promise<void> {
-  await w.delivered();
+async function clearBeforeFluxSettles(w: World): Promise<void> {
+  await w.deliver();
   w.pauseFlux();
   await w.setReference(null);
-  await w.untilNoCondition();
+  await w.waitForNoCondition();
 }
 
-async function cleared(w: World, values: Record<string, unknown> = { other: 1 }): Promise<void> {
-  await w.delivered(values);
+async function clearReference(w: World, values: Record<string, unknown> = { other: 1 }): Promise<void> {
+  await w.deliver(values);
   await w.setReference(null);
-  await w.untilNoCondition();
-  await w.settled();
+  await w.waitForNoCondition();
+  await w.waitUntilSettled();
 }
 
 /** Rows about an empty or absent `spec.auditPolicy`. The operator first removes the values and, much later, the ConfigMap. */
-export const clearedRows = rowsOf({ group }, [
+export const clearedRows = defineRows({ group }, [
   {
     id: 'cleared',
     given: 'The values and the ConfigMap are ours.',
-    arrange: (w) => w.delivered({ audit: { logPath: '-' }, other: 1 }),
+    arrange: (w) => w.deliver({ audit: { logPath: '-' }, other: 1 }),
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
     condition: 'none',
@@ -38,14 +38,14 @@ export const clearedRows = rowsOf({ group }, [
       'HelmRelease "cleared": hash <hash> removed from the values. The ConfigMap is deleted later.',
     verify: async (w) => {
       expect((await w.release()).spec?.values).toEqual({ audit: { logPath: '-' }, other: 1 });
-      expect((await w.deployed()).content).toContain('cleared');
+      expect((await w.readDeployed()).content).toContain('cleared');
     },
   },
   {
     id: 'cleared-one-node',
     given:
       'The same, but the control plane has one node or an even number of nodes. Clearing changes it, too.',
-    arrange: (w) => w.delivered({ controlPlaneNumber: 1 }),
+    arrange: (w) => w.deliver({ controlPlaneNumber: 1 }),
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
     condition: 'none',
@@ -57,8 +57,8 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'retention-passed',
     given: 'Flux has finished without the reference, and the retention (1 hour) has passed.',
-    arrange: (w) => cleared(w),
-    act: (w) => w.later(RETENTION_PASSED_MINUTES),
+    arrange: (w) => clearReference(w),
+    act: (w) => w.advanceMinutes(RETENTION_PASSED_MINUTES),
     writes: ['delete ConfigMap'],
     condition: 'none',
     events: ['Normal AuditPolicyConfigMapDeleted'],
@@ -71,10 +71,10 @@ export const clearedRows = rowsOf({ group }, [
     id: 'retention-passed-edited',
     given: 'The same, but someone has changed the content of the ConfigMap during the retention.',
     arrange: async (w) => {
-      await cleared(w);
+      await clearReference(w);
       await w.patchConfigMap({ data: { policy: 'x' } });
     },
-    act: (w) => w.later(RETENTION_PASSED_MINUTES),
+    act: (w) => w.advanceMinutes(RETENTION_PASSED_MINUTES),
     writes: ['delete ConfigMap'],
     condition: 'none',
     events: ['Normal AuditPolicyConfigMapDeleted'],
@@ -84,8 +84,8 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'retention-unsettled',
     given: 'The retention has passed, but Flux has not finished, so a node may still mount the ConfigMap.',
-    arrange: clearedUnsettled,
-    act: (w) => w.later(RETENTION_PASSED_MINUTES),
+    arrange: clearBeforeFluxSettles,
+    act: (w) => w.advanceMinutes(RETENTION_PASSED_MINUTES),
     writes: ['patch ConfigMap', 'status'],
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
@@ -95,7 +95,7 @@ export const clearedRows = rowsOf({ group }, [
     id: 'removal-fails',
     given:
       'Flux cannot apply the values without the reference, because a webhook of the provider refuses them.',
-    arrange: clearedUnsettled,
+    arrange: clearBeforeFluxSettles,
     act: (w) => w.failUpgrade('stalled', `${'cannot patch "control-plane": '.repeat(10)}${WEBHOOK_DENIAL}`),
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
@@ -107,7 +107,7 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'named-again',
     given: 'The cluster references a policy again before the retention has passed.',
-    arrange: (w) => cleared(w),
+    arrange: (w) => clearReference(w),
     act: (w) => w.setReference(),
     ...CREATED,
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
@@ -120,7 +120,7 @@ export const clearedRows = rowsOf({ group }, [
     id: 'named-again-edited',
     given: 'The same, but someone has changed the content of the ConfigMap meanwhile.',
     arrange: async (w) => {
-      await cleared(w);
+      await clearReference(w);
       await w.patchConfigMap({ data: { policy: 'x' } });
     },
     act: (w) => w.setReference(),
@@ -132,7 +132,7 @@ export const clearedRows = rowsOf({ group }, [
     given:
       'The cluster references a policy again. The values are empty, but their creator still owns the empty map.',
     arrange: async (w) => {
-      await cleared(w, {});
+      await clearReference(w, {});
       expect((await w.release()).spec?.values ?? {}).toEqual({});
     },
     act: (w) => w.setReference(),
@@ -143,9 +143,9 @@ export const clearedRows = rowsOf({ group }, [
     id: 'cleared-suspended',
     given: 'The HelmRelease is suspended.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchRelease({ spec: { suspend: true } });
-      await w.idle();
+      await w.waitUntilIdle();
     },
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'HelmReleaseSuspended' },
@@ -157,11 +157,11 @@ export const clearedRows = rowsOf({ group }, [
     given:
       'The same, and someone changes the ConfigMap. The operator repairs it, because the values still name it.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchRelease({ spec: { suspend: true } });
-      await w.idle();
+      await w.waitUntilIdle();
       await w.setReference(null);
-      await w.until('False', 'HelmReleaseSuspended');
+      await w.waitForCondition('False', 'HelmReleaseSuspended');
     },
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     ...REPAIRED,
@@ -170,10 +170,10 @@ export const clearedRows = rowsOf({ group }, [
     id: 'cleared-rolling',
     given: 'Flux is still rolling out the policy.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       w.pauseFlux();
       await w.editPolicy();
-      await w.untilDesired();
+      await w.waitForDesiredHash();
       await w.s.flux.begin(w.namespace, w.name);
     },
     act: (w) => w.setReference(null),
@@ -185,7 +185,7 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'named-again-rolling',
     given: 'The cluster references a policy again while Flux rolls out the values without one.',
-    arrange: clearedUnsettled,
+    arrange: clearBeforeFluxSettles,
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'RollInProgress' },
     message:
@@ -197,8 +197,8 @@ export const clearedRows = rowsOf({ group }, [
     id: 'cleared-owned-by-another',
     given: 'Another manager owns a part of the reference.',
     arrange: async (w) => {
-      await w.delivered();
-      const { hash } = await w.deployed();
+      await w.deliver();
+      const { hash } = await w.readDeployed();
       await w.api.apply(
         w.paths.release,
         {
@@ -218,7 +218,7 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'cleared-after-takeover',
     given: 'KCM has left the reference, and it names exactly the deployed revision.',
-    arrange: takenOver,
+    arrange: setUpAdopted,
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'patch HelmRelease', 'status'],
     condition: 'none',
@@ -244,7 +244,7 @@ export const clearedRows = rowsOf({ group }, [
     arrange: async (w) => {
       await w.createPolicy();
       await w.createDeployment();
-      await w.until('False', 'HelmReleaseNotFound');
+      await w.waitForCondition('False', 'HelmReleaseNotFound');
     },
     act: (w) => w.setReference(null),
     writes: ['status'],
@@ -255,11 +255,11 @@ export const clearedRows = rowsOf({ group }, [
     id: 'cleared-release-deleting',
     given: 'The HelmRelease is being deleted.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
-      w.afterwards(() => w.patchRelease({ metadata: { finalizers: null } }));
+      w.addCleanup(() => w.patchRelease({ metadata: { finalizers: null } }));
       await w.api.delete(w.paths.release);
-      await w.until('False', 'HelmReleaseDeleting');
+      await w.waitForCondition('False', 'HelmReleaseDeleting');
     },
     act: (w) => w.setReference(null),
     writes: ['status'],
@@ -268,7 +268,7 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'cleared-after-reverts',
     given: 'Another writer has already removed the reference, so only the ConfigMap is left.',
-    arrange: givenUp,
+    arrange: setUpGivenUp,
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'status'],
     condition: 'none',
@@ -278,7 +278,7 @@ export const clearedRows = rowsOf({ group }, [
   {
     id: 'cleared-dry-run',
     given: '`spec.dryRun` becomes true at the same time.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.patchDeployment({ spec: { auditPolicy: null, dryRun: true } }),
     writes: ['status'],
     condition: 'none',
@@ -287,9 +287,9 @@ export const clearedRows = rowsOf({ group }, [
     id: 'cleared-remote',
     given: 'The release has got a remote target since the delivery.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.api.patchStatus(w.paths.deployment, { region: 'eu' });
-      await w.until('False', 'RemoteTargetUnsupported');
+      await w.waitForCondition('False', 'RemoteTargetUnsupported');
     },
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'RemoteTargetUnsupported' },

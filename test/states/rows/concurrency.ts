@@ -1,35 +1,35 @@
-import { CREATED, REPAIRED, UPDATED, rowsOf } from '../rows-of.ts';
+import { CREATED, REPAIRED, UPDATED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'Limited changes';
 const HOLD = { 'auditpolicy.dev/propagation': 'Hold' };
 
 /** Lets another cluster occupy the only slot for changes until the row is over. */
-async function takeTheSlot(w: World): Promise<World> {
-  const other = await w.neighbour('here');
-  await other.delivered();
+async function occupySlot(w: World): Promise<World> {
+  const other = await w.createNeighbour('here');
+  await other.deliver();
   other.pauseFlux();
   await other.editPolicy();
-  await other.untilDesired();
+  await other.waitForDesiredHash();
   return other;
 }
 
-async function queued(w: World): Promise<World> {
-  await w.delivered();
-  const other = await takeTheSlot(w);
+async function setUpQueued(w: World): Promise<World> {
+  await w.deliver();
+  const other = await occupySlot(w);
   await w.editPolicy();
-  await w.until('False', 'ChangeQueued');
+  await w.waitForCondition('False', 'ChangeQueued');
   return other;
 }
 
 /** Rows about the limit of clusters that change at the same time. They are played with a limit of one. */
-export const concurrency = rowsOf({ group }, [
+export const concurrencyRows = defineRows({ group }, [
   {
     id: 'queued',
     given: 'Someone edits the policy while `--max-concurrent-changes` clusters are changing.',
     arrange: async (w) => {
-      await w.delivered();
-      await takeTheSlot(w);
+      await w.deliver();
+      await occupySlot(w);
     },
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'ChangeQueued' },
@@ -39,7 +39,7 @@ export const concurrency = rowsOf({ group }, [
   {
     id: 'turn-comes',
     given: 'Then one of those clusters finishes.',
-    arrange: queued,
+    arrange: setUpQueued,
     act: (w) => w.s.flux.settle(w.namespace, `${w.id}-neighbour`),
     ...UPDATED,
   },
@@ -47,7 +47,7 @@ export const concurrency = rowsOf({ group }, [
     id: 'slot-of-a-failed-one',
     given:
       'Or Flux gives up on one of those clusters. Before the roll deadline, that cluster keeps its slot.',
-    arrange: queued,
+    arrange: setUpQueued,
     act: async (w) => {
       await w.s.flux.stall(w.namespace, `${w.id}-neighbour`);
       await w.touch();
@@ -57,11 +57,11 @@ export const concurrency = rowsOf({ group }, [
     id: 'slot-of-a-failed-one-later',
     given: 'Then the roll deadline (30 minutes) passes.',
     arrange: async (w) => {
-      const slow = await queued(w);
+      const slow = await setUpQueued(w);
       await w.s.flux.stall(w.namespace, slow.name);
-      await slow.until('False', 'RolloutFailed');
+      await slow.waitForCondition('False', 'RolloutFailed');
     },
-    act: (w) => w.later(31),
+    act: (w) => w.advanceMinutes(31),
     ...UPDATED,
   },
   {
@@ -69,12 +69,12 @@ export const concurrency = rowsOf({ group }, [
     given:
       'Or Flux hangs in the upgrade of one of those clusters until the roll deadline has passed. It keeps its slot, because its nodes may be changing.',
     arrange: async (w) => {
-      const slow = await queued(w);
+      const slow = await setUpQueued(w);
       await w.s.flux.begin(w.namespace, slow.name);
     },
     act: async (w) => {
-      await w.later(31);
-      await (await w.neighbour('here')).until('Unknown', 'RollingOut');
+      await w.advanceMinutes(31);
+      await (await w.createNeighbour('here')).waitForCondition('Unknown', 'RollingOut');
       await w.touch();
     },
   },
@@ -83,21 +83,21 @@ export const concurrency = rowsOf({ group }, [
     given:
       'Or someone has suspended one of those clusters before Flux began. At the roll deadline, the operator reverts that change.',
     arrange: async (w) => {
-      const slow = await queued(w);
+      const slow = await setUpQueued(w);
       await slow.patchRelease({ spec: { suspend: true } });
     },
-    act: (w) => w.later(31),
+    act: (w) => w.advanceMinutes(31),
     ...UPDATED,
     verify: async (w) => {
-      const slow = await w.neighbour('here');
-      expect(await slow.deployed()).toEqual(slow.firstRevision);
+      const slow = await w.createNeighbour('here');
+      expect(await slow.readDeployed()).toEqual(slow.firstRevision);
     },
   },
   {
     id: 'not-queued-immediate',
     given:
       'Someone edits a policy with annotation `auditpolicy.dev/propagation: Immediate`. The edit does not wait.',
-    arrange: queued,
+    arrange: setUpQueued,
     act: (w) => w.annotatePolicy({ 'auditpolicy.dev/propagation': 'Immediate' }),
     ...UPDATED,
   },
@@ -105,7 +105,7 @@ export const concurrency = rowsOf({ group }, [
     id: 'queued-reference',
     given: 'The cluster names another policy while no slot is free.',
     arrange: async (w) => {
-      await queued(w);
+      await setUpQueued(w);
       await w.createOtherPolicy([{ level: 'None', users: [w.id] }, ...w.first]);
     },
     act: (w) => w.setReference(w.otherPolicy),
@@ -117,8 +117,8 @@ export const concurrency = rowsOf({ group }, [
     id: 'queued-first',
     given: 'A running cluster names its first policy while no slot is free.',
     arrange: async (w) => {
-      await w.ready();
-      await takeTheSlot(w);
+      await w.prepare();
+      await occupySlot(w);
     },
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'ChangeQueued' },
@@ -132,7 +132,7 @@ export const concurrency = rowsOf({ group }, [
       w.pauseFlux();
       await w.createPolicy(w.first);
       await w.createRelease({ other: 1 });
-      await takeTheSlot(w);
+      await occupySlot(w);
     },
     act: (w) => w.createDeployment(),
     ...CREATED,
@@ -141,7 +141,7 @@ export const concurrency = rowsOf({ group }, [
   {
     id: 'change-now',
     given: 'The ClusterDeployment gets annotation `auditpolicy.dev/change-now` with the hash that waits.',
-    arrange: queued,
+    arrange: setUpQueued,
     act: async (w) => {
       const hash = await w.policyHash();
       const annotations = { 'auditpolicy.dev/change-now': hash };
@@ -153,8 +153,8 @@ export const concurrency = rowsOf({ group }, [
     id: 'queued-cleared',
     given: 'Someone clears the reference while no slot is free. This changes the control plane, too.',
     arrange: async (w) => {
-      await w.delivered();
-      await takeTheSlot(w);
+      await w.deliver();
+      await occupySlot(w);
     },
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'ChangeQueued' },
@@ -164,7 +164,7 @@ export const concurrency = rowsOf({ group }, [
   {
     id: 'queued-changed',
     given: 'Someone changes the ConfigMap of a waiting cluster.',
-    arrange: queued,
+    arrange: setUpQueued,
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     ...REPAIRED,
   },
@@ -172,7 +172,7 @@ export const concurrency = rowsOf({ group }, [
     id: 'held',
     given: 'Someone edits a policy with annotation `auditpolicy.dev/propagation: Hold`.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.annotatePolicy(HOLD);
     },
     act: (w) => w.editPolicy(),
@@ -184,7 +184,7 @@ export const concurrency = rowsOf({ group }, [
     id: 'held-unreadable',
     given: 'The same, but the annotation has an unknown value. It counts as `Hold`.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.annotatePolicy({ 'auditpolicy.dev/propagation': 'Later' });
     },
     act: (w) => w.editPolicy(),
@@ -196,10 +196,10 @@ export const concurrency = rowsOf({ group }, [
     id: 'hold-ends',
     given: 'Then someone removes the annotation.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.annotatePolicy(HOLD);
       await w.editPolicy();
-      await w.until('False', 'ChangeHeld');
+      await w.waitForCondition('False', 'ChangeHeld');
     },
     act: (w) => w.annotatePolicy({ 'auditpolicy.dev/propagation': null }),
     ...UPDATED,

@@ -3,8 +3,15 @@ import { getControlPlaneVersions } from '../../../src/operator/plan/objects/cont
 import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { crds, roleBindings } from '../../support/kinds.ts';
-import { CANARY, CANARY_UPDATED, delivering, rolledOut, rollingOut, running } from '../rollouts.ts';
-import { rowsOf } from '../rows-of.ts';
+import {
+  CANARY,
+  CANARY_UPDATED,
+  setUpDelivering,
+  setUpRolledOut,
+  setUpRollingOut,
+  setUpRunning,
+} from '../rollouts.ts';
+import { defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'The control plane';
@@ -40,40 +47,40 @@ async function serveKamaji({ api }: World, version: string): Promise<void> {
   await eventually(() => api.list(`/apis/${group}/${version}/${plural}`));
 }
 
-async function unhealthy(w: World): Promise<void> {
-  await rolledOut(w);
-  await w.planes.rolled(w.name, K0S, false);
+async function setUpUnhealthy(w: World): Promise<void> {
+  await setUpRolledOut(w);
+  await w.planes.setRolledOut(w.name, K0S, false);
 }
 
 /** Delivers a policy, and lets Flux apply a chart that does not change the control plane. */
-async function ignored(w: World, kind: ControlPlaneKind = K0S): Promise<void> {
-  await delivering(w, kind);
+async function setUpIgnoredValues(w: World, kind: ControlPlaneKind = K0S): Promise<void> {
+  await setUpDelivering(w, kind);
   await w.s.flux.settle(w.namespace, w.name);
 }
 
-async function notConsumed(w: World): Promise<void> {
-  await ignored(w);
-  await w.later(1);
-  await w.until('False', 'NotConsumed');
+async function setUpNotConsumed(w: World): Promise<void> {
+  await setUpIgnoredValues(w);
+  await w.advanceMinutes(1);
+  await w.waitForCondition('False', 'NotConsumed');
 }
 
-async function paused(w: World): Promise<void> {
-  await rolledOut(w);
+async function setUpPaused(w: World): Promise<void> {
+  await setUpRolledOut(w);
   await w.planes.pause(w.name, 'control-plane-annotation');
 }
 
-const consentNeeded = (w: World) => running(w, K0S, 1);
+const setUpSingleNode = (w: World) => setUpRunning(w, K0S, 1);
 
 /** Rows with Cluster API, where the control plane itself shows whether it is healthy and reads its policy. */
-export const controlPlanes = rowsOf({ group }, [
+export const controlPlaneRows = defineRows({ group }, [
   {
     id: 'rolling-out',
     given:
       'The policy is delivered, and the control-plane nodes are being replaced. The cluster is the canary of this revision.',
-    arrange: running,
+    arrange: setUpRunning,
     act: async (w) => {
       await w.setReference();
-      await w.untilDesired();
+      await w.waitForDesiredHash();
       await w.beginRollout();
     },
     writes: CANARY,
@@ -85,7 +92,7 @@ export const controlPlanes = rowsOf({ group }, [
   {
     id: 'rolled-out',
     given: 'Then the provider reports that all nodes run it.',
-    arrange: rollingOut,
+    arrange: setUpRollingOut,
     act: (w) => w.replaceNodes(),
     writes: ENDED,
     condition: { status: 'True', reason: 'Succeeded' },
@@ -97,7 +104,7 @@ export const controlPlanes = rowsOf({ group }, [
     id: 'nothing-recorded',
     given: 'The chart makes the control plane read the policy, but sets neither a log path nor a webhook.',
     arrange: async (w) => {
-      await delivering(w);
+      await setUpDelivering(w);
       await renderWithoutLog(w);
       await w.planes.step(w.name, { steps: 2 });
       await w.s.flux.settle(w.namespace, w.name);
@@ -113,8 +120,8 @@ export const controlPlanes = rowsOf({ group }, [
   {
     id: 'not-consumed',
     given: 'The chart of the cluster ignores `audit.policyRef`, and Flux has finished a minute ago.',
-    arrange: ignored,
-    act: (w) => w.later(1),
+    arrange: setUpIgnoredValues,
+    act: (w) => w.advanceMinutes(1),
     writes: ENDED,
     condition: { status: 'False', reason: 'NotConsumed' },
     message:
@@ -126,7 +133,7 @@ export const controlPlanes = rowsOf({ group }, [
   {
     id: 'not-consumed-edited',
     given: 'Then someone edits the policy. It is not delivered, because the new nodes would ignore it, too.',
-    arrange: notConsumed,
+    arrange: setUpNotConsumed,
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'NotConsumed' },
     message:
@@ -136,7 +143,7 @@ export const controlPlanes = rowsOf({ group }, [
   {
     id: 'managed-control-plane',
     given: 'The control plane is managed (EKS, AKS, GKE…), so only its provider configures the API servers.',
-    arrange: (w) => running(w, 'AWSManagedControlPlane'),
+    arrange: (w) => setUpRunning(w, 'AWSManagedControlPlane'),
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'NotConsumed' },
     message:
@@ -146,8 +153,8 @@ export const controlPlanes = rowsOf({ group }, [
   {
     id: 'unknown-control-plane',
     given: 'The operator does not know the kind of the control plane, and sees only its nodes.',
-    arrange: (w) => ignored(w, 'OtherControlPlane'),
-    act: (w) => w.later(1),
+    arrange: (w) => setUpIgnoredValues(w, 'OtherControlPlane'),
+    act: (w) => w.advanceMinutes(1),
     writes: ENDED,
     condition: { status: 'True', reason: 'Succeeded' },
     message:
@@ -159,9 +166,9 @@ export const controlPlanes = rowsOf({ group }, [
     given: 'The API server serves the control plane only in a version that the operator does not know.',
     arrange: async (w) => {
       await serveKamaji(w, 'v9');
-      await ignored(w, 'KamajiControlPlane');
+      await setUpIgnoredValues(w, 'KamajiControlPlane');
     },
-    act: (w) => w.later(1),
+    act: (w) => w.advanceMinutes(1),
     writes: ENDED,
     condition: { status: 'True', reason: 'Succeeded' },
     message:
@@ -171,7 +178,7 @@ export const controlPlanes = rowsOf({ group }, [
   {
     id: 'unhealthy',
     given: 'Someone edits the policy while the control plane is unhealthy.',
-    arrange: unhealthy,
+    arrange: setUpUnhealthy,
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'ControlPlaneUnwell' },
     message:
@@ -182,7 +189,7 @@ export const controlPlanes = rowsOf({ group }, [
     id: 'unhealthy-cleared',
     given:
       'Someone clears the reference while the control plane is unhealthy. This changes the control plane, too.',
-    arrange: unhealthy,
+    arrange: setUpUnhealthy,
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'ControlPlaneUnwell' },
     message:
@@ -193,17 +200,17 @@ export const controlPlanes = rowsOf({ group }, [
     id: 'healthy-again',
     given: 'Then the control plane is healthy again.',
     arrange: async (w) => {
-      await unhealthy(w);
+      await setUpUnhealthy(w);
       await w.editPolicy();
-      await w.until('False', 'ControlPlaneUnwell');
+      await w.waitForCondition('False', 'ControlPlaneUnwell');
     },
-    act: (w) => w.planes.rolled(w.name, K0S, true),
+    act: (w) => w.planes.setRolledOut(w.name, K0S, true),
     ...CANARY_UPDATED,
   },
   {
     id: 'control-plane-paused',
     given: 'Someone edits the policy while the Cluster or its control plane is paused in Cluster API.',
-    arrange: paused,
+    arrange: setUpPaused,
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'ControlPlanePaused' },
     message:
@@ -214,13 +221,13 @@ export const controlPlanes = rowsOf({ group }, [
     id: 'control-plane-resumed',
     given: 'Then the pause ends.',
     arrange: async (w) => {
-      await paused(w);
+      await setUpPaused(w);
       await w.editPolicy();
-      await w.until('False', 'ControlPlanePaused');
+      await w.waitForCondition('False', 'ControlPlanePaused');
     },
     act: async (w) => {
       await w.planes.pause(w.name, undefined);
-      await w.later(1);
+      await w.advanceMinutes(1);
     },
     ...CANARY_UPDATED,
   },
@@ -229,7 +236,7 @@ export const controlPlanes = rowsOf({ group }, [
     given:
       'Someone edits the policy of a running cluster whose HelmRelease has no status, as after a restore from a backup.',
     arrange: async (w) => {
-      await rolledOut(w);
+      await setUpRolledOut(w);
       const { status = {} } = await w.release();
       await w.api.patchStatus(
         w.paths.release,
@@ -246,7 +253,7 @@ export const controlPlanes = rowsOf({ group }, [
     given: 'Someone edits the policy, but RBAC does not let the operator list Machines.',
     stage: 'whole',
     arrange: async (w) => {
-      await rolledOut(w);
+      await setUpRolledOut(w);
       await w.api.delete(roleBindings(w.namespace, 'writer'));
     },
     act: (w) => w.editPolicy(),
@@ -258,7 +265,7 @@ export const controlPlanes = rowsOf({ group }, [
   {
     id: 'consent-needed',
     given: 'A K0sControlPlane has one node or an even number of nodes, so a change can destroy its etcd.',
-    arrange: consentNeeded,
+    arrange: setUpSingleNode,
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'ConsentNeeded' },
     message:
@@ -271,9 +278,9 @@ export const controlPlanes = rowsOf({ group }, [
     given:
       'Then the ClusterDeployment gets annotation `auditpolicy.dev/change-now` with the hash that waits.',
     arrange: async (w) => {
-      await consentNeeded(w);
+      await setUpSingleNode(w);
       await w.setReference();
-      await w.until('False', 'ConsentNeeded');
+      await w.waitForCondition('False', 'ConsentNeeded');
     },
     act: async (w) => w.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() }),
     writes: CANARY,

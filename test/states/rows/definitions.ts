@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { upstreamCrds } from '../../control-plane/crds.ts';
+import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { capiClusters, crds } from '../../support/kinds.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import type { Api } from '../../support/api.ts';
 import { eventually } from '../../support/eventually.ts';
-import { CREATED, rowsOf } from '../rows-of.ts';
+import { CREATED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'CRDs are installed or deleted';
@@ -17,11 +17,11 @@ const POLICIES = 'clusterauditpolicies.k0rdent.mirantis.com';
 const DEPLOYMENTS = 'clusterdeployments.k0rdent.mirantis.com';
 
 /** Creates all objects that a delivery needs, and waits until the policy is delivered. Flux is not simulated here. */
-async function delivered(w: World): Promise<void> {
+async function setUpDelivered(w: World): Promise<void> {
   await w.createPolicy();
   await w.createRelease();
   await w.createDeployment();
-  await w.until('True', 'Succeeded');
+  await w.waitForCondition('True', 'Succeeded');
 }
 
 /** Removes CRDs, and with them every object of their kinds. Resolves when they are gone. */
@@ -43,7 +43,10 @@ async function install({ api }: World, name: string): Promise<void> {
     'crd/k0rdent.mirantis.com_clusterauditpolicies',
     'crd-standalone/k0rdent.mirantis.com_clusterdeployments',
   ];
-  const files = [...ours.map((file) => join(REPO_ROOT, 'config', `${file}.yaml`)), ...(await upstreamCrds())];
+  const files = [
+    ...ours.map((file) => join(REPO_ROOT, 'config', `${file}.yaml`)),
+    ...(await fetchUpstreamCrds()),
+  ];
   const [plural = '', ...group] = name.split('.');
   const wanted = files.filter((file) => file.endsWith(`/${group.join('.')}_${plural}.yaml`));
   expect(wanted).toHaveLength(1);
@@ -54,7 +57,7 @@ async function install({ api }: World, name: string): Promise<void> {
  * Rows about missing CRDs. The operator starts without them, and watches each kind once it is served. The rows are
  * played in this order.
  */
-export const definitions = rowsOf({ group, stage }, [
+export const crdRows = defineRows({ group, stage }, [
   {
     id: 'no-release-kind',
     given: "Flux' HelmRelease is not installed when the operator starts.",
@@ -69,7 +72,7 @@ export const definitions = rowsOf({ group, stage }, [
     arrange: async (w) => {
       await w.createPolicy();
       await w.createDeployment();
-      await w.until('False', 'HelmReleaseNotFound');
+      await w.waitForCondition('False', 'HelmReleaseNotFound');
     },
     act: async (w) => {
       await install(w, RELEASES);
@@ -82,7 +85,7 @@ export const definitions = rowsOf({ group, stage }, [
     id: 'cluster-kind-comes',
     given:
       'Cluster API is installed after the delivery. The Cluster of the release becomes the owner of the ConfigMap.',
-    arrange: delivered,
+    arrange: setUpDelivered,
     act: async (w) => {
       await install(w, CLUSTERS);
       await w.api.create(capiClusters(w.namespace), {
@@ -102,7 +105,7 @@ export const definitions = rowsOf({ group, stage }, [
   {
     id: 'policy-kind-removed',
     given: 'The CRD of ClusterAuditPolicy is deleted, with every policy.',
-    arrange: delivered,
+    arrange: setUpDelivered,
     act: remove(POLICIES),
     condition: { status: 'False', reason: 'PolicyNotFound' },
     message:
@@ -115,9 +118,9 @@ export const definitions = rowsOf({ group, stage }, [
     given: 'Then the CRD and the same policy are created again. Nothing is rolled out.',
     arrange: async (w) => {
       await install(w, POLICIES);
-      await delivered(w);
+      await setUpDelivered(w);
       await remove(POLICIES)(w);
-      await w.until('False', 'PolicyNotFound');
+      await w.waitForCondition('False', 'PolicyNotFound');
     },
     act: async (w) => {
       await install(w, POLICIES);
@@ -129,18 +132,18 @@ export const definitions = rowsOf({ group, stage }, [
   {
     id: 'release-kind-removed',
     given: 'The CRD of HelmRelease is deleted, with every HelmRelease.',
-    arrange: delivered,
+    arrange: setUpDelivered,
     act: remove(RELEASES),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
     deployed: 'nothing',
-    verify: async (w) => expect((await w.deployed()).content).toContain(w.id),
+    verify: async (w) => expect((await w.readDeployed()).content).toContain(w.id),
   },
   {
     id: 'deployment-kind-removed',
     given: 'The CRD of ClusterDeployment is deleted, with every ClusterDeployment.',
     arrange: async (w) => {
       await install(w, RELEASES);
-      await delivered(w);
+      await setUpDelivered(w);
     },
     act: remove(DEPLOYMENTS),
     condition: 'none',
@@ -150,9 +153,9 @@ export const definitions = rowsOf({ group, stage }, [
     given: 'Then the CRD and the same ClusterDeployment are created again. Nothing is rolled out.',
     arrange: async (w) => {
       await install(w, DEPLOYMENTS);
-      await delivered(w);
+      await setUpDelivered(w);
       await remove(DEPLOYMENTS)(w);
-      await w.idle();
+      await w.waitUntilIdle();
     },
     act: async (w) => {
       await install(w, DEPLOYMENTS);

@@ -1,13 +1,13 @@
-import { CREATED, UPDATED, rowsOf } from '../rows-of.ts';
+import { CREATED, UPDATED, defineRows } from '../rows-of.ts';
 
 const group = 'Delivery';
 
 /** Rows in which all objects exist and nothing prevents a delivery. */
-export const delivery = rowsOf({ group }, [
+export const deliveryRows = defineRows({ group }, [
   {
     id: 'first-delivery',
     given: 'A cluster with a HelmRelease names a policy for the first time.',
-    arrange: (w) => w.ready({ audit: { logPath: '-' }, other: 1 }),
+    arrange: (w) => w.prepare({ audit: { logPath: '-' }, other: 1 }),
     act: (w) => w.setReference(),
     ...CREATED,
     condition: { status: 'True', reason: 'Succeeded' },
@@ -16,13 +16,13 @@ export const delivery = rowsOf({ group }, [
     eventMessage:
       'Delivered policy "first-delivery-policy" (hash <deployed>) by ConfigMap "first-delivery-audit-policy" and the values of HelmRelease "first-delivery".',
     verify: async (w) => {
-      const { hash } = await w.deployed();
+      const { hash } = await w.readDeployed();
       expect((await w.release()).spec?.values).toEqual({
         audit: { logPath: '-', policyRef: { name: 'first-delivery-audit-policy', key: 'policy', hash } },
         other: 1,
       });
       const configMap = await w.configMap();
-      expect(configMap?.data).toEqual({ policy: (await w.rendered()).content });
+      expect(configMap?.data).toEqual({ policy: (await w.readRendered()).content });
       const { uid } = (await w.release()).metadata;
       expect(configMap?.metadata.ownerReferences).toEqual([
         { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', name: w.name, uid },
@@ -40,7 +40,7 @@ export const delivery = rowsOf({ group }, [
     id: 'revision-known',
     given: 'The same, but another cluster of the namespace already has the same revision.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.deleteDeployment();
       await w.api.delete(w.paths.release);
       await w.api.delete(w.paths.configMap);
@@ -53,7 +53,7 @@ export const delivery = rowsOf({ group }, [
   {
     id: 'one-node',
     given: 'The same, but the control plane has one node or an even number of nodes.',
-    arrange: (w) => w.ready({ controlPlaneNumber: 2 }),
+    arrange: (w) => w.prepare({ controlPlaneNumber: 2 }),
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
     condition: { status: 'True', reason: 'Succeeded' },
@@ -68,7 +68,7 @@ export const delivery = rowsOf({ group }, [
     id: 'version-unreadable',
     given: 'The same, but annotation `auditpolicy.dev/kubernetes-version` is not a version.',
     arrange: async (w) => {
-      await w.ready();
+      await w.prepare();
       await w.annotateDeployment({ 'auditpolicy.dev/kubernetes-version': 'newest' });
     },
     act: (w) => w.setReference(),
@@ -82,32 +82,32 @@ export const delivery = rowsOf({ group }, [
     cluster: 'n'.repeat(240),
     given:
       'The name of the cluster has 240 characters. A longer one leaves no room for the name of the ConfigMap.',
-    arrange: (w) => w.ready(),
+    arrange: (w) => w.prepare(),
     act: (w) => w.setReference(),
     ...CREATED,
   },
   {
     id: 'nothing-changed',
     given: 'Someone changes the HelmRelease, but nothing that matters here.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.patchRelease({ metadata: { annotations: { touched: 'yes' } } }),
   },
   {
     id: 'requested',
     given: 'Someone sets annotation `reconcile.fluxcd.io/requestedAt` on the ClusterDeployment.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.annotateDeployment({ 'reconcile.fluxcd.io/requestedAt': '2026-11-21T10:00:00Z' }),
   },
   {
     id: 'operator-restarted',
     given: 'The operator restarts, or another replica takes over.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.s.restartOperator(),
   },
   {
     id: 'policy-edited',
     given: 'Someone edits the policy.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.editPolicy(),
     ...UPDATED,
     eventMessage:
@@ -116,14 +116,14 @@ export const delivery = rowsOf({ group }, [
   {
     id: 'same-bytes',
     given: 'Someone edits the policy, but only its spelling.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.editPolicy([{ ...w.first[0], verbs: [] }]),
   },
   {
     id: 'another-policy-named',
     given: 'The cluster names another policy.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.createOtherPolicy();
     },
     act: (w) => w.setReference(w.otherPolicy),
@@ -135,7 +135,7 @@ export const delivery = rowsOf({ group }, [
   {
     id: 'audit-null',
     given: 'The values have `audit: null`.',
-    arrange: (w) => w.ready({ audit: null }),
+    arrange: (w) => w.prepare({ audit: null }),
     act: (w) => w.setReference(),
     ...CREATED,
   },

@@ -1,5 +1,5 @@
 import { dig } from '../../support/json.ts';
-import { CREATED, UPDATED, rowsOf } from '../rows-of.ts';
+import { CREATED, UPDATED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'The HelmRelease is suspended or busy';
@@ -9,33 +9,33 @@ const SCHEMA_ERROR =
   "with chart strict@1.0.0: values don't meet the specifications of the schema(s) in the following chart(s):\nstrict:\n- at '/audit': additional properties 'policyRef' not allowed";
 
 /** Delivers a policy. Then another writer changes the values, and Flux does not get to them. */
-async function pending(w: World): Promise<void> {
-  await w.delivered();
+async function setUpPending(w: World): Promise<void> {
+  await w.deliver();
   w.pauseFlux();
   await w.patchRelease({ spec: { values: { other: 1 } } });
 }
 
 /** Delivers a policy and edits it. The values name the second revision, and Flux has not rolled it out. */
-async function rolling(w: World): Promise<void> {
-  await w.delivered();
+async function setUpRolling(w: World): Promise<void> {
+  await w.deliver();
   await w.createOtherPolicy([{ level: 'None', users: [w.name] }, ...w.first]);
   w.pauseFlux();
   await w.editPolicy();
-  await w.untilDesired();
-  await w.until('True', 'Succeeded');
+  await w.waitForDesiredHash();
+  await w.waitForCondition('True', 'Succeeded');
 }
 
-async function failed(w: World): Promise<void> {
-  await rolling(w);
+async function setUpFailed(w: World): Promise<void> {
+  await setUpRolling(w);
   await w.s.flux.fail(w.namespace, w.name);
 }
 
 /** Rows about HelmReleases that are suspended, being deleted, rolling out or failed. */
-export const helmReleaseRows = rowsOf({ group }, [
+export const helmReleaseRows = defineRows({ group }, [
   {
     id: 'suspended-first',
     given: 'The HelmRelease is suspended before the first delivery.',
-    arrange: (w) => w.ready({}, { suspend: true }),
+    arrange: (w) => w.prepare({}, { suspend: true }),
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'HelmReleaseSuspended' },
     message:
@@ -46,9 +46,9 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'resumed',
     given: 'Then someone resumes the HelmRelease.',
     arrange: async (w) => {
-      await w.ready({}, { suspend: true });
+      await w.prepare({}, { suspend: true });
       await w.setReference();
-      await w.until('False', 'HelmReleaseSuspended');
+      await w.waitForCondition('False', 'HelmReleaseSuspended');
     },
     act: (w) => w.patchRelease({ spec: { suspend: null } }),
     ...CREATED,
@@ -56,7 +56,7 @@ export const helmReleaseRows = rowsOf({ group }, [
   {
     id: 'suspended-deployed',
     given: 'Someone suspends the HelmRelease while the desired policy is deployed.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.patchRelease({ spec: { suspend: true } }),
     condition: { status: 'True', reason: 'Succeeded' },
     message:
@@ -66,9 +66,9 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'suspended-change',
     given: 'Someone edits the policy while the HelmRelease is suspended.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchRelease({ spec: { suspend: true } });
-      await w.idle();
+      await w.waitUntilIdle();
     },
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'HelmReleaseSuspended' },
@@ -79,9 +79,9 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'release-deleting',
     given: 'The HelmRelease is being deleted, and Flux keeps it during the uninstall.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
-      w.afterwards(() => w.patchRelease({ metadata: { finalizers: null } }));
+      w.addCleanup(() => w.patchRelease({ metadata: { finalizers: null } }));
     },
     act: (w) => w.api.delete(w.paths.release),
     condition: { status: 'False', reason: 'HelmReleaseDeleting' },
@@ -91,40 +91,40 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'release-deleting-edited',
     given: 'Then someone edits the policy and changes the ConfigMap.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
-      w.afterwards(() => w.patchRelease({ metadata: { finalizers: null } }));
+      w.addCleanup(() => w.patchRelease({ metadata: { finalizers: null } }));
       await w.api.delete(w.paths.release);
-      await w.until('False', 'HelmReleaseDeleting');
+      await w.waitForCondition('False', 'HelmReleaseDeleting');
     },
     act: async (w) => {
       await w.editPolicy();
       await w.patchConfigMap({ data: { policy: 'x' } });
     },
     deployed: 'other',
-    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
+    verify: async (w) => expect((await w.readDeployed()).content).toBe('x'),
   },
   {
     id: 'release-deleting-no-policy',
     given: 'Then someone deletes the policy and changes the ConfigMap.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
-      w.afterwards(() => w.patchRelease({ metadata: { finalizers: null } }));
+      w.addCleanup(() => w.patchRelease({ metadata: { finalizers: null } }));
       await w.api.delete(w.paths.release);
-      await w.until('False', 'HelmReleaseDeleting');
+      await w.waitForCondition('False', 'HelmReleaseDeleting');
       await w.api.delete(w.paths.policy);
-      await w.until('False', 'PolicyNotFound');
+      await w.waitForCondition('False', 'PolicyNotFound');
     },
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     deployed: 'other',
-    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
+    verify: async (w) => expect((await w.readDeployed()).content).toBe('x'),
   },
   {
     id: 'rolling',
     given: 'Someone edits the policy while Flux rolls out an earlier edit.',
     arrange: async (w) => {
-      await rolling(w);
+      await setUpRolling(w);
       await w.s.flux.begin(w.namespace, w.name);
     },
     act: (w) => w.setReference(w.otherPolicy),
@@ -137,9 +137,9 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'rolled',
     given: 'Then Flux finishes.',
     arrange: async (w) => {
-      await rolling(w);
+      await setUpRolling(w);
       await w.setReference(w.otherPolicy);
-      await w.until('False', 'RollInProgress');
+      await w.waitForCondition('False', 'RollInProgress');
     },
     act: (w) => w.s.flux.settle(w.namespace, w.name),
     ...UPDATED,
@@ -149,8 +149,8 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'never-rolled',
     given:
       'Flux has not tried an edit at the roll deadline (30 minutes). The operator reverts it, or it would start at a time that nobody chose.',
-    arrange: rolling,
-    act: (w) => w.later(31),
+    arrange: setUpRolling,
+    act: (w) => w.advanceMinutes(31),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
     condition: { status: 'False', reason: 'HelmReleasePending' },
     events: ['Warning RolloutReverted'],
@@ -160,10 +160,10 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'never-finished',
     given: 'Or Flux has begun, and does not finish. Nodes may be changing, so the operator reverts nothing.',
     arrange: async (w) => {
-      await rolling(w);
+      await setUpRolling(w);
       await w.s.flux.begin(w.namespace, w.name);
     },
-    act: (w) => w.later(31),
+    act: (w) => w.advanceMinutes(31),
     writes: ['patch ConfigMap', 'status'],
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
@@ -172,7 +172,7 @@ export const helmReleaseRows = rowsOf({ group }, [
   {
     id: 'release-pending',
     given: 'Someone edits the policy while Flux has not tried the current values of the HelmRelease.',
-    arrange: pending,
+    arrange: setUpPending,
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'HelmReleasePending' },
     message:
@@ -182,9 +182,9 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'release-tried',
     given: 'Then Flux applies them.',
     arrange: async (w) => {
-      await pending(w);
+      await setUpPending(w);
       await w.editPolicy();
-      await w.until('False', 'HelmReleasePending');
+      await w.waitForCondition('False', 'HelmReleasePending');
     },
     act: (w) => w.s.flux.settle(w.namespace, w.name),
     ...UPDATED,
@@ -193,7 +193,7 @@ export const helmReleaseRows = rowsOf({ group }, [
   {
     id: 'upgrade-failed',
     given: 'The upgrade to the desired policy fails, and Flux will try again.',
-    arrange: rolling,
+    arrange: setUpRolling,
     act: (w) => w.s.flux.fail(w.namespace, w.name),
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
@@ -204,7 +204,7 @@ export const helmReleaseRows = rowsOf({ group }, [
   {
     id: 'stalled',
     given: 'The upgrade to the desired policy fails, and Flux gives up.',
-    arrange: rolling,
+    arrange: setUpRolling,
     act: (w) => w.s.flux.stall(w.namespace, w.name),
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
@@ -216,7 +216,7 @@ export const helmReleaseRows = rowsOf({ group }, [
     id: 'remediated',
     given:
       'The upgrade times out, and Flux rolls the release back. The operator halts the revision, because no cluster runs it yet.',
-    arrange: rolling,
+    arrange: setUpRolling,
     act: (w) => w.s.flux.remediate(w.namespace, w.name),
     writes: ['patch ControllerRevision', 'patch ConfigMap', 'status'],
     condition: { status: 'False', reason: 'RolloutFailed' },
@@ -234,10 +234,10 @@ export const helmReleaseRows = rowsOf({ group }, [
     given:
       'The values schema of the chart rejects `audit.policyRef`, so every later upgrade would fail, too.',
     arrange: async (w) => {
-      await w.ready();
+      await w.prepare();
       w.pauseFlux();
       await w.setReference();
-      await w.until('True', 'Succeeded');
+      await w.waitForCondition('True', 'Succeeded');
     },
     act: (w) => w.failUpgrade('failed', SCHEMA_ERROR),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
@@ -251,7 +251,7 @@ export const helmReleaseRows = rowsOf({ group }, [
   {
     id: 'fix-forward',
     given: 'The upgrade fails, and then someone edits the policy. The edit does not wait.',
-    arrange: failed,
+    arrange: setUpFailed,
     act: (w) => w.setReference(w.otherPolicy),
     ...UPDATED,
     requeue: 'at the roll deadline',

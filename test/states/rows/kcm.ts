@@ -4,7 +4,7 @@ import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest } from '../../support/fleet.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import { clusterDeployments, crds } from '../../support/kinds.ts';
-import { CREATED, rowsOf } from '../rows-of.ts';
+import { CREATED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'KCM runs here';
@@ -12,28 +12,28 @@ const stage = 'kcm';
 const MANAGED = { 'k0rdent.mirantis.com/managed': 'true' };
 
 /** Creates the objects that KCM makes for a cluster that names the row's policy. */
-async function madeByKcm(w: World): Promise<void> {
+async function deliverAsKcm(w: World): Promise<void> {
   await w.createPolicy();
-  const { hash, content } = await w.rendered();
-  await w.foreignConfigMap({ policy: content }, { labels: MANAGED });
+  const { hash, content } = await w.readRendered();
+  await w.createForeignConfigMap({ policy: content }, { labels: MANAGED });
   const policyRef = { name: `${w.name}-audit-policy`, key: 'policy', hash };
   await w.createRelease({ audit: { policyRef } }, {}, MANAGED);
   await w.createDeployment();
-  await w.settled();
+  await w.waitUntilSettled();
 }
 
-async function deliveredByUs(w: World): Promise<void> {
-  await w.ready({ other: 1 });
+async function deliverAsOperator(w: World): Promise<void> {
+  await w.prepare({ other: 1 });
   await w.setReference();
-  await w.until('True', 'Succeeded');
-  await w.settled();
+  await w.waitForCondition('True', 'Succeeded');
+  await w.waitUntilSettled();
 }
 
 /** Installs the CRDs of KCM before 1.10 until the row is over. */
-async function olderKcm(w: World): Promise<void> {
-  w.afterwards(async () => {
+async function installOlderKcm(w: World): Promise<void> {
+  w.addCleanup(async () => {
     await install(w, 'kcm');
-    await seesReferences(w);
+    await waitUntilReferencesWork(w);
   });
   await install(w, 'kcm-1.9');
   await w.touch();
@@ -54,8 +54,8 @@ async function install({ api, namespace }: World, set: 'kcm' | 'kcm-1.9'): Promi
  * comes back later each time. For a moment, the API server may also serve the old CRD, which drops the reference. The
  * operator does not read such a cluster again until it changes.
  */
-async function seesReferences(w: World): Promise<void> {
-  const probe = await w.neighbour('here');
+async function waitUntilReferencesWork(w: World): Promise<void> {
+  const probe = await w.createNeighbour('here');
   await probe.createPolicy();
   await probe.createRelease();
   await probe.createDeployment();
@@ -68,7 +68,7 @@ async function seesReferences(w: World): Promise<void> {
 }
 
 /** Rows on a management cluster of KCM. They are played in this order, because the last one uninstalls KCM. */
-export const kcm = rowsOf({ group, stage }, [
+export const kcmRows = defineRows({ group, stage }, [
   {
     id: 'managed',
     given: 'KCM manages the HelmRelease, and the cluster references a policy.',
@@ -91,26 +91,26 @@ export const kcm = rowsOf({ group, stage }, [
   {
     id: 'managed-changed',
     given: 'Someone changes the ConfigMap of KCM. The operator does not repair it, because KCM does.',
-    arrange: madeByKcm,
+    arrange: deliverAsKcm,
     act: async (w) => {
       await w.patchConfigMap({ data: { policy: 'x' } });
       await w.touch();
     },
     condition: 'none',
     deployed: 'other',
-    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
+    verify: async (w) => expect((await w.readDeployed()).content).toBe('x'),
   },
   {
     id: 'managed-cleared',
     given: 'Someone clears the reference.',
-    arrange: madeByKcm,
+    arrange: deliverAsKcm,
     act: (w) => w.setReference(null),
     condition: 'none',
   },
   {
     id: 'not-managed',
     given: 'Someone else has created the HelmRelease, so it has no label of KCM.',
-    arrange: (w) => w.ready({ other: 1 }),
+    arrange: (w) => w.prepare({ other: 1 }),
     act: (w) => w.setReference(),
     ...CREATED,
   },
@@ -118,15 +118,15 @@ export const kcm = rowsOf({ group, stage }, [
     id: 'older-kcm',
     given:
       'KCM is downgraded to a version before 1.10, whose ClusterDeployment drops `spec.auditPolicy`. Nobody knows any more which cluster references a policy.',
-    arrange: deliveredByUs,
-    act: olderKcm,
+    arrange: deliverAsOperator,
+    act: installOlderKcm,
   },
   {
     id: 'older-kcm-restarted',
     given: 'Then the operator restarts, and sees clusters that name no policy.',
     arrange: async (w) => {
-      await deliveredByUs(w);
-      await olderKcm(w);
+      await deliverAsOperator(w);
+      await installOlderKcm(w);
     },
     act: (w) => w.s.restartOperator(),
     verify: async (w) => {
@@ -138,15 +138,15 @@ export const kcm = rowsOf({ group, stage }, [
   {
     id: 'older-kcm-managed',
     given: 'The same for a cluster that KCM manages.',
-    arrange: madeByKcm,
-    act: olderKcm,
+    arrange: deliverAsKcm,
+    act: installOlderKcm,
     condition: 'none',
   },
   {
     id: 'kcm-gone',
     given:
       'KCM is uninstalled, so its kind Management is gone. The operator adopts its ConfigMap without a rollout.',
-    arrange: madeByKcm,
+    arrange: deliverAsKcm,
     act: (w) => w.api.delete(crds('managements.k0rdent.mirantis.com')),
     writes: ['create ControllerRevision', 'patch ConfigMap', 'status'],
     condition: { status: 'True', reason: 'Succeeded' },

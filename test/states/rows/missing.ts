@@ -1,9 +1,9 @@
-import { CREATED, rowsOf } from '../rows-of.ts';
+import { CREATED, defineRows } from '../rows-of.ts';
 
 const group = 'Something is missing';
 
 /** Rows about missing objects that a delivery needs. They are created in different orders. */
-export const missing = rowsOf({ group }, [
+export const missingRows = defineRows({ group }, [
   {
     id: 'no-policy',
     given: 'The cluster references a policy that does not exist.',
@@ -21,7 +21,7 @@ export const missing = rowsOf({ group }, [
     arrange: async (w) => {
       await w.createRelease();
       await w.createDeployment();
-      await w.until('False', 'PolicyNotFound');
+      await w.waitForCondition('False', 'PolicyNotFound');
     },
     act: (w) => w.createPolicy(),
     ...CREATED,
@@ -29,7 +29,7 @@ export const missing = rowsOf({ group }, [
   {
     id: 'policy-deleted',
     given: 'Someone deletes the policy of a cluster.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.api.delete(w.paths.policy),
     condition: { status: 'False', reason: 'PolicyNotFound' },
     message:
@@ -42,9 +42,9 @@ export const missing = rowsOf({ group }, [
     id: 'policy-deleting',
     given: 'The policy is being deleted, but a finalizer keeps it.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.api.mergePatch(w.paths.policy, { metadata: { finalizers: ['example.com/hold'] } });
-      w.afterwards(() =>
+      w.addCleanup(() =>
         w.api.mergePatch(w.paths.policy, { metadata: { finalizers: null } }).catch(() => undefined),
       );
     },
@@ -67,7 +67,7 @@ export const missing = rowsOf({ group }, [
     arrange: async (w) => {
       await w.createPolicy();
       await w.createDeployment();
-      await w.until('False', 'HelmReleaseNotFound');
+      await w.waitForCondition('False', 'HelmReleaseNotFound');
     },
     act: (w) => w.createRelease(),
     ...CREATED,
@@ -75,19 +75,19 @@ export const missing = rowsOf({ group }, [
   {
     id: 'release-gone',
     given: 'The HelmRelease of a delivered cluster is deleted.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.api.delete(w.paths.release),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
     deployed: 'nothing',
-    verify: async (w) => expect((await w.deployed()).content).toContain('release-gone'),
+    verify: async (w) => expect((await w.readDeployed()).content).toContain('release-gone'),
   },
   {
     id: 'release-made-again',
     given: 'The HelmRelease is created again with another uid, while the ConfigMap still exists.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.api.delete(w.paths.release);
-      await w.until('False', 'HelmReleaseNotFound');
+      await w.waitForCondition('False', 'HelmReleaseNotFound');
     },
     act: (w) => w.createRelease(),
     ...CREATED,

@@ -2,9 +2,9 @@ import { collectionPath } from '../../../src/framework/kube/resources.ts';
 import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { capiClusters } from '../../support/kinds.ts';
-import { specOf } from '../../support/provider/specs.ts';
-import { CANARY_UPDATED, delivering, rolledOut, rollingOut } from '../rollouts.ts';
-import { rowsOf } from '../rows-of.ts';
+import { buildSpec } from '../../support/provider/specs.ts';
+import { CANARY_UPDATED, setUpDelivering, setUpRolledOut, setUpRollingOut } from '../rollouts.ts';
+import { defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'The nodes are not replaced';
@@ -19,34 +19,34 @@ const FAILED = {
 } as const;
 
 /** Rolls out a policy with which the first new node does not start. */
-async function broken(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
-  await rollingOut(w, kind);
+async function setUpBroken(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
+  await setUpRollingOut(w, kind);
   await w.replaceNodes(w.firstRevision.hash);
 }
 
 /** Corrects that policy. The provider has the correction, and still waits for the broken node. */
-async function corrected(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
-  await broken(w, kind);
-  await w.idle();
+async function setUpFixed(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
+  await setUpBroken(w, kind);
+  await w.waitUntilIdle();
   await w.editPolicy();
-  await w.untilDesired();
+  await w.waitForDesiredHash();
   await w.beginRollout(kind);
 }
 
 /** Creates a new cluster with its policy. Helm has made the objects of Cluster API, and no provider has written a status. */
-async function installed(w: World): Promise<void> {
+async function setUpInstalled(w: World): Promise<void> {
   const { api, name, namespace } = w;
   w.pauseFlux();
   await w.createPolicy();
   await w.createRelease();
   await w.createDeployment();
-  await w.untilDesired();
+  await w.waitForDesiredHash();
   const [version] = getControlPlaneVersions(HOSTED);
   await api.create(collectionPath(version, namespace), {
     apiVersion: `${version.group}/${version.version}`,
     kind: HOSTED,
     metadata: { name },
-    spec: specOf(HOSTED, name, 3, w.firstRevision.hash),
+    spec: buildSpec(HOSTED, name, 3, w.firstRevision.hash),
   });
   await api.create(capiClusters(namespace), {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
@@ -58,13 +58,13 @@ async function installed(w: World): Promise<void> {
 }
 
 /** Rows about rollouts that Flux has applied, and that the provider does not finish. */
-export const nodes = rowsOf({ group }, [
+export const nodeRows = defineRows({ group }, [
   {
     id: 'new-node',
     given:
       'The first new Machine does not start, and the old ones keep serving. After a minute, the condition names it.',
-    arrange: broken,
-    act: (w) => w.later(1),
+    arrange: setUpBroken,
+    act: (w) => w.advanceMinutes(1),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
       'Policy "new-node-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The provider waits for Machine "new-node-m3" since <time>.',
@@ -73,8 +73,8 @@ export const nodes = rowsOf({ group }, [
   {
     id: 'deadline-exceeded',
     given: 'Then the roll deadline passes, which is 30 minutes for each node.',
-    arrange: broken,
-    act: (w) => w.later(31),
+    arrange: setUpBroken,
+    act: (w) => w.advanceMinutes(31),
     ...FAILED,
     condition: { status: 'False', reason: 'RolloutFailed' },
     message:
@@ -83,7 +83,7 @@ export const nodes = rowsOf({ group }, [
   {
     id: 'superseded',
     given: 'Or someone corrects the policy. The correction does not wait for the deadline.',
-    arrange: broken,
+    arrange: setUpBroken,
     act: (w) => w.editPolicy(),
     ...CANARY_UPDATED,
   },
@@ -91,8 +91,8 @@ export const nodes = rowsOf({ group }, [
     id: 'old-node',
     given:
       'Then the provider has the correction, but still waits for that Machine. The condition has the command that deletes it.',
-    arrange: corrected,
-    act: (w) => w.later(1),
+    arrange: setUpFixed,
+    act: (w) => w.advanceMinutes(1),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
       'Policy "old-node-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. Machine "old-node-m3" has an earlier revision and has not started, and the provider waits for it. Delete it with "kubectl delete machine -n <namespace> old-node-m3".',
@@ -101,8 +101,8 @@ export const nodes = rowsOf({ group }, [
   {
     id: 'old-pod',
     given: 'The same with a pod of a hosted control plane.',
-    arrange: (w) => corrected(w, HOSTED),
-    act: (w) => w.later(1),
+    arrange: (w) => setUpFixed(w, HOSTED),
+    act: (w) => w.advanceMinutes(1),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
       'Policy "old-pod-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. Pod "kmc-old-pod-2" has an earlier revision and has not started, and the provider waits for it. Delete it with "kubectl delete pod -n <namespace> kmc-old-pod-2".',
@@ -112,7 +112,7 @@ export const nodes = rowsOf({ group }, [
     id: 'healed',
     given: 'Then someone deletes the Machine, and the provider replaces all nodes.',
     arrange: async (w) => {
-      await corrected(w);
+      await setUpFixed(w);
       await w.planes.deleteNode(w.name, 'healed-m3');
     },
     act: (w) => w.replaceNodes(w.firstRevision.hash),
@@ -123,7 +123,7 @@ export const nodes = rowsOf({ group }, [
   {
     id: 'api-server-lost',
     given: 'The API server stops answering during a rollout, for 4 minutes.',
-    arrange: rollingOut,
+    arrange: setUpRollingOut,
     act: (w) => w.loseApiServer(4),
     ...FAILED,
     condition: { status: 'False', reason: 'RolloutFailed' },
@@ -133,7 +133,7 @@ export const nodes = rowsOf({ group }, [
   {
     id: 'only-api-server-lost',
     given: 'The same, but the control plane has only one node, whose replacement takes longer.',
-    arrange: (w) => rollingOut(w, 'RKE2ControlPlane', 1),
+    arrange: (w) => setUpRollingOut(w, 'RKE2ControlPlane', 1),
     act: (w) => w.loseApiServer(5),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
@@ -145,11 +145,11 @@ export const nodes = rowsOf({ group }, [
     given:
       'Flux is Ready and all conditions are True, but the provider does not run, so no node has changed.',
     arrange: async (w) => {
-      await delivering(w);
-      await w.planes.idle(w.name);
+      await setUpDelivering(w);
+      await w.planes.setIdle(w.name);
       await w.beginRollout();
     },
-    act: (w) => w.later(2),
+    act: (w) => w.advanceMinutes(2),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
       'Policy "provider-idle-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. K0sControlPlane "provider-idle" references it, but its provider has not begun. Check that the provider runs.',
@@ -158,8 +158,8 @@ export const nodes = rowsOf({ group }, [
   {
     id: 'no-nodes',
     given: 'Flux has installed a new cluster, but its control plane has no node yet.',
-    arrange: installed,
-    act: (w) => w.later(2),
+    arrange: setUpInstalled,
+    act: (w) => w.advanceMinutes(2),
     condition: { status: 'Unknown', reason: 'RollingOut' },
     message:
       'Policy "no-nodes-policy" (hash <deployed>) is delivered. Not all control-plane nodes use it yet. The state of its nodes is unknown. K0smotronControlPlane "no-nodes" reports no nodes. Check its conditions, and that its provider runs.',
@@ -168,10 +168,10 @@ export const nodes = rowsOf({ group }, [
   {
     id: 'removal-rolling',
     given: 'Someone clears the reference. Flux is Ready, but the old nodes still run the policy.',
-    arrange: rolledOut,
+    arrange: setUpRolledOut,
     act: async (w) => {
       await w.setReference(null);
-      await w.until('Unknown', 'RollingOut');
+      await w.waitForCondition('Unknown', 'RollingOut');
       await w.beginRollout();
     },
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],

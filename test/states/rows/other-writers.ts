@@ -1,5 +1,5 @@
 import { helmReleases } from '../../support/kinds.ts';
-import { CREATED, UPDATED, rowsOf } from '../rows-of.ts';
+import { CREATED, UPDATED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'Other writers of the values';
@@ -8,33 +8,33 @@ const group = 'Other writers of the values';
  * Lets another writer replace all values `times` times, without the operator's keys. Waits each time until the operator
  * has restored them.
  */
-async function reverted(w: World, times: number): Promise<void> {
+async function revertValues(w: World, times: number): Promise<void> {
   for (let turn = 0; turn < times; turn += 1) {
     await w.putValues({});
-    await w.untilDesired();
-    await w.idle();
+    await w.waitForDesiredHash();
+    await w.waitUntilIdle();
   }
 }
 
 /** Delivers a policy, which another writer then removes `times` times. Flux does not apply the next values. */
-async function beforeFlux(w: World, times = 0): Promise<void> {
-  await w.delivered();
-  await reverted(w, times);
-  await w.settled();
+async function revertBeforeFlux(w: World, times = 0): Promise<void> {
+  await w.deliver();
+  await revertValues(w, times);
+  await w.waitUntilSettled();
   w.pauseFlux();
 }
 
 /** Lets another writer remove the reference until the operator stops, and Flux apply the values without it. */
-export async function givenUp(w: World): Promise<void> {
-  await w.delivered();
-  await reverted(w, 2);
+export async function setUpGivenUp(w: World): Promise<void> {
+  await w.deliver();
+  await revertValues(w, 2);
   await w.putValues({ theirs: 1 });
-  await w.until('False', 'Reverted');
-  await w.settled();
+  await w.waitForCondition('False', 'Reverted');
+  await w.waitUntilSettled();
 }
 
 /** Applies a HelmRelease with these values, as a GitOps tool does. */
-function applied(w: World, values: object, force = false) {
+function applyValues(w: World, values: object, force = false) {
   return w.api.apply(
     w.paths.release,
     {
@@ -51,13 +51,13 @@ function applied(w: World, values: object, force = false) {
  * Rows about other writers of the values. The operator does not compete with them for long, and never overwrites their
  * values.
  */
-export const otherWriters = rowsOf({ group }, [
+export const otherWriterRows = defineRows({ group }, [
   {
     id: 'owned-by-another',
     given: 'Another manager applies `spec.values.audit.policyRef` itself.',
     arrange: async (w) => {
       await w.createPolicy();
-      await applied(w, { audit: { policyRef: { name: 'theirs', key: 'k', hash: 'h' } } });
+      await applyValues(w, { audit: { policyRef: { name: 'theirs', key: 'k', hash: 'h' } } });
     },
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'FieldConflict' },
@@ -68,26 +68,26 @@ export const otherWriters = rowsOf({ group }, [
   {
     id: 'taken-by-force',
     given: 'Another manager forces its own reference over ours.',
-    arrange: beforeFlux,
-    act: (w) => applied(w, { audit: { policyRef: { hash: 'deadbeef' } } }, true),
+    arrange: revertBeforeFlux,
+    act: (w) => applyValues(w, { audit: { policyRef: { hash: 'deadbeef' } } }, true),
     condition: { status: 'False', reason: 'FieldConflict' },
     message:
       'HelmRelease "taken-by-force": spec.values.audit.policyRef is owned by "kustomize-controller". Remove it from its source, such as a manifest in Git. ConfigMap "taken-by-force-audit-policy": does not contain the revision that another writer referenced in the HelmRelease values. No copy of hash <deployed> is left to restore it. Hash <deployed> stays deployed.',
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
     deployed: 'other',
-    verify: async (w) => expect((await w.deployed()).hash).toBe('deadbeef'),
+    verify: async (w) => expect((await w.readDeployed()).hash).toBe('deadbeef'),
   },
   {
     id: 'forced-without-key',
     given: 'Another manager forces its values, but without the reference. Ours stays.',
-    arrange: (w) => w.delivered(),
-    act: (w) => applied(w, { theirs: 1 }, true),
+    arrange: (w) => w.deliver(),
+    act: (w) => applyValues(w, { theirs: 1 }, true),
   },
   {
     id: 'audit-scalar',
     given: 'Another writer has set `spec.values.audit` to a scalar or a list.',
-    arrange: (w) => w.ready({ audit: 'off' }),
+    arrange: (w) => w.prepare({ audit: 'off' }),
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease (refused)', 'status'],
     condition: { status: 'False', reason: 'FieldConflict' },
@@ -102,7 +102,7 @@ export const otherWriters = rowsOf({ group }, [
     id: 'reverted-once',
     given:
       'Another writer replaces all of `spec.values` and removes the reference, for the first or second time.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.putValues({ theirs: 1 }),
     writes: ['patch ConfigMap', 'apply HelmRelease'],
     events: ['Normal AuditPolicyConfigMapCreated'],
@@ -110,7 +110,7 @@ export const otherWriters = rowsOf({ group }, [
   {
     id: 'reverted-again',
     given: 'The same for the third time. The operator stops and names the writer.',
-    arrange: (w) => beforeFlux(w, 2),
+    arrange: (w) => revertBeforeFlux(w, 2),
     act: (w) => w.putValues({ theirs: 1 }),
     condition: { status: 'False', reason: 'Reverted' },
     message:
@@ -124,9 +124,9 @@ export const otherWriters = rowsOf({ group }, [
     given:
       'Then Flux applies the values of that writer. The operator records that the cluster has no policy.',
     arrange: async (w) => {
-      await beforeFlux(w, 2);
+      await revertBeforeFlux(w, 2);
       await w.putValues({ theirs: 1 });
-      await w.until('False', 'Reverted');
+      await w.waitForCondition('False', 'Reverted');
     },
     act: (w) => w.s.flux.settle(w.namespace, w.name),
     writes: ['patch ConfigMap'],
@@ -137,7 +137,7 @@ export const otherWriters = rowsOf({ group }, [
   {
     id: 'reverted-fail-over',
     given: 'Then another replica takes over. The count survives.',
-    arrange: givenUp,
+    arrange: setUpGivenUp,
     act: (w) => w.s.restartOperator(),
     deployed: 'nothing',
   },
@@ -145,11 +145,11 @@ export const otherWriters = rowsOf({ group }, [
     id: 'reverted-once-then-fail-over',
     given: 'Another replica takes over after the first rewrite. It has one left.',
     arrange: async (w) => {
-      await w.delivered();
-      await reverted(w, 1);
+      await w.deliver();
+      await revertValues(w, 1);
       await w.s.restartOperator();
-      await reverted(w, 1);
-      await w.settled();
+      await revertValues(w, 1);
+      await w.waitUntilSettled();
       w.pauseFlux();
     },
     act: (w) => w.putValues({ theirs: 1 }),
@@ -163,7 +163,7 @@ export const otherWriters = rowsOf({ group }, [
   {
     id: 'reverted-edited',
     given: 'The operator has stopped, and then someone edits the policy. The count begins again.',
-    arrange: givenUp,
+    arrange: setUpGivenUp,
     act: (w) => w.editPolicy(),
     ...UPDATED,
     events: ['Normal AuditPolicyConfigMapCreated'],
@@ -172,7 +172,7 @@ export const otherWriters = rowsOf({ group }, [
     id: 'reverted-annotation-removed',
     given:
       'The operator has stopped, and then someone removes annotation `auditpolicy.dev/reverted` from the ConfigMap.',
-    arrange: givenUp,
+    arrange: setUpGivenUp,
     act: (w) => w.patchConfigMap({ metadata: { annotations: { 'auditpolicy.dev/reverted': null } } }),
     ...CREATED,
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
@@ -180,7 +180,7 @@ export const otherWriters = rowsOf({ group }, [
   {
     id: 'other-hash-by-update',
     given: 'Another writer replaces our hash by an update.',
-    arrange: beforeFlux,
+    arrange: revertBeforeFlux,
     act: (w) =>
       w.api.mergePatch(
         helmReleases(w.namespace, w.name),
@@ -193,6 +193,6 @@ export const otherWriters = rowsOf({ group }, [
     events: ['Warning AuditPolicyConfigMapError'],
     requeue: 'at the roll deadline',
     deployed: 'other',
-    verify: async (w) => expect((await w.deployed()).hash).toBe('deadbeef'),
+    verify: async (w) => expect((await w.readDeployed()).hash).toBe('deadbeef'),
   },
 ]);

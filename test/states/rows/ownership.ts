@@ -1,4 +1,4 @@
-import { CREATED, REPAIRED, UPDATED, rowsOf } from '../rows-of.ts';
+import { CREATED, REPAIRED, UPDATED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'Whose ConfigMap it is';
@@ -8,31 +8,31 @@ const OUR_LABEL = { labels: { 'app.kubernetes.io/managed-by': 'audit-policy-oper
  * Creates the objects that an uninstalled KCM leaves: the ConfigMap and the values for the row's first revision, written
  * by updates.
  */
-export async function leftByKcm(w: World, values: Record<string, unknown> = {}): Promise<void> {
+export async function createKcmLeftovers(w: World, values: Record<string, unknown> = {}): Promise<void> {
   await w.createPolicy();
-  const { hash, content } = await w.rendered();
-  await w.foreignConfigMap({ policy: content });
+  const { hash, content } = await w.readRendered();
+  await w.createForeignConfigMap({ policy: content });
   await w.createRelease({
     ...values,
     audit: { logPath: '-', policyRef: { name: `${w.name}-audit-policy`, key: 'policy', hash } },
   });
-  await w.settled();
+  await w.waitUntilSettled();
 }
 
-export async function takenOver(w: World): Promise<void> {
-  await leftByKcm(w);
+export async function setUpAdopted(w: World): Promise<void> {
+  await createKcmLeftovers(w);
   await w.createDeployment();
-  await w.until('True', 'Succeeded');
+  await w.waitForCondition('True', 'Succeeded');
 }
 
 /** Rows in which a ConfigMap with the cluster's name exists already. */
-export const ownership = rowsOf({ group }, [
+export const ownershipRows = defineRows({ group }, [
   {
     id: 'foreign',
     given: 'Someone else has created a ConfigMap with the name that ours needs.',
     arrange: async (w) => {
-      await w.ready();
-      await w.foreignConfigMap({ policy: 'theirs' });
+      await w.prepare();
+      await w.createForeignConfigMap({ policy: 'theirs' });
     },
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap (refused)', 'status'],
@@ -46,8 +46,8 @@ export const ownership = rowsOf({ group }, [
     id: 'forged',
     given: 'The same, but with the label of the operator.',
     arrange: async (w) => {
-      await w.ready();
-      await w.foreignConfigMap({ policy: 'theirs' }, OUR_LABEL);
+      await w.prepare();
+      await w.createForeignConfigMap({ policy: 'theirs' }, OUR_LABEL);
     },
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'NameConflict' },
@@ -58,10 +58,10 @@ export const ownership = rowsOf({ group }, [
     id: 'foreign-cleared',
     given: 'Then someone clears the reference.',
     arrange: async (w) => {
-      await w.ready();
-      await w.foreignConfigMap({ policy: 'theirs' });
+      await w.prepare();
+      await w.createForeignConfigMap({ policy: 'theirs' });
       await w.setReference();
-      await w.until('False', 'NameConflict');
+      await w.waitForCondition('False', 'NameConflict');
     },
     act: (w) => w.setReference(null),
     writes: ['status'],
@@ -71,13 +71,13 @@ export const ownership = rowsOf({ group }, [
     id: 'forged-removed',
     given: 'Then someone deletes the foreign ConfigMap.',
     arrange: async (w) => {
-      await w.ready();
-      await w.foreignConfigMap({ policy: 'theirs' }, OUR_LABEL);
+      await w.prepare();
+      await w.createForeignConfigMap({ policy: 'theirs' }, OUR_LABEL);
       // Waits until the operator's watch has seen the ConfigMap. Otherwise the operator would try to create it, and
       // would already have kept its revision.
-      await w.idle();
+      await w.waitUntilIdle();
       await w.setReference();
-      await w.until('False', 'NameConflict');
+      await w.waitForCondition('False', 'NameConflict');
     },
     act: (w) => w.api.delete(w.paths.configMap),
     ...CREATED,
@@ -86,7 +86,7 @@ export const ownership = rowsOf({ group }, [
     id: 'taken-over',
     given:
       'KCM is uninstalled, and its ConfigMap has the desired revision. The operator adopts it without a rollout.',
-    arrange: leftByKcm,
+    arrange: createKcmLeftovers,
     act: (w) => w.createDeployment(),
     writes: ['create ControllerRevision', 'patch ConfigMap', 'status'],
     condition: { status: 'True', reason: 'Succeeded' },
@@ -98,7 +98,7 @@ export const ownership = rowsOf({ group }, [
     id: 'not-taken-over',
     given: 'KCM is uninstalled, but its ConfigMap has other content.',
     arrange: async (w) => {
-      await leftByKcm(w);
+      await createKcmLeftovers(w);
       await w.editPolicy();
     },
     act: (w) => w.createDeployment(),
@@ -112,14 +112,14 @@ export const ownership = rowsOf({ group }, [
     id: 'taken-over-edited',
     given:
       'Someone edits the policy after the takeover. The operator replaces the keys that KCM left in the values.',
-    arrange: takenOver,
+    arrange: setUpAdopted,
     act: (w) => w.editPolicy(),
     ...UPDATED,
   },
   {
     id: 'taken-over-changed',
     given: 'Someone changes the content after the takeover, while the values are still those of KCM.',
-    arrange: takenOver,
+    arrange: setUpAdopted,
     act: (w) => w.patchConfigMap({ data: { policy: 'rules: [{level: None}]' } }),
     ...REPAIRED,
   },

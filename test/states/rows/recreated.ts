@@ -1,15 +1,15 @@
-import { UPDATED, rowsOf } from '../rows-of.ts';
+import { UPDATED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'Deleted and created again';
 
 /** Edits the policy, and begins its rollout: the values name the second revision, and Flux has begun to roll it out. */
-async function midRoll(w: World): Promise<void> {
-  await w.delivered();
+async function setUpOpenRollout(w: World): Promise<void> {
+  await w.deliver();
   w.pauseFlux();
   await w.editPolicy();
-  await w.untilDesired();
-  await w.until('True', 'Succeeded');
+  await w.waitForDesiredHash();
+  await w.waitForCondition('True', 'Succeeded');
   await w.s.flux.begin(w.namespace, w.name);
 }
 
@@ -20,11 +20,11 @@ async function expectNewUid(w: World): Promise<void> {
 }
 
 /** Rows about ClusterDeployments that are deleted and created again. */
-export const recreated = rowsOf({ group }, [
+export const recreatedRows = defineRows({ group }, [
   {
     id: 'deployment-deleted',
     given: 'The ClusterDeployment is deleted, but its HelmRelease stays.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.deleteDeployment(),
     condition: 'none',
   },
@@ -33,23 +33,23 @@ export const recreated = rowsOf({ group }, [
     given:
       'Then someone changes the ConfigMap. The operator does not repair it, because nobody manages the cluster.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.deleteDeployment();
     },
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     condition: 'none',
     deployed: 'other',
-    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
+    verify: async (w) => expect((await w.readDeployed()).content).toBe('x'),
   },
   {
     id: 'deployment-deleting',
     given: 'The ClusterDeployment is being deleted, a finalizer keeps it, and someone edits the policy.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchDeployment({ metadata: { finalizers: ['example.com/hold'] } });
-      w.afterwards(() => w.patchDeployment({ metadata: { finalizers: null } }));
+      w.addCleanup(() => w.patchDeployment({ metadata: { finalizers: null } }));
       await w.deleteDeployment();
-      await w.idle();
+      await w.waitUntilIdle();
     },
     act: (w) => w.editPolicy(),
   },
@@ -58,9 +58,9 @@ export const recreated = rowsOf({ group }, [
     given:
       'The ClusterDeployment is deleted during a rollout, and created again with the same name and policy.',
     arrange: async (w) => {
-      await midRoll(w);
+      await setUpOpenRollout(w);
       await w.deleteDeployment();
-      await w.idle();
+      await w.waitUntilIdle();
     },
     act: (w) => w.createDeployment(),
     writes: ['patch ConfigMap', 'status'],
@@ -72,10 +72,10 @@ export const recreated = rowsOf({ group }, [
     id: 'deployment-made-again-otherwise',
     given: 'The same, but with another policy. It waits for the rollout.',
     arrange: async (w) => {
-      await midRoll(w);
+      await setUpOpenRollout(w);
       await w.createOtherPolicy([{ level: 'None', users: [w.name] }, ...w.first]);
       await w.deleteDeployment();
-      await w.idle();
+      await w.waitUntilIdle();
     },
     act: (w) => w.createDeployment({ auditPolicy: w.otherPolicy }),
     condition: { status: 'False', reason: 'RollInProgress' },
@@ -86,9 +86,9 @@ export const recreated = rowsOf({ group }, [
     given:
       'The ClusterDeployment is created again without a policy, after the rollout. The operator clears the old values.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.deleteDeployment();
-      await w.idle();
+      await w.waitUntilIdle();
     },
     act: (w) => w.createDeployment({ auditPolicy: null }),
     writes: ['patch ConfigMap', 'apply HelmRelease'],
@@ -102,10 +102,10 @@ export const recreated = rowsOf({ group }, [
     given:
       'The ClusterDeployment is created again with another policy, during the retention of the old ConfigMap.',
     arrange: async (w) => {
-      await w.delivered({ other: 1 });
+      await w.deliver({ other: 1 });
       await w.setReference(null);
-      await w.untilNoCondition();
-      await w.settled();
+      await w.waitForNoCondition();
+      await w.waitUntilSettled();
       await w.deleteDeployment();
       await w.createOtherPolicy();
     },
@@ -119,7 +119,7 @@ export const recreated = rowsOf({ group }, [
     given:
       'ClusterDeployment and HelmRelease are created again with another policy, while the old ConfigMap still exists.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.deleteDeployment();
       await w.api.delete(w.paths.release);
       await w.createOtherPolicy();

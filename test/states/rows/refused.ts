@@ -1,4 +1,4 @@
-import { CREATED, UPDATED, rowsOf } from '../rows-of.ts';
+import { CREATED, UPDATED, defineRows } from '../rows-of.ts';
 import { sha256Hex } from '../world.ts';
 import { controllerRevisions } from '../../support/kinds.ts';
 
@@ -8,7 +8,7 @@ const TYPO = [{ level: 'None', user: ['system:kube-proxy'] }, { level: 'Metadata
 const ANY_GROUP = [{ level: 'Metadata', resources: [{ group: '*' }] }];
 
 /** Rows about policies and references that must not reach a control plane. */
-export const refused = rowsOf({ group }, [
+export const invalidPolicyRows = defineRows({ group }, [
   {
     id: 'has-errors',
     given: 'A cluster without a policy names one with errors.',
@@ -26,7 +26,7 @@ export const refused = rowsOf({ group }, [
   {
     id: 'edited-into-errors',
     given: 'Someone edits a deployed policy and adds an error.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.editPolicy(TYPO),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
@@ -37,9 +37,9 @@ export const refused = rowsOf({ group }, [
     id: 'corrected',
     given: 'Then someone corrects the error.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.editPolicy(TYPO);
-      await w.until('False', 'PolicyRefused');
+      await w.waitForCondition('False', 'PolicyRefused');
     },
     act: (w) => w.editPolicy(),
     ...UPDATED,
@@ -47,7 +47,7 @@ export const refused = rowsOf({ group }, [
   {
     id: 'no-rules',
     given: 'The policy has no rules, so kube-apiserver would not start with it.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.editPolicy([]),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
@@ -57,7 +57,7 @@ export const refused = rowsOf({ group }, [
   {
     id: 'template-syntax',
     given: 'Someone adds a user name that cloud-init would run as a template.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.editPolicy([{ level: 'Metadata', users: [`robot-{{ 6*7${'+0'.repeat(150)} }}`] }]),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
@@ -67,8 +67,8 @@ export const refused = rowsOf({ group }, [
   {
     id: 'too-large',
     given: 'The rendered policy is too large for a ConfigMap.',
-    arrange: (w) => w.delivered(),
-    act: (w) => w.editPolicy([{ level: 'Metadata', users: manyUsers() }]),
+    arrange: (w) => w.deliver(),
+    act: (w) => w.editPolicy([{ level: 'Metadata', users: buildManyUsers() }]),
     condition: { status: 'False', reason: 'PolicyRefused' },
     message:
       'ClusterAuditPolicy "too-large-policy": invalid. the rendered policy has 1155088 bytes; a ConfigMap holds at most 1048576: shorten it. Hash <deployed> stays deployed.',
@@ -80,7 +80,7 @@ export const refused = rowsOf({ group }, [
     arrange: async (w) => {
       await w.createPolicy(ANY_GROUP);
       await w.createRelease();
-      await w.settled();
+      await w.waitUntilSettled();
     },
     act: (w) => w.createDeployment({}, { 'auditpolicy.dev/kubernetes-version': 'v1.35.2+k0s.0' }),
     condition: { status: 'False', reason: 'PolicyUnfit' },
@@ -95,9 +95,9 @@ export const refused = rowsOf({ group }, [
     arrange: async (w) => {
       await w.createPolicy([...ANY_GROUP, ...w.first]);
       await w.createRelease();
-      await w.settled();
+      await w.waitUntilSettled();
       await w.createDeployment();
-      await w.until('False', 'PolicyUnfit');
+      await w.waitForCondition('False', 'PolicyUnfit');
     },
     act: (w) => w.api.patchStatus(w.paths.deployment, { k8sVersion: 'v1.36.1' }),
     ...CREATED,
@@ -113,8 +113,8 @@ export const refused = rowsOf({ group }, [
       await w.createPolicy([...ANY_GROUP, ...w.first]);
       await w.createRelease();
       await w.createDeployment({}, { 'auditpolicy.dev/kubernetes-version': 'v1.36.0' });
-      await w.until('True', 'Succeeded');
-      await w.settled();
+      await w.waitForCondition('True', 'Succeeded');
+      await w.waitUntilSettled();
     },
     act: (w) => w.annotateDeployment({ 'auditpolicy.dev/kubernetes-version': 'v1.34.0' }),
     condition: { status: 'False', reason: 'PolicyUnfit' },
@@ -130,8 +130,8 @@ export const refused = rowsOf({ group }, [
       await w.createPolicy([...ANY_GROUP, ...w.first]);
       await w.createRelease();
       await w.createDeployment({}, { 'auditpolicy.dev/kubernetes-version': 'v1.36.0' });
-      await w.until('True', 'Succeeded');
-      await w.settled();
+      await w.waitForCondition('True', 'Succeeded');
+      await w.waitUntilSettled();
     },
     act: (w) => w.annotateDeployment({ 'auditpolicy.dev/kubernetes-version': null }),
     condition: { status: 'True', reason: 'Succeeded' },
@@ -169,7 +169,7 @@ export const refused = rowsOf({ group }, [
     id: 'hash-collision',
     given: 'The namespace has a kept copy of another revision with the same short hash.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.createOtherPolicy();
       const hash = await w.policyHash(w.otherPolicy);
       await w.api.create(controllerRevisions(w.namespace), {
@@ -196,6 +196,6 @@ export const refused = rowsOf({ group }, [
  * Returns 15,000 names, each on a line of 77 bytes. More names would meet another limit first: a policy may have 20,000
  * values.
  */
-function manyUsers(): string[] {
+function buildManyUsers(): string[] {
   return Array.from({ length: 15_000 }, (_, index) => `user-${String(index).padStart(67, '0')}`);
 }

@@ -1,13 +1,13 @@
-import { rowsOf } from '../rows-of.ts';
+import { defineRows } from '../rows-of.ts';
 
 const group = 'The target is remote';
 
 /** Rows about releases on another cluster or in another namespace, where the operator creates no ConfigMap. */
-export const remote = rowsOf({ group }, [
+export const remoteRows = defineRows({ group }, [
   {
     id: 'other-cluster',
     given: 'The HelmRelease installs into another cluster (`spec.kubeConfig`).',
-    arrange: (w) => w.ready({}, { kubeConfig: { secretRef: { name: 'k' } } }),
+    arrange: (w) => w.prepare({}, { kubeConfig: { secretRef: { name: 'k' } } }),
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
     message:
@@ -18,7 +18,7 @@ export const remote = rowsOf({ group }, [
   {
     id: 'other-namespace',
     given: 'The HelmRelease installs into another namespace (`spec.targetNamespace`).',
-    arrange: (w) => w.ready({}, { targetNamespace: 'elsewhere' }),
+    arrange: (w) => w.prepare({}, { targetNamespace: 'elsewhere' }),
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
     message:
@@ -29,7 +29,7 @@ export const remote = rowsOf({ group }, [
   {
     id: 'region',
     given: 'A delivered cluster is in a region (`status.region`).',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.api.patchStatus(w.paths.deployment, { region: 'eu' }),
     condition: { status: 'False', reason: 'RemoteTargetUnsupported' },
     message:

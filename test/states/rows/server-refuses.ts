@@ -1,44 +1,44 @@
 import { deny, dropAuditValues } from '../../support/admission.ts';
 import { namespaces, roleBindings } from '../../support/kinds.ts';
-import { CREATED, rowsOf } from '../rows-of.ts';
+import { CREATED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'The API server refuses a write';
 const stage = 'whole';
 
-const quotas = (w: World): string => `/api/v1/namespaces/${w.namespace}/resourcequotas`;
+const quotaPath = (w: World): string => `/api/v1/namespaces/${w.namespace}/resourcequotas`;
 
 /**
  * Creates a quota that allows no more ConfigMaps in the namespace. Tests have no quota controller, so this function
  * also writes the used count.
  */
 async function exhaustQuota(w: World): Promise<void> {
-  await w.ready();
+  await w.prepare();
   const none = { 'count/configmaps': '0' };
-  await w.api.create(quotas(w), {
+  await w.api.create(quotaPath(w), {
     apiVersion: 'v1',
     kind: 'ResourceQuota',
     metadata: { name: 'none-left' },
     spec: { hard: none },
   });
-  await w.api.patchStatus(`${quotas(w)}/none-left`, { hard: none, used: none });
+  await w.api.patchStatus(`${quotaPath(w)}/none-left`, { hard: none, used: none });
 }
 
 /** Removes the operator's permission to write ConfigMaps in this namespace. It may still read them. */
-async function forbid(w: World): Promise<void> {
-  await w.ready();
+async function revokeWriteAccess(w: World): Promise<void> {
+  await w.prepare();
   await w.api.delete(roleBindings(w.namespace, 'writer'));
 }
 
 /** Checks that another cluster, in another namespace, still gets its policy. */
 async function expectOthersToProceed(w: World): Promise<void> {
-  const other = await w.neighbour('elsewhere');
-  await other.delivered();
-  expect((await other.deployed()).hash).toBe(await other.policyHash());
+  const other = await w.createNeighbour('elsewhere');
+  await other.deliver();
+  expect((await other.readDeployed()).hash).toBe(await other.policyHash());
 }
 
 /** Rows about refusals by quotas, permissions, admission and a namespace that is being deleted. */
-export const serverRefuses = rowsOf({ group, stage }, [
+export const rejectedWriteRows = defineRows({ group, stage }, [
   {
     id: 'quota',
     given: 'A ResourceQuota leaves no room for the ConfigMap.',
@@ -60,10 +60,10 @@ export const serverRefuses = rowsOf({ group, stage }, [
     arrange: async (w) => {
       await exhaustQuota(w);
       await w.setReference();
-      await w.until('False', 'Forbidden');
+      await w.waitForCondition('False', 'Forbidden');
       // Waits until the first reconcile has ended, so that the test does not mistake it for the next one.
-      await w.idle();
-      await w.api.delete(`${quotas(w)}/none-left`);
+      await w.waitUntilIdle();
+      await w.api.delete(`${quotaPath(w)}/none-left`);
       await w.s.writesAfterQuiet(1_000);
     },
     act: (w) => w.touch(),
@@ -73,7 +73,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
   {
     id: 'no-permission-to-write',
     given: 'RBAC does not let the operator write ConfigMaps in this namespace.',
-    arrange: forbid,
+    arrange: revokeWriteAccess,
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap (refused)', 'status'],
     condition: { status: 'False', reason: 'Forbidden' },
@@ -89,7 +89,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
     id: 'namespace-terminating',
     given: 'The namespace is being deleted, so nothing can be created in it.',
     arrange: async (w) => {
-      await w.ready();
+      await w.prepare();
       await w.api.delete(namespaces(w.namespace));
     },
     act: (w) => w.setReference(),
@@ -109,7 +109,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
     given:
       'An admission policy refuses the new values. The operator restores the old content of the ConfigMap.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       const allow = await deny(w.api, w.namespace, 'freeze', {
         apiGroup: 'helm.toolkit.fluxcd.io',
         apiVersion: 'v2',
@@ -118,7 +118,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
         unless: 'object.spec == oldObject.spec',
         message: "'change freeze'",
       });
-      w.afterwards(allow);
+      w.addCleanup(allow);
     },
     act: (w) => w.editPolicy(),
     writes: [
@@ -137,8 +137,8 @@ export const serverRefuses = rowsOf({ group, stage }, [
     id: 'values-not-kept',
     given: 'A mutating webhook or policy removes the values, but reports success.',
     arrange: async (w) => {
-      await w.ready({ other: 1 });
-      w.afterwards(await dropAuditValues(w.api, w.namespace));
+      await w.prepare({ other: 1 });
+      w.addCleanup(await dropAuditValues(w.api, w.namespace));
     },
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
@@ -153,7 +153,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
     id: 'status-refused',
     given: 'An admission policy refuses the condition. The operator delivers the policy and sends its Event.',
     arrange: async (w) => {
-      await w.ready({ other: 1 });
+      await w.prepare({ other: 1 });
       const allow = await deny(w.api, w.namespace, 'mute', {
         apiGroup: 'k0rdent.mirantis.com',
         apiVersion: 'v1beta1',
@@ -162,7 +162,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
         unless: 'false',
         message: "'not now'",
       });
-      w.afterwards(allow);
+      w.addCleanup(allow);
     },
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status (refused)'],
@@ -178,7 +178,7 @@ export const serverRefuses = rowsOf({ group, stage }, [
     given: 'Only another namespace has a HelmRelease of this name.',
     arrange: async (w) => {
       await w.createPolicy();
-      const elsewhere = await w.neighbour('elsewhere');
+      const elsewhere = await w.createNeighbour('elsewhere');
       await elsewhere.createRelease({}, {}, {}, w.name);
     },
     act: (w) => w.createDeployment(),

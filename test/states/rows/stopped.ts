@@ -1,14 +1,14 @@
-import { UPDATED, rowsOf } from '../rows-of.ts';
+import { UPDATED, defineRows } from '../rows-of.ts';
 
 const group = 'Stopped by annotation or dry run';
 const PAUSED = { 'auditpolicy.dev/paused': 'true' };
 
 /** Rows in which a user has told the operator to leave a cluster alone. */
-export const stopped = rowsOf({ group }, [
+export const stoppedRows = defineRows({ group }, [
   {
     id: 'paused',
     given: 'Someone pauses a ClusterDeployment that has the desired policy.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.annotateDeployment(PAUSED),
     condition: { status: 'True', reason: 'Paused' },
     message:
@@ -18,9 +18,9 @@ export const stopped = rowsOf({ group }, [
     id: 'policy-paused',
     given: 'Someone pauses a policy, and edits it.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.annotatePolicy(PAUSED);
-      await w.until('True', 'Paused');
+      await w.waitForCondition('True', 'Paused');
     },
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'Paused' },
@@ -31,11 +31,11 @@ export const stopped = rowsOf({ group }, [
     id: 'pause-ends',
     given: 'Then the pause ends.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.annotateDeployment(PAUSED);
-      await w.until('True', 'Paused');
+      await w.waitForCondition('True', 'Paused');
       await w.editPolicy();
-      await w.until('False', 'Paused');
+      await w.waitForCondition('False', 'Paused');
     },
     act: (w) => w.annotateDeployment({ 'auditpolicy.dev/paused': null }),
     ...UPDATED,
@@ -43,7 +43,7 @@ export const stopped = rowsOf({ group }, [
   {
     id: 'paused-first',
     given: 'A cluster is paused before its first delivery.',
-    arrange: (w) => w.ready(),
+    arrange: (w) => w.prepare(),
     act: (w) => w.patchDeployment({ metadata: { annotations: PAUSED }, spec: { auditPolicy: w.policy } }),
     condition: { status: 'False', reason: 'Paused' },
     message:
@@ -54,24 +54,24 @@ export const stopped = rowsOf({ group }, [
     id: 'paused-tampered',
     given: 'Someone changes the ConfigMap of a paused cluster. The operator does not even repair it.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.annotateDeployment(PAUSED);
-      await w.until('True', 'Paused');
+      await w.waitForCondition('True', 'Paused');
     },
     act: (w) => w.patchConfigMap({ data: { policy: 'x' } }),
     condition: { status: 'False', reason: 'Paused' },
     message:
       'ClusterDeployment "paused-tampered": paused by annotation auditpolicy.dev/paused. Nothing is written. Hash <deployed> is deployed.',
     deployed: 'other',
-    verify: async (w) => expect((await w.deployed()).content).toBe('x'),
+    verify: async (w) => expect((await w.readDeployed()).content).toBe('x'),
   },
   {
     id: 'paused-cleared',
     given: 'Someone clears the reference of a paused cluster.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.annotateDeployment(PAUSED);
-      await w.until('True', 'Paused');
+      await w.waitForCondition('True', 'Paused');
     },
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'Paused' },
@@ -81,7 +81,7 @@ export const stopped = rowsOf({ group }, [
   {
     id: 'paused-nothing',
     given: 'A paused cluster references no policy and has none.',
-    arrange: (w) => w.ready(),
+    arrange: (w) => w.prepare(),
     act: (w) => w.annotateDeployment(PAUSED),
     condition: 'none',
     deployed: 'nothing',
@@ -89,7 +89,7 @@ export const stopped = rowsOf({ group }, [
   {
     id: 'dry-run',
     given: '`spec.dryRun` is true before the first delivery.',
-    arrange: (w) => w.ready(),
+    arrange: (w) => w.prepare(),
     act: (w) => w.patchDeployment({ spec: { dryRun: true, auditPolicy: w.policy } }),
     condition: { status: 'False', reason: 'DryRun' },
     message:
@@ -99,7 +99,7 @@ export const stopped = rowsOf({ group }, [
   {
     id: 'dry-run-later',
     given: '`spec.dryRun` becomes true while the desired policy is deployed.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.patchDeployment({ spec: { dryRun: true } }),
     condition: { status: 'True', reason: 'DryRun' },
     message:

@@ -1,5 +1,5 @@
 import { capiClusters } from '../../support/kinds.ts';
-import { REPAIRED, rowsOf } from '../rows-of.ts';
+import { REPAIRED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'Someone changes the ConfigMap';
@@ -15,14 +15,14 @@ async function createCluster(w: World): Promise<void> {
   });
 }
 
-async function owners(w: World): Promise<unknown[] | undefined> {
+async function readOwners(w: World): Promise<unknown[] | undefined> {
   return (await w.configMap())?.metadata.ownerReferences?.map(({ kind, uid }) => [kind, uid]);
 }
 
 async function expectOwner(w: World, kind: string, uid: string): Promise<void> {
   const second =
     kind === 'HelmRelease' ? [['ClusterDeployment', (await w.api.get(w.paths.deployment)).metadata.uid]] : [];
-  expect(await owners(w)).toEqual([[kind, uid], ...second]);
+  expect(await readOwners(w)).toEqual([[kind, uid], ...second]);
 }
 
 async function expectMetadata(w: World): Promise<void> {
@@ -34,25 +34,25 @@ async function expectMetadata(w: World): Promise<void> {
 }
 
 /** Edits the policy, and names another policy during the rollout, so that the other one waits. */
-async function waitsForRollout(w: World): Promise<void> {
-  await w.delivered();
+async function setUpWaiting(w: World): Promise<void> {
+  await w.deliver();
   await w.createOtherPolicy();
   w.pauseFlux();
   await w.editPolicy([{ level: 'None', users: [w.name] }, ...w.first]);
-  await w.untilDesired();
+  await w.waitForDesiredHash();
   await w.setReference(w.otherPolicy);
-  await w.until('False', 'RollInProgress');
+  await w.waitForCondition('False', 'RollInProgress');
 }
 
 /**
  * Rows about a changed, deleted or stripped ConfigMap. The operator restores the revision that the values name, even if
  * another one is desired by now.
  */
-export const tampered = rowsOf({ group }, [
+export const tamperedRows = defineRows({ group }, [
   {
     id: 'changed',
     given: 'Someone changes the content.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.patchConfigMap({ data: { policy: 'rules: [{level: None}]', extra: 'x' } }),
     ...REPAIRED,
     eventMessage:
@@ -62,7 +62,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'changed-many-keys',
     given: 'The same, with more keys and owners than the operator keeps in memory.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => {
       const keys = Array.from({ length: 200 }, (_, i) => `key-${i}`);
       return w.patchConfigMap({
@@ -84,7 +84,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'deleted',
     given: 'Someone deletes the ConfigMap.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.api.delete(w.paths.configMap),
     writes: ['create ConfigMap'],
     events: ['Warning AuditPolicyConfigMapRepaired'],
@@ -94,7 +94,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'immutable',
     given: 'Someone changes the content and makes the ConfigMap immutable.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.patchConfigMap({ ...OTHER, immutable: true }),
     writes: ['delete ConfigMap', 'create ConfigMap'],
     events: ['Warning AuditPolicyConfigMapRepaired'],
@@ -103,7 +103,7 @@ export const tampered = rowsOf({ group }, [
     id: 'replaced',
     given:
       'Someone deletes the ConfigMap and creates another one, with other content and without our labels and annotations.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: async (w) => {
       const made = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `${w.name}-audit-policy` } };
       await w.api.replace(w.paths.configMap, { ...made, ...OTHER });
@@ -114,7 +114,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'owner-stripped',
     given: 'Someone removes the owner and the annotations.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.patchConfigMap({ metadata: { ownerReferences: null, annotations: null } }),
     writes: ['patch ConfigMap'],
     verify: expectMetadata,
@@ -122,7 +122,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'label-stripped',
     given: 'Someone removes the label, so the watch no longer shows the ConfigMap.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: (w) => w.patchConfigMap({ metadata: { labels: null } }),
     writes: ['patch ConfigMap'],
     verify: expectMetadata,
@@ -131,9 +131,9 @@ export const tampered = rowsOf({ group }, [
     id: 'changed-policy-refused',
     given: 'Someone changes the content while the policy is refused.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.editPolicy(TYPO);
-      await w.until('False', 'PolicyRefused');
+      await w.waitForCondition('False', 'PolicyRefused');
     },
     act: (w) => w.patchConfigMap(OTHER),
     ...REPAIRED,
@@ -142,9 +142,9 @@ export const tampered = rowsOf({ group }, [
     id: 'immutable-policy-refused',
     given: 'The same, and the ConfigMap is made immutable.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.editPolicy(TYPO);
-      await w.until('False', 'PolicyRefused');
+      await w.waitForCondition('False', 'PolicyRefused');
     },
     act: (w) => w.patchConfigMap({ ...OTHER, immutable: true }),
     writes: ['delete ConfigMap', 'create ConfigMap'],
@@ -154,9 +154,9 @@ export const tampered = rowsOf({ group }, [
     id: 'immutable-more-keys',
     given: 'The same, but the policy in the ConfigMap is right, and only another key is added.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.editPolicy(TYPO);
-      await w.until('False', 'PolicyRefused');
+      await w.waitForCondition('False', 'PolicyRefused');
     },
     act: (w) => w.patchConfigMap({ data: { extra: 'x' }, immutable: true }),
     writes: ['delete ConfigMap', 'create ConfigMap'],
@@ -167,9 +167,9 @@ export const tampered = rowsOf({ group }, [
     id: 'changed-policy-deleted',
     given: 'Someone deletes the policy, and then the ConfigMap.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.api.delete(w.paths.policy);
-      await w.until('False', 'PolicyNotFound');
+      await w.waitForCondition('False', 'PolicyNotFound');
     },
     act: (w) => w.api.delete(w.paths.configMap),
     writes: ['create ConfigMap'],
@@ -182,11 +182,11 @@ export const tampered = rowsOf({ group }, [
     given:
       'Someone changes the content while an edit waits for a suspended HelmRelease. The deployed revision is restored.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.patchRelease({ spec: { suspend: true } });
-      await w.idle();
+      await w.waitUntilIdle();
       await w.editPolicy();
-      await w.until('False', 'HelmReleaseSuspended');
+      await w.waitForCondition('False', 'HelmReleaseSuspended');
     },
     act: (w) => w.patchConfigMap(OTHER),
     ...REPAIRED,
@@ -194,7 +194,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'changed-rolling',
     given: 'Someone changes the content while an edit waits for a rollout.',
-    arrange: waitsForRollout,
+    arrange: setUpWaiting,
     act: (w) => w.patchConfigMap(OTHER),
     ...REPAIRED,
     requeue: 'at the roll deadline',
@@ -202,7 +202,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'deleted-rolling',
     given: 'Someone deletes the ConfigMap while an edit waits for a rollout.',
-    arrange: waitsForRollout,
+    arrange: setUpWaiting,
     act: (w) => w.api.delete(w.paths.configMap),
     writes: ['create ConfigMap'],
     events: ['Warning AuditPolicyConfigMapRepaired'],
@@ -211,7 +211,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'kept-copy-deleted',
     given: 'Someone deletes the kept copy of the deployed revision (ControllerRevision).',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: async (w) => w.api.delete(await w.revisionPath()),
     writes: ['create ControllerRevision'],
   },
@@ -220,11 +220,11 @@ export const tampered = rowsOf({ group }, [
     given:
       'Someone deletes the policy, the kept copy and the ConfigMap. The condition says that nothing can be restored.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await w.api.delete(w.paths.policy);
-      await w.until('False', 'PolicyNotFound');
+      await w.waitForCondition('False', 'PolicyNotFound');
       await w.api.delete(await w.revisionPath());
-      await w.idle();
+      await w.waitUntilIdle();
     },
     act: (w) => w.api.delete(w.paths.configMap),
     condition: { status: 'False', reason: 'PolicyNotFound' },
@@ -237,13 +237,13 @@ export const tampered = rowsOf({ group }, [
     id: 'kept-copy-damaged',
     given: 'Someone changes the kept copy, and deletes the policy and the ConfigMap.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       const path = await w.revisionPath();
       const revision = await w.api.get(path);
       await w.api.delete(w.paths.policy);
-      await w.until('False', 'PolicyNotFound');
+      await w.waitForCondition('False', 'PolicyNotFound');
       await w.api.delete(path);
-      await w.idle();
+      await w.waitUntilIdle();
       const { name, labels } = revision.metadata;
       await w.api.create(path.slice(0, path.lastIndexOf('/')), {
         apiVersion: 'apps/v1',
@@ -264,7 +264,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'cluster-appears',
     given: 'The Cluster of Cluster API is created, and becomes the owner of the ConfigMap.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: createCluster,
     writes: ['patch ConfigMap'],
     verify: async (w) => {
@@ -276,10 +276,10 @@ export const tampered = rowsOf({ group }, [
     id: 'cluster-goes',
     given: 'The Cluster is deleted, but the HelmRelease stays. The HelmRelease owns the ConfigMap again.',
     arrange: async (w) => {
-      await w.delivered();
+      await w.deliver();
       await createCluster(w);
-      await w.idle();
-      expect(await owners(w)).toEqual([['Cluster', expect.anything()]]);
+      await w.waitUntilIdle();
+      expect(await readOwners(w)).toEqual([['Cluster', expect.anything()]]);
     },
     act: (w) => w.api.delete(capiClusters(w.namespace, w.name)),
     writes: ['patch ConfigMap'],
@@ -288,7 +288,7 @@ export const tampered = rowsOf({ group }, [
   {
     id: 'restored-from-backup',
     given: 'After a restore from a backup, the owner and the ClusterDeployment have new uids.',
-    arrange: (w) => w.delivered(),
+    arrange: (w) => w.deliver(),
     act: async (w) => {
       const [owner] = (await w.configMap())?.metadata.ownerReferences ?? [];
       const uid = '00000000-0000-0000-0000-000000000000';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../support/eventually.ts';
-import { FOLLOWED, rowsOf } from '../rows-of.ts';
+import { FOLLOWED, defineRows } from '../rows-of.ts';
 import type { World } from '../world.ts';
 
 const group = 'Waves and halts';
@@ -20,84 +20,84 @@ const HALT_ENDED = {
 } as const;
 
 /** Puts the row's cluster into wave 1, and another cluster with the same policy into wave 0. Returns the other one. */
-async function twoWaves(w: World, policy: Record<string, string> = {}): Promise<World> {
-  await w.delivered();
+async function setUpTwoWaves(w: World, policy: Record<string, string> = {}): Promise<World> {
+  await w.deliver();
   await w.annotateDeployment({ 'auditpolicy.dev/wave': '1' });
-  const first = await w.partner().joined();
+  const first = await w.createPartner().join();
   first.pauseFlux();
   await w.annotatePolicy(policy);
   return first;
 }
 
 /** Edits the policy. The first wave has begun to change, and the row's cluster waits. */
-async function secondWave(w: World, policy: Record<string, string> = {}): Promise<World> {
-  const first = await twoWaves(w, policy);
+async function setUpSecondWave(w: World, policy: Record<string, string> = {}): Promise<World> {
+  const first = await setUpTwoWaves(w, policy);
   await w.editPolicy();
-  await first.untilDesired();
-  await w.until('False', 'ChangeQueued');
+  await first.waitForDesiredHash();
+  await w.waitForCondition('False', 'ChangeQueued');
   return first;
 }
 
 const settleFirst = (w: World) => w.s.flux.settle(w.namespace, `${w.id}-partner`);
 
 /** Does the same as `secondWave`, but Cluster API also shows the nodes of the first wave. */
-async function seenFirst(w: World): Promise<World> {
-  const first = await twoWaves(w);
-  await first.seen();
+async function setUpObservedFirstWave(w: World): Promise<World> {
+  const first = await setUpTwoWaves(w);
+  await first.makeObservable();
   await w.editPolicy();
-  await first.untilDesired();
-  await w.until('False', 'ChangeQueued');
+  await first.waitForDesiredHash();
+  await w.waitForCondition('False', 'ChangeQueued');
   await first.beginRollout();
   return first;
 }
 
-const breakFirst = (w: World) => w.partner().loseApiServer(5);
+const breakFirst = (w: World) => w.createPartner().loseApiServer(5);
 
 async function deleteFirst(w: World): Promise<void> {
-  const first = w.partner();
+  const first = w.createPartner();
   await first.deleteDeployment();
   await w.api.delete(first.paths.release);
 }
 
-async function halted(w: World): Promise<void> {
-  await seenFirst(w);
+async function setUpHalted(w: World): Promise<void> {
+  await setUpObservedFirstWave(w);
   await breakFirst(w);
-  await w.until('False', 'ChangeHalted');
+  await w.waitForCondition('False', 'ChangeHalted');
 }
 
 /** Lets another cluster of the same wave begin to change, as the canary of a new revision. */
-async function tried(w: World): Promise<World> {
-  await w.delivered();
-  const first = await w.partner().joined();
+async function setUpCanary(w: World): Promise<World> {
+  await w.deliver();
+  const first = await w.createPartner().join();
   first.pauseFlux();
   await w.annotateDeployment(PAUSED);
-  await w.until('True', 'Paused');
+  await w.waitForCondition('True', 'Paused');
   await w.editPolicy();
-  await first.untilDesired();
+  await first.waitForDesiredHash();
   return first;
 }
 
-async function waitsForCanary(w: World): Promise<void> {
-  await tried(w);
+async function setUpWaitingForCanary(w: World): Promise<void> {
+  await setUpCanary(w);
   await w.annotateDeployment(RELEASED);
-  await w.until('False', 'ChangeQueued');
+  await w.waitForCondition('False', 'ChangeQueued');
 }
 
 /**
  * Rows about changes in waves. A new revision goes to the canary first, and is halted when it breaks a cluster.
  * The number of concurrent changes has no limit here.
  */
-export const waves = rowsOf({ group }, [
+export const waveRows = defineRows({ group }, [
   {
     id: 'wave',
     given:
       'The ClusterDeployment has annotation `auditpolicy.dev/wave: "1"`, and a cluster of a lower wave is changing to the same revision.',
     arrange: async (w) => {
-      const first = await twoWaves(w);
+      const first = await setUpTwoWaves(w);
       await w.annotateDeployment(PAUSED);
-      await w.until('True', 'Paused');
+      await w.waitForCondition('True', 'Paused');
       await w.editPolicy();
-      await first.untilDesired();
+      await first.waitForDesiredHash();
     },
     act: (w) => w.annotateDeployment(RELEASED),
     condition: { status: 'False', reason: 'ChangeQueued' },
@@ -107,14 +107,14 @@ export const waves = rowsOf({ group }, [
   {
     id: 'wave-comes',
     given: 'Then the lower wave finishes.',
-    arrange: secondWave,
+    arrange: setUpSecondWave,
     act: settleFirst,
     ...FOLLOWED,
   },
   {
     id: 'wave-soaks',
     given: 'The lower wave finishes, and the policy has annotation `auditpolicy.dev/soak: 30m`.',
-    arrange: (w) => secondWave(w, { 'auditpolicy.dev/soak': '30m' }),
+    arrange: (w) => setUpSecondWave(w, { 'auditpolicy.dev/soak': '30m' }),
     act: async (w) => {
       await settleFirst(w);
       await w.touch();
@@ -127,7 +127,7 @@ export const waves = rowsOf({ group }, [
   {
     id: 'halted',
     given: 'The canary was healthy, and its API server does not answer for 4 minutes after the change.',
-    arrange: seenFirst,
+    arrange: setUpObservedFirstWave,
     act: breakFirst,
     writes: ['patch ControllerRevision', 'status'],
     condition: { status: 'False', reason: 'ChangeHalted' },
@@ -139,7 +139,7 @@ export const waves = rowsOf({ group }, [
     id: 'halted-record-deleted',
     given: 'The same, but someone has deleted the ConfigMap of the canary during the change.',
     arrange: async (w) => {
-      const first = await seenFirst(w);
+      const first = await setUpObservedFirstWave(w);
       await w.api.delete(first.paths.configMap);
       await eventually(async () => expect(await first.configMap()).toBeDefined());
     },
@@ -152,7 +152,7 @@ export const waves = rowsOf({ group }, [
     id: 'halted-immediate',
     given:
       'Then the policy gets annotation `auditpolicy.dev/propagation: Immediate`, which does not end a halt.',
-    arrange: halted,
+    arrange: setUpHalted,
     act: (w) => w.annotatePolicy({ 'auditpolicy.dev/propagation': 'Immediate' }),
   },
   {
@@ -160,7 +160,7 @@ export const waves = rowsOf({ group }, [
     given:
       'Or the ClusterDeployment gets annotation `auditpolicy.dev/change-now` with the hash, which starts the change. Its success ends the halt.',
     arrange: async (w) => {
-      await halted(w);
+      await setUpHalted(w);
       // The record has whole seconds, and only a change that began after the halt ends it.
       await sleep(1000);
     },
@@ -174,14 +174,14 @@ export const waves = rowsOf({ group }, [
     given: 'Or someone creates another cluster, which Flux has not installed yet.',
     arrange: async (w) => {
       await w.createPolicy(w.first);
-      const first = await w.partner().joined();
+      const first = await w.createPartner().join();
       first.pauseFlux();
-      await first.seen();
+      await first.makeObservable();
       await w.editPolicy();
-      await first.untilDesired();
+      await first.waitForDesiredHash();
       await first.beginRollout();
       await first.loseApiServer(5);
-      await first.until('False', 'RolloutFailed');
+      await first.waitForCondition('False', 'RolloutFailed');
       w.pauseFlux();
       await w.createRelease({ other: 1 });
     },
@@ -193,34 +193,34 @@ export const waves = rowsOf({ group }, [
   {
     id: 'halt-ends',
     given: 'Or someone repairs the broken cluster.',
-    arrange: halted,
-    act: (w) => w.planes.rolled(`${w.id}-partner`, K0S, true),
+    arrange: setUpHalted,
+    act: (w) => w.planes.setRolledOut(`${w.id}-partner`, K0S, true),
     ...HALT_ENDED,
   },
   {
     id: 'halt-ends-elsewhere',
     given: 'Or another cluster gets the revision by `auditpolicy.dev/change-now`, and all its nodes run it.',
     arrange: async (w) => {
-      await halted(w);
-      const other = w.partner('other');
+      await setUpHalted(w);
+      const other = w.createPartner('other');
       await other.createRelease();
-      await other.settled();
+      await other.waitUntilSettled();
       await other.planes.create(other.name, K0S);
       other.pauseFlux();
       await other.createDeployment();
-      await other.until('False', 'ChangeHalted');
+      await other.waitForCondition('False', 'ChangeHalted');
       await other.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() });
-      await other.untilDesired();
+      await other.waitForDesiredHash();
       await other.beginRollout();
     },
-    act: (w) => w.planes.rolled(`${w.id}-other`, K0S, true),
+    act: (w) => w.planes.setRolledOut(`${w.id}-other`, K0S, true),
     ...HALT_ENDED,
   },
   {
     id: 'queued-paused',
     given:
       'Someone pauses the policy while the canary is changing. That cluster finishes, and no other one starts.',
-    arrange: secondWave,
+    arrange: setUpSecondWave,
     act: async (w) => {
       await w.annotatePolicy({ 'auditpolicy.dev/paused': 'true' });
       await settleFirst(w);
@@ -230,7 +230,7 @@ export const waves = rowsOf({ group }, [
   {
     id: 'canary',
     given: 'Another cluster of the same wave is the canary of a revision that is not promoted yet.',
-    arrange: tried,
+    arrange: setUpCanary,
     act: (w) => w.annotateDeployment(RELEASED),
     condition: { status: 'False', reason: 'ChangeQueued' },
     message:
@@ -239,17 +239,17 @@ export const waves = rowsOf({ group }, [
   {
     id: 'canary-finishes',
     given: 'Then that cluster finishes.',
-    arrange: waitsForCanary,
+    arrange: setUpWaitingForCanary,
     act: settleFirst,
     ...FOLLOWED,
   },
   {
     id: 'canary-fails-in-flux',
     given: 'Or Flux fails there. That neither promotes nor halts the revision.',
-    arrange: waitsForCanary,
+    arrange: setUpWaitingForCanary,
     act: async (w) => {
       await w.s.flux.stall(w.namespace, `${w.id}-partner`);
-      await w.partner().until('False', 'RolloutFailed');
+      await w.createPartner().waitForCondition('False', 'RolloutFailed');
       await w.touch();
     },
   },
@@ -257,15 +257,15 @@ export const waves = rowsOf({ group }, [
     id: 'canary-is-stuck',
     given:
       'Or Flux has not tried it there at the roll deadline. The operator reverts that change, and this cluster becomes the canary.',
-    arrange: waitsForCanary,
-    act: (w) => w.partner().later(31),
+    arrange: setUpWaitingForCanary,
+    act: (w) => w.createPartner().advanceMinutes(31),
     ...FOLLOWED,
-    verify: async (w) => expect(await w.partner().deployed()).toEqual(w.firstRevision),
+    verify: async (w) => expect(await w.createPartner().readDeployed()).toEqual(w.firstRevision),
   },
   {
     id: 'canary-deleted',
     given: 'Someone deletes the canary while its nodes are replaced. The revision may have broken it.',
-    arrange: seenFirst,
+    arrange: setUpObservedFirstWave,
     act: deleteFirst,
     condition: { status: 'False', reason: 'CanaryDeleted' },
     message:
@@ -275,9 +275,9 @@ export const waves = rowsOf({ group }, [
     id: 'canary-chosen',
     given: 'Then someone chooses this cluster as the new canary, by annotation `auditpolicy.dev/change-now`.',
     arrange: async (w) => {
-      await seenFirst(w);
+      await setUpObservedFirstWave(w);
       await deleteFirst(w);
-      await w.until('False', 'CanaryDeleted');
+      await w.waitForCondition('False', 'CanaryDeleted');
     },
     act: async (w) => w.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() }),
     ...FOLLOWED,
@@ -288,14 +288,14 @@ export const waves = rowsOf({ group }, [
       'The same revision has failed on a cluster in another namespace. The operator copies the halt, but no name or text.',
     stage: 'whole',
     arrange: async (w) => {
-      await w.delivered();
-      const other = await w.neighbour('elsewhere');
-      await other.delivered();
+      await w.deliver();
+      const other = await w.createNeighbour('elsewhere');
+      await other.deliver();
       other.pauseFlux();
       await other.editPolicy(w.second);
-      await other.untilDesired();
+      await other.waitForDesiredHash();
       await w.s.flux.remediate(other.namespace, other.name);
-      await other.until('False', 'RolloutFailed');
+      await other.waitForCondition('False', 'RolloutFailed');
     },
     act: (w) => w.editPolicy(),
     writes: ['create ControllerRevision', 'patch ControllerRevision', 'status'],

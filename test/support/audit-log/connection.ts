@@ -1,7 +1,7 @@
 import { Agent, request, type RequestOptions } from 'node:https';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 
-export interface Answer {
+export interface Reply {
   status: number;
   text: string;
 }
@@ -30,7 +30,7 @@ export class Connection {
   }
 
   /** Sends a request, and returns any status. For an upgraded connection that is 101, once the server has closed it. */
-  async send(sent: Sent): Promise<Answer> {
+  async send(sent: Sent): Promise<Reply> {
     const { method, path, headers, body, hangsUp = false } = sent;
     const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) };
     const options: RequestOptions = {
@@ -63,7 +63,7 @@ export class Connection {
   }
 }
 
-function read(response: IncomingMessage, outgoing: ClientRequest, hangsUp: boolean): Promise<Answer> {
+function read(response: IncomingMessage, outgoing: ClientRequest, hangsUp: boolean): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     const done = (): void => {

@@ -1,4 +1,4 @@
-import { Connection, type Answer } from './connection.ts';
+import { Connection, type Reply } from './connection.ts';
 import { USERS } from './users.ts';
 
 /** One request of the day. */
@@ -18,7 +18,7 @@ export interface Call {
 /** The userAgent that names the step in an event. It also becomes the manager of the fields that the step sets. */
 const USER_AGENT = /^step-\d{3}$/;
 
-export function isOfStep(userAgent: unknown): userAgent is string {
+export function belongsToStep(userAgent: unknown): userAgent is string {
   return typeof userAgent === 'string' && USER_AGENT.test(userAgent);
 }
 
@@ -33,7 +33,7 @@ export class Day {
   }
 
   /** Sends the request as the next step, and returns any status. */
-  async step(title: string, call: Call): Promise<Answer> {
+  async step(title: string, call: Call): Promise<Reply> {
     const step = `step-${String(this.steps.size + 1).padStart(3, '0')}`;
     const { method = 'GET', path, body, token = USERS.alice.token, hangsUp = false } = call;
     const answer = await this.#connection.send({

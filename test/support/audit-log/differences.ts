@@ -2,21 +2,21 @@ import { isDeepStrictEqual } from 'node:util';
 import type { WrittenEvent } from './written.ts';
 
 /** Compares the simulated events with the written ones, and returns each difference as a line. */
-export function differences(simulated: readonly WrittenEvent[], written: readonly WrittenEvent[]): string[] {
-  const real = byKey(written);
-  const all = byKey(simulated);
+export function diffEvents(simulated: readonly WrittenEvent[], written: readonly WrittenEvent[]): string[] {
+  const real = indexByKey(written);
+  const all = indexByKey(simulated);
   return [
     ...[...real.keys()].filter((key) => !all.has(key)).map((key) => `only written: ${key}`),
     ...[...all].flatMap(([key, event]) => {
       const other = real.get(key);
-      return other === undefined ? [`only simulated: ${key}`] : ofEvent(key, event, other);
+      return other === undefined ? [`only simulated: ${key}`] : diffEvent(key, event, other);
     }),
   ];
 }
 
 const SIZES = ['bytes', 'requestBody', 'responseBody'] as const;
 
-function ofEvent(key: string, simulated: WrittenEvent, written: WrittenEvent): string[] {
+function diffEvent(key: string, simulated: WrittenEvent, written: WrittenEvent): string[] {
   const fields = new Set([...Object.keys(simulated.event), ...Object.keys(written.event)]);
   return [
     ...SIZES.filter((size) => simulated[size] !== written[size]).map(
@@ -24,15 +24,18 @@ function ofEvent(key: string, simulated: WrittenEvent, written: WrittenEvent): s
     ),
     ...[...fields]
       .filter((field) => !isDeepStrictEqual(simulated.event[field], written.event[field]))
-      .map((field) => `${key}: ${field}: ${shown(simulated.event[field])} / ${shown(written.event[field])}`),
+      .map(
+        (field) =>
+          `${key}: ${field}: ${formatValue(simulated.event[field])} / ${formatValue(written.event[field])}`,
+      ),
   ];
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   return (value === undefined ? 'absent' : JSON.stringify(value)).slice(0, 2000);
 }
 
-function byKey(events: readonly WrittenEvent[]): Map<string, WrittenEvent> {
+function indexByKey(events: readonly WrittenEvent[]): Map<string, WrittenEvent> {
   const map = new Map(events.map((event) => [event.key, event]));
   if (map.size !== events.length) throw new Error('two events have one step, verb, stage and URI');
   return map;

@@ -30,6 +30,6 @@ const DIFFERENT: readonly (readonly [why: string, what: RegExp, instead: string]
 ];
 
 /** Returns the line with all values replaced that do not depend on the policy. It is still a valid event. */
-export function masked(line: string): string {
+export function maskLine(line: string): string {
   return DIFFERENT.reduce((text, [, what, instead]) => text.replace(what, instead), line);
 }

@@ -112,25 +112,25 @@ export const SELECTORS: AuditPolicy = {
 };
 
 /** Returns the policies for which tests compare the simulator with a real API server. */
-export async function comparedPolicies(): Promise<[string, AuditPolicy][]> {
+export async function loadComparedPolicies(): Promise<[string, AuditPolicy][]> {
   return [
-    ['what GKE starts with', await example('gke-configure-helper.yaml')],
-    ['what the CIS benchmark asks for', await example('cis-benchmark-style.yaml')],
-    ['the preset baseline', preset('baseline')],
+    ['what GKE starts with', await loadExample('gke-configure-helper.yaml')],
+    ['what the CIS benchmark asks for', await loadExample('cis-benchmark-style.yaml')],
+    ['the preset baseline', buildPreset('baseline')],
     ['managed fields left out', MANAGED_FIELDS],
     ['stages left out', STAGES_LEFT_OUT],
     ['rules that look at everything', SELECTORS],
   ];
 }
 
-async function example(file: string): Promise<AuditPolicy> {
+async function loadExample(file: string): Promise<AuditPolicy> {
   const [manifest] = await readDocuments(join(REPO_ROOT, 'examples/policies', file));
   const { policy } = decodePolicyManifestSpec(manifest?.spec);
   if (policy === undefined) throw new Error(`examples/policies/${file} cannot be decoded`);
   return policy;
 }
 
-function preset(name: string): AuditPolicy {
+function buildPreset(name: string): AuditPolicy {
   const found = PRESETS.find((candidate) => candidate.name === name);
   if (found === undefined) throw new Error(`no preset ${name}`);
   return toAuditPolicy(found.build({ knownApis: KUBERNETES_APIS, groups: ['system:masters'] }));

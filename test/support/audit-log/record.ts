@@ -6,10 +6,10 @@ import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { renderPolicy } from '../../../src/policy/render/render.ts';
 import { apiFromKubeconfig } from '../api.ts';
 import { dig } from '../json.ts';
-import { Day, isOfStep } from './day.ts';
+import { Day, belongsToStep } from './day.ts';
 import { startKubelet } from './kubelet.ts';
 import { USERS } from './users.ts';
-import { work } from './work.ts';
+import { runWorkload } from './work.ts';
 import { prepareWorld } from './world.ts';
 
 /** The log of a kube-apiserver during the day's work. */
@@ -42,7 +42,7 @@ export async function recordDay(policy: AuditPolicy): Promise<RecordedDay> {
     const api = await apiFromKubeconfig(controlPlane.kubeconfig);
     const day = new Day(controlPlane.url, api.ca);
     const cleanUp = await prepareWorld(api, kubelet);
-    await work(day, api);
+    await runWorkload(day, api);
     day.close();
     api.close();
     await cleanUp();
@@ -51,7 +51,9 @@ export async function recordDay(policy: AuditPolicy): Promise<RecordedDay> {
     const log = await readFile(controlPlane.logs.audit, 'utf8');
     const said = await readFile(controlPlane.logs.apiserver, 'utf8');
     return {
-      lines: log.split('\n').filter((line) => line !== '' && isOfStep(dig(JSON.parse(line), 'userAgent'))),
+      lines: log
+        .split('\n')
+        .filter((line) => line !== '' && belongsToStep(dig(JSON.parse(line), 'userAgent'))),
       steps: day.steps,
       unwritten: said.split('\n').filter((line) => line.includes('Error in audit plugin')).length,
     };

@@ -19,9 +19,9 @@ export async function simulate(
 ): Promise<Simulation> {
   const folder = new TestFolder();
   try {
-    const args = ['simulate', '-f', folder.write('policy.yaml', text(policy)), '-o', 'json'];
+    const args = ['simulate', '-f', folder.write('policy.yaml', renderOrThrow(policy)), '-o', 'json'];
     if (recordedWith !== undefined)
-      args.push('--recorded-with', folder.write('recorder.yaml', text(recordedWith)));
+      args.push('--recorded-with', folder.write('recorder.yaml', renderOrThrow(recordedWith)));
     const log = lines.map((line) => `${line}\n`).join('');
     const { code, out, err } = await run([...args, folder.write('audit.log.gz', gzipSync(log))]);
     expect({ code, err }).toEqual({ code: 0, err: '' });
@@ -33,30 +33,30 @@ export async function simulate(
   }
 }
 
-function text(policy: AuditPolicy): string {
+function renderOrThrow(policy: AuditPolicy): string {
   const rendered = renderPolicy(policy);
   if (!rendered.ok) throw new Error(rendered.error);
   return rendered.yaml;
 }
 
 /** Returns the rules of a simulation's only policy, by their number. */
-export function rulesOf({ policies }: Simulation): Map<number, RuleResult> {
-  return new Map(policies[0]?.rules.map((rule) => [numberIn(rule), rule]));
+export function indexRules({ policies }: Simulation): Map<number, RuleResult> {
+  return new Map(policies[0]?.rules.map((rule) => [getRuleNumber(rule), rule]));
 }
 
 /** Returns the number of a rule. In JSON, it is null if no rule matches. */
-function numberIn({ rule }: { rule: number | null }): number {
+function getRuleNumber({ rule }: { rule: number | null }): number {
   return rule ?? 0;
 }
 
 /** Returns the volume that each rule writes, according to a simulation. */
-export function simulatedVolumes(simulation: Simulation): Volumes {
-  const rules = [...rulesOf(simulation)].filter(([, { written }]) => written.events > 0);
+export function sumSimulatedVolumes(simulation: Simulation): Volumes {
+  const rules = [...indexRules(simulation)].filter(([, { written }]) => written.events > 0);
   return Object.fromEntries(rules.map(([number, { written }]) => [number, written]));
 }
 
 /** Returns the volume that each rule has written, according to the events. */
-export function volumesOf(events: readonly WrittenEvent[]): Volumes {
+export function sumVolumes(events: readonly WrittenEvent[]): Volumes {
   const volumes: Volumes = {};
   for (const { decision, bytes } of events) {
     const volume = (volumes[decision.rule + 1] ??= { events: 0, bytes: 0 });

@@ -19,85 +19,88 @@ const TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
  * Does a day's work with all requests whose audit events are surprising. The requests are the same each time.
  * @param api waits as the administrator, and is not part of the steps
  */
-export async function work(day: Day, api: Api): Promise<void> {
+export async function runWorkload(day: Day, api: Api): Promise<void> {
   await defineWidgets(day);
   await writeConfigMaps(day);
   await readAndWatch(day);
   await patch(day);
   await runPods(day);
-  await scaleAndStatus(day);
+  await updateScaleAndStatus(day);
   await eventually(() => api.get(WIDGETS));
-  await workWithWidgets(day);
-  await keepLeases(day);
-  await askForTokensAndReviews(day);
+  await useWidgets(day);
+  await renewLeases(day);
+  await requestTokensAndReviews(day);
   await visitUrls(day);
-  await spellPathsOddly(day);
-  await failToGetIn(day);
-  await actForOthers(day);
-  await deleteThings(day);
+  await requestUnusualPaths(day);
+  await sendRejectedRequests(day);
+  await impersonateUsers(day);
+  await deleteObjects(day);
 }
 
 function configMap(name: string, more: object = {}): object {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, ...more }, data: { key: `of ${name}` } };
 }
 
-function created(path: string, body: object | string, more: Partial<Call> = {}): Call {
+function buildCreateCall(path: string, body: object | string, more: Partial<Call> = {}): Call {
   return { method: 'POST', path, body, ...more };
 }
 
 async function writeConfigMaps(day: Day): Promise<void> {
   const path = `${CORE}/configmaps`;
-  await day.step('create with a name in the body, which no rule sees', created(path, configMap('named')));
+  await day.step(
+    'create with a name in the body, which no rule sees',
+    buildCreateCall(path, configMap('named')),
+  );
   await day.step(
     'create with generateName',
-    created(path, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'generated-' } }),
+    buildCreateCall(path, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'generated-' } }),
   );
-  await day.step('create a second time: 409', created(path, configMap('named')));
-  await day.step('create with a bad name: 422', created(path, configMap('Not_A_Name')));
-  await day.step('create from broken JSON: 400', created(path, '{"metadata":'));
+  await day.step('create a second time: 409', buildCreateCall(path, configMap('named')));
+  await day.step('create with a bad name: 422', buildCreateCall(path, configMap('Not_A_Name')));
+  await day.step('create from broken JSON: 400', buildCreateCall(path, '{"metadata":'));
   await day.step('create from YAML', {
-    ...created(path, 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: of-yaml}\n'),
+    ...buildCreateCall(path, 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: of-yaml}\n'),
     contentType: 'application/yaml',
   });
   await day.step('create what is sent as an unknown type: 415', {
-    ...created(path, 'x'),
+    ...buildCreateCall(path, 'x'),
     contentType: 'text/plain',
   });
   await day.step(
     'create with characters beyond ASCII, and those that JSON of Go escapes',
-    created(path, {
+    buildCreateCall(path, {
       ...configMap('letters', { annotations: { 'example.com/a': 'Grüße & <b>мир</b> 你好 🎉 \u2028' } }),
       data: { letters: 'naïve 😀 "quoted" \\ \t <>&', control: '\u0001\u007f' },
     }),
   );
   await day.step(
     'create something long',
-    created(path, { ...configMap('long'), data: { a: 'x'.repeat(50_000) } }),
+    buildCreateCall(path, { ...configMap('long'), data: { a: 'x'.repeat(50_000) } }),
   );
-  await day.step('create what an admission policy notes', created(path, configMap('noted')));
+  await day.step('create what an admission policy notes', buildCreateCall(path, configMap('noted')));
   await day.step(
     'create what a webhook changes',
-    created(path, configMap('mutated', { labels: { [MUTATED_LABEL]: 'yes' } })),
+    buildCreateCall(path, configMap('mutated', { labels: { [MUTATED_LABEL]: 'yes' } })),
   );
   await day.step(
     'create with fields that nobody knows',
-    created(`${path}?fieldValidation=Warn`, {
+    buildCreateCall(`${path}?fieldValidation=Warn`, {
       ...configMap('unknown-field'),
       unknown: { field: 1 },
     }),
   );
   await day.step(
     'create with fields that nobody knows, strictly: 400',
-    created(`${path}?fieldValidation=Strict`, { ...configMap('strict'), unknown: 1 }),
+    buildCreateCall(`${path}?fieldValidation=Strict`, { ...configMap('strict'), unknown: 1 }),
   );
-  await day.step('create for show', created(`${path}?dryRun=All`, configMap('dry')));
+  await day.step('create for show', buildCreateCall(`${path}?dryRun=All`, configMap('dry')));
   await day.step(
     'create in a namespace that is not there: 404',
-    created('/api/v1/namespaces/nowhere/configmaps', configMap('a')),
+    buildCreateCall('/api/v1/namespaces/nowhere/configmaps', configMap('a')),
   );
   await day.step(
     'create a secret',
-    created(`${CORE}/secrets`, {
+    buildCreateCall(`${CORE}/secrets`, {
       apiVersion: 'v1',
       kind: 'Secret',
       metadata: { name: 'password' },
@@ -106,7 +109,7 @@ async function writeConfigMaps(day: Day): Promise<void> {
   );
   await day.step(
     'create a namespace',
-    created('/api/v1/namespaces', {
+    buildCreateCall('/api/v1/namespaces', {
       apiVersion: 'v1',
       kind: 'Namespace',
       metadata: { name: 'of-today' },
@@ -291,12 +294,12 @@ function websocket(protocol: string): Record<string, string> {
 
 async function runPods(day: Day): Promise<void> {
   const path = `${CORE}/pods`;
-  await day.step('create a pod', created(path, pod('web')));
-  await day.step('create another', created(path, pod('idle')));
-  await day.step('create one that is refused: 422', created(path, pod('none', { containers: [] })));
+  await day.step('create a pod', buildCreateCall(path, pod('web')));
+  await day.step('create another', buildCreateCall(path, pod('idle')));
+  await day.step('create one that is refused: 422', buildCreateCall(path, pod('none', { containers: [] })));
   await day.step(
     'bind it to a node',
-    created(`${path}/web/binding`, {
+    buildCreateCall(`${path}/web/binding`, {
       apiVersion: 'v1',
       kind: 'Binding',
       metadata: { name: 'web' },
@@ -305,7 +308,7 @@ async function runPods(day: Day): Promise<void> {
   );
   await day.step(
     'bind it again: 409',
-    created(`${path}/web/binding`, {
+    buildCreateCall(`${path}/web/binding`, {
       apiVersion: 'v1',
       kind: 'Binding',
       metadata: { name: 'web' },
@@ -351,12 +354,15 @@ async function runPods(day: Day): Promise<void> {
   await day.step('proxy to a node, which is refused on loopback: 400', {
     path: `/api/v1/nodes/${NODE}/proxy/healthz?a=<b>`,
   });
-  await day.step('proxy to a node, writing', created(`/api/v1/nodes/${NODE}/proxy/run/x`, { a: 'b' }));
+  await day.step(
+    'proxy to a node, writing',
+    buildCreateCall(`/api/v1/nodes/${NODE}/proxy/run/x`, { a: 'b' }),
+  );
   await day.step('proxy to a pod, refused as well: 400', { path: `${path}/web:1/proxy/` });
   await day.step('proxy to a service that is not there', { path: `${CORE}/services/missing/proxy/x` });
   await day.step(
     'evict',
-    created(`${path}/idle/eviction`, {
+    buildCreateCall(`${path}/idle/eviction`, {
       apiVersion: 'policy/v1',
       kind: 'Eviction',
       metadata: { name: 'idle' },
@@ -374,7 +380,7 @@ async function runPods(day: Day): Promise<void> {
   });
 }
 
-async function scaleAndStatus(day: Day): Promise<void> {
+async function updateScaleAndStatus(day: Day): Promise<void> {
   const deployment = {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -389,7 +395,7 @@ async function scaleAndStatus(day: Day): Promise<void> {
     },
   };
   const path = `${APPS}/deployments`;
-  await day.step('create a deployment', created(path, deployment));
+  await day.step('create a deployment', buildCreateCall(path, deployment));
   const scale = await day.step('read its scale', { path: `${path}/web/scale` });
   await day.step('scale it', {
     method: 'PUT',
@@ -419,7 +425,7 @@ async function scaleAndStatus(day: Day): Promise<void> {
   });
   await day.step(
     'create a service',
-    created(`${CORE}/services`, {
+    buildCreateCall(`${CORE}/services`, {
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name: 'web' },
@@ -429,7 +435,7 @@ async function scaleAndStatus(day: Day): Promise<void> {
   await day.step('proxy to a service without endpoints: 404', { path: `${CORE}/services/web/proxy/x` });
   await day.step(
     'create an event',
-    created(`${CORE}/events`, {
+    buildCreateCall(`${CORE}/events`, {
       apiVersion: 'v1',
       kind: 'Event',
       metadata: { name: 'happened' },
@@ -441,7 +447,7 @@ async function scaleAndStatus(day: Day): Promise<void> {
   );
   await day.step(
     'create a lease',
-    created('/apis/coordination.k8s.io/v1/namespaces/kube-system/leases', {
+    buildCreateCall('/apis/coordination.k8s.io/v1/namespaces/kube-system/leases', {
       apiVersion: 'coordination.k8s.io/v1',
       kind: 'Lease',
       metadata: { name: 'leader' },
@@ -453,7 +459,7 @@ async function scaleAndStatus(day: Day): Promise<void> {
 async function defineWidgets(day: Day): Promise<void> {
   await day.step(
     'define a resource',
-    created('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+    buildCreateCall('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
       apiVersion: 'apiextensions.k8s.io/v1',
       kind: 'CustomResourceDefinition',
       metadata: { name: 'widgets.example.com' },
@@ -486,7 +492,7 @@ async function defineWidgets(day: Day): Promise<void> {
   );
 }
 
-async function workWithWidgets(day: Day): Promise<void> {
+async function useWidgets(day: Day): Promise<void> {
   const path = WIDGETS;
   const widget = (name: string, more: object = {}): object => ({
     apiVersion: 'example.com/v1',
@@ -495,7 +501,7 @@ async function workWithWidgets(day: Day): Promise<void> {
     spec: { replicas: 1, text: '<&> ü' },
     ...more,
   });
-  await day.step('create a custom resource', created(path, widget('first')));
+  await day.step('create a custom resource', buildCreateCall(path, widget('first')));
   await day.step('list custom resources', { path });
   await day.step('list them as a table with whole objects', {
     path: `${path}?includeObject=Object`,
@@ -541,14 +547,14 @@ const LEASES = 24;
  * Sends many similar requests as two users in turn. If the log lacks the bodies of one user, the simulator can estimate
  * them from the other's.
  */
-async function keepLeases(day: Day): Promise<void> {
+async function renewLeases(day: Day): Promise<void> {
   const path = `/apis/coordination.k8s.io/v1/namespaces/${NAMESPACE}/leases`;
   for (let index = 0; index < LEASES; index++) {
     const name = `lease-${String(index).padStart(2, '0')}`;
     const { token } = index % 2 === 0 ? USERS.alice : USERS.carol;
     const holderIdentity = `holder-${'x'.repeat((index * 17) % 61)}`;
     const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name } };
-    await day.step('take a lease', created(path, { ...lease, spec: { holderIdentity } }, { token }));
+    await day.step('take a lease', buildCreateCall(path, { ...lease, spec: { holderIdentity } }, { token }));
     await day.step('renew it', {
       method: 'PATCH',
       path: `${path}/${name}`,
@@ -560,10 +566,10 @@ async function keepLeases(day: Day): Promise<void> {
   }
 }
 
-async function askForTokensAndReviews(day: Day): Promise<void> {
+async function requestTokensAndReviews(day: Day): Promise<void> {
   await day.step(
     'create a service account',
-    created(`${CORE}/serviceaccounts`, {
+    buildCreateCall(`${CORE}/serviceaccounts`, {
       apiVersion: 'v1',
       kind: 'ServiceAccount',
       metadata: { name: 'robot' },
@@ -571,7 +577,7 @@ async function askForTokensAndReviews(day: Day): Promise<void> {
   );
   const answer = await day.step(
     'ask for its token',
-    created(`${CORE}/serviceaccounts/robot/token`, {
+    buildCreateCall(`${CORE}/serviceaccounts/robot/token`, {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenRequest',
       spec: { expirationSeconds: 3600 },
@@ -581,7 +587,7 @@ async function askForTokensAndReviews(day: Day): Promise<void> {
   await day.step('work with that token: 403', { path: `${CORE}/configmaps`, token });
   await day.step(
     'look at oneself with it',
-    created(
+    buildCreateCall(
       '/apis/authentication.k8s.io/v1/selfsubjectreviews',
       {
         apiVersion: 'authentication.k8s.io/v1',
@@ -592,7 +598,7 @@ async function askForTokensAndReviews(day: Day): Promise<void> {
   );
   await day.step(
     'review a token',
-    created('/apis/authentication.k8s.io/v1/tokenreviews', {
+    buildCreateCall('/apis/authentication.k8s.io/v1/tokenreviews', {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenReview',
       spec: { token: USERS.bob.token },
@@ -600,7 +606,7 @@ async function askForTokensAndReviews(day: Day): Promise<void> {
   );
   await day.step(
     'may one?',
-    created('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
+    buildCreateCall('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'SelfSubjectAccessReview',
       spec: { resourceAttributes: { verb: 'get', resource: 'secrets', namespace: NAMESPACE } },
@@ -608,7 +614,7 @@ async function askForTokensAndReviews(day: Day): Promise<void> {
   );
   await day.step(
     'may bob?',
-    created('/apis/authorization.k8s.io/v1/subjectaccessreviews', {
+    buildCreateCall('/apis/authorization.k8s.io/v1/subjectaccessreviews', {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'SubjectAccessReview',
       spec: { user: 'bob', resourceAttributes: { verb: 'get', resource: 'secrets', namespace: NAMESPACE } },
@@ -616,7 +622,7 @@ async function askForTokensAndReviews(day: Day): Promise<void> {
   );
   await day.step(
     'may bob in this namespace?',
-    created(`/apis/authorization.k8s.io/v1/namespaces/${NAMESPACE}/localsubjectaccessreviews`, {
+    buildCreateCall(`/apis/authorization.k8s.io/v1/namespaces/${NAMESPACE}/localsubjectaccessreviews`, {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'LocalSubjectAccessReview',
       metadata: { namespace: NAMESPACE },
@@ -666,7 +672,7 @@ async function visitUrls(day: Day): Promise<void> {
   await day.step('a group that is not there', { path: '/apis/unicorns.example.com/v1/unicorns' });
 }
 
-async function spellPathsOddly(day: Day): Promise<void> {
+async function requestUnusualPaths(day: Day): Promise<void> {
   const paths = [
     `${CORE}/configmaps/%6eamed`,
     `${CORE}/configmaps/na%2Fmed`,
@@ -693,11 +699,11 @@ async function spellPathsOddly(day: Day): Promise<void> {
   for (const path of paths) await day.step(`GET ${path}`, { path, hangsUp: path.includes('/watch/') });
 }
 
-async function failToGetIn(day: Day): Promise<void> {
+async function sendRejectedRequests(day: Day): Promise<void> {
   await day.step('an unknown token: 401', { path: `${CORE}/configmaps`, token: UNKNOWN_TOKEN });
   await day.step(
     'an unknown token on a write: 401',
-    created(`${CORE}/secrets`, configMap('x'), { token: UNKNOWN_TOKEN }),
+    buildCreateCall(`${CORE}/secrets`, configMap('x'), { token: UNKNOWN_TOKEN }),
   );
   await day.step('an unknown token on a watch: 401', {
     path: `${CORE}/configmaps?watch=1`,
@@ -709,7 +715,10 @@ async function failToGetIn(day: Day): Promise<void> {
   });
   await day.step('the same for a URL', { path: '/version?timeout=soon' });
   await day.step('bob lists: 403', { path: `${CORE}/secrets`, token: USERS.bob.token });
-  await day.step('bob creates: 403', created(`${CORE}/secrets`, configMap('x'), { token: USERS.bob.token }));
+  await day.step(
+    'bob creates: 403',
+    buildCreateCall(`${CORE}/secrets`, configMap('x'), { token: USERS.bob.token }),
+  );
   await day.step('bob patches: 403', {
     method: 'PATCH',
     path: `${CORE}/secrets/password`,
@@ -727,10 +736,13 @@ async function failToGetIn(day: Day): Promise<void> {
   await day.step('bob asks for the version', { path: '/version', token: USERS.bob.token });
   await day.step('nobody lists: 403', { path: `${CORE}/configmaps`, token: null });
   await day.step('nobody asks for health', { path: '/healthz', token: null });
-  await day.step('nobody creates: 403', created(`${CORE}/configmaps`, configMap('x'), { token: null }));
+  await day.step(
+    'nobody creates: 403',
+    buildCreateCall(`${CORE}/configmaps`, configMap('x'), { token: null }),
+  );
 }
 
-async function actForOthers(day: Day): Promise<void> {
+async function impersonateUsers(day: Day): Promise<void> {
   const as = (user: string, ...groups: string[]): Record<string, string> => ({
     'impersonate-user': user,
     ...(groups.length === 0 ? {} : { 'impersonate-group': groups.join(',') }),
@@ -750,7 +762,7 @@ async function actForOthers(day: Day): Promise<void> {
     token: USERS.bob.token,
   });
   await day.step('create for another', {
-    ...created(`${CORE}/configmaps`, configMap('for-another')),
+    ...buildCreateCall(`${CORE}/configmaps`, configMap('for-another')),
     headers: as('dave', 'developers'),
   });
   await day.step('visit a URL for another', { path: '/metrics', headers: as('dave', 'developers') });
@@ -764,11 +776,13 @@ async function actForOthers(day: Day): Promise<void> {
   });
   await day.step(
     'carol works elsewhere',
-    created('/api/v1/namespaces/other/configmaps', configMap('elsewhere'), { token: USERS.carol.token }),
+    buildCreateCall('/api/v1/namespaces/other/configmaps', configMap('elsewhere'), {
+      token: USERS.carol.token,
+    }),
   );
   await day.step(
     'carol gives permissions',
-    created(
+    buildCreateCall(
       `/apis/rbac.authorization.k8s.io/v1/namespaces/other/roles`,
       {
         metadata: { name: 'reader' },
@@ -779,7 +793,7 @@ async function actForOthers(day: Day): Promise<void> {
   );
 }
 
-async function deleteThings(day: Day): Promise<void> {
+async function deleteObjects(day: Day): Promise<void> {
   const path = `${CORE}/configmaps`;
   await day.step('delete', { method: 'DELETE', path: `${path}/letters` });
   await day.step('delete what is gone: 404', { method: 'DELETE', path: `${path}/letters` });

@@ -31,10 +31,11 @@ export async function prepareWorld(api: Api, kubelet: KubeletStandIn): Promise<(
   await addNode(api, kubelet.port);
   const admission = '/apis/admissionregistration.k8s.io/v1';
   await api.create(`${admission}/mutatingwebhookconfigurations`, webhook.configuration);
-  for (const [collection, body] of auditedPolicy()) await api.create(`${admission}/${collection}`, body);
+  for (const [collection, body] of buildAuditingPolicy())
+    await api.create(`${admission}/${collection}`, body);
   const alice = createApi(api.server, api.ca, USERS.alice.token);
   try {
-    await untilInForce(alice);
+    await waitForAdmission(alice);
   } finally {
     alice.close();
   }
@@ -50,7 +51,7 @@ async function addNode(api: Api, port: number): Promise<void> {
 }
 
 /** Returns an admission policy that refuses nothing, and only adds an annotation to the event. */
-function auditedPolicy(): [string, Body][] {
+function buildAuditingPolicy(): [string, Body][] {
   const metadata = { name: 'noted' };
   return [
     [
@@ -77,7 +78,7 @@ function auditedPolicy(): [string, Body][] {
 }
 
 /** Waits until the API server applies the new permissions and admission policies, which takes a moment. */
-async function untilInForce(alice: Api): Promise<void> {
+async function waitForAdmission(alice: Api): Promise<void> {
   await eventually(async () => {
     const { status, body, headers } = await alice.raw('POST', configMaps(NAMESPACE), {
       body: { metadata: { name: 'noted-probe', labels: { [MUTATED_LABEL]: 'yes' } } },

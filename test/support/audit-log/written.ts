@@ -24,14 +24,14 @@ export interface WrittenEvent {
 }
 
 /** Returns the events in the masked lines of a log. */
-export function writtenIn(lines: readonly string[], policy: AuditPolicy): WrittenEvent[] {
+export function readWrittenEvents(lines: readonly string[], policy: AuditPolicy): WrittenEvent[] {
   const decide = compilePolicy(policy);
   return lines.map((line) => {
     const { event, recorded } = read(line);
     const { request, requestBody, responseBody, bytes } = recorded;
     const decision = decide(request);
     const level = asString(event.level, 'level');
-    return { key: keyOf(event), request, decision, level, bytes, requestBody, responseBody, event };
+    return { key: buildEventKey(event), request, decision, level, bytes, requestBody, responseBody, event };
   });
 }
 
@@ -39,7 +39,7 @@ export function writtenIn(lines: readonly string[], policy: AuditPolicy): Writte
  * Returns the events that the policy writes according to the simulator, from the masked lines of a complete log. The
  * simulator returns only levels and sizes, so this function builds the event itself from them.
  */
-export function simulatedFrom(lines: readonly string[], policy: AuditPolicy): WrittenEvent[] {
+export function simulateEvents(lines: readonly string[], policy: AuditPolicy): WrittenEvent[] {
   const decide = compilePolicy(policy);
   return lines.flatMap((line) => {
     const { event, recorded } = read(line);
@@ -57,12 +57,14 @@ export function simulatedFrom(lines: readonly string[], policy: AuditPolicy): Wr
     }
     if (level === 'Metadata') simulated.annotations = withoutPatches(event.annotations);
     const whole = JSON.parse(JSON.stringify(simulated)) as Record<string, unknown>;
-    return [{ key: keyOf(event), request, decision, level, bytes, requestBody, responseBody, event: whole }];
+    return [
+      { key: buildEventKey(event), request, decision, level, bytes, requestBody, responseBody, event: whole },
+    ];
   });
 }
 
 /** Returns the lines of a log that `filter` outputs. */
-export function filtered(lines: readonly string[], policy: AuditPolicy): string[] {
+export function filterLines(lines: readonly string[], policy: AuditPolicy): string[] {
   const decide = compilePolicy(policy);
   return lines.flatMap((line) => {
     const found = readEventLine(line);
@@ -79,7 +81,7 @@ function read(line: string): { event: Record<string, unknown>; recorded: Recorde
   return { event: without(event, 'auditID', 'requestReceivedTimestamp'), recorded };
 }
 
-function keyOf({ userAgent, verb, stage, requestURI }: Record<string, unknown>): string {
+function buildEventKey({ userAgent, verb, stage, requestURI }: Record<string, unknown>): string {
   return [userAgent, verb, stage, requestURI].join(' ');
 }
 
@@ -91,15 +93,19 @@ function withoutManagedFields(body: unknown): unknown {
   if (!isRecord(body)) return body;
   const { items, rows } = body;
   return {
-    ...asRecord(bare(body), 'body'),
-    ...(Array.isArray(items) ? { items: items.map(bare) } : {}),
+    ...asRecord(stripObject(body), 'body'),
+    ...(Array.isArray(items) ? { items: items.map(stripObject) } : {}),
     ...(body.kind === 'Table' && Array.isArray(rows)
-      ? { rows: rows.map((row: unknown) => (isRecord(row) ? { ...row, object: bare(row.object) } : row)) }
+      ? {
+          rows: rows.map((row: unknown) =>
+            isRecord(row) ? { ...row, object: stripObject(row.object) } : row,
+          ),
+        }
       : {}),
   };
 }
 
-function bare(object: unknown): unknown {
+function stripObject(object: unknown): unknown {
   if (!isRecord(object) || !isRecord(object.metadata)) return object;
   return { ...object, metadata: without(object.metadata, 'managedFields') };
 }

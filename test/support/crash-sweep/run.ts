@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import type { Api, KubeObject } from '../api.ts';
-import { endState, type EndState } from '../end-state.ts';
+import { readEndState, type EndState } from '../end-state.ts';
 import { eventually } from '../eventually.ts';
 import type { FaultProxy } from '../fault-proxy/index.ts';
 import { fleet } from '../fleet.ts';
-import { fluxStandIn } from '../flux-stand-in.ts';
+import { createFluxStandIn } from '../flux-stand-in.ts';
 import { dig } from '../json.ts';
 import { coreEvents } from '../kinds.ts';
 import { createNamespace } from '../namespace.ts';
 import { OperatorProcess, type BuiltProgram } from '../operator-process.ts';
 import { Providers } from '../providers.ts';
-import { untilQuiet } from '../quiet.ts';
-import { shapeOf, type CrashScenario, type World } from './scenarios.ts';
+import { waitUntilQuiet } from '../quiet.ts';
+import { getShape, type CrashScenario, type World } from './scenarios.ts';
 
 /** The place for a run: an API server, and a proxy to it that no other run uses at the same time. */
 export interface Lab {
@@ -60,13 +60,13 @@ export async function run(
   const names = Array.from({ length: clusters }, (_, index) => `c${index}`);
   const world: World = { api, fleet: fleet(api, namespace), clusters: names };
   const start = () => new OperatorProcess(program, proxy.kubeconfig, namespace, scenario.args);
-  const quiet = () => untilQuiet(api, QUIET_MS, () => proxy.writes.length);
-  const providers = new Providers(api, namespace, shapeOf);
+  const waitUntilIdle = () => waitUntilQuiet(api, QUIET_MS, () => proxy.writes.length);
+  const providers = new Providers(api, namespace, getShape);
   const skip = (release: KubeObject): boolean => {
-    if (scenario.hasControlPlanes) providers.note(release);
+    if (scenario.hasControlPlanes) providers.record(release);
     return scenario.hasControlPlanes === true;
   };
-  const flux = fluxStandIn(api).run({ namespace, intervalMs: 100, skip });
+  const flux = createFluxStandIn(api).run({ namespace, intervalMs: 100, skip });
   let operator = start();
   const killedAfter: string[] = [];
   let writes = 0;
@@ -75,7 +75,7 @@ export async function run(
   try {
     await eventually(() => isReady(operator), { timeoutMs: END_WITHIN_MS });
     await scenario.arrange(world);
-    await quiet();
+    await waitUntilIdle();
     proxy.onWriteAnswered = async ({ kind, name, method, subresource, path }) => {
       // These writes have queues of their own, so their number and their place vary from run to run.
       if (kind === 'events' || kind === 'clusterauditpolicies') return undefined;
@@ -98,20 +98,20 @@ export async function run(
       isReady(operator);
       if (scenario.whileDown) assert.equal(killedAfter.length, kills.length);
       if (expected === undefined) return scenario.isDone(world);
-      assert.deepEqual(await endState(api, namespace), expected);
+      assert.deepEqual(await readEndState(api, namespace), expected);
     };
     // The last write can cause both the expected end state and the kill. Then the next process must keep that state,
     // too.
     for (let looked: OperatorProcess | undefined; looked !== operator;) {
       looked = operator;
       await eventually(isOver, { timeoutMs: END_WITHIN_MS, intervalMs: 150 });
-      await quiet();
+      await waitUntilIdle();
       // After a kill during the wait, the next process has not started yet.
       await restarted;
     }
     await isOver();
-    const state = await endState(api, namespace);
-    const warnings = await warningsIn(api, namespace);
+    const state = await readEndState(api, namespace);
+    const warnings = await listWarnings(api, namespace);
     return { state, writes, killedAfter, warnings };
   } catch (error) {
     const story = `${scenario.name}, ${clusters} clusters, killed after ${killedAfter.join(', then ') || 'nothing'}`;
@@ -130,7 +130,7 @@ function isReady(operator: OperatorProcess): void {
   assert.ok(operator.log().some(({ msg }) => msg === 'ready'));
 }
 
-async function warningsIn(api: Api, namespace: string): Promise<string[]> {
+async function listWarnings(api: Api, namespace: string): Promise<string[]> {
   const all = await api.list(coreEvents(namespace), { fieldSelector: 'type=Warning' });
   return all.map((event) => `${String(event.reason)} of ${String(dig(event, 'involvedObject', 'name'))}`);
 }

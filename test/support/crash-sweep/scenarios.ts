@@ -44,16 +44,16 @@ export const SCENARIOS: readonly CrashScenario[] = [
   {
     name: 'create',
     args: [],
-    arrange: (world) => each(world, (cluster) => world.fleet.createRelease(cluster, VALUES)),
+    arrange: (world) => forEachCluster(world, (cluster) => world.fleet.createRelease(cluster, VALUES)),
     act: createAll,
-    isDone: (world) => allHave(world, METADATA_HASH),
+    isDone: (world) => assertAllHaveHash(world, METADATA_HASH),
   },
   {
     name: 'edit',
     args: [],
     arrange: deliver,
     act: ({ fleet }) => fleet.editPolicy('p', REQUEST_RULES),
-    isDone: (world) => allHave(world, REQUEST_HASH),
+    isDone: (world) => assertAllHaveHash(world, REQUEST_HASH),
   },
   {
     name: 'reference',
@@ -62,36 +62,36 @@ export const SCENARIOS: readonly CrashScenario[] = [
       await world.fleet.createPolicy('q', REQUEST_RULES);
       await deliver(world);
     },
-    act: (world) => each(world, (cluster) => world.fleet.setReference(cluster, 'q')),
-    isDone: (world) => allHave(world, REQUEST_HASH),
+    act: (world) => forEachCluster(world, (cluster) => world.fleet.setReference(cluster, 'q')),
+    isDone: (world) => assertAllHaveHash(world, REQUEST_HASH),
   },
   {
     name: 'clear',
     args: ['--configmap-retention', '300ms'],
     arrange: deliver,
     act: clear,
-    isDone: allAreCleared,
+    isDone: assertAllCleared,
   },
   {
     name: 'takeover',
     args: [],
-    arrange: leaveAsKcmDid,
-    act: nameAll,
-    isDone: (world) => allHave(world, METADATA_HASH),
+    arrange: createKcmLeftovers,
+    act: referencePolicy,
+    isDone: (world) => assertAllHaveHash(world, METADATA_HASH),
   },
   {
     name: 'takeover-edit',
     args: [],
-    arrange: takenOver,
+    arrange: adoptAll,
     act: ({ fleet }) => fleet.editPolicy('p', REQUEST_RULES),
-    isDone: (world) => allHave(world, REQUEST_HASH),
+    isDone: (world) => assertAllHaveHash(world, REQUEST_HASH),
   },
   {
     name: 'takeover-clear',
     args: ['--configmap-retention', '300ms'],
-    arrange: takenOver,
+    arrange: adoptAll,
     act: clear,
-    isDone: allAreCleared,
+    isDone: assertAllCleared,
   },
 ];
 
@@ -103,7 +103,7 @@ export const WITH_CONTROL_PLANES: readonly CrashScenario[] = [
     hasControlPlanes: true,
     arrange: deliverToControlPlanes,
     act: ({ fleet }) => fleet.editPolicy('p', REQUEST_RULES),
-    isDone: (world) => allHave(world, REQUEST_HASH),
+    isDone: (world) => assertAllHaveHash(world, REQUEST_HASH),
   },
   {
     name: 'clear-proven',
@@ -111,7 +111,7 @@ export const WITH_CONTROL_PLANES: readonly CrashScenario[] = [
     hasControlPlanes: true,
     arrange: deliverToControlPlanes,
     act: clear,
-    isDone: allAreCleared,
+    isDone: assertAllCleared,
   },
 ];
 
@@ -120,10 +120,10 @@ export const EDITED_WHILE_DOWN: readonly CrashScenario[] = [
   {
     name: 'create-edited',
     args: [],
-    arrange: (world) => each(world, (cluster) => world.fleet.createRelease(cluster, VALUES)),
+    arrange: (world) => forEachCluster(world, (cluster) => world.fleet.createRelease(cluster, VALUES)),
     act: createAll,
     whileDown: ({ fleet }) => fleet.editPolicy('p', REQUEST_RULES),
-    isDone: (world) => allHave(world, REQUEST_HASH),
+    isDone: (world) => assertAllHaveHash(world, REQUEST_HASH),
   },
   {
     name: 'edit-taken-back',
@@ -131,7 +131,7 @@ export const EDITED_WHILE_DOWN: readonly CrashScenario[] = [
     arrange: deliver,
     act: ({ fleet }) => fleet.editPolicy('p', REQUEST_RULES),
     whileDown: ({ fleet }) => fleet.editPolicy('p', METADATA_RULES),
-    isDone: (world) => allHave(world, METADATA_HASH),
+    isDone: (world) => assertAllHaveHash(world, METADATA_HASH),
   },
   {
     name: 'edit-made-bad',
@@ -139,7 +139,7 @@ export const EDITED_WHILE_DOWN: readonly CrashScenario[] = [
     arrange: deliver,
     act: ({ fleet }) => fleet.editPolicy('p', REQUEST_RULES),
     whileDown: ({ fleet }) => fleet.editPolicy('p', [{ level: 'None', user: ['x'] }]),
-    isDone: keepLastGood,
+    isDone: assertLastGoodKept,
   },
   {
     name: 'edit-cleared',
@@ -147,7 +147,7 @@ export const EDITED_WHILE_DOWN: readonly CrashScenario[] = [
     arrange: deliver,
     act: ({ fleet }) => fleet.editPolicy('p', REQUEST_RULES),
     whileDown: clear,
-    isDone: allAreCleared,
+    isDone: assertAllCleared,
   },
 ];
 
@@ -155,7 +155,7 @@ export const EDITED_WHILE_DOWN: readonly CrashScenario[] = [
  * Returns the scenario with that name.
  * @throws RangeError when there is none
  */
-export function scenarioNamed(name: string): CrashScenario {
+export function findScenario(name: string): CrashScenario {
   const found = [...SCENARIOS, ...WITH_CONTROL_PLANES, ...EDITED_WHILE_DOWN].find(
     (scenario) => scenario.name === name,
   );
@@ -163,27 +163,30 @@ export function scenarioNamed(name: string): CrashScenario {
   return found;
 }
 
-async function each({ clusters }: World, what: (cluster: string) => Promise<unknown>): Promise<void> {
+async function forEachCluster(
+  { clusters }: World,
+  what: (cluster: string) => Promise<unknown>,
+): Promise<void> {
   await Promise.all(clusters.map(what));
 }
 
 async function createAll(world: World): Promise<void> {
   await world.fleet.createPolicy('p', METADATA_RULES);
-  await nameAll(world);
+  await referencePolicy(world);
 }
 
 async function deliver(world: World): Promise<void> {
   const { fleet } = world;
   await fleet.createPolicy('p', METADATA_RULES);
-  await each(world, async (cluster) => {
+  await forEachCluster(world, async (cluster) => {
     await fleet.createRelease(cluster, VALUES);
     await fleet.createDeployment(cluster, { auditPolicy: 'p' });
   });
-  await done(() => allHave(world, METADATA_HASH));
+  await waitUntil(() => assertAllHaveHash(world, METADATA_HASH));
 }
 
 /** Returns the kind and size of a cluster's control plane. */
-export function shapeOf(cluster: string): Shape {
+export function getShape(cluster: string): Shape {
   const kinds = [
     'K0sControlPlane',
     'K0smotronControlPlane',
@@ -195,15 +198,15 @@ export function shapeOf(cluster: string): Shape {
 
 async function deliverToControlPlanes(world: World): Promise<void> {
   const planes = new ControlPlanes(world.api, world.fleet.namespace);
-  await each(world, (cluster) => planes.create(cluster, shapeOf(cluster).kind));
+  await forEachCluster(world, (cluster) => planes.create(cluster, getShape(cluster).kind));
   await deliver(world);
 }
 
 /** Creates the state that KCM leaves: a ConfigMap without a label, values that name it, and a completed rollout. */
-async function leaveAsKcmDid(world: World): Promise<void> {
+async function createKcmLeftovers(world: World): Promise<void> {
   const { api, fleet } = world;
   await fleet.createPolicy('p', METADATA_RULES);
-  await each(world, async (cluster) => {
+  await forEachCluster(world, async (cluster) => {
     const name = `${cluster}-audit-policy`;
     await api.create(configMaps(fleet.namespace), {
       apiVersion: 'v1',
@@ -214,29 +217,29 @@ async function leaveAsKcmDid(world: World): Promise<void> {
     const policyRef = { name, key: 'policy', hash: METADATA_HASH };
     await fleet.createRelease(cluster, { ...VALUES, audit: { ...VALUES.audit, policyRef } });
   });
-  await done(() => each(world, (cluster) => isSettled(fleet, cluster)));
+  await waitUntil(() => forEachCluster(world, (cluster) => isSettled(fleet, cluster)));
 }
 
-function nameAll(world: World): Promise<void> {
-  return each(world, (cluster) => world.fleet.createDeployment(cluster, { auditPolicy: 'p' }));
+function referencePolicy(world: World): Promise<void> {
+  return forEachCluster(world, (cluster) => world.fleet.createDeployment(cluster, { auditPolicy: 'p' }));
 }
 
-async function takenOver(world: World): Promise<void> {
-  await leaveAsKcmDid(world);
-  await nameAll(world);
-  await done(() => allHave(world, METADATA_HASH));
+async function adoptAll(world: World): Promise<void> {
+  await createKcmLeftovers(world);
+  await referencePolicy(world);
+  await waitUntil(() => assertAllHaveHash(world, METADATA_HASH));
 }
 
 function clear(world: World): Promise<void> {
-  return each(world, (cluster) => world.fleet.setReference(cluster, null));
+  return forEachCluster(world, (cluster) => world.fleet.setReference(cluster, null));
 }
 
 /** Checks that every cluster has this policy and reports it, and that Flux has rolled it out. */
-async function allHave(world: World, hash: string): Promise<void> {
+async function assertAllHaveHash(world: World, hash: string): Promise<void> {
   const { fleet } = world;
-  await each(world, async (cluster) => {
-    assert.equal(await wholeHash(world, cluster), hash);
-    const [condition] = await conditions(fleet, cluster);
+  await forEachCluster(world, async (cluster) => {
+    assert.equal(await readConsistentHash(world, cluster), hash);
+    const [condition] = await readConditions(fleet, cluster);
     assert.equal(dig(condition, 'reason'), 'Succeeded');
     assert.match(String(dig(condition, 'message')), new RegExp(hash));
   });
@@ -246,16 +249,16 @@ async function allHave(world: World, hash: string): Promise<void> {
  * Checks that the policy is refused, and that every cluster has the complete revision that its values name, whether old
  * or new.
  */
-async function keepLastGood(world: World): Promise<void> {
-  await each(world, async (cluster) => {
-    const [condition] = await conditions(world.fleet, cluster);
+async function assertLastGoodKept(world: World): Promise<void> {
+  await forEachCluster(world, async (cluster) => {
+    const [condition] = await readConditions(world.fleet, cluster);
     assert.equal(dig(condition, 'reason'), 'PolicyRefused');
-    assert.ok([METADATA_HASH, REQUEST_HASH].includes(await wholeHash(world, cluster)));
+    assert.ok([METADATA_HASH, REQUEST_HASH].includes(await readConsistentHash(world, cluster)));
   });
 }
 
 /** Returns the hash that the values of a settled release name. Checks that the ConfigMap has that content. */
-async function wholeHash({ api, fleet }: World, cluster: string): Promise<string> {
+async function readConsistentHash({ api, fleet }: World, cluster: string): Promise<string> {
   const hash = dig(await isSettled(fleet, cluster), 'spec', 'values', 'audit', 'policyRef', 'hash');
   const configMap = await api.get(configMaps(fleet.namespace, `${cluster}-audit-policy`));
   const content = configMap.data?.policy ?? '';
@@ -264,12 +267,12 @@ async function wholeHash({ api, fleet }: World, cluster: string): Promise<string
   return sha256.slice(0, 8);
 }
 
-async function allAreCleared(world: World): Promise<void> {
+async function assertAllCleared(world: World): Promise<void> {
   const { api, fleet } = world;
-  await each(world, async (cluster) => {
+  await forEachCluster(world, async (cluster) => {
     const release = await isSettled(fleet, cluster);
     assert.deepEqual(dig(release, 'spec', 'values'), VALUES);
-    assert.deepEqual(await conditions(fleet, cluster), []);
+    assert.deepEqual(await readConditions(fleet, cluster), []);
     assert.equal(await api.find(configMaps(fleet.namespace, `${cluster}-audit-policy`)), undefined);
   });
 }
@@ -280,10 +283,10 @@ async function isSettled(fleet: Fleet, cluster: string) {
   return release;
 }
 
-async function conditions(fleet: Fleet, cluster: string): Promise<unknown[]> {
+async function readConditions(fleet: Fleet, cluster: string): Promise<unknown[]> {
   return asArray(dig(await fleet.deployment(cluster), 'status', 'conditions') ?? [], 'conditions');
 }
 
-function done(check: () => Promise<void>): Promise<void> {
+function waitUntil(check: () => Promise<void>): Promise<void> {
   return eventually(check, { intervalMs: 100 });
 }

@@ -38,7 +38,7 @@ export async function sweep(labs: readonly Lab[], scenario: CrashScenario, clust
   // A restarted process may need a few more writes. A limit ends a sweep whose operator writes in an endless loop.
   const most = undisturbed.writes * 2 + 5;
   const progress = { next: 1, isSwept: false };
-  await sideBySide(labs, async (lab) => {
+  await runInParallel(labs, async (lab) => {
     if (progress.isSwept || progress.next > most) return false;
     const k = progress.next++;
     const result = await run(lab, scenario, { clusters, kills: [k], expected: undisturbed.state });
@@ -64,7 +64,7 @@ export async function killAfterEach(
 ): Promise<Run[]> {
   const waiting = [...ks];
   const runs: Run[] = [];
-  await sideBySide(labs, async (lab) => {
+  await runInParallel(labs, async (lab) => {
     const k = waiting.shift();
     if (k === undefined) return false;
     runs.push(await run(lab, scenario, { clusters, kills: [k], ...(expected && { expected }) }));
@@ -87,7 +87,10 @@ export async function runUndisturbed(
  * Calls `next` for each lab again and again until it returns false.
  * @throws Error with all failures, once every lab is free
  */
-export async function sideBySide(labs: readonly Lab[], next: (lab: Lab) => Promise<boolean>): Promise<void> {
+export async function runInParallel(
+  labs: readonly Lab[],
+  next: (lab: Lab) => Promise<boolean>,
+): Promise<void> {
   const failures: string[] = [];
   await Promise.all(
     labs.map(async (lab) => {

@@ -15,11 +15,11 @@ import {
   type RequestFault,
   type Rule,
   type Snapshot,
-  statusBody,
+  buildStatusBody,
 } from './faults.ts';
-import { collectionOf, matches, readRequest, type Match, type ProxiedRequest } from './request.ts';
-import { SnapshotTaker, answerFromSnapshot } from './snapshots.ts';
-import { UpstreamServer, bodyOf, withoutHeaders, type Forwarded } from './upstream.ts';
+import { buildCollectionKey, matches, readRequest, type Match, type ProxiedRequest } from './request.ts';
+import { SnapshotTaker, serveSnapshot } from './snapshots.ts';
+import { UpstreamServer, readBody, withoutHeaders, type Forwarded } from './upstream.ts';
 import { WatchRelay, readEvent } from './watch-relay.ts';
 
 /** A mutating request that the real server has answered. */
@@ -123,7 +123,7 @@ export class FaultProxy {
   }
 
   /** Returns the matching requests, from the one with this index on. */
-  seen(match: Match, fromIndex = 1): ProxiedRequest[] {
+  findRequests(match: Match, fromIndex = 1): ProxiedRequest[] {
     return this.requests.filter((request) => request.index >= fromIndex && matches(request, match));
   }
 
@@ -145,7 +145,8 @@ export class FaultProxy {
   /** Ends the matching open watches; with `status`, after an ERROR event with that code (410: expired). */
   endWatches(match: Match = {}, status?: number): void {
     for (const relay of this.#relays(match)) {
-      if (status !== undefined) relay.send(JSON.stringify({ type: 'ERROR', object: statusBody(status) }));
+      if (status !== undefined)
+        relay.send(JSON.stringify({ type: 'ERROR', object: buildStatusBody(status) }));
       relay.end();
     }
   }
@@ -157,7 +158,7 @@ export class FaultProxy {
   replay(match: Match): number {
     let count = 0;
     for (const relay of this.#relays(match)) {
-      for (const line of this.#history.get(collectionOf(relay.request)) ?? []) {
+      for (const line of this.#history.get(buildCollectionKey(relay.request)) ?? []) {
         relay.send(line);
         count += 1;
       }
@@ -192,8 +193,8 @@ export class FaultProxy {
     this.requests.push(request);
     this.#busy.begin(request);
     response.on('close', () => this.#busy.end(request));
-    const forwarded: Forwarded = { method, url, headers: message.headers, body: await bodyOf(message) };
-    if (request.isWatchList) this.#snapshots.note(request, forwarded);
+    const forwarded: Forwarded = { method, url, headers: message.headers, body: await readBody(message) };
+    if (request.isWatchList) this.#snapshots.record(request, forwarded);
     const fault = this.#faultOf(request);
     if (fault !== undefined) request.fault = fault.do;
     switch (fault?.do) {
@@ -204,11 +205,11 @@ export class FaultProxy {
           'content-type': 'application/json',
           ...(retryAfter === undefined ? {} : { 'retry-after': String(retryAfter) }),
         });
-        response.end(JSON.stringify(statusBody(fault.status, fault.reason)));
+        response.end(JSON.stringify(buildStatusBody(fault.status, fault.reason)));
         return;
       }
       case 'stale':
-        if (answerFromSnapshot(request, fault.snapshot, response)) {
+        if (serveSnapshot(request, fault.snapshot, response)) {
           this.#busy.end(request);
           return;
         }
@@ -259,7 +260,7 @@ export class FaultProxy {
       this.#relay(request, answer, abandon, response);
       return;
     }
-    const body = await bodyOf(answer);
+    const body = await readBody(answer);
     const verdict = then ?? (await this.#answered(request, status, forwarded));
     if (verdict === 'swallow') this.#busy.end(request);
     if (verdict === 'reset') response.destroy();
@@ -286,8 +287,8 @@ export class FaultProxy {
     request.status = 200;
     this.#busy.end(request);
     const relay = new WatchRelay(request, response, this.#clock, () => this.#eventFaults(request));
-    if (this.#clock !== systemClock) relay.keepTime();
-    const collection = collectionOf(request);
+    if (this.#clock !== systemClock) relay.startBookmarks();
+    const collection = buildCollectionKey(request);
     const history = this.#history.get(collection) ?? [];
     this.#history.set(collection, history);
     this.#watches.add(relay);

@@ -57,7 +57,7 @@ const REASONS: Readonly<Record<number, string>> = {
 };
 
 /** Returns the body with which an API server refuses a request. */
-export function statusBody(code: number, reason = REASONS[code] ?? 'Unknown'): Record<string, unknown> {
+export function buildStatusBody(code: number, reason = REASONS[code] ?? 'Unknown'): Record<string, unknown> {
   return {
     kind: 'Status',
     apiVersion: 'v1',

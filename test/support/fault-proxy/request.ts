@@ -80,14 +80,14 @@ function readPlace(path: string): Pick<ProxiedRequest, 'kind' | 'namespace' | 'n
 
 /** Whether a request meets all conditions. */
 export function matches(request: ProxiedRequest, { also, subresource, ...parts }: Match): boolean {
-  for (const [part, wanted] of Object.entries(parts)) {
-    if (request[part as keyof typeof parts] !== wanted) return false;
+  for (const [part, expected] of Object.entries(parts)) {
+    if (request[part as keyof typeof parts] !== expected) return false;
   }
   if (subresource !== undefined && subresource !== (request.subresource ?? '')) return false;
   return also?.(request) ?? true;
 }
 
 /** Returns a key for the collection, or the part of it, that a list or watch reads. */
-export function collectionOf({ path, query }: ProxiedRequest): string {
+export function buildCollectionKey({ path, query }: ProxiedRequest): string {
   return [path, query.get('labelSelector') ?? '', query.get('fieldSelector') ?? ''].join(' ');
 }

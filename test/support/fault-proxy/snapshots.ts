@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { dig } from '../json.ts';
 import type { Snapshot } from './faults.ts';
-import { collectionOf, type ProxiedRequest } from './request.ts';
+import { buildCollectionKey, type ProxiedRequest } from './request.ts';
 import type { Forwarded, UpstreamServer } from './upstream.ts';
 import { endsInitialEvents, readEvent } from './watch-relay.ts';
 
@@ -15,8 +15,8 @@ export class SnapshotTaker {
   }
 
   /** Stores the request with which a collection was read. */
-  note(request: ProxiedRequest, forwarded: Forwarded): void {
-    this.#watchLists.set(collectionOf(request), forwarded);
+  record(request: ProxiedRequest, forwarded: Forwarded): void {
+    this.#watchLists.set(buildCollectionKey(request), forwarded);
   }
 
   /** Returns the current content of all collections that were read so far. Leaves out those that the server does not serve. */
@@ -55,12 +55,12 @@ export class SnapshotTaker {
  * Answers a list or WatchList from a snapshot. The stream of a WatchList stays open and silent.
  * @returns false when the request is no list, or the snapshot does not have its collection
  */
-export function answerFromSnapshot(
+export function serveSnapshot(
   request: ProxiedRequest,
   snapshot: Snapshot,
   response: ServerResponse,
 ): boolean {
-  const lines = snapshot.get(collectionOf(request));
+  const lines = snapshot.get(buildCollectionKey(request));
   if (lines === undefined || !(request.isList || request.isWatchList)) return false;
   request.status = 200;
   response.writeHead(200, { 'content-type': 'application/json' });

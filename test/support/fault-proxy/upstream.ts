@@ -46,7 +46,7 @@ export class UpstreamServer {
 }
 
 /** Returns the whole body. Rejects when the connection breaks before its end. */
-export async function bodyOf(message: IncomingMessage): Promise<Buffer> {
+export async function readBody(message: IncomingMessage): Promise<Buffer> {
   const chunks: Buffer[] = [];
   for await (const chunk of message) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks);

@@ -36,18 +36,18 @@ export class WatchRelay {
   }
 
   /** Sends a bookmark every minute, and ends the watch after its time-out, as the server would with this clock. */
-  keepTime(): void {
+  startBookmarks(): void {
     const timers: Timer[] = [];
-    const beat = (): void => {
+    const sendBookmark = (): void => {
       if (this.#bookmark !== undefined) {
         const { resourceVersion, ...type } = this.#bookmark;
         this.send(JSON.stringify({ type: 'BOOKMARK', object: { ...type, metadata: { resourceVersion } } }));
       }
-      timers[0] = this.#clock.setTimeout(beat, this.#untilBookmark());
+      timers[0] = this.#clock.setTimeout(sendBookmark, this.#untilBookmark());
     };
     const seconds = Number(this.request.query.get('timeoutSeconds') ?? DEFAULT_TIMEOUT_SECONDS);
     timers.push(
-      this.#clock.setTimeout(beat, this.#untilBookmark()),
+      this.#clock.setTimeout(sendBookmark, this.#untilBookmark()),
       this.#clock.setTimeout(() => this.end(), seconds * 1000),
     );
     this.#response.on('close', () => {

@@ -1,7 +1,7 @@
 import type { Api } from '../api.ts';
 import { eventually } from '../eventually.ts';
 import { fleet, METADATA_RULES, REQUEST_RULES } from '../fleet.ts';
-import { fluxStandIn } from '../flux-stand-in.ts';
+import { createFluxStandIn } from '../flux-stand-in.ts';
 import { isSettled } from '../flux-status.ts';
 import { asArray, dig } from '../json.ts';
 import { auditPolicies, clusterDeployments, configMaps, helmReleases } from '../kinds.ts';
@@ -31,8 +31,8 @@ export interface History {
  */
 export async function playHistory(api: Api, namespace: string): Promise<History> {
   const f = fleet(api, namespace);
-  const flux = fluxStandIn(api);
-  const until = async (cluster: string, reason: string | undefined, hash?: string): Promise<void> =>
+  const flux = createFluxStandIn(api);
+  const waitForReason = async (cluster: string, reason: string | undefined, hash?: string): Promise<void> =>
     await eventually(
       async () => {
         const { status } = await api.get(clusterDeployments(namespace, cluster));
@@ -52,18 +52,18 @@ export async function playHistory(api: Api, namespace: string): Promise<History>
     await f.createRelease(name, { controlPlaneNumber: 3 });
     await f.createDeployment(name, { auditPolicy: name.startsWith('queued') ? 'queued' : name });
   }
-  for (const name of [...CLUSTERS, ...queued]) await until(name, 'Succeeded', 'da099788');
+  for (const name of [...CLUSTERS, ...queued]) await waitForReason(name, 'Succeeded', 'da099788');
 
   await f.editPolicy('edited', REQUEST_RULES);
-  await until('edited', 'Succeeded', '61d03756');
+  await waitForReason('edited', 'Succeeded', '61d03756');
   await f.editPolicy('refused', TYPO);
-  await until('refused', 'PolicyRefused');
+  await waitForReason('refused', 'PolicyRefused');
   await api.delete(auditPolicies(namespace, 'orphan'));
-  await until('orphan', 'PolicyNotFound');
+  await waitForReason('orphan', 'PolicyNotFound');
   await f.setReference('cleared', null);
-  await until('cleared', undefined);
+  await waitForReason('cleared', undefined);
   await api.mergePatch(helmReleases(namespace, 'contested'), { spec: { values: { audit: null } } });
-  await until('contested', 'Succeeded', 'da099788');
+  await waitForReason('contested', 'Succeeded', 'da099788');
   await eventually(async () => {
     const { metadata } = await api.get(configMaps(namespace, 'contested-audit-policy'));
     if (!metadata.annotations?.['auditpolicy.dev/reverted']) throw new Error('not counted yet');
@@ -72,7 +72,7 @@ export async function playHistory(api: Api, namespace: string): Promise<History>
     metadata: { annotations: { 'auditpolicy.dev/propagation': 'Hold' } },
     spec: { policy: { rules: REQUEST_RULES } },
   });
-  await until('held', 'ChangeHeld');
+  await waitForReason('held', 'ChangeHeld');
 
   await standIn.stop();
   standIn = flux.run({ namespace, intervalMs: 50, skip: ({ metadata }) => queued.includes(metadata.name) });

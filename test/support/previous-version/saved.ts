@@ -1,5 +1,5 @@
 import type { Api, KubeObject } from '../api.ts';
-import { renamed, type EndState } from '../end-state.ts';
+import { replaceName, type EndState } from '../end-state.ts';
 import { asArray, asRecord, dig, isRecord } from '../json.ts';
 import {
   auditPolicies,
@@ -134,7 +134,7 @@ export function withSecondOwners(end: EndState): EndState {
 }
 
 /** Returns the parts of an end state that must be identical for both versions of the operator. Messages may differ. */
-export function withoutWords(end: EndState, history: History): unknown {
+export function withoutMessages(end: EndState, history: History): unknown {
   const { configMaps: maps, helmReleases: releases, revisions, deployments, policies } = end;
   const reasons = (named: Json): Json =>
     Object.fromEntries(
@@ -157,6 +157,6 @@ export function withoutWords(end: EndState, history: History): unknown {
     deployments: reasons(deployments),
     policies: reasons(policies),
   };
-  const named = renamed(state, history.rolls, QUEUED.rolls);
-  return renamed(named, history.waits, QUEUED.waits);
+  const named = replaceName(state, history.rolls, QUEUED.rolls);
+  return replaceName(named, history.waits, QUEUED.waits);
 }

@@ -1,5 +1,5 @@
 import { dig } from '../json.ts';
-import { hashIn, statefulSetName, type ControlPlaneKind, type Json } from './specs.ts';
+import { extractHash, statefulSetName, type ControlPlaneKind, type Json } from './specs.ts';
 
 /**
  * A pure model of a control plane under Cluster API and its provider. It has no clock: `step` makes the next thing
@@ -87,9 +87,14 @@ export const isHosted = ({ kind }: Pick<Plane, 'kind'>): boolean => kind === 'K0
 const isK0s = ({ kind }: Pick<Plane, 'kind'>): boolean => kind === 'K0sControlPlane';
 
 /** Returns a healthy control plane whose nodes all run this spec. */
-export function running(cluster: string, kind: ControlPlaneKind, spec: Json, generation = 1): Plane {
-  const revision = { generation, spec, hash: hashIn(spec) };
-  return finished({
+export function createRunningPlane(
+  cluster: string,
+  kind: ControlPlaneKind,
+  spec: Json,
+  generation = 1,
+): Plane {
+  const revision = { generation, spec, hash: extractHash(spec) };
+  return finishRollout({
     cluster,
     kind,
     replicas: Number(spec.replicas),
@@ -113,13 +118,13 @@ export function withSpec(plane: Plane, spec: Json, generation = plane.desired.ge
   return {
     ...plane,
     replicas: Number(spec.replicas),
-    desired: { generation, spec, hash: hashIn(spec) },
+    desired: { generation, spec, hash: extractHash(spec) },
     hasMissedSpec: isHosted(plane) && plane.pause === 'spec',
   };
 }
 
 /** Makes the provider reconcile the object, as a new annotation or its own restart does. */
-export function woken(plane: Plane): Plane {
+export function wake(plane: Plane): Plane {
   return plane.pause === 'spec' ? plane : { ...plane, hasMissedSpec: false };
 }
 
@@ -131,34 +136,34 @@ export function withoutNode(plane: Plane, name: string): Plane {
 }
 
 /** Skips to the start of a rollout: the provider has seen the spec, reports all nodes as outdated, and has replaced none. */
-export function begun(plane: Plane): Plane {
+export function beginRollout(plane: Plane): Plane {
   const nodes = plane.nodes.map((node) => ({ ...node, isOutdated: true }));
   const current = { ...plane.current, isOutdated: true };
-  return reported({ ...plane, accepted: plane.desired, target: plane.desired, current, nodes });
+  return updateReport({ ...plane, accepted: plane.desired, target: plane.desired, current, nodes });
 }
 
 /** Skips to the end of a good rollout, also past a pause or a dead node. */
-export function finished(plane: Plane): Plane {
+export function finishRollout(plane: Plane): Plane {
   let next: Plane = { ...plane, accepted: plane.desired, target: plane.desired, isDown: false };
   const kept = plane.nodes.filter((node) => node.state === 'ready' && isUpToDate(next, node));
   next = { ...next, nodes: kept.slice(0, plane.replicas) };
   while (next.nodes.length < plane.replicas) next = withNewNode(next, 'ready');
-  return reported(completed(next));
+  return updateReport(completeRollout(next));
 }
 
 /** Skips to the moment when the controllers have noticed that no API server answers. */
-export function unreachable(plane: Plane): Plane {
-  return reported({ ...plane, isDown: true });
+export function makeUnreachable(plane: Plane): Plane {
+  return updateReport({ ...plane, isDown: true });
 }
 
 /** Lets the next thing happen, and the controllers report it. A control plane at rest stays as it is. */
 export function step(plane: Plane, isBad: IsBad = () => false): Plane {
-  const next = completed(act(plane, isBad));
+  const next = completeRollout(act(plane, isBad));
   const isClusterPaused = plane.pause === 'spec' || plane.pause === 'cluster-annotation';
   return {
     ...next,
     ownReport: isWorking(plane)
-      ? reportOf(next)
+      ? buildReport(next)
       : { ...plane.ownReport, isPaused: plane.isIdle ? plane.ownReport.isPaused : isProviderPaused(plane) },
     clusterReport: isClusterPaused
       ? { ...plane.clusterReport, isPaused: true }
@@ -167,16 +172,16 @@ export function step(plane: Plane, isBad: IsBad = () => false): Plane {
 }
 
 /** Returns the states from the next step until nothing changes any more. */
-export function stepsToRest(plane: Plane, isBad?: IsBad): Plane[] {
+export function stepUntilStable(plane: Plane, isBad?: IsBad): Plane[] {
   const next = step(plane, isBad);
-  return JSON.stringify(next) === JSON.stringify(plane) ? [] : [next, ...stepsToRest(next, isBad)];
+  return JSON.stringify(next) === JSON.stringify(plane) ? [] : [next, ...stepUntilStable(next, isBad)];
 }
 
 /**
  * Returns how a Helm upgrade of the control plane ends. Helm waits until the provider has seen the spec, but not for
  * the nodes.
  */
-export function fluxOutcome(plane: Plane): 'succeeded' | 'stalled' {
+export function predictFluxOutcome(plane: Plane): 'succeeded' | 'stalled' {
   return plane.isIdle || isProviderPaused(plane) ? 'stalled' : 'succeeded';
 }
 
@@ -196,7 +201,7 @@ export function hasKubelet(plane: Plane, { revision }: Made): boolean {
 }
 
 /** Returns the status of a Machine's condition Ready. */
-export function readiness(plane: Plane, node: Node): Status {
+export function getReadiness(plane: Plane, node: Node): Status {
   switch (node.state) {
     case 'starting':
       return isK0s(plane) ? 'False' : 'Unknown';
@@ -267,7 +272,7 @@ function rollMachines(plane: Plane): Plane {
   return withState(plane, isK0s(plane) ? [oldest, ...all] : [oldest], 'deleting');
 }
 
-function completed(plane: Plane): Plane {
+function completeRollout(plane: Plane): Plane {
   const done = plane.nodes.filter((node) => isReady(node) && isUpToDate(plane, node));
   return done.length < plane.replicas ? plane : { ...plane, current: { revision: plane.target } };
 }
@@ -282,26 +287,26 @@ function withNewNode(plane: Plane, state: Node['state']): Plane {
     const name = `${cluster}-m${String(machinesMade)}`;
     return { ...plane, nodes: [...nodes, { name, revision, state }], machinesMade: machinesMade + 1 };
   }
-  const nameOf = (ordinal: number) => `${statefulSetName(cluster)}-${String(ordinal)}`;
-  const gap = nodes.findIndex(({ name }, ordinal) => name !== nameOf(ordinal));
+  const podName = (ordinal: number) => `${statefulSetName(cluster)}-${String(ordinal)}`;
+  const gap = nodes.findIndex(({ name }, ordinal) => name !== podName(ordinal));
   const ordinal = gap === -1 ? nodes.length : gap;
-  return { ...plane, nodes: nodes.toSpliced(ordinal, 0, { name: nameOf(ordinal), revision, state }) };
+  return { ...plane, nodes: nodes.toSpliced(ordinal, 0, { name: podName(ordinal), revision, state }) };
 }
 
 /** Lets both objects report the present state, without their usual lag. */
-function reported(plane: Plane): Plane {
-  const report = reportOf(plane);
+function updateReport(plane: Plane): Plane {
+  const report = buildReport(plane);
   return { ...plane, hasMissedSpec: false, ownReport: report, clusterReport: report };
 }
 
-function reportOf(plane: Plane): Report {
+function buildReport(plane: Plane): Report {
   const active = plane.nodes.filter(({ state }) => state !== 'deleting');
   // A hosted control plane has no Machines, so both conditions about them are always True.
   const machines = isHosted(plane) ? [] : plane.nodes;
-  const statuses = machines.map((node) => readiness(plane, node));
+  const statuses = machines.map((node) => getReadiness(plane, node));
   return {
     generation: plane.accepted.generation,
-    available: availability(plane),
+    available: getAvailability(plane),
     machinesReady: (['False', 'Unknown'] as const).find((status) => statuses.includes(status)) ?? 'True',
     machinesUpToDate: machines.every((node) => isUpToDate(plane, node)) ? 'True' : 'False',
     isReachable: isReachable(plane),
@@ -313,7 +318,7 @@ function reportOf(plane: Plane): Report {
   };
 }
 
-function availability(plane: Plane): Status {
+function getAvailability(plane: Plane): Status {
   // K0sControlPlane never resets Available.
   if (isReachable(plane) || isK0s(plane)) return 'True';
   return isHosted(plane) ? 'False' : 'Unknown';

@@ -3,7 +3,7 @@ import {
   hasKubelet,
   isHosted,
   isUpToDate,
-  readiness,
+  getReadiness,
   type Made,
   type Node,
   type Plane,
@@ -33,7 +33,7 @@ interface Condition extends Json {
 
 /** Returns the control-plane Machines as a list request does, with the time that an API server adds to a deleted one. */
 export function listMachines(plane: Plane): Manifest[] {
-  return machinesOf(plane).map((machine, index) =>
+  return buildMachines(plane).map((machine, index) =>
     plane.nodes[index]?.state === 'deleting'
       ? { ...machine, metadata: { ...machine.metadata, deletionTimestamp: '2026-11-01T12:00:00Z' } }
       : machine,
@@ -41,8 +41,8 @@ export function listMachines(plane: Plane): Manifest[] {
 }
 
 /** Returns the control-plane Machines. A hosted control plane has none. */
-export function machinesOf(plane: Plane): Manifest[] {
-  return isHosted(plane) ? [] : plane.nodes.map((node) => machineOf(plane, node));
+export function buildMachines(plane: Plane): Manifest[] {
+  return isHosted(plane) ? [] : plane.nodes.map((node) => buildMachine(plane, node));
 }
 
 /** The errors in a Machine's conditions. */
@@ -58,7 +58,7 @@ export const ERRORS = {
   node: { reason: 'NotReady', message: '* NodeHealthy: Kubelet stopped posting node status' },
 };
 
-function machineOf(plane: Plane, node: Node): Manifest {
+function buildMachine(plane: Plane, node: Node): Manifest {
   const { name, state, revision } = node;
   const hasNode = ['ready', 'failing', 'deleting'].includes(state) && hasKubelet(plane, node);
   const isK0s = plane.kind === 'K0sControlPlane';
@@ -70,7 +70,7 @@ function machineOf(plane: Plane, node: Node): Manifest {
   return {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
     kind: 'Machine',
-    metadata: { name, labels, annotations: annotationsOf(plane, node) },
+    metadata: { name, labels, annotations: buildAnnotations(plane, node) },
     spec: {
       clusterName: plane.cluster,
       version: revision.spec.version,
@@ -81,7 +81,7 @@ function machineOf(plane: Plane, node: Node): Manifest {
       ...(hasNode ? { nodeRef: { name } } : {}),
       initialization: { infrastructureProvisioned: state !== 'provisioning' },
       conditions: [
-        { ...condition('Ready', readiness(plane, node)), ...(state === 'failing' && ERRORS.node) },
+        { ...condition('Ready', getReadiness(plane, node)), ...(state === 'failing' && ERRORS.node) },
         condition('UpToDate', isUpToDate(plane, node)),
         {
           ...condition('InfrastructureReady', state !== 'provisioning'),
@@ -97,7 +97,7 @@ function machineOf(plane: Plane, node: Node): Manifest {
 }
 
 /** Returns the annotation in which a provider keeps the configuration that a Machine was made with. */
-function annotationsOf({ kind }: Plane, { name, revision: { spec } }: Node): Json {
+function buildAnnotations({ kind }: Plane, { name, revision: { spec } }: Node): Json {
   if (kind === 'RKE2ControlPlane')
     return {
       'controlplane.cluster.x-k8s.io/rke2-server-configuration': JSON.stringify(spec.serverConfig ?? {}),
@@ -114,7 +114,7 @@ function annotationsOf({ kind }: Plane, { name, revision: { spec } }: Node): Jso
  * Returns the StatefulSet of a hosted control plane. Its generation counts as the control plane's does; an API server
  * sets its own.
  */
-export function statefulSetOf(plane: Plane): Manifest {
+export function buildStatefulSet(plane: Plane): Manifest {
   const { cluster, accepted, target, current, nodes } = plane;
   const selector = {
     app: 'k0smotron',
@@ -135,10 +135,10 @@ export function statefulSetOf(plane: Plane): Manifest {
     image: `k0s:${String(accepted.spec.version)}`,
     volumeMounts: mounts.map(({ volumeMount }) => volumeMount),
   };
-  const revisionOf = ({ revision: { hash = 'none', spec }, isOutdated }: Made) =>
+  const revisionName = ({ revision: { hash = 'none', spec }, isOutdated }: Made) =>
     `${statefulSetName(cluster)}-${hash}-${String(spec.version)}${isOutdated === true ? '-old' : ''}`;
   const counts = {
-    currentReplicas: nodes.filter((node) => revisionOf(node) === revisionOf(current)).length,
+    currentReplicas: nodes.filter((node) => revisionName(node) === revisionName(current)).length,
     readyReplicas: nodes.filter(({ state }) => state === 'ready').length,
     updatedReplicas: nodes.filter((node) => isUpToDate(plane, node)).length,
   };
@@ -156,8 +156,8 @@ export function statefulSetOf(plane: Plane): Manifest {
     },
     status: {
       observedGeneration: target.generation,
-      currentRevision: revisionOf(current),
-      updateRevision: revisionOf({ revision: target }),
+      currentRevision: revisionName(current),
+      updateRevision: revisionName({ revision: target }),
       replicas: nodes.length,
       // The API server leaves out a count of zero.
       ...Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)),
@@ -169,7 +169,7 @@ export function statefulSetOf(plane: Plane): Manifest {
 export function controlPlaneStatus(plane: Plane): ObjectStatus {
   const { kind, ownReport: report } = plane;
   const common = {
-    ...countsOf(plane, report),
+    ...buildReplicaCounts(plane, report),
     initialization: { controlPlaneInitialized: true },
     version: report.version,
   };
@@ -200,7 +200,7 @@ export function controlPlaneStatus(plane: Plane): ObjectStatus {
 }
 
 /** Returns the status of `Cluster.k0smotron.io`. Its condition is True once the last pod is made, even a dead one. */
-export function hostedClusterStatus({ ownReport: { ready, upToDate }, replicas }: Plane): ObjectStatus {
+export function buildHostedClusterStatus({ ownReport: { ready, upToDate }, replicas }: Plane): ObjectStatus {
   return {
     readyReplicas: ready,
     updatedReplicas: upToDate,
@@ -209,11 +209,11 @@ export function hostedClusterStatus({ ownReport: { ready, upToDate }, replicas }
 }
 
 /** Returns the status of Cluster API's Cluster. */
-export function clusterStatus(plane: Plane): ObjectStatus {
+export function buildClusterStatus(plane: Plane): ObjectStatus {
   const report = plane.clusterReport;
   return {
     initialization: { controlPlaneInitialized: true },
-    controlPlane: { desiredReplicas: plane.replicas, ...countsOf(plane, report) },
+    controlPlane: { desiredReplicas: plane.replicas, ...buildReplicaCounts(plane, report) },
     conditions: [
       condition('ControlPlaneAvailable', report.available),
       condition('ControlPlaneMachinesReady', report.machinesReady),
@@ -225,7 +225,7 @@ export function clusterStatus(plane: Plane): ObjectStatus {
   };
 }
 
-function countsOf(plane: Plane, { present, ready, upToDate }: Report): Json {
+function buildReplicaCounts(plane: Plane, { present, ready, upToDate }: Report): Json {
   // K0smotronControlPlane calls every ready pod of the right Kubernetes version up to date.
   return { replicas: present, readyReplicas: ready, upToDateReplicas: isHosted(plane) ? ready : upToDate };
 }

@@ -4,11 +4,11 @@ import { asArray, dig } from '../json.ts';
 import { hostedClusters, machines, statefulSets } from '../kinds.ts';
 import { isHosted, type Plane } from './model.ts';
 import {
-  clusterStatus,
+  buildClusterStatus,
   controlPlaneStatus,
-  hostedClusterStatus,
-  machinesOf,
-  statefulSetOf,
+  buildHostedClusterStatus,
+  buildMachines,
+  buildStatefulSet,
   type ObjectStatus,
 } from './objects.ts';
 
@@ -41,7 +41,7 @@ export async function publish(place: Place, plane: Plane, before: Plane | undefi
     node = isHosted(plane) ? await writePods(place, plane) : await writeMachines(place, plane, before);
     await writeStatus(api, controlPlane, controlPlaneStatus(plane));
   }
-  const written = await writeStatus(api, cluster, clusterStatus(plane));
+  const written = await writeStatus(api, cluster, buildClusterStatus(plane));
   return Number((node ?? written).metadata.resourceVersion);
 }
 
@@ -50,21 +50,21 @@ async function writeMachines(
   plane: Plane,
   before: Plane | undefined,
 ): Promise<KubeObject | undefined> {
-  const stateIn = (which: Plane | undefined, name: string) =>
+  const findNodeState = (which: Plane | undefined, name: string) =>
     which?.nodes.find((node) => node.name === name)?.state;
   for (const { name, state } of before?.nodes ?? []) {
     const path = machines(namespace, name);
-    const next = stateIn(plane, name);
+    const next = findNodeState(plane, name);
     if (next === state || (next !== undefined && next !== 'deleting')) continue;
     if (next === 'deleting') await api.mergePatch(path, { metadata: { finalizers: [FINALIZER] } });
     if (state === 'deleting') await api.mergePatch(path, { metadata: { finalizers: null } });
     else await api.delete(path);
   }
   const known = new Map(
-    (before === undefined ? [] : machinesOf(before)).map((each) => [each.metadata.name, each.status]),
+    (before === undefined ? [] : buildMachines(before)).map((each) => [each.metadata.name, each.status]),
   );
   let last: KubeObject | undefined;
-  for (const { status, ...machine } of machinesOf(plane)) {
+  for (const { status, ...machine } of buildMachines(plane)) {
     const { name } = machine.metadata;
     if (isDeepStrictEqual(known.get(name), status)) continue;
     const path = machines(namespace, name);
@@ -75,7 +75,7 @@ async function writeMachines(
 }
 
 async function writePods({ api, namespace }: Place, plane: Plane): Promise<KubeObject> {
-  const { status, metadata, ...rest } = statefulSetOf(plane);
+  const { status, metadata, ...rest } = buildStatefulSet(plane);
   const path = statefulSets(namespace, metadata.name);
   const manifest = { ...rest, metadata: { name: metadata.name, labels: metadata.labels } };
   let written = await api.apply(path, manifest, { fieldManager: 'k0smotron-operator', force: true });
@@ -91,7 +91,7 @@ async function writePods({ api, namespace }: Place, plane: Plane): Promise<KubeO
     });
   }
   const hosted = hostedClusters(namespace, plane.cluster);
-  await writeStatus(api, { path: hosted, object: await api.get(hosted) }, hostedClusterStatus(plane));
+  await writeStatus(api, { path: hosted, object: await api.get(hosted) }, buildHostedClusterStatus(plane));
   return written;
 }
 

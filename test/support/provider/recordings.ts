@@ -11,14 +11,14 @@ export interface Line {
   seen: string;
 }
 
-function linesOf(file: string): string[] {
+function readLines(file: string): string[] {
   return readFileSync(join(REPO_ROOT, 'test/fixtures/recordings', file), 'utf8')
     .trimEnd()
     .split('\n');
 }
 
-export function k0smotronTimeline(name: string): Line[] {
-  return linesOf(`k0smotron/${name}.tsv`)
+export function readK0smotronTimeline(name: string): Line[] {
+  return readLines(`k0smotron/${name}.tsv`)
     .slice(1)
     .map((line) => {
       const [seconds, cluster = '', source = '', seen = ''] = line.split('\t');
@@ -27,23 +27,23 @@ export function k0smotronTimeline(name: string): Line[] {
 }
 
 /** Returns the lines of a timeline. Those about an action of a person have the cluster `#`. */
-export function clusterApiTimeline(name: string): Line[] {
-  return linesOf(`cluster-api/${name}.txt`).flatMap((line) => {
+export function readClusterApiTimeline(name: string): Line[] {
+  return readLines(`cluster-api/${name}.txt`).flatMap((line) => {
     const [, seconds, cluster = '', seen = ''] = /^ *(\d+) (\S+) (.*)$/.exec(line) ?? [];
     return seconds === undefined ? [] : [{ seconds: Number(seconds), cluster, source: '', seen }];
   });
 }
 
 /** Returns the outcome of a scenario under the real Cluster API. */
-export function clusterApiResult(scenario: string): Record<string, unknown> {
+export function readClusterApiResult(scenario: string): Record<string, unknown> {
   const prefix = `RESULT ${scenario} `;
-  const line = linesOf('cluster-api/results.txt').find((each) => each.startsWith(prefix));
+  const line = readLines('cluster-api/results.txt').find((each) => each.startsWith(prefix));
   if (line === undefined) throw new Error(`no result of ${scenario} is recorded`);
   return JSON.parse(line.slice(prefix.length)) as Record<string, unknown>;
 }
 
 /** Returns the values that a field such as `ready=3` or `machines=[a b]` has in these lines. */
-export function valuesOf(lines: readonly Line[], field: string): string[] {
+export function extractValues(lines: readonly Line[], field: string): string[] {
   const pattern = new RegExp(`(?:^| )${field}=(?:\\[([^\\]]*)\\]|(\\S+))`);
   return lines.flatMap(({ seen }) => {
     const [, list, word] = pattern.exec(seen) ?? [];
@@ -82,16 +82,16 @@ interface RecordedCondition {
 }
 
 /** Returns the rows of a timeline, and how many real seconds a minute of the recorded operator lasted. */
-export function rke2Timeline(name: string): { rows: Rke2Row[]; minuteSeconds: number } {
-  const [, clock = '', ...lines] = linesOf(`rke2/${name}.tsv`);
+export function readRke2Timeline(name: string): { rows: Rke2Row[]; minuteSeconds: number } {
+  const [, clock = '', ...lines] = readLines(`rke2/${name}.tsv`);
   return {
     rows: lines.filter((line) => !/^\d+\t#/.test(line)).map(parseRke2Row),
     minuteSeconds: Number(/lasts (\d+) s$/.exec(clock)?.[1]),
   };
 }
 
-export function rke2Object(name: 'machine' | 'rke2-control-plane'): Record<string, unknown> {
-  return JSON.parse(linesOf(`rke2/${name}.json`).join('\n')) as Record<string, unknown>;
+export function readRke2Object(name: 'machine' | 'rke2-control-plane'): Record<string, unknown> {
+  return JSON.parse(readLines(`rke2/${name}.json`).join('\n')) as Record<string, unknown>;
 }
 
 function parseRke2Row(line: string): Rke2Row {

@@ -19,7 +19,7 @@ export type ControlPlaneKind =
  * Returns the parts of a spec that a chart creates from `audit.policyRef` (docs/control-planes.md). Without a hash,
  * there are none.
  */
-export function auditSpec(kind: ControlPlaneKind, cluster: string, hash: string | undefined): Json {
+export function buildAuditSpec(kind: ControlPlaneKind, cluster: string, hash: string | undefined): Json {
   const configMap = `${cluster}-audit-policy`;
   const path = `/etc/audit/policy-${hash ?? ''}.yaml`;
   const flags = { 'audit-policy-file': path, 'audit-log-path': '-' };
@@ -92,17 +92,17 @@ export function hasObject(kind: ControlPlaneKind): boolean {
 }
 
 /** Returns the spec that a chart gives a control plane. */
-export function specOf(
+export function buildSpec(
   kind: ControlPlaneKind,
   cluster: string,
   replicas: number,
   hash: string | undefined,
 ): Json {
-  return { replicas, ...REQUIRED[kind], ...auditSpec(kind, cluster, hash) };
+  return { replicas, ...REQUIRED[kind], ...buildAuditSpec(kind, cluster, hash) };
 }
 
 /** Returns the hash in the name of a spec's policy file. */
-export function hashIn(spec: Json): string | undefined {
+export function extractHash(spec: Json): string | undefined {
   return /policy-([^./"]+)\.yaml/.exec(JSON.stringify(spec))?.[1];
 }
 

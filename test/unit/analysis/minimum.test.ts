@@ -14,8 +14,8 @@ import { evaluate, type RequestAttributes } from '../../../src/policy/evaluate.t
 import { hasVerb, WRITES } from '../../../src/policy/kubernetes-api.ts';
 import { parseRequest } from '../../../src/policy/request-path.ts';
 import { type AuditPolicy, levelRank, type PolicyRule } from '../../../src/policy/types.ts';
-import { writtenSamples } from '../../support/advice.ts';
-import { plainVocabulary, policyOf } from '../support/arbitraries/policies.ts';
+import { loadSamples } from '../../support/advice.ts';
+import { plainVocabulary, arbitraryPolicy } from '../support/arbitraries/policies.ts';
 
 const CATCH_ALL = { level: 'Metadata' };
 const forResources = (...resources: string[]) => ({ resources: [{ resources }] });
@@ -28,7 +28,7 @@ const findShortfalls = (requirement: PolicyRule, policy: AuditPolicy) =>
   checkMinimum(buildMinimum(requirement), policy).shortfalls;
 
 const words = (...choices: string[]) => fc.constantFrom(...choices);
-const policy = policyOf({
+const policy = arbitraryPolicy({
   ...plainVocabulary,
   user: words('jane', 'joe'),
   userGroup: words('dev', 'ops', 'system:authenticated'),
@@ -279,7 +279,7 @@ test.each([
   ['minimum-pci', STANDARD_MINIMUMS.get('minimum-pci')!],
 ])('the corrections bring every policy of the corpus up to %s, and lose nothing', (_, text) => {
   const minimum = readMinimum(text).minimum!;
-  const broken = writtenSamples().filter(
+  const broken = loadSamples().filter(
     ({ name, policy: one }) => !name.startsWith('AP0') && checkMinimum(minimum, one).shortfalls.length > 0,
   );
   const faulty = broken.filter(({ policy: before }) => {

@@ -8,7 +8,7 @@ import { toHttpMethod } from '../../../src/policy/request-path.ts';
 import { readPolicyFile } from '../../../src/policy/content.ts';
 
 const examples = new URL('../../../examples/', import.meta.url);
-const textOf = (name: string): string => readFileSync(new URL(name, examples), 'utf8');
+const readExample = (name: string): string => readFileSync(new URL(name, examples), 'utf8');
 
 test('the log has the same bytes each time', () => {
   const lines = [...auditLog(2)].slice(0, 1000);
@@ -22,7 +22,7 @@ test.each([
   ['metadata.yaml', 10, false],
   ['bodies.yaml', 3, true],
 ])('every line is an event that %s records', async (name, minutes, hasBodies) => {
-  const recordedWith = readPolicyFile(textOf(`recording/${name}`)).accepted?.policy;
+  const recordedWith = readPolicyFile(readExample(`recording/${name}`)).accepted?.policy;
   if (recordedWith === undefined) throw new Error(`${name} is refused`);
   const lines = [...auditLog(minutes, hasBodies)];
   const read = await readLog(logOf(lines), { policies: [], recordedWith });
@@ -52,17 +52,17 @@ interface RecordedEvent {
 }
 
 /** Events of a real kube-apiserver, without bad requests (400), because each of those has its own message. */
-const REAL = textOf('audit.jsonl')
+const REAL = readExample('audit.jsonl')
   .trim()
   .split('\n')
   .filter((line) => !line.includes('"code":400'));
 
 test('events are written as a real kube-apiserver writes them', () => {
-  expect(REAL.map(rewritten).map(withoutChance)).toEqual(REAL.map(withoutChance));
+  expect(REAL.map(regenerateLine).map(maskRandomParts)).toEqual(REAL.map(maskRandomParts));
 });
 
 /** Returns the event as the benchmark writes it for the same request. */
-function rewritten(line: string): string | undefined {
+function regenerateLine(line: string): string | undefined {
   const event = JSON.parse(line) as RecordedEvent;
   const request = {
     id: event.auditID,
@@ -84,6 +84,6 @@ function rewritten(line: string): string | undefined {
 }
 
 /** Hides what differs by chance: ids, microseconds and the time of the stage. */
-function withoutChance(line = ''): string {
+function maskRandomParts(line = ''): string {
   return line.replace(/"uid":"[-0-9a-f]+"|JTI=[-0-9a-f]+|\d{3}Z"|"stageTimestamp":"[^"]+"/g, '…');
 }

@@ -1,5 +1,5 @@
 import { HEAP_FLAGS, MEMORY_LIMIT_MIB } from '../../../bench/edit/limits.ts';
-import { readDockerfile, wordsOf } from '../../support/dockerfile.ts';
+import { readDockerfile, parseExecForm } from '../../support/dockerfile.ts';
 import { dig } from '../../support/json.ts';
 import { readDocuments } from '../../support/read-documents.ts';
 
@@ -9,7 +9,7 @@ test("the bench compares memory with the chart's default limit", async () => {
 });
 
 test('the bench gives the heap the same share of that limit as the image', () => {
-  const entrypoint = wordsOf(readDockerfile().stages.at(-1), 'ENTRYPOINT').join(' ');
+  const entrypoint = parseExecForm(readDockerfile().stages.at(-1), 'ENTRYPOINT').join(' ');
   const percent = Number(/--max-old-space-size-percentage=(\d+)/.exec(entrypoint)?.[1]);
   expect(HEAP_FLAGS).toContain(`--max-old-space-size=${(MEMORY_LIMIT_MIB * percent) / 100}`);
   expect(HEAP_FLAGS).toContain(/--max-semi-space-size=\d+/.exec(entrypoint)?.[0]);

@@ -1,7 +1,7 @@
 import { RolloutTrace } from '../../../bench/edit/rollout-trace.ts';
 import { benchPolicies } from '../../../bench/fleet/policies.ts';
 import type { KubeObject } from '../../support/api.ts';
-import { nextStatus, type Outcome } from '../../support/flux-status.ts';
+import { computeNextStatus, type Outcome } from '../../support/flux-status.ts';
 
 const policy = benchPolicies(1)[0]!;
 const CLUSTERS = Object.entries({ a: 0, b: 0, c: 0, d: 0, late: 2 }).map(([name, wave]) => ({
@@ -23,7 +23,7 @@ function release(name: string, outcome: Outcome, hash = 'new'): KubeObject {
     },
     spec: { values: { audit: { policyRef: { hash } } } },
   };
-  return { ...object, status: nextStatus(object, outcome, new Date(0)) };
+  return { ...object, status: computeNextStatus(object, outcome, new Date(0)) };
 }
 
 /** Plays steps with a limit of 2. `+a` starts the upgrade of cluster a, and `-a` finishes it. */

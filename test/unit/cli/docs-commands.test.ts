@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync, symlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { outputPattern, commandsIn, type ShownCommand } from '../../support/shown-commands.ts';
+import { toOutputPattern, parseShownCommands, type ShownCommand } from '../../support/shown-commands.ts';
 import { TestFolder } from './run.ts';
 
 /** Pages whose commands the test runs in order, each page in its own folder. */
@@ -17,7 +17,7 @@ function prepare(page: string, folder: TestFolder): ShownCommand[] {
   const text = readFileSync(page, 'utf8');
   for (const [, content = '', name = ''] of text.matchAll(/```yaml\n(# (\S+\.yaml)\n.*?)```/gs))
     folder.write(name, content);
-  return commandsIn(text);
+  return parseShownCommands(text);
 }
 
 describe.each(PAGES)('%s', (page) => {
@@ -30,12 +30,12 @@ describe.each(PAGES)('%s', (page) => {
       cwd: folder.path,
       encoding: 'utf8',
     });
-    expect(stdout + stderr).toMatch(outputPattern(output));
+    expect(stdout + stderr).toMatch(toOutputPattern(output));
   });
 });
 
 test('the README starts with the commands for the demo and the tests, and CI runs the tests', () => {
-  const commands = commandsIn(readFileSync('README.md', 'utf8')).map(({ command }) => command);
+  const commands = parseShownCommands(readFileSync('README.md', 'utf8')).map(({ command }) => command);
   expect(commands.slice(0, 2)).toEqual(['npm ci && npm run demo', 'npm ci && npm test']);
   expect(readFileSync('.ci/run', 'utf8')).toMatch(/ npm ci .*^npm test /ms);
 });

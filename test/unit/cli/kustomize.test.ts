@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { BASE, patchOf, repository } from '../../support/overlays.ts';
+import { BASE, buildPatch, buildRepository } from '../../support/overlays.ts';
 import { run, TestFolder } from './run.ts';
 
 const folder = new TestFolder();
@@ -9,7 +9,7 @@ afterAll(() => {
 
 const FILE = 'patches: [{path: p.yaml}]';
 const WITH_TARGET = 'patches: [{path: p.yaml, target: {kind: ClusterAuditPolicy}}]';
-const SMALLER = patchOf('{omitManagedFields: true}');
+const SMALLER = buildPatch('{omitManagedFields: true}');
 let repositories = 0;
 
 /** Runs a command on a path of a new repository. The output has paths relative to the repository. */
@@ -22,7 +22,7 @@ async function check(files: Record<string, string>, path = '.', command = ['vali
 }
 
 test('a patch is no policy: the base and the result are checked', async () => {
-  const files = repository(FILE, { 'prod/p.yaml': SMALLER });
+  const files = buildRepository(FILE, { 'prod/p.yaml': SMALLER });
   const { code, out } = await check(files);
   expect(out).toContain('base/policy.yaml: ClusterAuditPolicy trail: valid');
   expect(out).toContain(
@@ -34,23 +34,25 @@ test('a patch is no policy: the base and the result are checked', async () => {
 });
 
 test('a patch in a subfolder finds its base when it is named alone', async () => {
-  const files = repository('patchesStrategicMerge: [more/p.yaml]', { 'prod/more/p.yaml': SMALLER });
+  const files = buildRepository('patchesStrategicMerge: [more/p.yaml]', { 'prod/more/p.yaml': SMALLER });
   const { code, out } = await check(files, 'prod/more/p.yaml');
   expect(out).toContain('1 policy checked, 0 invalid');
   expect(code).toBe(0);
 });
 
 test('a policy without rules that is no patch stays refused', async () => {
-  const { code, out } = await check(repository(FILE, { 'prod/p.yaml': SMALLER, 'prod/q.yaml': SMALLER }));
+  const { code, out } = await check(
+    buildRepository(FILE, { 'prod/p.yaml': SMALLER, 'prod/q.yaml': SMALLER }),
+  );
   expect(out).toMatch(/^prod\/q\.yaml:.*0 rules/m);
   expect(out).toContain('3 policies checked, 1 invalid');
   expect(code).toBe(1);
 });
 
 test.each([
-  ['a misspelt field', FILE, patchOf('{omitStage: [Panic]}'), /^prod\/p\.yaml:5:12: error: .*omitStages/],
-  ['removed rules', FILE, patchOf('{rules: null}'), /^prod\/p\.yaml:5:\d+: error: .*0 rules/],
-  ['broken YAML', FILE, patchOf('{rules: ['), /^prod\/p\.yaml:\d+:\d+: error: not readable/],
+  ['a misspelt field', FILE, buildPatch('{omitStage: [Panic]}'), /^prod\/p\.yaml:5:12: error: .*omitStages/],
+  ['removed rules', FILE, buildPatch('{rules: null}'), /^prod\/p\.yaml:5:\d+: error: .*0 rules/],
+  ['broken YAML', FILE, buildPatch('{rules: ['), /^prod\/p\.yaml:\d+:\d+: error: not readable/],
   [
     'a rule of a JSON patch',
     WITH_TARGET,
@@ -59,14 +61,14 @@ test.each([
   ],
   [
     'an inline patch',
-    `patches:\n- patch: |\n${patchOf('{rules: [{level: Meta}]}').replaceAll(/^/gm, '    ')}`,
+    `patches:\n- patch: |\n${buildPatch('{rules: [{level: Meta}]}').replaceAll(/^/gm, '    ')}`,
     '',
     /^prod\/kustomization\.yaml:8:\d+: error: .*"Meta"/,
   ],
   [
     'rules for a remote base',
     FILE,
-    patchOf('{rules: [{level: Meta}]}', '{name: remote}'),
+    buildPatch('{rules: [{level: Meta}]}', '{name: remote}'),
     /^prod\/p\.yaml:5:\d+: error: .*"Meta"/,
   ],
   [
@@ -76,15 +78,15 @@ test.each([
     /^prod\/p\.yaml:5:27: error: rule 1: unknown field "user"/m,
   ],
 ])('%s: the error has its place in the patch', async (_, kustomization, patch, error) => {
-  const { code, out } = await check(repository(kustomization, { 'prod/p.yaml': patch }));
+  const { code, out } = await check(buildRepository(kustomization, { 'prod/p.yaml': patch }));
   expect(out).toMatch(error);
   expect(out).toContain('2 policies checked, 1 invalid');
   expect(code).toBe(1);
 });
 
 test.each([
-  [FILE, patchOf('{omitStages: []}', '{name: remote}'), 'no local ClusterAuditPolicy matches it'],
-  [FILE, patchOf('{rules: [{$patch: replace}]}'), 'a list has $patch'],
+  [FILE, buildPatch('{omitStages: []}', '{name: remote}'), 'no local ClusterAuditPolicy matches it'],
+  [FILE, buildPatch('{rules: [{$patch: replace}]}'), 'a list has $patch'],
   [
     'patches: [{path: p.yaml, target: {labelSelector: a=b}}]',
     SMALLER,
@@ -98,7 +100,7 @@ test.each([
   [WITH_TARGET, '- {op: move, from: /a, path: /b}', 'only add, replace and remove are evaluated'],
   [WITH_TARGET, '- {op: remove, path: /spec/policy/rules/7}', 'the base has no /spec/policy/rules/7'],
 ])('%s with %j is named as skipped', async (kustomization, patch, reason) => {
-  const { code, err } = await check(repository(kustomization, { 'prod/p.yaml': patch }), 'prod/p.yaml');
+  const { code, err } = await check(buildRepository(kustomization, { 'prod/p.yaml': patch }), 'prod/p.yaml');
   expect(err).toBe(
     `skipped prod/p.yaml: a kustomize patch, and ${reason}. Check the output of "kubectl kustomize"\n`,
   );
@@ -107,7 +109,7 @@ test.each([
 
 test('a comment in the base suppresses its finding in the result, too', async () => {
   const base = BASE.replace('- level: Metadata', '- level: RequestResponse');
-  const files = (text: string) => repository(FILE, { 'base/policy.yaml': text, 'prod/p.yaml': SMALLER });
+  const files = (text: string) => buildRepository(FILE, { 'base/policy.yaml': text, 'prod/p.yaml': SMALLER });
   const before = await check(files(base), 'prod', ['lint']);
   const [, id = ''] = /error: rule 2.*\[(AP\w+)\]/.exec(before.out) ?? [];
   expect(id).toMatch(/^AP/);
@@ -116,7 +118,7 @@ test('a comment in the base suppresses its finding in the result, too', async ()
 });
 
 test('kustomizations that include each other end', async () => {
-  const files = repository(FILE, {
+  const files = buildRepository(FILE, {
     'base/kustomization.yaml': 'resources: [../prod, ., .]',
     'prod/p.yaml': SMALLER,
   });

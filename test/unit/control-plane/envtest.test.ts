@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { ensureBinaries } from '../../control-plane/build.ts';
 import {
   downloadArchive,
-  lockedArchive,
-  setupEnvtestFolder,
+  findLockedArchive,
+  findSetupEnvtestFolder,
   type Archive,
 } from '../../control-plane/envtest.ts';
 import { startServer, type Received, type TestServer } from '../../support/http-server.ts';
@@ -64,7 +64,7 @@ async function serve(answer: (response: ServerResponse) => void): Promise<TestSe
   }));
 }
 
-function cached(): string[] {
+function listCached(): string[] {
   const bin = join(process.env.XDG_CACHE_HOME ?? '', 'audit-policy-operator/bin');
   return readdirSync(bin, { recursive: true, encoding: 'utf8' }).sort();
 }
@@ -96,7 +96,7 @@ describe('a download', () => {
     process.env.AUDIT_POLICY_ENVTEST_MIRROR = `${(await serve(answer)).url.origin}/releases`;
     expect(await downloadArchive(archive, log)).toBeUndefined();
     expect(lines.slice(1)).toEqual([`the download failed: ${reason}`]);
-    expect(cached()).toEqual([]);
+    expect(listCached()).toEqual([]);
   });
 
   test('goes through the proxy of the environment, except for NO_PROXY', async () => {
@@ -129,7 +129,7 @@ test('a server that does not answer times out; without Go the error asks to inst
     `downloading kube-apiserver v1.36.2 and etcd from 127.0.0.1:${port}`,
     expect.stringMatching(/^the download failed: Connect Timeout Error/),
   ]);
-  expect(cached()).toEqual([]);
+  expect(listCached()).toEqual([]);
   silent.close();
 
   process.env.AUDIT_POLICY_OFFLINE = '1';
@@ -142,9 +142,9 @@ test('the newest suitable version is taken, from the lock file and from the setu
   const sum = 'a'.repeat(128);
   const versions = ['1.36.10', '1.36.9', '1.37.0'];
   writeFileSync(lock, versions.map((version) => `${sum}  envtest-v${version}-${PLATFORM}.tar.gz\n`).join(''));
-  const isWanted = (version: string): boolean => version.startsWith('v1.36.');
-  expect((await lockedArchive(isWanted, lock))?.version).toBe('v1.36.10');
-  expect(await lockedArchive((version) => version === 'v1.36.8', lock)).toBeUndefined();
+  const matchesVersion = (version: string): boolean => version.startsWith('v1.36.');
+  expect((await findLockedArchive(matchesVersion, lock))?.version).toBe('v1.36.10');
+  expect(await findLockedArchive((version) => version === 'v1.36.8', lock)).toBeUndefined();
 
   process.env.XDG_DATA_HOME = folder;
   const store = join(folder, 'kubebuilder-envtest/k8s');
@@ -153,7 +153,7 @@ test('the newest suitable version is taken, from the lock file and from the setu
     for (const program of version === '1.36.10' ? ['etcd'] : ['etcd', 'kube-apiserver'])
       writeFileSync(join(store, `${version}-${PLATFORM}`, program), '');
   }
-  expect(await setupEnvtestFolder(isWanted)).toBe(join(store, `1.36.9-${PLATFORM}`));
+  expect(await findSetupEnvtestFolder(matchesVersion)).toBe(join(store, `1.36.9-${PLATFORM}`));
   expect((await ensureBinaries({ log })).etcd).toBe(join(store, `1.36.9-${PLATFORM}/etcd`));
 });
 

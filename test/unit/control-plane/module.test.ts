@@ -1,4 +1,4 @@
-import { goModFor } from '../../control-plane/module.ts';
+import { renderGoMod } from '../../control-plane/module.ts';
 import { normalizeVersion } from '../../control-plane/build.ts';
 
 const UPSTREAM = `module k8s.io/kubernetes
@@ -24,7 +24,7 @@ replace (
 
 describe('goModFor', () => {
   test('replaces the staging folders by the published modules of the same release', () => {
-    expect(goModFor('v1.34.4', UPSTREAM)).toBe(`module control-plane
+    expect(renderGoMod('v1.34.4', UPSTREAM)).toBe(`module control-plane
 
 go 1.24.0
 
@@ -44,7 +44,7 @@ replace (
   });
 
   test('refuses a go.mod with an unknown layout', () => {
-    expect(() => goModFor('v1.34.4', 'module k8s.io/kubernetes\n\ngo 1.24.0\n')).toThrow(
+    expect(() => renderGoMod('v1.34.4', 'module k8s.io/kubernetes\n\ngo 1.24.0\n')).toThrow(
       /laid out in a new way/,
     );
   });

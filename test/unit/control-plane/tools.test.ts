@@ -29,17 +29,17 @@ function pack(path: string): Buffer {
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'audit-policy-tools-'));
   const files = new Map<string, Buffer>();
-  const stored = (kind: string, content: Buffer): { digest: string } => {
+  const storeBlob = (kind: string, content: Buffer): { digest: string } => {
     const digest = `sha256:${sha256(content)}`;
     files.set(`/v2/fluxcd/helm-controller/${kind}/${digest}`, content);
     return { digest };
   };
   const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
   const layers = [pack('etc/motd'), pack('usr/local/bin/helm-controller')];
-  const manifest = json({ layers: layers.map((layer) => stored('blobs', layer)) });
+  const manifest = json({ layers: layers.map((layer) => storeBlob('blobs', layer)) });
   const other = { digest: 'sha256:0', platform: { os: 'unknown', architecture: 'unknown' } };
-  const manifests = [other, { ...stored('manifests', manifest), platform: { os, architecture } }];
-  index = stored('manifests', json({ manifests })).digest.slice('sha256:'.length);
+  const manifests = [other, { ...storeBlob('manifests', manifest), platform: { os, architecture } }];
+  index = storeBlob('manifests', json({ manifests })).digest.slice('sha256:'.length);
   const helm = pack(`${PLATFORM}/helm`);
   files.set('/helm.tar.gz', helm);
   const kubectl = Buffer.from('#!/bin/sh\necho kubectl\n');
@@ -87,14 +87,14 @@ test('a program that is not the pinned one is left out, and the others come', as
 
 test('the lock file has the versions that Go would compile', () => {
   const mod = readFileSync(join(TOOLS, 'go/go.mod'), 'utf8');
-  const versionOf = (module: string): string =>
+  const findModuleVersion = (module: string): string =>
     new RegExp(`^\\s+${module} v(\\S+)`, 'm').exec(mod)?.[1] ?? 'none';
   const offered = readFileSync(join(TOOLS, 'tools.lock'), 'utf8').matchAll(
     /^([\w-]+) linux-\w+ .*\/\D*v([\d.]+\d)\b/gm,
   );
   expect([...new Set([...offered].map(([, name, version]) => `${name ?? ''} ${version ?? ''}`))]).toEqual([
-    `helm ${versionOf('helm.sh/helm/v3')}`,
-    `kubectl ${versionOf('k8s.io/kubectl').replace('0.', '1.')}`,
-    `helm-controller ${versionOf('github.com/fluxcd/helm-controller')}`,
+    `helm ${findModuleVersion('helm.sh/helm/v3')}`,
+    `kubectl ${findModuleVersion('k8s.io/kubectl').replace('0.', '1.')}`,
+    `helm-controller ${findModuleVersion('github.com/fluxcd/helm-controller')}`,
   ]);
 });

@@ -2,11 +2,11 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 const IMPORT = /^(?:import|export)\b[^;']*?\bfrom '(\.[^']+)'/gm;
-const importsOf = (file: string): string[] =>
+const listImports = (file: string): string[] =>
   [...readFileSync(file, 'utf8').matchAll(IMPORT)].map(([, path = '']) => join(dirname(file), path));
 
 test('no files of src import each other in a circle, not even types', () => {
-  const imports = new Map(globSync('src/**/*.ts').map((file) => [file, importsOf(file)]));
+  const imports = new Map(globSync('src/**/*.ts').map((file) => [file, listImports(file)]));
   expect(imports.size).toBeGreaterThan(100);
   let before: number;
   do {

@@ -6,13 +6,13 @@ const PAGES = globSync(['*.md', '{charts,config,docs,examples,src,test,bench}/**
 }).sort();
 
 /** Returns the links of a page that lead into the repository, each as path and anchor. */
-const linksOf = (page: string) =>
+const listLinks = (page: string) =>
   [...readFileSync(page, 'utf8').matchAll(/\]\((?!https?:)([^)#\s]*)#?([^)\s]*)\)/g)].map(
     ([, path = '', anchor = '']) => ({ path: path === '' ? page : join(dirname(page), path), anchor }),
   );
 
 /** Returns the anchors that GitHub gives to the headings of a page. */
-const anchorsOf = (page: string) =>
+const listAnchors = (page: string) =>
   [...readFileSync(page, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
     heading
       .toLowerCase()
@@ -22,6 +22,6 @@ const anchorsOf = (page: string) =>
 
 test.each(PAGES)('%s: every link leads somewhere', (page) => {
   const isBroken = ({ path, anchor }: { path: string; anchor: string }) =>
-    !existsSync(path) || (anchor !== '' && !anchorsOf(path).includes(anchor));
-  expect(linksOf(page).filter(isBroken)).toEqual([]);
+    !existsSync(path) || (anchor !== '' && !listAnchors(path).includes(anchor));
+  expect(listLinks(page).filter(isBroken)).toEqual([]);
 });

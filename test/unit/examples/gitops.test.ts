@@ -7,11 +7,11 @@ const ROOT = 'examples/gitops';
 
 const read = (path: string): unknown[] =>
   parseAllDocuments(readFileSync(path, 'utf8')).map((document) => document.toJS() as unknown);
-const ofKind = (kind: string): unknown[] =>
+const findByKind = (kind: string): unknown[] =>
   globSync(`${ROOT}/**/*.yaml`)
     .flatMap(read)
     .filter((object) => dig(object, 'kind') === kind);
-const nameOf = (object: unknown): string => asString(dig(object, 'metadata', 'name'), 'metadata.name');
+const getName = (object: unknown): string => asString(dig(object, 'metadata', 'name'), 'metadata.name');
 
 test('Flux applies operator, policies and clusters in this order', () => {
   let waiting = read(join(ROOT, 'flux/sync.yaml'));
@@ -26,7 +26,7 @@ test('Flux applies operator, policies and clusters in this order', () => {
     // Exactly one object is next. None would mean a circle in `dependsOn`, or a name that does not exist.
     expect(next).toHaveLength(1);
     order.push(...next.map((object) => asString(dig(object, 'spec', 'path'), 'path')));
-    for (const object of next) ready.add(nameOf(object));
+    for (const object of next) ready.add(getName(object));
     waiting = waiting.filter((object) => !next.includes(object));
   }
   expect(order).toEqual(['./operator', './policies', './clusters']);
@@ -40,11 +40,11 @@ test.each(globSync(`${ROOT}/*/kustomization.yaml`))('%s lists each file of its f
 });
 
 test('each cluster names an existing policy, and each chart exists', () => {
-  const policies = ofKind('ClusterAuditPolicy').map(nameOf);
-  const named = ofKind('ClusterDeployment').map((cluster) => dig(cluster, 'spec', 'auditPolicy'));
+  const policies = findByKind('ClusterAuditPolicy').map(getName);
+  const named = findByKind('ClusterDeployment').map((cluster) => dig(cluster, 'spec', 'auditPolicy'));
   expect(named).not.toEqual([]);
   expect(policies).toEqual(expect.arrayContaining(named));
-  for (const release of ofKind('HelmRelease')) {
+  for (const release of findByKind('HelmRelease')) {
     const chart = asString(dig(release, 'spec', 'chart', 'spec', 'chart'), 'chart');
     expect(existsSync(join(chart, 'Chart.yaml'))).toBe(true);
   }

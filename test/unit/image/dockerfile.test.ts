@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { copied, readDockerfile, textsOf, wordsOf } from '../../support/dockerfile.ts';
+import { listCopies, readDockerfile, findInstructions, parseExecForm } from '../../support/dockerfile.ts';
 
 const dockerfile = readDockerfile();
 const [build, image] = dockerfile.stages;
@@ -27,19 +27,19 @@ test('the image has the Node.js major version of .nvmrc', () => {
 });
 
 test('the image runs as a user that is not root, without a shell', () => {
-  expect(textsOf(image, 'USER')).toEqual(['65532:65532']);
-  expect(textsOf(image, 'RUN')).toEqual([]);
-  expect(textsOf(image, 'ENTRYPOINT')[0]).toMatch(/^\[/);
-  expect(wordsOf(image, 'CMD')).toEqual(['manager']);
+  expect(findInstructions(image, 'USER')).toEqual(['65532:65532']);
+  expect(findInstructions(image, 'RUN')).toEqual([]);
+  expect(findInstructions(image, 'ENTRYPOINT')[0]).toMatch(/^\[/);
+  expect(parseExecForm(image, 'CMD')).toEqual(['manager']);
 });
 
 test('the image contains one program file and the licences', () => {
-  expect(copied(dockerfile)).toEqual([
+  expect(listCopies(dockerfile)).toEqual([
     { source: 'LICENSE', target: '/app/LICENSE' },
     { source: 'dist/audit-policy-operator.mjs', target: '/app/audit-policy-operator.mjs' },
     { source: 'dist/THIRD_PARTY_LICENSES.txt', target: '/app/THIRD_PARTY_LICENSES.txt' },
   ]);
-  expect(wordsOf(image, 'ENTRYPOINT')).toEqual([
+  expect(parseExecForm(image, 'ENTRYPOINT')).toEqual([
     '/nodejs/bin/node',
     '--max-old-space-size-percentage=75',
     '--max-semi-space-size=8',
@@ -49,7 +49,7 @@ test('the image contains one program file and the licences', () => {
 
 test('each copied file exists, and .dockerignore lets only these files through', () => {
   const sources = [build, image]
-    .flatMap((stage) => textsOf(stage, 'COPY'))
+    .flatMap((stage) => findInstructions(stage, 'COPY'))
     .filter((text) => !text.startsWith('--from'))
     .flatMap((text) => text.split(/\s+/).slice(0, -1));
   const [first, ...letThrough] = readFileSync('.dockerignore', 'utf8')
@@ -61,7 +61,7 @@ test('each copied file exists, and .dockerignore lets only these files through',
 });
 
 test('the image has labels for title, description, licence, version and revision', () => {
-  const [labels = ''] = textsOf(image, 'LABEL');
+  const [labels = ''] = findInstructions(image, 'LABEL');
   for (const label of ['title', 'description', 'licenses', 'version', 'revision'])
     expect(labels).toContain(`org.opencontainers.image.${label}=`);
   const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as { license: string };
@@ -70,7 +70,7 @@ test('the image has labels for title, description, licence, version and revision
 
 test('the build takes no secrets: only known arguments and no environment variables', () => {
   const args = dockerfile.stages
-    .flatMap((stage) => textsOf(stage, 'ARG'))
+    .flatMap((stage) => findInstructions(stage, 'ARG'))
     .concat([...dockerfile.args.keys()]);
   expect(args.map((text) => text.split('=')[0])).toEqual([
     'VERSION',
@@ -80,5 +80,5 @@ test('the build takes no secrets: only known arguments and no environment variab
     'BASE_TAG',
     'BASE_DIGEST',
   ]);
-  expect(dockerfile.stages.flatMap((stage) => textsOf(stage, 'ENV'))).toEqual([]);
+  expect(dockerfile.stages.flatMap((stage) => findInstructions(stage, 'ENV'))).toEqual([]);
 });

@@ -15,7 +15,7 @@ const metafile = (...paths: string[]) => ({
   outputs: { 'a.mjs': { inputs: Object.fromEntries(paths.map((path) => [path, { bytesInOutput: 1 }])) } },
 });
 
-function place(name: string, license: string, file = 'LICENSE'): void {
+function addPackage(name: string, license: string, file = 'LICENSE'): void {
   const dir = join(folder, 'node_modules', name);
   mkdirSync(dir, { recursive: true });
   writeFileSync(join(dir, 'package.json'), JSON.stringify({ name, version: '1.2.3', license }));
@@ -54,8 +54,8 @@ test('bundled packages are found in nested node_modules, too', () => {
 });
 
 test('a licence that asks for more than its text ends the build', () => {
-  place('free', 'MIT');
-  place('strict', 'GPL-3.0-only');
+  addPackage('free', 'MIT');
+  addPackage('strict', 'GPL-3.0-only');
   expect(thirdPartyLicenses(metafile('node_modules/free/x.js'), folder)).toContain(
     'free 1.2.3 (MIT)\n\nText of free.',
   );
@@ -65,6 +65,6 @@ test('a licence that asks for more than its text ends the build', () => {
 });
 
 test('a licence without a text ends the build', () => {
-  place('silent', 'MIT', 'README.md');
+  addPackage('silent', 'MIT', 'README.md');
   expect(() => thirdPartyLicenses(metafile('node_modules/silent/x.js'), folder)).toThrow('without the text');
 });

@@ -31,12 +31,13 @@ const jobs = workflows.flatMap(({ file, workflow }) =>
   Object.entries(workflow.jobs).map(([name, job]) => ({ at: `${file}: ${name}`, job })),
 );
 const steps = jobs.flatMap(({ at, job }) => job.steps.map((step) => ({ at, step })));
-const jobOf = (file: string, name: string): Job => {
+const findJob = (file: string, name: string): Job => {
   const job = workflows.find((one) => one.file === file)?.workflow.jobs[name];
   if (job === undefined) throw new Error(`no job ${name} in ${file}`);
   return job;
 };
-const usesOf = (job: Job, action: string) => job.steps.filter(({ uses }) => uses?.startsWith(`${action}@`));
+const findSteps = (job: Job, action: string) =>
+  job.steps.filter(({ uses }) => uses?.startsWith(`${action}@`));
 
 test('workflows have no permissions, and each job declares its own', () => {
   expect(workflows.map(({ workflow }) => workflow.permissions)).toEqual(workflows.map(() => ({})));
@@ -73,14 +74,14 @@ test('every action is pinned by its full commit, with its version behind it, the
 test('each job has a time limit, and no checkout keeps its token', () => {
   for (const { at, job } of jobs) {
     expect([at, job['timeout-minutes']]).toEqual([at, expect.any(Number)]);
-    for (const step of usesOf(job, 'actions/checkout'))
+    for (const step of findSteps(job, 'actions/checkout'))
       expect([at, step.with?.['persist-credentials']]).toEqual([at, false]);
   }
 });
 
 describe('a release', () => {
   test('passes only build arguments that the Dockerfile declares', () => {
-    const [build] = usesOf(jobOf('release.yml', 'image'), 'docker/build-push-action');
+    const [build] = findSteps(findJob('release.yml', 'image'), 'docker/build-push-action');
     const args = String(build?.with?.['build-args']).trim().split('\n');
     const declared = [...readFileSync('Dockerfile', 'utf8').matchAll(/^ARG (\w+)=/gm)].map(
       ([, name]) => name,
@@ -101,7 +102,7 @@ describe('a release', () => {
   });
 
   test('krew finds a program for each platform', () => {
-    const job = jobOf('release.yml', 'executable');
+    const job = findJob('release.yml', 'executable');
     const archives = (job.strategy?.matrix.include ?? []).map(({ platform }) => ({
       file: `audit-policy-operator-1.2.3-${platform}.tar.gz`,
       sha256: 'a'.repeat(64),

@@ -5,7 +5,7 @@ import {
   readPolicySpec,
 } from '../../../src/policy/content.ts';
 import { formatProblemLine, formatErrors } from '../../../src/policy/problem.ts';
-import { rulesOfJsonSize, rulesOfSize } from '../../support/sized-policy.ts';
+import { buildRulesWithJsonSize, buildRulesWithSize } from '../../support/sized-policy.ts';
 
 const formatProblems = (content: ReturnType<typeof readPolicySpec>) =>
   content.problems.map(formatProblemLine);
@@ -103,8 +103,10 @@ test('the size limits of the ConfigMap and the kept copy hold to the byte', () =
       ? 'accepted'
       : problems.map(({ code, message }) => `${code} ${/\d+ bytes( as JSON)?/.exec(message)?.[0] ?? ''}`);
   };
-  expect(checkRules(rulesOfSize(MAX_RENDERED_BYTES))).toBe('accepted');
-  expect(checkRules(rulesOfSize(MAX_RENDERED_BYTES + 1))).toEqual(['TooLarge 1048577 bytes']);
-  expect(checkRules(rulesOfJsonSize(MAX_STORED_BYTES))).toBe('accepted');
-  expect(checkRules(rulesOfJsonSize(MAX_STORED_BYTES + 1))).toEqual(['TooLarge 1556481 bytes as JSON']);
+  expect(checkRules(buildRulesWithSize(MAX_RENDERED_BYTES))).toBe('accepted');
+  expect(checkRules(buildRulesWithSize(MAX_RENDERED_BYTES + 1))).toEqual(['TooLarge 1048577 bytes']);
+  expect(checkRules(buildRulesWithJsonSize(MAX_STORED_BYTES))).toBe('accepted');
+  expect(checkRules(buildRulesWithJsonSize(MAX_STORED_BYTES + 1))).toEqual([
+    'TooLarge 1556481 bytes as JSON',
+  ]);
 });

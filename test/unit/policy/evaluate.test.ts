@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { compilePolicy, evaluate, type RequestAttributes } from '../../../src/policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../../src/policy/types.ts';
-import { plainPolicy, policyOf, request, vocabularyOf } from '../support/arbitraries/policies.ts';
+import { plainPolicy, arbitraryPolicy, request, buildVocabulary } from '../support/arbitraries/policies.ts';
 import { hostileString } from '../support/arbitraries/strings.ts';
 
 const POD: RequestAttributes = {
@@ -228,7 +228,7 @@ describe('properties', () => {
   test('evaluation gives a decision for any strings', () => {
     fc.assert(
       fc.property(
-        policyOf(vocabularyOf(hostileString)),
+        arbitraryPolicy(buildVocabulary(hostileString)),
         request,
         hostileString,
         (policy, attributes, text) => {

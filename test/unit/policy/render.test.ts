@@ -4,7 +4,7 @@ import { sha256Hex } from '../../../src/policy/hash.ts';
 import { roundTripPolicy, renderPolicy } from '../../../src/policy/render/render.ts';
 import type { AuditPolicy } from '../../../src/policy/types.ts';
 import { policyFromJson, withoutEmpty } from '../../../tools/vectors/policy.ts';
-import { policyOf, vocabularyOf } from '../support/arbitraries/policies.ts';
+import { arbitraryPolicy, buildVocabulary } from '../support/arbitraries/policies.ts';
 import { hostileString, nastyString } from '../support/arbitraries/strings.ts';
 
 function renderYaml(policy: AuditPolicy): string {
@@ -167,7 +167,7 @@ const withoutUnicodeBreaks = nastyString.map((text) => text.toWellFormed().repla
 describe('properties', () => {
   test('a rendered policy reads as the same policy', () => {
     fc.assert(
-      fc.property(policyOf(vocabularyOf(withoutUnicodeBreaks)), (policy) => {
+      fc.property(arbitraryPolicy(buildVocabulary(withoutUnicodeBreaks)), (policy) => {
         const [read] = parseDocuments(renderYaml(policy));
         expect(read?.problems).toEqual([]);
         expect(withoutEmpty(policyFromJson(read?.value))).toEqual(withoutEmpty(policy));
@@ -197,7 +197,7 @@ describe('properties', () => {
 
   test('the order of keys does not change the output', () => {
     fc.assert(
-      fc.property(policyOf(vocabularyOf(nastyString)), (policy) => {
+      fc.property(arbitraryPolicy(buildVocabulary(nastyString)), (policy) => {
         const reverseKeys = (value: unknown): unknown => {
           if (Array.isArray(value)) return value.map(reverseKeys);
           if (typeof value !== 'object' || value === null) return value;

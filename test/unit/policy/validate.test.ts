@@ -5,7 +5,7 @@ import { formatProblemLine } from '../../../src/policy/problem.ts';
 import type { AuditPolicy, PolicyRule } from '../../../src/policy/types.ts';
 import { aggregate, toProblems, validatePolicy } from '../../../src/policy/validate.ts';
 import { predictLoadError } from '../../oracle/load-refusal.ts';
-import { plainPolicy, policyOf, vocabularyOf } from '../support/arbitraries/policies.ts';
+import { plainPolicy, arbitraryPolicy, buildVocabulary } from '../support/arbitraries/policies.ts';
 import { hostileString } from '../support/arbitraries/strings.ts';
 
 const V135: KubernetesVersion = { major: 1, minor: 35 };
@@ -300,7 +300,7 @@ describe('properties', () => {
   test('any policy can be validated, and the loader refuses each policy that the validator refuses', () => {
     fc.assert(
       fc.property(
-        policyOf(vocabularyOf(hostileString)),
+        arbitraryPolicy(buildVocabulary(hostileString)),
         fc.constantFrom(V135, NEWEST_TESTED),
         (policy, version) => {
           const errors = validatePolicy(policy, version);

@@ -1,7 +1,7 @@
 import { Linter } from 'eslint';
 
 /** Returns the ids of the ESLint rules that refuse this expression in src/. */
-async function problemsOf(expression: string): Promise<(string | null)[]> {
+async function lintExpression(expression: string): Promise<(string | null)[]> {
   const path = '../../../eslint.config.mjs';
   const { default: config } = (await import(path)) as { default: Linter.Config[] };
   const rules = config.filter(({ plugins }) => plugins?.regexp !== undefined);
@@ -19,9 +19,9 @@ test.each([
   ['new RegExp(globalThis.name)', 'no-restricted-syntax'],
   ['RegExp(globalThis.name)', 'no-restricted-syntax'],
 ])('ESLint refuses %s in the program', async (expression, rule) => {
-  expect(await problemsOf(expression)).toEqual([rule]);
+  expect(await lintExpression(expression)).toEqual([rule]);
 });
 
 test('ESLint accepts an expression that runs in linear time', async () => {
-  expect(await problemsOf('/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/')).toEqual([]);
+  expect(await lintExpression('/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/')).toEqual([]);
 });

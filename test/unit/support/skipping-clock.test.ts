@@ -9,11 +9,11 @@ test('timers that are due within the passed time run in order, each at its own t
   const clock = new SkippingClock(() => false, 1);
   const from = clock.monotonic();
   const ran: [string, number][] = [];
-  const note = (what: string) => () => ran.push([what, Math.round((clock.monotonic() - from) / 1000)]);
-  clock.setTimeout(note('late'), 60_000);
-  clock.setTimeout(note('early'), 20_000);
-  clock.setTimeout(note('never'), 40_000).cancel();
-  void clock.sleep(30_000).then(() => clock.sleep(15_000).then(note('slept twice')));
+  const recordRun = (what: string) => () => ran.push([what, Math.round((clock.monotonic() - from) / 1000)]);
+  clock.setTimeout(recordRun('late'), 60_000);
+  clock.setTimeout(recordRun('early'), 20_000);
+  clock.setTimeout(recordRun('never'), 40_000).cancel();
+  void clock.sleep(30_000).then(() => clock.sleep(15_000).then(recordRun('slept twice')));
   await Promise.all([clock.pass(50_000), jest.advanceTimersByTimeAsync(100)]);
   expect(ran).toEqual([
     ['early', 20],

@@ -46,7 +46,7 @@ describe('the strict CRD', () => {
   test('preserves no unknown fields, and keeps all descriptions', () => {
     const strict = strictCrd(source);
     expect(strict).not.toContain('preserve-unknown-fields');
-    expect(describedIn(parse(strict))).toEqual(describedIn(parse(source)));
+    expect(listDescribedPaths(parse(strict))).toEqual(listDescribedPaths(parse(source)));
   });
 
   test('cannot be made if the source CRD has an unknown field', () => {
@@ -57,13 +57,13 @@ describe('the strict CRD', () => {
 });
 
 /** Returns all descriptions below a value, with their paths. */
-function describedIn(value: unknown, path = ''): string[] {
+function listDescribedPaths(value: unknown, path = ''): string[] {
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value)
     .flatMap(([key, each]) =>
       key === 'description' && typeof each === 'string'
         ? [`${path}: ${each}`]
-        : describedIn(each, `${path}/${key}`),
+        : listDescribedPaths(each, `${path}/${key}`),
     )
     .sort();
 }

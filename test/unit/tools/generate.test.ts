@@ -44,8 +44,8 @@ describe('the CLI page', () => {
     'generate',
     'test',
   ])('has the words of `%s --help`, whatever the width', async (name) => {
-    const words = (text: string): string => text.replace(/\s+/g, ' ').trim();
-    expect(words(cliPage())).toContain(words(await help(name)));
+    const collapseSpaces = (text: string): string => text.replace(/\s+/g, ' ').trim();
+    expect(collapseSpaces(cliPage())).toContain(collapseSpaces(await help(name)));
   });
 
   test('no line of a help text is wider than the page', () => {
@@ -58,11 +58,11 @@ describe('the CLI page', () => {
 });
 
 test('the conditions page shows the status that the plan sets for a reason', () => {
-  const statusOf = (reason: string): string | undefined =>
+  const findStatus = (reason: string): string | undefined =>
     new RegExp(`^\\| \`${reason}\` \\| ([^|]*) \\|`, 'm').exec(conditionsPage())?.[1];
-  expect(statusOf('Succeeded')).toBe('`True`');
-  expect(statusOf('PolicyRefused')).toBe('`False`');
-  expect(statusOf('Paused')).toMatch(/^`True` while .*, else `False`$/);
+  expect(findStatus('Succeeded')).toBe('`True`');
+  expect(findStatus('PolicyRefused')).toBe('`False`');
+  expect(findStatus('Paused')).toMatch(/^`True` while .*, else `False`$/);
 });
 
 test('the text of a table cell cannot end the cell or the row', () => {

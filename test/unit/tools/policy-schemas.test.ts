@@ -18,7 +18,7 @@ const isPolicy = compile('audit.k8s.io/policy_v1.json');
 const isClusterAuditPolicy = compile('k0rdent.mirantis.com/clusterauditpolicy_v1beta1.json');
 
 const POLICY = { apiVersion: 'audit.k8s.io/v1', kind: 'Policy' };
-const inCluster = (policy: unknown) => ({
+const toClusterAuditPolicy = (policy: unknown) => ({
   apiVersion: K0RDENT_API_VERSION,
   kind: 'ClusterAuditPolicy',
   metadata: { name: 'a' },
@@ -26,7 +26,7 @@ const inCluster = (policy: unknown) => ({
 });
 
 const vectors = readLines('test/vectors/validate.jsonl.gz').map((line) => JSON.parse(line) as Vector);
-const ofKind = (wanted: string) => vectors.filter(({ kind }) => kind === wanted);
+const filterVectors = (expected: string) => vectors.filter(({ kind }) => kind === expected);
 const isAccepted = ({ accepted }: PolicyContent): boolean =>
   accepted?.checkVersion(NEWEST_TESTED).length === 0;
 
@@ -49,9 +49,9 @@ function compare(answers: readonly { content: PolicyContent; isValid: boolean }[
 
 test.each<[string, (policy: object) => boolean]>([
   ['Policy', (policy) => isPolicy({ ...POLICY, ...policy })],
-  ['ClusterAuditPolicy', (policy) => isClusterAuditPolicy(inCluster(policy))],
+  ['ClusterAuditPolicy', (policy) => isClusterAuditPolicy(toClusterAuditPolicy(policy))],
 ])('the schema of %s accepts and refuses the same policies as validate', (_, isValid) => {
-  const answers = ofKind('policy').map(({ policy }) => ({
+  const answers = filterVectors('policy').map(({ policy }) => ({
     content: readPolicySpec({ policy }),
     isValid: isValid(policy as object),
   }));
@@ -60,7 +60,7 @@ test.each<[string, (policy: object) => boolean]>([
 });
 
 test('for documents, the schema misses only mistakes of the YAML text', () => {
-  const answers = ofKind('decode').map(({ document }) => ({
+  const answers = filterVectors('decode').map(({ document }) => ({
     content: readPolicyFile(String(document)),
     isValid: isPolicy(parseAllDocuments(String(document), POLICY_FILE_LIMITS)[0]?.value),
   }));
@@ -85,7 +85,7 @@ test.each<[string, unknown, boolean]>([
 ])('a rule with %s: the schemas agree with validate', (_, fields, isValid) => {
   const policy = { rules: [{ level: 'None', ...(fields as object) }] };
   expect(isAccepted(readPolicySpec({ policy }))).toBe(isValid);
-  expect([isPolicy({ ...POLICY, ...policy }), isClusterAuditPolicy(inCluster(policy))]).toEqual([
+  expect([isPolicy({ ...POLICY, ...policy }), isClusterAuditPolicy(toClusterAuditPolicy(policy))]).toEqual([
     isValid,
     isValid,
   ]);

@@ -14,7 +14,7 @@ import { compilePolicy } from '../../../../src/policy/evaluate.ts';
 import { describeWitness } from '../../../../src/analysis/request-space/describe.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
 import { hostileString } from '../../support/arbitraries/strings.ts';
-import { policyOf, vocabularyOf } from '../../support/arbitraries/policies.ts';
+import { arbitraryPolicy, buildVocabulary } from '../../support/arbitraries/policies.ts';
 import { listAllRequests, smallPolicy } from './every-request.ts';
 
 const SAMPLES = join(import.meta.dirname, '../../../../examples/policies');
@@ -299,7 +299,7 @@ test('each gap comes with a request that the detection looks for and the policy 
 
 test('every detection gets a coverage, whatever strings the policy has', () => {
   fc.assert(
-    fc.property(policyOf(vocabularyOf(hostileString)), (policy) => {
+    fc.property(arbitraryPolicy(buildVocabulary(hostileString)), (policy) => {
       expect(checkCoverage(policy, FALCO_DETECTIONS)).toHaveLength(FALCO_DETECTIONS.length);
     }),
     { numRuns: 100 },

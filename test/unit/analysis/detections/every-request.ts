@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import type { RequestAttributes } from '../../../../src/policy/evaluate.ts';
 import { hasVerb } from '../../../../src/policy/kubernetes-api.ts';
 import { AUTHENTICATED, UNAUTHENTICATED } from '../../../../src/analysis/request-space/accounts.ts';
-import { plainVocabulary, policyOf } from '../../support/arbitraries/policies.ts';
+import { plainVocabulary, arbitraryPolicy } from '../../support/arbitraries/policies.ts';
 
 const words = (...choices: string[]) => fc.constantFrom(...choices);
 
 /** Policies with so few different words that a test can try every sort of request that they distinguish. */
-export const smallPolicy = policyOf({
+export const smallPolicy = arbitraryPolicy({
   ...plainVocabulary,
   user: words('alice', 'admin', 'system:node:a', 'system:anonymous'),
   userGroup: words('dev', AUTHENTICATED, UNAUTHENTICATED),

@@ -11,31 +11,31 @@ import { evaluate } from '../../../../src/policy/evaluate.ts';
 import { RESOURCE_VERBS } from '../../../../src/policy/kubernetes-api.ts';
 import type { PolicyRule } from '../../../../src/policy/types.ts';
 import {
-  faultsOf,
-  faultsOfAdvice,
-  faultsOfAutomaticFixes,
+  checkFinding,
+  checkAdvice,
+  verifyAutomaticFixes,
   generatedSample,
   type Sample,
-  writtenSamples,
+  loadSamples,
 } from '../../../support/advice.ts';
 import { compareEvents } from '../../../support/fix-oracle.ts';
 import { toExampleFile, toExampleOptions } from './example.ts';
 import { lintText } from './lint-text.ts';
 
 /** Advice must never make a policy worse. `test:long -- --only advice` tries every profile, and many more generated policies. */
-const samples = writtenSamples();
+const samples = loadSamples();
 
 test.each(samples.map((sample) => [sample.name, sample] as const))('all advice for %s works', (_, sample) => {
-  expect(faultsOfAdvice(sample).faults).toEqual([]);
+  expect(checkAdvice(sample).faults).toEqual([]);
 });
 
 test('all advice for generated policies works', () => {
   let followed = 0;
   fc.assert(
     fc.property(generatedSample, (sample) => {
-      const result = faultsOfAdvice(sample);
+      const result = checkAdvice(sample);
       followed += result.followed;
-      expect([...result.faults, ...faultsOfAutomaticFixes(sample).faults]).toEqual([]);
+      expect([...result.faults, ...verifyAutomaticFixes(sample).faults]).toEqual([]);
     }),
     { numRuns: 30 },
   );
@@ -49,7 +49,7 @@ const regressions = JSON.parse(
 test.each(regressions.map((sample) => [sample.name, sample] as const))(
   'hints have no side effect when %s',
   (_, sample) => {
-    expect([...faultsOfAdvice(sample).faults, ...faultsOfAutomaticFixes(sample).faults]).toEqual([]);
+    expect([...checkAdvice(sample).faults, ...verifyAutomaticFixes(sample).faults]).toEqual([]);
   },
 );
 
@@ -87,7 +87,7 @@ test.each<[string, PolicyRule[]]>([
     ],
   ],
 ])('advice comes to an end if %s', (name, rules) => {
-  expect(faultsOfAdvice({ name, policy: { rules }, options: {} }).faults).toEqual([]);
+  expect(checkAdvice({ name, policy: { rules }, options: {} }).faults).toEqual([]);
 });
 
 const CATCH_ALL = { level: 'Metadata' };
@@ -150,7 +150,7 @@ test.each<[advice: string, id: string, rules: PolicyRule[], change: Change, faul
   const options = { profiles: [id === 'AP050' ? ('baseline' as const) : ('allow-list' as const)] };
   const { findings } = lintPolicy(readPolicySpec({ policy: { rules } }), options);
   const finding = { ...findings.find((one) => one.id === id)!, fix: { changes: [change] } };
-  expect(faultsOf(finding, { rules }, findings, options).join('\n')).toMatch(fault);
+  expect(checkFinding(finding, { rules }, findings, options).join('\n')).toMatch(fault);
 });
 
 describe('the good example of a rule is better than the bad one', () => {

@@ -4,7 +4,7 @@ import { lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { PROFILES, type Profile } from '../../../../src/analysis/lint/rule.ts';
 import { evaluate } from '../../../../src/policy/evaluate.ts';
 import { documentText } from '../../support/arbitraries/documents.ts';
-import { plainPolicy, policyOf, vocabularyOf } from '../../support/arbitraries/policies.ts';
+import { plainPolicy, arbitraryPolicy, buildVocabulary } from '../../support/arbitraries/policies.ts';
 import { hostileString } from '../../support/arbitraries/strings.ts';
 
 const ALL = Object.keys(PROFILES) as Profile[];
@@ -55,7 +55,7 @@ test('lint reports each validation problem of a text exactly once', () => {
 
 test('lint throws no error, whatever strings the policy has', () => {
   fc.assert(
-    fc.property(policyOf(vocabularyOf(hostileString)), (policy) => {
+    fc.property(arbitraryPolicy(buildVocabulary(hostileString)), (policy) => {
       expect(() => lintPolicy(readPolicySpec({ policy }), { profiles: ALL })).not.toThrow();
     }),
     { numRuns: 100 },

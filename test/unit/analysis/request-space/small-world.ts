@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { hasVerb } from '../../../../src/policy/kubernetes-api.ts';
 import type { RequestAttributes } from '../../../../src/policy/evaluate.ts';
-import { plainVocabulary, policyOf, request } from '../../support/arbitraries/policies.ts';
+import { plainVocabulary, arbitraryPolicy, request } from '../../support/arbitraries/policies.ts';
 
 /**
  * Requests that kube-apiserver can receive, so that a finding can show them as examples. It splits a path at every `/`, so no
@@ -16,7 +16,7 @@ export const validRequest = request.filter(
 
 const words = (...choices: string[]) => fc.constantFrom(...choices);
 /** Policies with so few different words that a test can try every sort of request that they distinguish. */
-export const smallPolicy = policyOf({
+export const smallPolicy = arbitraryPolicy({
   ...plainVocabulary,
   user: words('alice', 'bob'),
   userGroup: words('dev', 'ops'),

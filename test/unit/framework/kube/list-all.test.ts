@@ -10,7 +10,7 @@ import {
   type TestServer,
 } from '../../../support/http-server.ts';
 import { CONFIG_MAPS } from '../../../../src/api/kinds.ts';
-import { TestConnection, sleeplessClock } from '../../../support/test-connection.ts';
+import { TestConnection, createSleeplessClock } from '../../../support/test-connection.ts';
 import type { ServerResponse } from 'node:http';
 
 let server: TestServer;
@@ -27,7 +27,7 @@ function client(as?: { user: string; groups: string[] }): KubeClient {
   const connection = new TestConnection(server.url);
   transport = new HttpTransport({
     connection: as === undefined ? connection : withImpersonation(connection, as),
-    clock: sleeplessClock(),
+    clock: createSleeplessClock(),
     random: () => 0,
     userAgent: 'test',
   });

@@ -6,7 +6,7 @@ import { HttpTransport } from '../../../../src/framework/kube/http-transport.ts'
 import { type Authority, createAuthority } from '../../../support/certificates.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { sendJson, startServer, type TestServer } from '../../../support/http-server.ts';
-import { sleeplessClock, TestConnection } from '../../../support/test-connection.ts';
+import { createSleeplessClock, TestConnection } from '../../../support/test-connection.ts';
 
 const get = { method: 'GET', path: '/' } as const;
 
@@ -21,7 +21,7 @@ describe('TLS', () => {
   let server: TestServer;
   let connection: TestConnection;
   let transport: HttpTransport;
-  const clock = sleeplessClock();
+  const clock = createSleeplessClock();
   const seen: string[] = [];
 
   beforeEach(async () => {

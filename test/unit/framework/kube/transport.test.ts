@@ -16,7 +16,7 @@ import {
   startServer,
   type TestServer,
 } from '../../../support/http-server.ts';
-import { sleeplessClock, TestConnection } from '../../../support/test-connection.ts';
+import { createSleeplessClock, TestConnection } from '../../../support/test-connection.ts';
 
 const get: KubeRequest = { method: 'GET', path: '/api/v1/things' };
 const post: KubeRequest = { method: 'POST', path: '/api/v1/things', body: { a: 1 } };
@@ -35,7 +35,7 @@ afterEach(async () => {
 
 async function start(handler: Handler, options: Partial<HttpTransportOptions> = {}, path = '') {
   const server = await startServer(handler);
-  const clock = sleeplessClock();
+  const clock = createSleeplessClock();
   const connection = new TestConnection(new URL(path, server.url));
   const infos: ExchangeInfo[] = [];
   const transport = new HttpTransport({
@@ -241,7 +241,7 @@ describe('retries', () => {
   });
 
   test('Retry-After can be a date', async () => {
-    const date = new Date(sleeplessClock().now() + 5000).toUTCString();
+    const date = new Date(createSleeplessClock().now() + 5000).toUTCString();
     const { clock, transport } = await start(inSequence(rejectWith(429, { 'retry-after': date }), ok));
     await transport.request(get);
     expect(clock.slept).toEqual([5000]);

@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 
 import { YOUNG_GENERATION_BYTES } from '../../../../src/framework/runtime/heap-limits.ts';
-import { readDockerfile, wordsOf } from '../../../support/dockerfile.ts';
+import { readDockerfile, parseExecForm } from '../../../support/dockerfile.ts';
 
 const MODULE = pathToFileURL('src/framework/runtime/heap-limits.ts').href;
 
@@ -59,7 +59,7 @@ describe('with the Node.js options of the image', () => {
   let limits: { memoryBytes: number; mainBytes: number; workerBytes: number };
 
   beforeAll(async () => {
-    const options = wordsOf(readDockerfile().stages.at(-1), 'ENTRYPOINT').slice(1, -1);
+    const options = parseExecForm(readDockerfile().stages.at(-1), 'ENTRYPOINT').slice(1, -1);
     const args = [...options, '--input-type=module', '-e', PRINT_LIMITS];
     limits = JSON.parse((await promisify(execFile)(process.execPath, args)).stdout) as typeof limits;
   });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { LEASE_MS, LeaseWorld, RETRY_MS } from '../../../support/lease-world.ts';
-import { randomFrom } from '../../../support/random.ts';
+import { createRandom } from '../../../support/random.ts';
 
 /** Something that happens to one of the replicas. */
 interface Disruption {
@@ -35,16 +35,16 @@ test('despite delays, losses and freezes at most one replica leads, and one lead
   let changes = 0;
   await fc.assert(
     fc.asyncProperty(scenario, async ({ seed, rates, lossPercent, longestDelayMs, mishaps }) => {
-      const random = randomFrom(seed);
+      const random = createRandom(seed);
       const world = new LeaseWorld();
       world.network = {
         delayMs: () => (random() * 100 < lossPercent ? undefined : Math.floor(random() * longestDelayMs)),
       };
-      const replicas = rates.map((rate, index) => world.replica(String(index), { rate, random }));
+      const replicas = rates.map((rate, index) => world.addReplica(String(index), { rate, random }));
       const check = (): void => expect(world.leaders().length).toBeLessThan(2);
       const stopped = new Set<number>();
       for (const replica of replicas) replica.start();
-      await world.pass(RETRY_MS, check);
+      await world.advance(RETRY_MS, check);
       for (const { afterMs, replica, what, forMs } of mishaps) {
         const leading = Number(world.leaders()[0] ?? replica);
         if (what === 'freeze') replicas[leading]!.frozenUntil = world.now + forMs;
@@ -53,12 +53,12 @@ test('despite delays, losses and freezes at most one replica leads, and one lead
           replicas[replica]!.stop();
           stopped.add(replica);
         }
-        await world.pass(afterMs, check);
+        await world.advance(afterMs, check);
       }
       world.network = { delayMs: () => 1 };
       for (const replica of replicas) replica.frozenUntil = 0;
       // Requests in progress may still arrive late, and a replica that lost the lease may have to wait until its own lease ends.
-      await world.pass(2 * 12_000 + 3 * LEASE_MS, check);
+      await world.advance(2 * 12_000 + 3 * LEASE_MS, check);
       expect(world.leaders()).toHaveLength(1);
       changes += replicas.reduce(
         (sum, { history }) => sum + history.filter((line) => line === 'won').length,

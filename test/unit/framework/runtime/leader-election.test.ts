@@ -6,16 +6,16 @@ let b: Replica;
 
 beforeEach(() => {
   world = new LeaseWorld();
-  a = world.replica('a');
-  b = world.replica('b');
+  a = world.addReplica('a');
+  b = world.addReplica('b');
 });
 
 /** Starts both replicas, so that `a` leads and `b` has seen the lease of `a`. */
 async function startBoth(): Promise<void> {
   a.start();
-  await world.pass(0);
+  await world.advance(0);
   b.start();
-  await world.pass(RETRY_MS);
+  await world.advance(RETRY_MS);
   expect(world.leaders()).toEqual(['a']);
 }
 
@@ -24,7 +24,7 @@ describe('the lease', () => {
     await startBoth();
     const first = world.lease!;
     expect(first).toMatchObject({ holder: 'a', durationMs: LEASE_MS, transitions: 0 });
-    await world.pass(60_000);
+    await world.advance(60_000);
     expect(world.lease).toMatchObject({ holder: 'a', acquiredAt: first.acquiredAt, transitions: 0 });
     expect(world.lease!.renewedAt).toBeGreaterThanOrEqual(first.acquiredAt + 60_000);
     expect([a.history, b.history]).toEqual([['won'], []]);
@@ -34,9 +34,9 @@ describe('the lease', () => {
     await startBoth();
     const silentSince = world.now;
     a.frozenUntil = Number.POSITIVE_INFINITY;
-    await world.pass(LEASE_MS - RETRY_MS);
+    await world.advance(LEASE_MS - RETRY_MS);
     expect(b.history).toEqual([]);
-    await world.pass(RETRY_MS);
+    await world.advance(RETRY_MS);
     expect(world.leaders()).toEqual(['b']);
     expect(world.lease).toMatchObject({ holder: 'b', transitions: 1 });
     expect(world.lease!.acquiredAt - Date.UTC(2026, 0, 1)).toBeLessThanOrEqual(silentSince + LEASE_MS);
@@ -45,7 +45,7 @@ describe('the lease', () => {
   test('is released when the leader stops, and the other replica leads at once', async () => {
     await startBoth();
     a.stop();
-    await world.pass(0);
+    await world.advance(0);
     await a.done;
     expect(a.history).toEqual(['won', 'ended']);
     expect(world.leaders()).toEqual(['b']);
@@ -60,18 +60,18 @@ describe('the lease', () => {
     };
     await startBoth();
     a.stop();
-    await world.pass(2 * LEASE_MS);
+    await world.advance(2 * LEASE_MS);
     expect(world.leaders()).toEqual(['a']);
     work.resolve(undefined);
-    await world.pass(0);
+    await world.advance(0);
     expect(world.leaders()).toEqual(['b']);
   });
 
   test('names no holder after the only replica has stopped', async () => {
     a.start();
-    await world.pass(RETRY_MS);
+    await world.advance(RETRY_MS);
     a.stop();
-    await world.pass(0);
+    await world.advance(0);
     expect(world.lease).toMatchObject({ holder: '', transitions: 0 });
   });
 
@@ -79,7 +79,7 @@ describe('the lease', () => {
     await startBoth();
     const before = world.lease;
     b.stop();
-    await world.pass(0);
+    await world.advance(0);
     expect(world.lease).toEqual(before);
   });
 });
@@ -87,9 +87,9 @@ describe('the lease', () => {
 describe('clocks', () => {
   async function startInOrder(first: Replica, second: Replica): Promise<void> {
     first.start();
-    await world.pass(0);
+    await world.advance(0);
     second.start();
-    await world.pass(RETRY_MS);
+    await world.advance(RETRY_MS);
   }
 
   test.each([
@@ -98,12 +98,12 @@ describe('clocks', () => {
   ])(
     "the holder's wall clock is %s: the lease is taken over only when the holder is silent",
     async (_, wallClockOffMs) => {
-      a = world.replica('c', { wallClockOffMs });
+      a = world.addReplica('c', { wallClockOffMs });
       await startInOrder(a, b);
-      await world.pass(10 * LEASE_MS);
+      await world.advance(10 * LEASE_MS);
       expect(b.history).toEqual([]);
       a.frozenUntil = Number.POSITIVE_INFINITY;
-      await world.pass(LEASE_MS + RETRY_MS);
+      await world.advance(LEASE_MS + RETRY_MS);
       expect(world.leaders()).toEqual(['b']);
     },
   );
@@ -111,23 +111,23 @@ describe('clocks', () => {
   test('a leader that was frozen past its lease does not hold the lease when it wakes up', async () => {
     await startBoth();
     a.frozenUntil = world.now + 2 * LEASE_MS;
-    await world.pass(LEASE_MS + RETRY_MS);
+    await world.advance(LEASE_MS + RETRY_MS);
     expect(world.leaders()).toEqual(['b']);
     // No timer of the replica has run yet, so it has not reported the loss. Even so, it must not hold the lease.
-    await world.pass(a.frozenUntil - world.now - 1);
+    await world.advance(a.frozenUntil - world.now - 1);
     expect(a.history).toEqual(['won']);
     expect(a.elector.isHeld()).toBe(false);
-    await world.pass(1);
+    await world.advance(1);
     expect(a.history).toEqual(['won', 'lost: lease: not renewed in time']);
-    await world.pass(LEASE_MS);
+    await world.advance(LEASE_MS);
     expect(world.leaders()).toEqual(['b']);
   });
 
   test('a leader that was frozen too shortly to be replaced stops, and wins the lease again', async () => {
     await startBoth();
     a.frozenUntil = world.now + RENEW_MS + 1000;
-    await world.pass(RENEW_MS + 1000);
-    await world.pass(RETRY_MS);
+    await world.advance(RENEW_MS + 1000);
+    await world.advance(RETRY_MS);
     expect(a.history).toEqual(['won', 'lost: lease: not renewed in time', 'won']);
     expect(world.leaders()).toEqual(['a']);
     expect(world.lease).toMatchObject({ holder: 'a', transitions: 0 });
@@ -138,9 +138,9 @@ describe('faults', () => {
   test('a leader without answers of the API server stops at the deadline, before another can lead', async () => {
     await startBoth();
     world.network = { delayMs: () => undefined };
-    await world.pass(RENEW_MS - RETRY_MS - 1);
+    await world.advance(RENEW_MS - RETRY_MS - 1);
     expect(world.leaders()).toEqual(['a']);
-    await world.pass(RETRY_MS + 1);
+    await world.advance(RETRY_MS + 1);
     expect(world.leaders()).toEqual([]);
     expect(a.history).toEqual(['won', 'lost: lease: not renewed in time']);
   });
@@ -148,16 +148,16 @@ describe('faults', () => {
   test('when the API server is back, exactly one replica leads', async () => {
     await startBoth();
     world.network = { delayMs: () => undefined };
-    await world.pass(10 * LEASE_MS);
+    await world.advance(10 * LEASE_MS);
     world.network = { delayMs: () => 5 };
-    await world.pass(LEASE_MS, () => expect(world.leaders().length).toBeLessThan(2));
+    await world.advance(LEASE_MS, () => expect(world.leaders().length).toBeLessThan(2));
     expect(world.leaders()).toHaveLength(1);
   });
 
   test('a user annotates the lease: the leader continues', async () => {
     await startBoth();
     world.edit({});
-    await world.pass(LEASE_MS);
+    await world.advance(LEASE_MS);
     expect(a.history).toEqual(['won']);
     expect(world.leaders()).toEqual(['a']);
   });
@@ -165,26 +165,26 @@ describe('faults', () => {
   test('a user deletes the lease: exactly one replica leads', async () => {
     await startBoth();
     world.edit(undefined);
-    await world.pass(2 * LEASE_MS, () => expect(world.leaders().length).toBeLessThan(2));
+    await world.advance(2 * LEASE_MS, () => expect(world.leaders().length).toBeLessThan(2));
     expect(world.leaders()).toHaveLength(1);
     expect(world.lease).toMatchObject({ holder: world.leaders()[0] });
   });
 
   test('a user gives the lease to another holder: the leader stops at its next renewal', async () => {
     a.start();
-    await world.pass(RETRY_MS);
+    await world.advance(RETRY_MS);
     world.edit({ holder: 'somebody' });
-    await world.pass(RETRY_MS);
+    await world.advance(RETRY_MS);
     expect(a.history).toEqual(['won', 'lost: lease: taken by another process']);
     expect(world.leaders()).toEqual([]);
   });
 
   test('a lease without a duration expires after our own lease duration', async () => {
-    world.keep({ holder: 'x', durationMs: 0, acquiredAt: 0, renewedAt: 0, transitions: 4 });
+    world.storeLease({ holder: 'x', durationMs: 0, acquiredAt: 0, renewedAt: 0, transitions: 4 });
     a.start();
-    await world.pass(LEASE_MS - 1);
+    await world.advance(LEASE_MS - 1);
     expect(world.leaders()).toEqual([]);
-    await world.pass(1);
+    await world.advance(1);
     expect(world.leaders()).toEqual(['a']);
     expect(world.lease).toMatchObject({ holder: 'a', durationMs: LEASE_MS, transitions: 5 });
   });
@@ -193,7 +193,7 @@ describe('faults', () => {
     a.onLead = () => Promise.reject(new Error('a bug'));
     a.start();
     const ended = a.done.catch(String);
-    await world.pass(0);
+    await world.advance(0);
     expect(await ended).toBe('Error: a bug');
     expect(world.lease).toMatchObject({ holder: '' });
   });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { renderReport, type PolicyText } from '../../../../src/logs/report/report.ts';
 import type { LogSummary, Simulation } from '../../../../src/logs/simulate/model/result.ts';
-import { hostileSimulation, policyTexts, renamed, simulation } from '../../../support/simulation.ts';
+import { hostileSimulation, policyTexts, withNames, simulation } from '../../../support/simulation.ts';
 
 const ABOUT = { program: 'audit-policy-operator 0.1.0', atMs: Date.UTC(2026, 10, 24, 9, 12) };
 const NO_TEXT: PolicyText = { text: '', ruleLines: [], findings: [] };
@@ -41,7 +41,7 @@ test('names that contain HTML add no element to the page', () => {
   const listTags = (page: string): string[] =>
     page.replaceAll('<wbr />', '').match(/<\/?[a-z][a-z0-9]*/g) ?? [];
   const honest = renderReport(
-    renamed((count) => `name-${count}`),
+    withNames((count) => `name-${count}`),
     policyTexts(),
     ABOUT,
   );

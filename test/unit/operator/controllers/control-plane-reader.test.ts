@@ -5,7 +5,7 @@ import { KubeError, type KubeErrorCode } from '../../../../src/framework/kube/er
 import type { Transport } from '../../../../src/framework/kube/transport.ts';
 import type { Observed } from '../../../../src/operator/plan/types.ts';
 import type { Plane } from '../../../support/provider/model.ts';
-import { machinesOf, statefulSetOf } from '../../../support/provider/objects.ts';
+import { buildMachines, buildStatefulSet } from '../../../support/provider/objects.ts';
 import {
   HOSTED,
   K0S,
@@ -31,12 +31,12 @@ function serve(plane: Plane, errors: Record<string, KubeErrorCode> = {}) {
       requested.push(resource);
       const [, code] = Object.entries(errors).find(([part]) => path.includes(part)) ?? [];
       if (code !== undefined) return Promise.reject(new KubeError({ code, message: path }));
-      const machines = { metadata: { resourceVersion: '1' }, items: machinesOf(plane) };
+      const machines = { metadata: { resourceVersion: '1' }, items: buildMachines(plane) };
       const body =
         resource === 'machines'
           ? machines
           : resource === 'statefulsets'
-            ? statefulSetOf(plane)
+            ? buildStatefulSet(plane)
             : buildControlPlane(plane);
       return Promise.resolve({ status: 200, headers: {}, body });
     },

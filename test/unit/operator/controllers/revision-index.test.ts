@@ -3,7 +3,7 @@ import { RevisionIndex } from '../../../../src/operator/controllers/cluster/revi
 import type { Visibility } from '../../../../src/operator/plan/state/control-plane.ts';
 import type { FleetMember } from '../../../../src/operator/plan/rollout/fleet.ts';
 import { findGate, findGateGroup } from '../../../../src/operator/plan/rollout/gate.ts';
-import { randomFrom } from '../../../support/random.ts';
+import { createRandom } from '../../../support/random.ts';
 import { settings } from '../plan/fixtures.ts';
 import { FIX, NEW, OLD, revision } from '../plan/rollout/fixtures.ts';
 
@@ -50,7 +50,7 @@ function summarizeAll(hash: string, members: FleetMember[]) {
 
 /** Adds, replaces and removes random members, and calls `check` after each step. */
 function play(seed: number, index: RevisionIndex, check: (members: FleetMember[]) => void): void {
-  const random = randomFrom(seed);
+  const random = createRandom(seed);
   const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
   const members = new Map<string, FleetMember>();
   for (let step = 0; step < 60; step += 1) {

@@ -1,6 +1,6 @@
 import { withState } from '../../../support/provider/model.ts';
 import { ERRORS } from '../../../support/provider/objects.ts';
-import { randomFrom } from '../../../support/random.ts';
+import { createRandom } from '../../../support/random.ts';
 import type { Fault, Kind, SimulatedCluster, Traits } from './rollout-model/cluster.ts';
 import { RolloutModel } from './rollout-model/model.ts';
 import { followAdvice } from './rollout-model/person.ts';
@@ -29,7 +29,7 @@ let broken: string[];
 async function start(
   ...fleet: [kind: Kind, wave: number, traits?: Partial<Traits>][]
 ): Promise<SimulatedCluster[]> {
-  model = new RolloutModel(randomFrom(1), {});
+  model = new RolloutModel(createRandom(1), {});
   model.edit('p', { rules: 'first', propagation: 'Immediate' });
   clusters = fleet.map(([kind, wave, traits], id) =>
     model.add(`c${id}`, { ...HEALTHY, kind, ...traits }, { ...DEPLOYMENT, wave }),

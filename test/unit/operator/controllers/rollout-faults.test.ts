@@ -1,4 +1,4 @@
-import { randomFrom } from '../../../support/random.ts';
+import { createRandom } from '../../../support/random.ts';
 import type { Fault, SimulatedCluster, Traits } from './rollout-model/cluster.ts';
 import { RolloutModel } from './rollout-model/model.ts';
 
@@ -18,7 +18,7 @@ let clusters: SimulatedCluster[];
 
 /** Starts a fleet of four clusters that run a policy. */
 async function start(traits: Partial<Traits> = {}): Promise<void> {
-  model = new RolloutModel(randomFrom(1), {});
+  model = new RolloutModel(createRandom(1), {});
   model.edit('p', { rules: 'first' });
   const wish = { policy: 'p', wave: 0, isPaused: false, changeNow: '' } as const;
   clusters = ['a', 'b', 'c', 'd'].map((name) => model.add(name, { ...HEALTHY, ...traits }, wish));

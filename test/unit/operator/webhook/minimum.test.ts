@@ -14,7 +14,7 @@ import { allow, summarizeRequest } from '../../../../src/operator/webhook/review
 import { createReviewers } from '../../../../src/operator/webhook/reviewers.ts';
 import { ValidationAbortedError } from '../../../../src/operator/webhook/validator-thread.ts';
 import { localValidator } from '../../../../src/operator/webhook/validator.ts';
-import { drop, EVERYTHING, exemptions, MINIMUM, minimumText } from '../../../support/webhook-minimum.ts';
+import { drop, EVERYTHING, exemptions, MINIMUM, formatMinimum } from '../../../support/webhook-minimum.ts';
 import { create, policyObject, update } from './requests.ts';
 
 const REFUSE = readMinimums({ refuse: MINIMUM });
@@ -50,7 +50,7 @@ describe('a new policy', () => {
       level: 'Request',
       users: [`u${index}`],
     }));
-    const { warnings } = admitByMinimums(creation(), readMinimums({ warn: minimumText(requirements) }));
+    const { warnings } = admitByMinimums(creation(), readMinimums({ warn: formatMinimum(requirements) }));
     expect(warnings.slice(5)).toEqual(['minimum: the policy fails 2 more requirements']);
   });
 
@@ -58,7 +58,7 @@ describe('a new policy', () => {
     const requirements = Array.from({ length: 100 }, (_, index) =>
       drop('secrets', { level: 'Metadata', namespaces: [`team-${index}`] }),
     );
-    const minimums = readMinimums({ refuse: minimumText(requirements) });
+    const minimums = readMinimums({ refuse: formatMinimum(requirements) });
     expect(admitByMinimums(creation(...exemptions(1000)), minimums)).toEqual(allow([UNDECIDED_WARNING]));
   });
 });
@@ -102,7 +102,11 @@ test.each([
   ['is not YAML', { refuse: 'rules: [' }, 'key "refuse"'],
   ['is empty', { refuse: '' }, 'key "refuse"'],
   ['has a typo', { refuse: MINIMUM.replace('Metadata', 'Metdata') }, 'Metdata'],
-  ['has too many rules', { refuse: minimumText(Array<object>(101).fill(EVERYTHING)) }, 'more than 100 rules'],
+  [
+    'has too many rules',
+    { refuse: formatMinimum(Array<object>(101).fill(EVERYTHING)) },
+    'more than 100 rules',
+  ],
   ['has too many bytes', { refuse: `${MINIMUM}#${'x'.repeat(65_536)}` }, 'larger than 64 KiB'],
   ['has another key', { 'minimum.yaml': MINIMUM }, 'only the keys "warn" and "refuse"'],
 ])('a minimum that %s stops nobody, and is reported', (_, data, expectedText) => {
@@ -148,7 +152,7 @@ test('the mounted ConfigMap is read again after the kubelet has switched its lin
     mount('..1', MINIMUM);
     symlinkSync('..data/refuse', join(dir, 'refuse'));
     expect(read()).toEqual(REFUSE);
-    mount('..2', minimumText([EVERYTHING]));
+    mount('..2', formatMinimum([EVERYTHING]));
     expect(read()?.refuse?.reasons).toHaveLength(1);
   } finally {
     rmSync(dir, { recursive: true });

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect, type SecureVersion } from 'node:tls';
-import { freePorts } from '../../../control-plane/ports.ts';
+import { findFreePorts } from '../../../control-plane/ports.ts';
 import { createLogger } from '../../../../src/framework/observability/logger.ts';
 import { systemClock } from '../../../../src/framework/runtime/clock.ts';
 import { MAX_BODY_BYTES, WebhookServer } from '../../../../src/operator/webhook/server.ts';
@@ -30,7 +30,7 @@ let reviewer: Reviewer['review'];
 const MAX_CONNECTIONS = 6;
 
 async function start(requestTimeoutMs = 60_000): Promise<void> {
-  [port = 0] = await freePorts(1);
+  [port = 0] = await findFreePorts(1);
   server = new WebhookServer({
     host: '127.0.0.1',
     port,

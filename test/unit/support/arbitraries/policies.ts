@@ -57,7 +57,7 @@ export const plainVocabulary: Vocabulary = {
 };
 
 /** Returns a vocabulary that draws every string from one arbitrary. */
-export function vocabularyOf(text: fc.Arbitrary<string>): Vocabulary {
+export function buildVocabulary(text: fc.Arbitrary<string>): Vocabulary {
   const { level, stage, user, userGroup, verb, namespace, group, resource, name, url } = {
     ...plainVocabulary,
     ...Object.fromEntries(Object.keys(plainVocabulary).map((key) => [key, text])),
@@ -67,7 +67,7 @@ export function vocabularyOf(text: fc.Arbitrary<string>): Vocabulary {
 
 const shortList = (item: fc.Arbitrary<string>) => fc.array(item, { maxLength: 3 });
 
-function entryOf(vocabulary: Vocabulary): fc.Arbitrary<GroupResources> {
+function arbitraryEntry(vocabulary: Vocabulary): fc.Arbitrary<GroupResources> {
   return fc.record(
     {
       group: vocabulary.group,
@@ -78,14 +78,14 @@ function entryOf(vocabulary: Vocabulary): fc.Arbitrary<GroupResources> {
   );
 }
 
-function ruleOf(vocabulary: Vocabulary): fc.Arbitrary<PolicyRule> {
+function arbitraryRule(vocabulary: Vocabulary): fc.Arbitrary<PolicyRule> {
   return fc.record(
     {
       level: vocabulary.level,
       users: shortList(vocabulary.user),
       userGroups: shortList(vocabulary.userGroup),
       verbs: shortList(vocabulary.verb),
-      resources: fc.array(entryOf(vocabulary), { maxLength: 3 }),
+      resources: fc.array(arbitraryEntry(vocabulary), { maxLength: 3 }),
       namespaces: shortList(vocabulary.namespace),
       nonResourceURLs: shortList(vocabulary.url),
       omitStages: shortList(vocabulary.stage),
@@ -96,10 +96,10 @@ function ruleOf(vocabulary: Vocabulary): fc.Arbitrary<PolicyRule> {
 }
 
 /** Returns policies of any shape, with zero to five rules or without the field `rules`. */
-export function policyOf(vocabulary: Vocabulary): fc.Arbitrary<AuditPolicy> {
+export function arbitraryPolicy(vocabulary: Vocabulary): fc.Arbitrary<AuditPolicy> {
   return fc.record(
     {
-      rules: fc.array(ruleOf(vocabulary), { maxLength: 5 }),
+      rules: fc.array(arbitraryRule(vocabulary), { maxLength: 5 }),
       omitStages: shortList(vocabulary.stage),
       omitManagedFields: fc.boolean(),
     },
@@ -107,7 +107,7 @@ export function policyOf(vocabulary: Vocabulary): fc.Arbitrary<AuditPolicy> {
   );
 }
 
-export const plainPolicy: fc.Arbitrary<AuditPolicy> = policyOf(plainVocabulary);
+export const plainPolicy: fc.Arbitrary<AuditPolicy> = arbitraryPolicy(plainVocabulary);
 
 /** Requests mostly with words of `plainVocabulary`, so that rules often match them. */
 export const request: fc.Arbitrary<RequestAttributes> = fc.record({

@@ -10,7 +10,7 @@ import {
   type Samples,
 } from '../../../../../src/logs/simulate/count/body-samples.ts';
 import { evaluateRows } from '../../../../../src/logs/simulate/model/outcome.ts';
-import { randomFrom } from '../../../../support/random.ts';
+import { createRandom } from '../../../../support/random.ts';
 import { event, policyWithRules, readTestLog } from '../events.ts';
 
 test.each([
@@ -19,7 +19,7 @@ test.each([
 ] as const)(
   'bodies that are %s: the interval holds what was missing in about 95 of 100 draws',
   (_, size, least, max) => {
-    const draw = randomFrom(7);
+    const draw = createRandom(7);
     const draws = 2000;
     let held = 0;
     for (let i = 0; i < draws; i++) {

@@ -3,13 +3,13 @@ import { OTHER } from '../../../../../src/logs/simulate/model/actors.ts';
 import { createActivityLabels } from '../../../../../src/logs/simulate/evaluate/groups.ts';
 import { limitSimulation } from '../../../../../src/logs/simulate/evaluate/limits.ts';
 import { sumVolumes } from '../../../../../src/logs/simulate/model/outcome.ts';
-import { randomFrom } from '../../../../support/random.ts';
+import { createRandom } from '../../../../support/random.ts';
 import { event, policyWithRules, simulatePlan, simulate, readTestLog } from '../events.ts';
 
 const at = (minutes: number) => ({ requestReceivedTimestamp: new Date(minutes * 60_000).toISOString() });
 
 test('known lines give the same result as parsed ones, whatever byte is changed', () => {
-  const draw = randomFrom(1);
+  const draw = createRandom(1);
   const drawBelow = (limit: number): number => Math.floor(draw() * limit);
   const originals = [...auditLog(0.5, true)]
     .filter((line) => line.length < 3000)

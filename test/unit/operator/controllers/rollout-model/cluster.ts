@@ -1,14 +1,19 @@
 import {
-  running,
+  createRunningPlane,
   step,
-  unreachable,
+  makeUnreachable,
   withoutNode,
   withSpec,
   withState,
   type Node,
   type Plane,
 } from '../../../../support/provider/model.ts';
-import { auditSpec, specOf, type ControlPlaneKind, type Json } from '../../../../support/provider/specs.ts';
+import {
+  buildAuditSpec,
+  buildSpec,
+  type ControlPlaneKind,
+  type Json,
+} from '../../../../support/provider/specs.ts';
 
 /**
  * The kinds of simulated clusters.
@@ -114,7 +119,7 @@ export class SimulatedCluster {
     this.namespace = namespace;
     this.name = name;
     this.traits = traits;
-    this.plane = running(name, KINDS[traits.kind], this.#buildSpec(NONE));
+    this.plane = createRunningPlane(name, KINDS[traits.kind], this.#buildSpec(NONE));
     const history = [{ version: 1, config: this.config, isFailed: false }];
     const flags = { isRefused: false, isRolledBack: false };
     this.flux = {
@@ -226,8 +231,8 @@ export class SimulatedCluster {
     const spec = this.#buildSpec(this.consumesPolicy ? hash : NONE);
     spec.version = String(spec.version).replace('v1.35.', `v1.${35 + Number(upgrades)}.`);
     if (!this.isInstalled) {
-      const empty = { ...running(this.name, this.plane.kind, spec), nodes: [] };
-      this.plane = { ...unreachable(empty), isDown: false };
+      const empty = { ...createRunningPlane(this.name, this.plane.kind, spec), nodes: [] };
+      this.plane = { ...makeUnreachable(empty), isDown: false };
     } else if (
       this.consumesPolicy &&
       (this.mountedHash !== hash || this.plane.desired.spec.version !== spec.version)
@@ -239,11 +244,11 @@ export class SimulatedCluster {
   #buildSpec(hash: string): Json {
     const { kind } = this.traits;
     const named = hash === NONE ? undefined : hash;
-    const spec = specOf(KINDS[kind], this.name, kind === 'single' ? 1 : 3, named);
+    const spec = buildSpec(KINDS[kind], this.name, kind === 'single' ? 1 : 3, named);
     if (kind === 'workerless')
       return { ...spec, k0sConfigSpec: { ...(spec.k0sConfigSpec as Json), args: [] } };
     return KINDS[kind] === 'OtherControlPlane'
-      ? { ...spec, ...auditSpec('KubeadmControlPlane', this.name, named) }
+      ? { ...spec, ...buildAuditSpec('KubeadmControlPlane', this.name, named) }
       : spec;
   }
 

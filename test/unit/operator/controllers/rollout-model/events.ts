@@ -1,4 +1,4 @@
-import { woken, type Pause } from '../../../../support/provider/model.ts';
+import { wake, type Pause } from '../../../../support/provider/model.ts';
 import { NONE, type Fault, type SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
 import type { Invariants } from './promises.ts';
@@ -102,7 +102,7 @@ export const EVENTS: Readonly<Record<string, Event>> = {
       if (cluster.traits.kind !== 'dark') cluster.idleUntil = idleUntil;
   },
   'the providers restart': ({ model }) =>
-    model.clusters.forEach((cluster) => (cluster.plane = woken(cluster.plane))),
+    model.clusters.forEach((cluster) => (cluster.plane = wake(cluster.plane))),
   'Cluster API is down': ({ model, upTo }) => void (model.frozenUntil = model.now + upTo(40)),
   'a Cluster is restored': ({ model, upTo }, cluster) => void (cluster.silentUntil = model.now + upTo(10)),
   'a health check replaces a Machine': ({ model }) => {

@@ -1,5 +1,5 @@
-import { woken } from '../../../../support/provider/model.ts';
-import { randomFrom } from '../../../../support/random.ts';
+import { wake } from '../../../../support/provider/model.ts';
+import { createRandom } from '../../../../support/random.ts';
 import { KINDS, NONE, type Kind, type SimulatedCluster, type Traits } from './cluster.ts';
 import { edit, EVENTS, repair, type History } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
@@ -23,12 +23,12 @@ export async function playHistory(
   seed: number,
   { hasEverydayEvents = true, trace }: HistoryOptions = {},
 ): Promise<(Violation | Exception)[]> {
-  const random = randomFrom(seed);
+  const random = createRandom(seed);
   const chance = (p: number) => random() < p;
   const upTo = (count: number) => Math.floor(random() * count);
   const pick = <T>(list: readonly T[]): T => list[upTo(list.length)] as T;
   const namespaces = chance(0.5) ? ['a', 'b', 'c'] : ['a'];
-  const model = new RolloutModel(randomFrom(seed), { maxConcurrentChanges: LIMIT }, namespaces);
+  const model = new RolloutModel(createRandom(seed), { maxConcurrentChanges: LIMIT }, namespaces);
   const log = (line: string) => trace?.(`${model.now} ${line}`);
   const invariants = new Invariants(model, log);
   const play: History = { model, invariants, upTo, pick, edits: 0, downUntil: 0, blackoutUntil: 0 };
@@ -126,7 +126,7 @@ export async function playHistory(
       cluster.plane = { ...cluster.plane, pause: undefined };
       // The operator advises only on its own rollouts that k0smotron has missed.
       const isOwnRollout = ['rolling', 'stuck', 'failed'].includes(model.record(cluster).state);
-      if (!isOwnRollout || cluster.otherValues.kubernetes > 0) cluster.plane = woken(cluster.plane);
+      if (!isOwnRollout || cluster.otherValues.kubernetes > 0) cluster.plane = wake(cluster.plane);
       // Where only Flux can be seen, the operator takes its failure for one of the other values.
       if (!cluster.isObservable && cluster.otherValues.changes > 0) cluster.reset();
       cluster.traits = { ...cluster.traits, ...QUICK, rollbacks: 0 };

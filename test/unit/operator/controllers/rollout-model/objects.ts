@@ -1,10 +1,10 @@
 import type { JsonObject } from '../../../../../src/api/json.ts';
 import {
-  clusterStatus,
+  buildClusterStatus,
   controlPlaneStatus,
-  hostedClusterStatus,
+  buildHostedClusterStatus,
   listMachines,
-  statefulSetOf,
+  buildStatefulSet,
 } from '../../../../support/provider/objects.ts';
 import type { SimulatedCluster } from './cluster.ts';
 
@@ -53,7 +53,7 @@ export function buildCapiCluster(cluster: SimulatedCluster, isSilent: boolean): 
     apiVersion: 'cluster.x-k8s.io/v1beta2',
     metadata: { labels, annotations: plane.pause === 'cluster-annotation' ? PAUSED : null },
     spec: { controlPlaneRef: { kind: plane.kind, name }, paused: plane.pause === 'spec' },
-    status: isSilent || traits.kind === 'managed' ? {} : clusterStatus(plane),
+    status: isSilent || traits.kind === 'managed' ? {} : buildClusterStatus(plane),
   };
 }
 
@@ -66,10 +66,10 @@ export function buildProviderObject(
   const shown = (object: JsonObject) => (isSilent ? { ...object, status: {} } : object);
   if (plural === 'machines')
     return { metadata: { resourceVersion: '1' }, items: listMachines(plane).map(shown) };
-  if (plural === 'statefulsets') return shown(statefulSetOf(plane));
+  if (plural === 'statefulsets') return shown(buildStatefulSet(plane));
   // Only operators before 0.3.0 read k0smotron's Cluster.
   if (plural === 'clusters')
-    return shown({ spec: { replicas: plane.replicas }, status: hostedClusterStatus(plane) });
+    return shown({ spec: { replicas: plane.replicas }, status: buildHostedClusterStatus(plane) });
   const { generation, spec } = plane.desired;
   const annotations = plane.pause === 'control-plane-annotation' ? PAUSED : {};
   return shown({

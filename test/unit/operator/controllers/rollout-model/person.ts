@@ -1,4 +1,4 @@
-import { woken } from '../../../../support/provider/model.ts';
+import { wake } from '../../../../support/provider/model.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
 import type { Invariants } from './promises.ts';
@@ -19,7 +19,7 @@ export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): vo
     (!cluster.isObservable || deadNode.revision.hash === plane.target.hash || isStillborn)
   )
     cluster.deleteNode(deadNode.name);
-  if (message.includes('auditpolicy.dev/wake=')) cluster.plane = woken(cluster.plane);
+  if (message.includes('auditpolicy.dev/wake=')) cluster.plane = wake(cluster.plane);
   if (message.includes('resetAt=')) cluster.reset();
   // Any change of the spec makes Flux try again.
   if (message.includes('raise spec.timeout')) cluster.reset();

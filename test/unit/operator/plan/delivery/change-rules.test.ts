@@ -1,6 +1,6 @@
 import { getConcurrencyLimit } from '../../../../../src/operator/plan/delivery/change-rules.ts';
 import { changesValues, type Observed } from '../../../../../src/operator/plan/types.ts';
-import { unreachable, type Plane } from '../../../../support/provider/model.ts';
+import { makeUnreachable, type Plane } from '../../../../support/provider/model.ts';
 import { deployment, helmRelease, observed, policy } from '../fixtures.ts';
 import {
   FIX,
@@ -120,14 +120,18 @@ const RULES: Record<string, Row[]> = {
   ],
   'not consumed, unhealthy, single node': [
     ['NotConsumed', 'the chart ignores the values', edit('notConsumed', healthy())],
-    ['ControlPlaneUnwell', 'no API server', edit('done', unreachable(updated()))],
-    ['ControlPlaneUnwell', 'no API server under k0s', edit('done', unreachable(updated(K0S)))],
-    ['ControlPlaneUnwell', 'no API server of an unknown kind', edit('applied', unreachable(updated(OTHER)))],
+    ['ControlPlaneUnwell', 'no API server', edit('done', makeUnreachable(updated()))],
+    ['ControlPlaneUnwell', 'no API server under k0s', edit('done', makeUnreachable(updated(K0S)))],
+    [
+      'ControlPlaneUnwell',
+      'no API server of an unknown kind',
+      edit('applied', makeUnreachable(updated(OTHER))),
+    ],
     ['ControlPlaneUnwell', 'the provider reports nothing', idle({ controlPlaneStatus: silent })],
     [
       'starts',
       'unhealthy with a halted revision',
-      edit('done', unreachable(updated()), { fleet: fleet({ recorded: haltedBy('ns/a') }) }),
+      edit('done', makeUnreachable(updated()), { fleet: fleet({ recorded: haltedBy('ns/a') }) }),
     ],
     [
       'RollInProgress',

@@ -8,8 +8,13 @@ import {
   statefulSetName,
   type NodeReport,
 } from '../../../../../src/operator/plan/objects/nodes.ts';
-import { stepsToRest, withSpec, withState, type Plane } from '../../../../support/provider/model.ts';
-import { ERRORS, listMachines, machinesOf, statefulSetOf } from '../../../../support/provider/objects.ts';
+import { stepUntilStable, withSpec, withState, type Plane } from '../../../../support/provider/model.ts';
+import {
+  ERRORS,
+  listMachines,
+  buildMachines,
+  buildStatefulSet,
+} from '../../../../support/provider/objects.ts';
 import {
   HOSTED,
   K0S,
@@ -144,7 +149,7 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
   const ANNOTATION = 'controlplane.cluster.x-k8s.io/rke2-server-configuration';
   const plane = updated(RKE2);
   const raw = buildControlPlane(plane);
-  const [first, ...others] = machinesOf(plane);
+  const [first, ...others] = buildMachines(plane);
   const withMetadata = (metadata: object) => ({ ...first, metadata: { ...first?.metadata, ...metadata } });
   const annotatedWith = (text: string) => withMetadata({ annotations: { [ANNOTATION]: text } });
   const unannotated = withMetadata({ annotations: {} });
@@ -153,7 +158,7 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
 
   test.each<[string, string, unknown[]]>([
     ['updated', 'all Machines have the policy and are Ready', [first, ...others]],
-    ['outdated', 'all Machines have the previous policy', machinesOf(healthy(RKE2))],
+    ['outdated', 'all Machines have the previous policy', buildMachines(healthy(RKE2))],
     ['outdated', 'one Machine has no policy', [annotatedWith('{}'), ...others]],
     ['outdated', 'one annotation is not JSON', [annotatedWith('{'), ...others]],
     ['outdated', 'one Machine has no annotation', [unannotated, ...others]],
@@ -198,7 +203,7 @@ describe('RKE2ControlPlane, whose conditions report success', () => {
 test('a Kubernetes upgrade of an RKE2ControlPlane never looks like an outdated policy', () => {
   const plane = healthy(RKE2);
   const upgrading = withSpec(plane, { ...plane.desired.spec, version: 'v1.36.3+rke2r1' });
-  const verdicts = [upgrading, ...stepsToRest(upgrading)].map((each) =>
+  const verdicts = [upgrading, ...stepUntilStable(upgrading)].map((each) =>
     summarizeReport(buildControlPlaneStatus(each).nodes),
   );
   expect(new Set(verdicts)).toEqual(new Set(['unready', 'updated']));
@@ -211,7 +216,7 @@ describe.each([KUBEADM, RKE2, K0S] as const)('the new nodes of a %s', (kind) => 
   const withFailingOld = (plane: Plane) => withState(plane, plane.nodes.slice(0, 1), 'failing');
   const quota = 'InstanceProvisionFailed: VcpuLimitExceeded';
   test.each<[string, Plane, string, object | undefined]>([
-    ['the provider has not begun', stepsToRest(edited)[0] ?? edited, 'none', undefined],
+    ['the provider has not begun', stepUntilStable(edited)[0] ?? edited, 'none', undefined],
     ['the rollout has finished', updated(kind), 'ready', undefined],
     ['a new node does not start', dead, 'unready', { name: 'c-m3', state: 'new' }],
     ['an old node fails as well', withFailingOld(dead), 'unready', { name: 'c-m3', state: 'new' }],
@@ -255,7 +260,7 @@ test.each([
 });
 
 test.each<[string, string, Plane]>([
-  ['none', 'no Machine is up to date', stepsToRest(withPolicy(healthy()))[0] ?? healthy()],
+  ['none', 'no Machine is up to date', stepUntilStable(withPolicy(healthy()))[0] ?? healthy()],
   ['unready', 'a Machine is not ready', broken()],
   ['ready', 'all Machines are ready', updated()],
 ])('without the Machines, new nodes are %s if %s', (newNodes, _, plane) =>
@@ -265,14 +270,14 @@ test.each<[string, string, Plane]>([
 describe('K0sControlPlane', () => {
   const plane = updated(K0S);
   const controlPlane = readControlPlane(buildControlPlane(plane));
-  const [first, ...others] = machinesOf(plane);
+  const [first, ...others] = buildMachines(plane);
   const withMetadata = (metadata: object) => ({ ...first, metadata: { ...first?.metadata, ...metadata } });
   const unannotated = withMetadata({ annotations: {} });
   test.each<[string, string, unknown[]]>([
     ['updated', 'all Machines have the hash and are ready', [first, ...others]],
     ['unready', 'one is missing', others],
     ['unready', 'one is being deleted', [withMetadata({ deletionTimestamp: 'now' }), ...others]],
-    ['outdated', 'one has the old hash', [machinesOf(healthy(K0S))[0], ...others]],
+    ['outdated', 'one has the old hash', [buildMachines(healthy(K0S))[0], ...others]],
     ['outdated', 'one has no annotation', [unannotated, ...others]],
     [
       'outdated',
@@ -283,7 +288,7 @@ describe('K0sControlPlane', () => {
     [
       'silent',
       'they are restored without status',
-      machinesOf(plane).map((each) => ({ ...each, status: {} })),
+      buildMachines(plane).map((each) => ({ ...each, status: {} })),
     ],
     ['silent', 'there are none yet', []],
   ])('%s: %s', (expected, _, machines) =>
@@ -307,11 +312,11 @@ describe('K0sControlPlane', () => {
 
 describe('K0smotronControlPlane', () => {
   const controlPlane = readControlPlane(buildControlPlane(updated(HOSTED)));
-  const statefulSet = statefulSetOf(updated(HOSTED));
+  const statefulSet = buildStatefulSet(updated(HOSTED));
   const withStatus = (status: object) => ({ ...statefulSet, status: { ...statefulSet.status, ...status } });
   test.each<[string, string, unknown]>([
     ['updated', 'all pods are updated and ready', statefulSet],
-    ['outdated', 'the template mounts the old policy', statefulSetOf(healthy(HOSTED))],
+    ['outdated', 'the template mounts the old policy', buildStatefulSet(healthy(HOSTED))],
     ['outdated', 'the generation is not observed', withStatus({ observedGeneration: 1 })],
     ['outdated', 'the revisions are equal, but a pod is not updated', withStatus({ updatedReplicas: 2 })],
     ['unready', 'the last pod is not ready', withStatus({ readyReplicas: 2 })],

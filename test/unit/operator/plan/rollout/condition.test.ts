@@ -1,5 +1,5 @@
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
-import { step, stepsToRest, withoutNode } from '../../../../support/provider/model.ts';
+import { step, stepUntilStable, withoutNode } from '../../../../support/provider/model.ts';
 import {
   FIX,
   FLUX,
@@ -203,8 +203,8 @@ describe('the advice for a Machine that has not started', () => {
 });
 
 test('a ready pod is never to be deleted, at whichever step a good revision is superseded', () => {
-  const planes = stepsToRest(withPolicy(healthy(HOSTED))).flatMap((plane) =>
-    stepsToRest(withPolicy(plane, FIX)),
+  const planes = stepUntilStable(withPolicy(healthy(HOSTED))).flatMap((plane) =>
+    stepUntilStable(withPolicy(plane, FIX)),
   );
   const states = planes.flatMap((plane) => {
     const message = planMessage(cluster(plane, { record: [`${FIX}/rolling`, `${NEW}/rolling`] }));

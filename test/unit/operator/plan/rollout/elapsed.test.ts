@@ -4,7 +4,7 @@ import {
   type Timers,
 } from '../../../../../src/operator/plan/rollout/elapsed.ts';
 import type { Elapsed, Observed } from '../../../../../src/operator/plan/types.ts';
-import { stepsToRest, withoutNode } from '../../../../support/provider/model.ts';
+import { stepUntilStable, withoutNode } from '../../../../support/provider/model.ts';
 import { NOW, settings } from '../fixtures.ts';
 import {
   FIX,
@@ -38,7 +38,7 @@ const untried = cluster(healthy(), { flux: FLUX.untried });
 const applied = cluster(withPolicy(healthy()));
 const begun = cluster(broken());
 const fix = { record: [`${FIX}/rolling`, `${NEW}/failed`] };
-const healing = stepsToRest(withoutNode(fixed(), 'c-m3'))[1] ?? healthy();
+const healing = stepUntilStable(withoutNode(fixed(), 'c-m3'))[1] ?? healthy();
 
 test.each<[string, Observed[], number]>([
   ['begins when this process first sees the values, however old the record is', [begun], 0],
@@ -73,13 +73,13 @@ test('the time at which a node was first waited for stays', () =>
 
 describe.each([KUBEADM, K0S, HOSTED] as const)('only a ready node of a %s extends the deadline', (kind) => {
   const start = withPolicy(healthy(kind));
-  const listStates = (planes = stepsToRest(start)) => [start, ...planes].map((plane) => cluster(plane));
+  const listStates = (planes = stepUntilStable(start)) => [start, ...planes].map((plane) => cluster(plane));
 
   test('a node that never starts does not', () =>
-    expect(measure(...listStates(stepsToRest(start, (hash) => hash === NEW))).updatedNodes).toBe(0));
+    expect(measure(...listStates(stepUntilStable(start, (hash) => hash === NEW))).updatedNodes).toBe(0));
 
   test('two ready nodes do, before the last one is ready', () => {
-    const planes = stepsToRest(start);
+    const planes = stepUntilStable(start);
     const last = planes.findLastIndex(({ nodes }) => nodes.some(({ state }) => state === 'starting'));
     expect(measure(...listStates(planes.slice(0, last + 1))).updatedNodes).toBe(2);
   });

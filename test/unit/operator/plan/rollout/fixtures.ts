@@ -17,19 +17,24 @@ import { evaluateRollout } from '../../../../../src/operator/plan/rollout/phase.
 import { RevisionTally, type RevisionSummary } from '../../../../../src/operator/plan/rollout/summary.ts';
 import type { Elapsed, ControlPlaneStatus, Observed } from '../../../../../src/operator/plan/types.ts';
 import {
-  running,
-  stepsToRest,
-  unreachable,
+  createRunningPlane,
+  stepUntilStable,
+  makeUnreachable,
   withSpec,
   type Plane,
 } from '../../../../support/provider/model.ts';
 import {
-  clusterStatus,
+  buildClusterStatus,
   controlPlaneStatus,
   listMachines,
-  statefulSetOf,
+  buildStatefulSet,
 } from '../../../../support/provider/objects.ts';
-import { hasObject, specOf, type ControlPlaneKind, type Json } from '../../../../support/provider/specs.ts';
+import {
+  hasObject,
+  buildSpec,
+  type ControlPlaneKind,
+  type Json,
+} from '../../../../support/provider/specs.ts';
 import * as f from '../fixtures.ts';
 
 /** Cluster `ns/c` in the rollout of an edit. Its control plane is a state of the providers' model, read as the operator reads it. */
@@ -51,17 +56,17 @@ export const OTHER = 'OtherControlPlane';
 
 /** Returns a healthy control plane that runs the old revision. */
 export function healthy(kind: ControlPlaneKind = KUBEADM, replicas = 3): Plane {
-  return running('c', kind, specOf(kind, 'c', replicas, OLD));
+  return createRunningPlane('c', kind, buildSpec(kind, 'c', replicas, OLD));
 }
 
 /** Writes a revision, or `none`, into the spec. The provider has not seen it yet. */
 export function withPolicy(plane: Plane, hash = NEW): Plane {
-  return withSpec(plane, specOf(plane.kind, 'c', plane.replicas, hash === 'none' ? undefined : hash));
+  return withSpec(plane, buildSpec(plane.kind, 'c', plane.replicas, hash === 'none' ? undefined : hash));
 }
 
 /** Lets the provider work until nothing changes any more. */
 export function atRest(plane: Plane, badHash?: string): Plane {
-  return stepsToRest(plane, (hash) => badHash !== undefined && hash === badHash).at(-1) ?? plane;
+  return stepUntilStable(plane, (hash) => badHash !== undefined && hash === badHash).at(-1) ?? plane;
 }
 
 export const updated = (kind?: ControlPlaneKind): Plane => atRest(withPolicy(healthy(kind)));
@@ -69,7 +74,7 @@ export const updated = (kind?: ControlPlaneKind): Plane => atRest(withPolicy(hea
 export const broken = (kind?: ControlPlaneKind, replicas?: number): Plane =>
   atRest(withPolicy(healthy(kind, replicas)), NEW);
 export const down = (kind?: ControlPlaneKind, replicas?: number): Plane =>
-  unreachable(broken(kind, replicas));
+  makeUnreachable(broken(kind, replicas));
 /** The provider has seen the correction, and still waits for the node that the edit broke. */
 export const fixed = (kind?: ControlPlaneKind, replicas?: number): Plane =>
   atRest(withPolicy(broken(kind, replicas), FIX), NEW);
@@ -89,7 +94,7 @@ export function buildControlPlaneStatus(plane: Plane): ControlPlaneStatus {
   const controlPlane = readControlPlane(raw);
   const machines = listMachines(plane).map(readMachine);
   if (plane.kind === HOSTED)
-    return { controlPlane, nodes: readStatefulSetNodes(controlPlane, statefulSetOf(plane)) };
+    return { controlPlane, nodes: readStatefulSetNodes(controlPlane, buildStatefulSet(plane)) };
   if (plane.kind === RKE2) return { controlPlane, nodes: readRke2Nodes(raw, machines) };
   const nodes = plane.kind === K0S ? readK0sNodes(controlPlane, machines) : readNodeConditions(raw, machines);
   return { controlPlane, nodes };
@@ -101,7 +106,7 @@ export function buildCapiCluster(plane: Plane, parts: Json = {}): CapiCluster {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
     metadata: { name: 'c', namespace: 'ns', uid: 'capi-uid', generation: 1, annotations },
     spec: { controlPlaneRef: { kind: plane.kind, name: 'c' }, paused: plane.pause === 'spec' },
-    status: clusterStatus(plane),
+    status: buildClusterStatus(plane),
     ...parts,
   });
 }

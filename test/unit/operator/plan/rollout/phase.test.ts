@@ -1,7 +1,12 @@
 import { evaluateRollout } from '../../../../../src/operator/plan/rollout/phase.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
-import { running, stepsToRest, unreachable, type Plane } from '../../../../support/provider/model.ts';
-import { specOf } from '../../../../support/provider/specs.ts';
+import {
+  createRunningPlane,
+  stepUntilStable,
+  makeUnreachable,
+  type Plane,
+} from '../../../../support/provider/model.ts';
+import { buildSpec } from '../../../../support/provider/specs.ts';
 import { NOW, settings } from '../fixtures.ts';
 import {
   FIX,
@@ -84,7 +89,7 @@ describe('the phase of a rollout', () => {
     [
       'failed',
       'an unknown kind is not ready at the deadline',
-      cluster(atRest(unreachable(updated(OTHER))), pastDeadline),
+      cluster(atRest(makeUnreachable(updated(OTHER))), pastDeadline),
     ],
     ['applied', 'there is no Cluster', cluster(undefined)],
     ['rolling', 'Flux has not tried the values', cluster(healthy(), { flux: FLUX.untried })],
@@ -113,7 +118,7 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
     ['none', 3],
   ])('revision %s on %i nodes is done once all of them run it, and not before', (hash, replicas) => {
     const start = withPolicy(healthy(kind, replicas), hash);
-    const steps = [start, ...stepsToRest(start)];
+    const steps = [start, ...stepUntilStable(start)];
     const isDone = (plane: Plane) =>
       evaluatePhase(cluster(plane, { record: [`${hash}/rolling`, `${OLD}/done`] })) === 'done';
     const runsRevision = ({ nodes }: Plane) =>
@@ -125,7 +130,7 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
 
   test('a bad edit stays rolling, and fails at the deadline', () => {
     const start = withPolicy(healthy(kind));
-    const steps = [start, ...stepsToRest(start, (hash) => hash === NEW)];
+    const steps = [start, ...stepUntilStable(start, (hash) => hash === NEW)];
     expect(new Set(steps.map((plane) => evaluatePhase(cluster(plane))))).toEqual(new Set(['rolling']));
     expect(evaluatePhase(cluster(broken(kind), pastDeadline))).toBe('failed');
   });
@@ -158,12 +163,12 @@ describe.each([KUBEADM, RKE2, K0S, HOSTED] as const)('%s', (kind) => {
 
 describe('a control plane that cannot show its policy', () => {
   const spec = (hash: string) => {
-    const { k0sConfigSpec, ...rest } = specOf(K0S, 'c', 3, hash);
+    const { k0sConfigSpec, ...rest } = buildSpec(K0S, 'c', 3, hash);
     return { ...rest, k0sConfigSpec: { ...(k0sConfigSpec as object), args: [] } };
   };
   const remote = { ...buildControlPlaneStatus(updated(HOSTED)), nodes: 'unknown' } as const;
   test.each<[string, Plane, Parts]>([
-    ['k0s without a kubelet', running('c', K0S, spec(NEW)), {}],
+    ['k0s without a kubelet', createRunningPlane('c', K0S, spec(NEW)), {}],
     ['a hosted one in another cluster', updated(HOSTED), { controlPlaneStatus: remote }],
   ])('ends as applied, and the deadline does not fail it: %s', (_, plane, parts) => {
     expect(evaluatePhase(cluster(plane, parts))).toBe('applied');
@@ -191,7 +196,7 @@ describe('after a recorded phase', () => {
     [
       'applied',
       'applied, and the API server is lost later',
-      after('applied', unreachable(updated(OTHER)), pastDeadline),
+      after('applied', makeUnreachable(updated(OTHER)), pastDeadline),
     ],
     ['failed', 'failed, and the operator restarts', after('failed', broken(), { minutes: 0 })],
     ['failed', 'failed, and a health check has removed the Machine', after('failed', replaced)],

@@ -2,10 +2,10 @@ import { readControlPlane } from '../../../../../src/operator/plan/objects/contr
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
 import { readK0sNodes, readStatefulSetNodes } from '../../../../../src/operator/plan/objects/nodes.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
-import { running } from '../../../../support/provider/model.ts';
-import { statefulSetOf } from '../../../../support/provider/objects.ts';
-import { valuesOf, type Line } from '../../../../support/provider/recordings.ts';
-import { specOf, type Json } from '../../../../support/provider/specs.ts';
+import { createRunningPlane } from '../../../../support/provider/model.ts';
+import { buildStatefulSet } from '../../../../support/provider/objects.ts';
+import { extractValues, type Line } from '../../../../support/provider/recordings.ts';
+import { buildSpec, type Json } from '../../../../support/provider/specs.ts';
 import { delivered } from '../fixtures.ts';
 import { FLUX, HOSTED, type K0S, OLD, buildCapiCluster, healthy } from './fixtures.ts';
 
@@ -102,7 +102,7 @@ export class RecordedCluster {
 
   #field(source: string, name: string): string | undefined {
     const line = this.#last.get(source);
-    return line && valuesOf([line], name)[0];
+    return line && extractValues([line], name)[0];
   }
 
   #flux(): Json {
@@ -114,7 +114,7 @@ export class RecordedCluster {
 
   #spec(hash: string): Json {
     const { isWithoutKubelet, kind, replicas } = this.#shape;
-    const spec = specOf(kind, this.#name, replicas, hash);
+    const spec = buildSpec(kind, this.#name, replicas, hash);
     return isWithoutKubelet
       ? { ...spec, k0sConfigSpec: { ...(spec.k0sConfigSpec as Json), args: [] } }
       : spec;
@@ -137,7 +137,8 @@ export class RecordedCluster {
 
   #statefulSet(named: string, seconds: number): Json {
     const { replicas } = this.#shape;
-    const template = (hash: string) => statefulSetOf(running(this.#name, HOSTED, this.#spec(hash)));
+    const template = (hash: string) =>
+      buildStatefulSet(createRunningPlane(this.#name, HOSTED, this.#spec(hash)));
     const count = (isCounted: (node: Node) => boolean) => [...this.#nodes.values()].filter(isCounted).length;
     if (!this.#sources.has('StatefulSet')) {
       const readyReplicas = count(({ readyAt }) => readyAt <= seconds);

@@ -10,8 +10,8 @@ import {
 import { startRecord, continueRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
 import { describeRollout } from '../../../../../src/operator/plan/rollout/condition.ts';
 import type { Observed, RecordWrite } from '../../../../../src/operator/plan/types.ts';
-import { rke2Timeline, type Rke2Machine, type Rke2Row } from '../../../../support/provider/recordings.ts';
-import { specOf, type Json } from '../../../../support/provider/specs.ts';
+import { readRke2Timeline, type Rke2Machine, type Rke2Row } from '../../../../support/provider/recordings.ts';
+import { buildSpec, type Json } from '../../../../support/provider/specs.ts';
 import { NOW, settings } from '../fixtures.ts';
 import { FIX, FLUX, NEW, OLD, RKE2, buildCapiCluster, cluster, healthy } from './fixtures.ts';
 
@@ -32,7 +32,7 @@ export interface Step {
  * counts as the installation, and each change of the values begins a rollout.
  */
 export function replayRke2(recording: string, name: string, replicas: number, untilSeconds = 0): Step[] {
-  const { minuteSeconds, rows: all } = rke2Timeline(recording);
+  const { minuteSeconds, rows: all } = readRke2Timeline(recording);
   const rows = all.filter((row) => row.cluster === name);
   const [first] = rows;
   if (first === undefined) throw new Error(`${recording} has no cluster ${name}`);
@@ -71,7 +71,7 @@ function observeRow(row: Rke2Row, replicas: number, record: RecordWrite): Observ
   const flux = isStale ? FLUX.untried : (FLUX_STATUSES[row.flux] ?? FLUX.working);
   const { configMap, ...base } = cluster(undefined, { record: [`${values}/rolling`], flux });
   if (configMap === undefined) throw new Error('the fixture has no ConfigMap');
-  const spec = specOf(RKE2, 'c', replicas, HASHES[row.spec]);
+  const spec = buildSpec(RKE2, 'c', replicas, HASHES[row.spec]);
   const raw = { kind: RKE2, metadata: { generation: row.generation }, spec, status: row.status };
   const machines = row.machines.map(buildMachine).map(readMachine);
   const conditions = row.status.conditions.map(({ status, type }) => ({
@@ -92,7 +92,7 @@ function observeRow(row: Rke2Row, replicas: number, record: RecordWrite): Observ
 }
 
 function buildMachine({ conditions, hasNode, isDeleting, name, revision }: Rke2Machine): Json {
-  const { serverConfig } = specOf(RKE2, 'c', 1, HASHES[revision]);
+  const { serverConfig } = buildSpec(RKE2, 'c', 1, HASHES[revision]);
   const annotations = {
     'controlplane.cluster.x-k8s.io/rke2-server-configuration': JSON.stringify(serverConfig),
   };

@@ -4,9 +4,9 @@ import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts
 import { readNodeConditions, readRke2Nodes } from '../../../../../src/operator/plan/objects/nodes.ts';
 import { REPO_ROOT } from '../../../../control-plane/paths.ts';
 import { dig } from '../../../../support/json.ts';
-import { stepsToRest, type Plane } from '../../../../support/provider/model.ts';
-import { controlPlaneStatus, machinesOf } from '../../../../support/provider/objects.ts';
-import { rke2Object, rke2Timeline } from '../../../../support/provider/recordings.ts';
+import { stepUntilStable, type Plane } from '../../../../support/provider/model.ts';
+import { controlPlaneStatus, buildMachines } from '../../../../support/provider/objects.ts';
+import { readRke2Object, readRke2Timeline } from '../../../../support/provider/recordings.ts';
 import { NEW, OLD, RKE2, atRest, broken, healthy, withPolicy } from './fixtures.ts';
 import { replayRke2, type Step } from './recorded-rke2.ts';
 
@@ -74,7 +74,7 @@ const CLUSTERS: [string, string, number, string][] = [
 test('every cluster of every timeline is replayed', () => {
   const recorded = readdirSync(join(REPO_ROOT, 'test/fixtures/recordings/rke2'))
     .flatMap((file) => /^(.+)\.tsv$/.exec(file)?.[1] ?? [])
-    .flatMap((recording) => rke2Timeline(recording).rows.map(({ cluster }) => `${recording} ${cluster}`));
+    .flatMap((recording) => readRke2Timeline(recording).rows.map(({ cluster }) => `${recording} ${cluster}`));
   expect(new Set(CLUSTERS.map(([recording, name]) => `${recording} ${name}`))).toEqual(new Set(recorded));
 });
 
@@ -120,7 +120,7 @@ test('bad: the broken Machine is named, and so is the command that healed the cl
 });
 
 test('the objects from a webhook outage are read as outdated, although the conditions report success', () => {
-  const [raw, machines] = [rke2Object('rke2-control-plane'), [readMachine(rke2Object('machine'))]];
+  const [raw, machines] = [readRke2Object('rke2-control-plane'), [readMachine(readRke2Object('machine'))]];
   expect(readNodeConditions(raw, machines)).toMatchObject({ isSteady: true, hasOutdated: false });
   expect(readRke2Nodes(raw, machines)).toEqual({
     isSteady: true,
@@ -136,7 +136,7 @@ describe('the stand-in agrees with the recordings', () => {
     conditions.map(({ status, type }) => `${type}=${status}`).join(' ');
   const describePlane = (plane: Plane) => describeConditions(controlPlaneStatus(plane).conditions);
   const rowsBetween = (recording: string, name: string, from: number, to: number) =>
-    rke2Timeline(recording).rows.filter(
+    readRke2Timeline(recording).rows.filter(
       ({ cluster, seconds }) => cluster === name && seconds >= from && seconds <= to,
     );
 
@@ -145,8 +145,8 @@ describe('the stand-in agrees with the recordings', () => {
       (dig(JSON.parse(String(dig(machine, ...ANNOTATION))), 'kubeAPIServer', 'extraArgs') as string[])
         .map((flag) => flag.replace(/\/.*\/policy-\w{8}\.yaml$/, '<file>'))
         .sort();
-    expect(readFlags(machinesOf(healthy(RKE2))[0])).toEqual(readFlags(rke2Object('machine')));
-    expect(dig(machinesOf(atRest(withPolicy(healthy(RKE2), 'none')))[0], ...ANNOTATION)).toBe('{}');
+    expect(readFlags(buildMachines(healthy(RKE2))[0])).toEqual(readFlags(readRke2Object('machine')));
+    expect(dig(buildMachines(atRest(withPolicy(healthy(RKE2), 'none')))[0], ...ANNOTATION)).toBe('{}');
   });
 
   test('RollingOut is absent until the first rollout', () =>
@@ -155,7 +155,7 @@ describe('the stand-in agrees with the recordings', () => {
     ).toEqual([describePlane(healthy(RKE2))]));
 
   test('a good edit replaces the Machines in the recorded order, with recorded conditions', () => {
-    const played = stepsToRest(withPolicy(healthy(RKE2)));
+    const played = stepUntilStable(withPolicy(healthy(RKE2)));
     const rows = rowsBetween('bad', 'b', 221, 303);
     const names: Record<string, string> = { [OLD]: 'one', [NEW]: 'two' };
     expect([
@@ -170,7 +170,7 @@ describe('the stand-in agrees with the recordings', () => {
     const [row] = rowsBetween('bad', 'b', 66, 66);
     const { readyReplicas, replicas, upToDateReplicas } = row?.status ?? { conditions: [] };
     expect(controlPlaneStatus(broken(RKE2))).toMatchObject({ replicas, readyReplicas, upToDateReplicas });
-    expect(machinesOf(broken(RKE2)).map(({ status }) => 'nodeRef' in status)).toEqual(
+    expect(buildMachines(broken(RKE2)).map(({ status }) => 'nodeRef' in status)).toEqual(
       row?.machines.map(({ hasNode }) => hasNode),
     );
   });

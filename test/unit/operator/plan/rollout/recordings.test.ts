@@ -7,7 +7,7 @@ import {
 import { startRecord, continueRecord } from '../../../../../src/operator/plan/rollout/record-writes.ts';
 import { describeRollout } from '../../../../../src/operator/plan/rollout/condition.ts';
 import type { Observed, RecordWrite } from '../../../../../src/operator/plan/types.ts';
-import { k0smotronTimeline } from '../../../../support/provider/recordings.ts';
+import { readK0smotronTimeline } from '../../../../support/provider/recordings.ts';
 import { NOW, settings } from '../fixtures.ts';
 import { HOSTED, K0S, OLD, cluster } from './fixtures.ts';
 import { RecordedCluster, type Shape } from './recorded-cluster.ts';
@@ -25,7 +25,7 @@ interface Replay {
  * written when the recorded operator wrote them. `RecordedCluster` says which objects have to be derived.
  */
 function replay(recording: string, name: string, shape: Shape, untilSeconds: number): Replay {
-  const lines = k0smotronTimeline(recording).filter((line) => line.cluster === name);
+  const lines = readK0smotronTimeline(recording).filter((line) => line.cluster === name);
   const polls = Array.from({ length: untilSeconds / POLL_SECONDS + 1 }, (_, index) => ({
     seconds: index * POLL_SECONDS,
     cluster: name,
