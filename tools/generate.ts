@@ -1,22 +1,22 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { format, getFileInfo, resolveConfig } from 'prettier';
-import { annotationsPage } from './generate/annotations.ts';
+import { renderAnnotationsPage } from './generate/annotations.ts';
 import { chartCrds } from './generate/chart-crds.ts';
-import { chartReadme } from './generate/chart-readme.ts';
-import { cliPage } from './generate/cli.ts';
+import { renderChartReadme } from './generate/chart-readme.ts';
+import { renderCliPage } from './generate/cli.ts';
 import { clusterTemplates } from './generate/cluster-templates.ts';
-import { conditionsPage } from './generate/conditions.ts';
-import { detectionsPage } from './generate/detections.ts';
-import { errorsPage } from './generate/errors.ts';
-import { eventsPage } from './generate/events.ts';
+import { renderConditionsPage } from './generate/conditions.ts';
+import { renderDetectionsPage } from './generate/detections.ts';
+import { renderErrorsPage } from './generate/errors.ts';
+import { renderEventsPage } from './generate/events.ts';
 import { examplePolicies } from './generate/example-policies.ts';
-import { metricsPage } from './generate/metrics.ts';
+import { renderMetricsPage } from './generate/metrics.ts';
 import { policySchemas } from './generate/policy-schemas.ts';
-import { presetsPage } from './generate/presets.ts';
-import { lintCorpusPage } from './generate/lint-counts.ts';
-import { lintRulesPage } from './generate/lint-rules.ts';
-import { reportsPage } from './generate/reports.ts';
+import { renderPresetsPage } from './generate/presets.ts';
+import { renderLintCorpusPage } from './generate/lint-counts.ts';
+import { renderLintRulesPage } from './generate/lint-rules.ts';
+import { renderReportsPage } from './generate/reports.ts';
 
 /**
  * Generates the files below. `npm run generate` writes them. `npm run generate -- --check` only compares them, and
@@ -25,20 +25,20 @@ import { reportsPage } from './generate/reports.ts';
 const GENERATORS: Readonly<Record<string, () => string>> = {
   ...chartCrds,
   ...clusterTemplates,
-  'charts/audit-policy-operator/README.md': chartReadme,
-  'docs/reference/annotations.md': annotationsPage,
-  'docs/reference/cli.md': cliPage,
-  'docs/reference/conditions.md': conditionsPage,
-  'docs/reference/detections.md': detectionsPage,
-  'docs/reference/errors.md': errorsPage,
-  'docs/reference/events.md': eventsPage,
-  'docs/reference/lint-rules.md': lintRulesPage,
-  'docs/reference/presets.md': presetsPage,
-  'docs/reference/metrics.md': metricsPage,
-  'docs/reference/reports.md': reportsPage,
+  'charts/audit-policy-operator/README.md': renderChartReadme,
+  'docs/reference/annotations.md': renderAnnotationsPage,
+  'docs/reference/cli.md': renderCliPage,
+  'docs/reference/conditions.md': renderConditionsPage,
+  'docs/reference/detections.md': renderDetectionsPage,
+  'docs/reference/errors.md': renderErrorsPage,
+  'docs/reference/events.md': renderEventsPage,
+  'docs/reference/lint-rules.md': renderLintRulesPage,
+  'docs/reference/presets.md': renderPresetsPage,
+  'docs/reference/metrics.md': renderMetricsPage,
+  'docs/reference/reports.md': renderReportsPage,
   ...examplePolicies,
   ...policySchemas,
-  'test/corpus/lint/README.md': lintCorpusPage,
+  'test/corpus/lint/README.md': renderLintCorpusPage,
 };
 
 const ROOT = join(import.meta.dirname, '..');

@@ -10,7 +10,7 @@ const SHOWN_PRESETS = ['baseline', 'minimal', 'cis'];
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '..', path), 'utf8');
 
 /** Returns the policy file that the operator delivers for a ClusterAuditPolicy, below the comment that names its source. */
-function policyFileOf(path: string): string {
+function readPolicyFile(path: string): string {
   const manifest = read(path);
   const { accepted } = readPolicy(manifest);
   if (accepted === undefined) throw new Error(`${path} has no valid policy`);
@@ -18,7 +18,7 @@ function policyFileOf(path: string): string {
 }
 
 /** Returns the examples of the page by their names. kube-apiserver starts with each of them. */
-export function pageExamples(): Record<string, string> {
+export function loadPageExamples(): Record<string, string> {
   const presets = PRESETS.filter(({ name }) => SHOWN_PRESETS.includes(name)).map(
     (preset): [string, string] => {
       const built = preset.build({ groups: [], knownApis: KUBERNETES_APIS });
@@ -32,7 +32,7 @@ export function pageExamples(): Record<string, string> {
     'Who read the secret?': read('src/page/secrets-missed.yaml'),
     'Three typos': read('src/page/typos.yaml'),
     ...Object.fromEntries(presets),
-    'Kubernetes docs': policyFileOf('examples/policies/kubernetes-docs-example.yaml'),
-    GKE: policyFileOf('examples/policies/gke-configure-helper.yaml'),
+    'Kubernetes docs': readPolicyFile('examples/policies/kubernetes-docs-example.yaml'),
+    GKE: readPolicyFile('examples/policies/gke-configure-helper.yaml'),
   };
 }

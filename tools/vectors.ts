@@ -15,7 +15,7 @@ function main(paths: string[]): number {
   let failed = 0;
   for (const path of paths) {
     const outcome = runFile(path);
-    for (const failure of outcome.failures.slice(0, Math.max(0, MAX_SHOWN - failed))) show(failure);
+    for (const failure of outcome.failures.slice(0, Math.max(0, MAX_SHOWN - failed))) printFailure(failure);
     passed += outcome.passed;
     failed += outcome.failures.length;
   }
@@ -24,7 +24,7 @@ function main(paths: string[]): number {
   return failed > 0 ? 1 : 0;
 }
 
-function show({ id, note, error, expected, actual }: Failure): void {
+function printFailure({ id, note, error, expected, actual }: Failure): void {
   console.log(`FAILED ${id}${note === undefined ? '' : ` (${note})`}`);
   if (error === undefined) {
     console.log(`  expected ${JSON.stringify(expected)}`);
@@ -34,14 +34,14 @@ function show({ id, note, error, expected, actual }: Failure): void {
   }
 }
 
-function sharedFiles(): string[] {
+function listSharedFiles(): string[] {
   const names = readdirSync(SHARED).filter((name) => /\.jsonl(\.gz)?$/.test(name));
   return names.sort().map((name) => join(SHARED, name));
 }
 
 const args = process.argv.slice(2);
 try {
-  process.exitCode = main(args.length > 0 ? args : sharedFiles());
+  process.exitCode = main(args.length > 0 ? args : listSharedFiles());
 } catch (error) {
   console.error(error instanceof Error ? error.message : String(error));
   process.exitCode = 2;

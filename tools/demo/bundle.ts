@@ -13,13 +13,13 @@ export const PROGRAM = join(REPO_ROOT, 'bin', 'audit-policy-operator.mjs');
  * @returns whether it was built
  */
 export async function ensureBundle(): Promise<boolean> {
-  const built = await modifiedMs(join(REPO_ROOT, 'dist', 'audit-policy-operator.mjs'));
+  const built = await readModifiedMs(join(REPO_ROOT, 'dist', 'audit-policy-operator.mjs'));
   const folders = ['src', 'docs'].map(async (folder) =>
     (await readdir(join(REPO_ROOT, folder), { recursive: true })).map((file) => join(folder, file)),
   );
   const sources = (await Promise.all(folders)).flat();
   const times = await Promise.all(
-    [...sources, 'build.mjs', 'package-lock.json'].map((file) => modifiedMs(join(REPO_ROOT, file))),
+    [...sources, 'build.mjs', 'package-lock.json'].map((file) => readModifiedMs(join(REPO_ROOT, file))),
   );
   if (times.every((time) => time < built)) return false;
   await promisify(execFile)(process.execPath, ['build.mjs'], { cwd: REPO_ROOT });
@@ -27,7 +27,7 @@ export async function ensureBundle(): Promise<boolean> {
 }
 
 /** Returns the time of the last change, or zero if the file does not exist. */
-async function modifiedMs(path: string): Promise<number> {
+async function readModifiedMs(path: string): Promise<number> {
   return await stat(path).then(
     ({ mtimeMs }) => mtimeMs,
     () => 0,

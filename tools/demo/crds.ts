@@ -10,7 +10,7 @@ const K0SMOTRON_CRDS = [
 ].map((file) => join(REPO_ROOT, 'test/crds/control-planes', file));
 
 /** Returns the CRD files of a fleet without KCM. Go downloads those of Flux and Cluster API; without Go, stand-ins replace them. */
-export async function crdFiles(log: (line: string) => void): Promise<string[]> {
+export async function listCrdFiles(log: (line: string) => void): Promise<string[]> {
   const upstream = await fetchUpstreamCrds().catch((error: unknown) => {
     if (!(error instanceof GoMissingError)) throw error;
     log('Without Go 1.26, the CRDs of Flux and Cluster API are stand-ins that accept any field.');

@@ -18,7 +18,7 @@ import {
 import { asArray, asRecord, dig } from '../../test/support/json.ts';
 import { namespaces, services } from '../../test/support/kinds.ts';
 import { Cluster } from './cluster.ts';
-import { crdFiles } from './crds.ts';
+import { listCrdFiles } from './crds.ts';
 import { Fleet } from './fleet.ts';
 import { NAMESPACE } from './policy.ts';
 
@@ -57,7 +57,7 @@ export class Stage {
 
   /** Installs the CRDs of a fleet without KCM, and starts the operator, the clusters and the webhook. */
   async start(log: (line: string) => void): Promise<void> {
-    await installCrdFiles(this.api, await crdFiles(log));
+    await installCrdFiles(this.api, await listCrdFiles(log));
     await installRbac(this.api);
     await this.api.create(namespaces(), { metadata: { name: NAMESPACE } });
     if (this.#isClosed) return;

@@ -207,22 +207,22 @@ const BY_OTHERS: readonly Row[] = [
 ];
 
 /** Generates docs/reference/annotations.md. */
-export function annotationsPage(): string {
+export function renderAnnotationsPage(): string {
   return page(
     'Labels and annotations',
     'tools/generate/annotations.ts',
     'The operator reads and writes these labels and annotations, and leaves all others unchanged. It sets none on ClusterDeployments, ClusterAuditPolicies and HelmReleases.',
     '## Annotations for you',
-    tableOf(FOR_USERS),
+    renderRows(FOR_USERS),
     '## Written by the operator',
-    tableOf(BY_THE_OPERATOR),
+    renderRows(BY_THE_OPERATOR),
     'The second copy of a deployed policy: `kubectl get controllerrevisions -l auditpolicy.dev/hash=da099788`.',
     '## Read by the operator',
-    tableOf(BY_OTHERS),
+    renderRows(BY_OTHERS),
   );
 }
 
-function tableOf(rows: readonly Row[]): string {
+function renderRows(rows: readonly Row[]): string {
   return table(
     ['Name', 'On', 'Value', 'Meaning'],
     rows.map(([name, on, value, meaning]) => [code(name), on, value, meaning]),

@@ -40,7 +40,7 @@ KCM accepts no new ClusterDeployment with this template. To add one, or if KCM w
 export type ValueRow = readonly [path: string, standard: string, description: string];
 
 /** Generates charts/audit-policy-operator/README.md. */
-export function chartReadme(): string {
+export function renderChartReadme(): string {
   return page(
     'Helm chart audit-policy-operator',
     "the comments of this chart's values.yaml",
@@ -50,11 +50,9 @@ export function chartReadme(): string {
     'A value that is misspelt, or of the wrong type, fails the installation. The message names it.',
     table(
       ['Value', 'Default', 'Description'],
-      valueRows(readFileSync(join(CHART, 'values.yaml'), 'utf8')).map(([path, standard, description]) => [
-        code(path),
-        code(standard),
-        description,
-      ]),
+      parseValueRows(readFileSync(join(CHART, 'values.yaml'), 'utf8')).map(
+        ([path, standard, description]) => [code(path), code(standard), description],
+      ),
     ),
   );
 }
@@ -64,30 +62,30 @@ export function chartReadme(): string {
  * a comment is a single value.
  * @throws Error when a value has no comment
  */
-export function valueRows(values: string): ValueRow[] {
+export function parseValueRows(values: string): ValueRow[] {
   const { contents } = parseDocument(values);
   if (!isMap(contents)) throw new Error('the values are no map');
-  return rowsOf(contents, '', values);
+  return collectRows(contents, '', values);
 }
 
-function rowsOf(map: YAMLMap, prefix: string, text: string): ValueRow[] {
+function collectRows(map: YAMLMap, prefix: string, text: string): ValueRow[] {
   return map.items.flatMap(({ key, value }): ValueRow[] => {
     if (!isScalar(key) || typeof key.value !== 'string' || !key.range)
       throw new Error(`below "${prefix}" is a key that is no text`);
     const path = `${prefix}${key.value}`;
-    const description = commentAbove(text, key.range[0]);
-    if (description !== undefined) return [[path, JSON.stringify(jsonOf(value)), description]];
+    const description = findCommentAbove(text, key.range[0]);
+    if (description !== undefined) return [[path, JSON.stringify(toJson(value)), description]];
     if (!isMap(value) || value.items.length === 0) throw new Error(`${path} has no "${DESCRIBES}" comment`);
-    return rowsOf(value, `${path}.`, text);
+    return collectRows(value, `${path}.`, text);
   });
 }
 
-function jsonOf(node: unknown): unknown {
+function toJson(node: unknown): unknown {
   return (node as { toJSON(): unknown }).toJSON();
 }
 
 /** Returns the comment directly above an offset, from its line with `# --` on. */
-function commentAbove(text: string, offset: number): string | undefined {
+function findCommentAbove(text: string, offset: number): string | undefined {
   const lines = text.slice(0, text.lastIndexOf('\n', offset - 1) + 1).split('\n');
   lines.pop();
   const comment: string[] = [];

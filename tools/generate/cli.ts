@@ -58,7 +58,7 @@ const STATES: Readonly<Record<string, string>> = {
 const COMMANDS = await loadCommands();
 
 /** Generates docs/reference/cli.md. */
-export function cliPage(): string {
+export function renderCliPage(): string {
   const { commands } = withCommands();
   return page(
     'Command line',
@@ -68,7 +68,7 @@ export function cliPage(): string {
       ['Command', 'Purpose'],
       commands.map((command) => [`[${code(command.name())}](#${command.name()})`, command.description()]),
     ),
-    ...commands.map((command) => `## ${command.name()}\n\n\`\`\`text\n${helpOf(command.name())}\n\`\`\``),
+    ...commands.map((command) => `## ${command.name()}\n\n\`\`\`text\n${renderHelp(command.name())}\n\`\`\``),
     '## As a kubectl plugin',
     `kubectl finds the program by the name ${code('kubectl-audit_policy')} in the PATH, and asks ${code('kubectl_complete-audit_policy')} for completions: with kubectl's own completion switched on (${code('kubectl completion --help')}), bash, zsh and fish complete commands, options, choices, presets and names of clusters of ${code('kubectl audit-policy')}. npm installs both names.`,
     '## Output for scripts',
@@ -119,7 +119,7 @@ export function cliPage(): string {
 }
 
 /** Returns the output of `COMMAND --help`. */
-function helpOf(name: string): string {
+function renderHelp(name: string): string {
   let text = '';
   const command = withCommands((chunk) => (text += chunk)).commands.find((each) => each.name() === name);
   command?.outputHelp();

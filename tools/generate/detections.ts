@@ -3,7 +3,7 @@ import { FALCO_DETECTIONS } from '../../src/analysis/detections/falco.ts';
 import { code, page, table } from './markdown.ts';
 
 /** Generates docs/reference/detections.md. */
-export function detectionsPage(): string {
+export function renderDetectionsPage(): string {
   const notes = FALCO_DETECTIONS.filter(({ note }) => note !== undefined);
   return page(
     'Detections',
@@ -15,8 +15,8 @@ export function detectionsPage(): string {
       ['Rule', 'Requests', 'Level', 'Stage', 'Default'],
       FALCO_DETECTIONS.map((detection) => [
         detection.name,
-        requestsOf(detection),
-        levelOf(detection),
+        formatRequests(detection),
+        formatLevel(detection),
         detection.stages.map(code).join(' or '),
         detection.isDisabled === true ? 'off' : 'on',
       ]),
@@ -36,34 +36,34 @@ export function detectionsPage(): string {
   );
 }
 
-function levelOf({ level, alertLevel }: Detection): string {
+function formatLevel({ level, alertLevel }: Detection): string {
   return alertLevel === undefined ? code(level) : `${code(level)}, ${code(alertLevel)}`;
 }
 
 /** Returns a description of the requests. Those that differ only in their resource are combined. */
-function requestsOf({ requests, includesUnauthenticated = false }: Detection): string {
+function formatRequests({ requests, includesUnauthenticated = false }: Detection): string {
   const [first = {}] = requests;
   const resources = requests.flatMap(({ resource }) => (resource === undefined ? [] : [code(resource)]));
   const verbs = first.verbs?.join(', ');
   return [
     verbs === undefined ? 'any request' : `${verbs} of ${resources.join(' and ')}`,
-    ...conditionsOf(first),
+    ...formatConditions(first),
     ...(includesUnauthenticated ? ['with failed logins'] : []),
   ].join('; ');
 }
 
-function conditionsOf({ users, namespaces, names, exceptPaths }: RequestFilter): string[] {
+function formatConditions({ users, namespaces, names, exceptPaths }: RequestFilter): string[] {
   return [
-    ...(users === undefined ? [] : [`users: ${setOf(users)}`]),
-    ...(namespaces === undefined ? [] : [`namespaces: ${setOf(namespaces)}`]),
-    ...(names === undefined ? [] : [`names: ${setOf(names)}`]),
+    ...(users === undefined ? [] : [`users: ${formatSet(users)}`]),
+    ...(namespaces === undefined ? [] : [`namespaces: ${formatSet(namespaces)}`]),
+    ...(names === undefined ? [] : [`names: ${formatSet(names)}`]),
     ...(exceptPaths === undefined ? [] : [`not ${exceptPaths.map(code).join(', ')}`]),
   ];
 }
 
 const MAX_LISTED = 5;
 
-function setOf({ only, startsWith, except = [], exceptStartsWith }: StringSet): string {
+function formatSet({ only, startsWith, except = [], exceptStartsWith }: StringSet): string {
   const listed = except.length > MAX_LISTED ? [`${except.length} known ones`] : except.map(code);
   const without = [...(exceptStartsWith === undefined ? [] : [code(`${exceptStartsWith}*`)]), ...listed];
   const base =

@@ -2,7 +2,7 @@ import { PROBLEMS } from '../../src/policy/problem.ts';
 import { code, page, table } from './markdown.ts';
 
 /** Generates docs/reference/errors.md. */
-export function errorsPage(): string {
+export function renderErrorsPage(): string {
   return page(
     'Errors',
     'src/policy/problem.ts',

@@ -2,7 +2,7 @@ import { EVENTS } from '../../src/api/events.ts';
 import { code, page, table } from './markdown.ts';
 
 /** Generates docs/reference/events.md. */
-export function eventsPage(): string {
+export function renderEventsPage(): string {
   return page(
     'Events',
     'src/api/events.ts',

@@ -7,14 +7,14 @@ const PRESET = 'baseline';
 
 /** The policies of `examples/hosts` and `examples/gitops`, by their path in the repository. */
 export const examplePolicies: Readonly<Record<string, () => string>> = {
-  'examples/gitops/policies/baseline.yaml': () => examplePolicy({ name: PRESET, namespace: 'fleet' }),
-  'examples/hosts/k0s/policy-1.yaml': () => examplePolicy(),
-  'examples/hosts/k3s/policy-1.yaml': () => examplePolicy(),
-  'examples/hosts/kubeadm/policy-1.yaml': () => examplePolicy(),
-  'examples/hosts/rke2/policy-1.yaml': () => examplePolicy(),
+  'examples/gitops/policies/baseline.yaml': () => renderExamplePolicy({ name: PRESET, namespace: 'fleet' }),
+  'examples/hosts/k0s/policy-1.yaml': () => renderExamplePolicy(),
+  'examples/hosts/k3s/policy-1.yaml': () => renderExamplePolicy(),
+  'examples/hosts/kubeadm/policy-1.yaml': () => renderExamplePolicy(),
+  'examples/hosts/rke2/policy-1.yaml': () => renderExamplePolicy(),
 };
 
-function examplePolicy(manifest?: ManifestName): string {
+function renderExamplePolicy(manifest?: ManifestName): string {
   const preset = PRESETS.find(({ name }) => name === PRESET);
   if (preset === undefined) throw new Error(`there is no preset ${PRESET}`);
   const built = preset.build({ knownApis: KUBERNETES_APIS, groups: [] });

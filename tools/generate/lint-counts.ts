@@ -7,7 +7,7 @@ const PAGE = join(import.meta.dirname, '../../test/corpus/lint/README.md');
 const COUNTS = /(<!-- counted by npm run generate -->\n).*?(?=\n\n[^|])/s;
 
 /** Generates test/corpus/lint/README.md with the counts of the labelled corpus. The rest of the page is written by hand. */
-export function lintCorpusPage(): string {
+export function renderLintCorpusPage(): string {
   const names = listLabelledPolicies();
   const counts = countVerdicts(names.flatMap(score));
   const text = table(

@@ -3,7 +3,7 @@ import { resolveRuleIds, LINT_RULES } from '../../src/analysis/lint/registry.ts'
 import { code, page, table } from './markdown.ts';
 
 /** Generates docs/reference/lint-rules.md. */
-export function lintRulesPage(): string {
+export function renderLintRulesPage(): string {
   return page(
     'Lint rules',
     'src/analysis/lint/rules',
@@ -21,19 +21,19 @@ export function lintRulesPage(): string {
         `[${rule.id}](#${rule.id.toLowerCase()})`,
         rule.severity,
         rule.docs.title,
-        profilesOf(rule),
+        formatProfiles(rule),
       ]),
     ),
     '## Former ids',
     'An id is never used again. These findings have other ids today. A comment for the old id still suppresses them. The JSON output has the old ids in `formerIds`, SARIF in `deprecatedIds`.',
-    table(['In earlier releases', 'Today'], formerIds()),
+    table(['In earlier releases', 'Today'], listFormerIds()),
     `AP043, more volume than a budget, needs a log to tell: it is ${code('--budget-gb-day')} of [simulate](../tuning.md#hold-it-in-ci).`,
-    ...LINT_RULES.map(section),
+    ...LINT_RULES.map(renderSection),
   );
 }
 
 /** Returns the former ids of findings, each with the rules that report the same problem today. */
-function formerIds(): string[][] {
+function listFormerIds(): string[][] {
   const pairs = LINT_RULES.flatMap((rule) => (rule.formerIds ?? []).map((former) => ({ former, rule })));
   return [...Map.groupBy(pairs, ({ former }) => former)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -45,19 +45,19 @@ function formerIds(): string[][] {
     ]);
 }
 
-function section(rule: LintRule): string {
+function renderSection(rule: LintRule): string {
   const { title, why, fix, bad, good } = rule.docs;
   return [
     `## ${rule.id}`,
-    `**${title.charAt(0).toUpperCase()}${title.slice(1)}.** Severity: ${rule.severity}. Profiles: ${profilesOf(rule)}.`,
+    `**${title.charAt(0).toUpperCase()}${title.slice(1)}.** Severity: ${rule.severity}. Profiles: ${formatProfiles(rule)}.`,
     why,
     fix,
-    `Bad:\n\n${yaml(bad)}`,
-    `Good:\n\n${yaml(good)}`,
+    `Bad:\n\n${formatYamlBlock(bad)}`,
+    `Good:\n\n${formatYamlBlock(good)}`,
   ].join('\n\n');
 }
 
-function profilesOf({ profiles }: LintRule): string {
+function formatProfiles({ profiles }: LintRule): string {
   const all = Object.keys(PROFILES) as Profile[];
   const missing = all.filter((profile) => !profiles.includes(profile));
   if (missing.length === 0) return 'all';
@@ -71,7 +71,7 @@ function profilesOf({ profiles }: LintRule): string {
 const MAX_LINES = 30;
 
 /** Returns an example as YAML. Long ones are cut, because the page is for people. */
-function yaml(text: string): string {
+function formatYamlBlock(text: string): string {
   const lines = text.split('\n');
   const shown =
     lines.length > MAX_LINES ? [...lines.slice(0, 3), '# … and so on', ...lines.slice(-2)] : lines;

@@ -16,7 +16,7 @@ metrics.recordCertificateExpiry(new Date(0));
 const served = await metrics.render();
 
 /** Generates docs/reference/metrics.md. */
-export function metricsPage(): string {
+export function renderMetricsPage(): string {
   const alerts = parse(readFileSync(ALERTS, 'utf8')) as Alert[];
   return page(
     'Metrics and alerts',

@@ -27,16 +27,16 @@ const DRAFT = 'http://json-schema.org/draft-07/schema#';
 
 /** JSON schemas for editors and kubeconform, by path: `{{.Group}}/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json`. */
 export const policySchemas: Readonly<Record<string, () => string>> = {
-  'schemas/audit.k8s.io/policy_v1.json': () => text(policyFile()),
-  'schemas/k0rdent.mirantis.com/clusterauditpolicy_v1beta1.json': () => text(clusterAuditPolicy()),
+  'schemas/audit.k8s.io/policy_v1.json': () => formatSchema(buildPolicyFileSchema()),
+  'schemas/k0rdent.mirantis.com/clusterauditpolicy_v1beta1.json': () => formatSchema(buildResourceSchema()),
 };
 
-function text(schema: Schema): string {
+function formatSchema(schema: Schema): string {
   return JSON.stringify({ $schema: DRAFT, ...schema });
 }
 
-function policyFile(): Schema {
-  const schema = structSchema(POLICY_V1, describedPolicy());
+function buildPolicyFileSchema(): Schema {
+  const schema = buildStructSchema(POLICY_V1, readPolicySchema());
   return {
     title: 'Audit policy of kube-apiserver',
     description: 'The file that --audit-policy-file names.',
@@ -51,9 +51,9 @@ function policyFile(): Schema {
   };
 }
 
-function clusterAuditPolicy(): Schema {
-  const { description, properties = {} } = crdSchema();
-  const policy = toSchema(POLICY_SPEC, describedPolicy());
+function buildResourceSchema(): Schema {
+  const { description, properties = {} } = readCrdSchema();
+  const policy = toSchema(POLICY_SPEC, readPolicySchema());
   const ignored = { description: 'Ignored here. Remove it.' };
   return {
     title: 'ClusterAuditPolicy',
@@ -88,7 +88,7 @@ function clusterAuditPolicy(): Schema {
   };
 }
 
-function crdSchema(): Schema {
+function readCrdSchema(): Schema {
   const crd = parse(readFileSync(CRD, 'utf8')) as {
     spec: { versions: [{ schema: { openAPIV3Schema: Schema } }] };
   };
@@ -96,17 +96,17 @@ function crdSchema(): Schema {
 }
 
 /** Returns the schema of the policy in the CRD, which describes each field. */
-function describedPolicy(): Schema {
-  return crdSchema().properties?.spec?.properties?.policy ?? {};
+function readPolicySchema(): Schema {
+  return readCrdSchema().properties?.spec?.properties?.policy ?? {};
 }
 
 /** Converts a shape of the decoder, which reads null as absent except in a list. */
 function toSchema(shape: Shape, described: Schema = {}): Schema {
   const { description } = described;
-  return { ...(description !== undefined && { description }), ...typeSchema(shape, described) };
+  return { ...(description !== undefined && { description }), ...buildTypeSchema(shape, described) };
 }
 
-function typeSchema(shape: Shape, described: Schema): Schema {
+function buildTypeSchema(shape: Shape, described: Schema): Schema {
   switch (shape.type) {
     case 'any':
       return {};
@@ -123,20 +123,20 @@ function typeSchema(shape: Shape, described: Schema): Schema {
     case 'stringMap':
       return { type: 'object', additionalProperties: { type: ['string', 'null'] } };
     case 'struct':
-      return structSchema(shape, described);
+      return buildStructSchema(shape, described);
   }
 }
 
-function structSchema(shape: StructShape, described: Schema): Schema {
+function buildStructSchema(shape: StructShape, described: Schema): Schema {
   const properties = [...shape.fields].map(([name, field]): [string, Schema] => {
     const schema = orNull(toSchema(field, described.properties?.[name]));
-    return [name, { ...schema, ...valuesOf(shape, name) }];
+    return [name, { ...schema, ...buildValueConstraints(shape, name) }];
   });
   return {
     type: 'object',
     additionalProperties: false,
     properties: Object.fromEntries(properties),
-    ...conditionsOf(shape),
+    ...buildConstraints(shape),
   };
 }
 
@@ -147,7 +147,7 @@ function orNull(schema: Schema): Schema {
 const LABEL = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 
 /** Returns the values that `validatePolicy` accepts in a field. */
-function valuesOf(shape: StructShape, field: string): Schema {
+function buildValueConstraints(shape: StructShape, field: string): Schema {
   if (shape === METADATA) return {};
   switch (field) {
     case 'rules':
@@ -169,7 +169,7 @@ const FILLED: Schema = { type: 'array', minItems: 1 };
 const EMPTY: Schema = { type: ['array', 'null'], maxItems: 0 };
 
 /** Returns the conditions of `validatePolicy` about several fields. */
-function conditionsOf(shape: StructShape): Schema {
+function buildConstraints(shape: StructShape): Schema {
   if (shape === POLICY_RULE)
     return {
       required: ['level'],

@@ -2,7 +2,7 @@ import { REPORT_CONDITION, REPORT_REASONS } from '../../src/api/report-reasons.t
 import { code, page, table } from './markdown.ts';
 
 /** Generates docs/reference/reports.md. */
-export function reportsPage(): string {
+export function renderReportsPage(): string {
   return page(
     'Reports of observed clusters',
     'src/api/report-reasons.ts',

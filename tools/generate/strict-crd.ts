@@ -69,7 +69,7 @@ const POLICY: Strict = {
  * @param source text of the CRD that keeps unknown fields
  * @throws Error when the fields of the two differ
  */
-export function strictCrd(source: string): string {
+export function renderStrictCrd(source: string): string {
   const crd = parse(source) as Definition;
   for (const { schema } of crd.spec.versions) {
     const { properties } = schema.openAPIV3Schema;
@@ -79,13 +79,13 @@ export function strictCrd(source: string): string {
     const spec = Object.entries(properties.spec).filter(([keyword]) => keyword !== KEEPS_UNKNOWN);
     properties.spec = {
       ...Object.fromEntries(spec),
-      properties: { ...properties.spec.properties, policy: tightened(policy, POLICY, 'policy') },
+      properties: { ...properties.spec.properties, policy: tightenSchema(policy, POLICY, 'policy') },
     };
   }
   return stringify(crd, { aliasDuplicateObjects: false, lineWidth: 110 });
 }
 
-function tightened(schema: Schema, strict: Strict, path: string): Schema {
+function tightenSchema(schema: Schema, strict: Strict, path: string): Schema {
   const { properties, items } = strict;
   const fields = Object.keys(schema.properties ?? {}).sort();
   const known = Object.keys(properties ?? {}).sort();
@@ -100,10 +100,10 @@ function tightened(schema: Schema, strict: Strict, path: string): Schema {
           properties: Object.fromEntries(
             Object.entries(properties).map(([name, each]) => [
               name,
-              tightened(schema.properties?.[name] ?? {}, each, `${path}.${name}`),
+              tightenSchema(schema.properties?.[name] ?? {}, each, `${path}.${name}`),
             ]),
           ),
         }),
-    ...(items === undefined ? {} : { items: tightened(schema.items ?? {}, items, `${path}[]`) }),
+    ...(items === undefined ? {} : { items: tightenSchema(schema.items ?? {}, items, `${path}[]`) }),
   };
 }

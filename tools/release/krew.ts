@@ -15,7 +15,7 @@ export interface Archive {
  * Returns the manifest with which krew installs `kubectl audit-policy`.
  * @param releases address of the repository's releases
  */
-export function krewManifest(version: string, releases: string, archives: readonly Archive[]): string {
+export function renderKrewManifest(version: string, releases: string, archives: readonly Archive[]): string {
   return stringify({
     apiVersion: 'krew.googlecontainertools.github.com/v1alpha2',
     kind: 'Plugin',
@@ -47,5 +47,5 @@ if (import.meta.main) {
     file: basename(file),
     sha256: createHash('sha256').update(readFileSync(file)).digest('hex'),
   }));
-  process.stdout.write(krewManifest(version, releases, archives));
+  process.stdout.write(renderKrewManifest(version, releases, archives));
 }

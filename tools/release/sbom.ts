@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
  * Returns an SPDX document of the packages that a bundle contains. `npm sbom` knows only which packages are installed.
  * @param licenses the bundle's THIRD_PARTY_LICENSES.txt
  */
-export function sbom(version: string, licenses: string): object {
+export function buildSbom(version: string, licenses: string): object {
   const bundled = [...licenses.matchAll(/^(\S+) (\d\S*) \(([\w.-]+)\)$/gm)].map(
     ([, name = '', versionInfo = '', license = '']) => ({ name, versionInfo, license }),
   );
@@ -50,5 +50,7 @@ export function sbom(version: string, licenses: string): object {
 
 if (import.meta.main) {
   const [version = '', licenses = ''] = process.argv.slice(2);
-  process.stdout.write(`${JSON.stringify(sbom(version, readFileSync(licenses, 'utf8')), undefined, 2)}\n`);
+  process.stdout.write(
+    `${JSON.stringify(buildSbom(version, readFileSync(licenses, 'utf8')), undefined, 2)}\n`,
+  );
 }

@@ -81,7 +81,7 @@ const STRICTER = {
 };
 
 /** Returns the reason for which only the product refuses a document, or undefined if it is not listed. */
-export function whyStricter(document: string): string | undefined {
+export function findStricterReason(document: string): string | undefined {
   const first = decodePolicyText(document).problems.find(({ severity }) => severity === 'error');
   return Object.entries(STRICTER).find(([, message]) => message.test(first?.message ?? ''))?.[0];
 }
@@ -98,7 +98,7 @@ function compareDecode({ document, expect }: Vector): Comparison {
   if (policy) return { expected, actual: withoutEmpty(policy) };
   return {
     expected,
-    actual: strict.ok === true && whyStricter(document) !== undefined ? expected : 'refused',
+    actual: strict.ok === true && findStricterReason(document) !== undefined ? expected : 'refused',
   };
 }
 

@@ -6,7 +6,7 @@ import { gunzipSync } from 'node:zlib';
 export type FileKind = 'render' | 'validate' | 'evaluate';
 
 /** Returns the kind of a vector file, which is the first word of its name: `render-2.jsonl.gz`, `evaluate.more.jsonl`. */
-export function kindOfFile(path: string): FileKind | undefined {
+export function detectFileKind(path: string): FileKind | undefined {
   const [word] = /^[A-Za-z]*/.exec(basename(path)) ?? [];
   return word === 'render' || word === 'validate' || word === 'evaluate' ? word : undefined;
 }

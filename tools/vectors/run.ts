@@ -1,5 +1,5 @@
 import { compareVector, isSame, object, type Vector } from './check.ts';
-import { kindOfFile, readLines, type FileKind } from './read.ts';
+import { detectFileKind, readLines, type FileKind } from './read.ts';
 
 /** A vector for which this project's code and upstream's differ, or that could not be compared. */
 export interface Failure {
@@ -20,7 +20,7 @@ export interface Outcome {
 /** Runs the vectors of one file. Throws when it cannot be read. A file of unknown kind counts as one failure. */
 export function runFile(path: string): Outcome {
   const lines = readLines(path);
-  const kind = kindOfFile(path);
+  const kind = detectFileKind(path);
   if (kind === undefined) {
     const error = 'the first word of the file name is not render, validate or evaluate';
     return { passed: 0, failures: [{ id: path, error }] };

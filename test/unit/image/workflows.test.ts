@@ -1,8 +1,8 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { krewManifest } from '../../../tools/release/krew.ts';
-import { sbom } from '../../../tools/release/sbom.ts';
+import { renderKrewManifest } from '../../../tools/release/krew.ts';
+import { buildSbom } from '../../../tools/release/sbom.ts';
 
 const FOLDER = '.github/workflows';
 
@@ -92,7 +92,7 @@ describe('a release', () => {
   test('the SBOM has what the bundle has', () => {
     const licenses =
       'Contains:\n\n@s/a 1.2.3 (MIT)\n\nText (c) 2020 (X)\n\n---\n\nb 2.0.0-rc.1 (0BSD)\n\nText\n';
-    const document = sbom('9.9.9', licenses) as { packages: object[]; relationships: object[] };
+    const document = buildSbom('9.9.9', licenses) as { packages: object[]; relationships: object[] };
     expect(document.packages).toMatchObject([
       { name: 'audit-policy-operator', versionInfo: '9.9.9' },
       { name: '@s/a', externalRefs: [{ referenceLocator: 'pkg:npm/%40s/a@1.2.3' }], licenseDeclared: 'MIT' },
@@ -107,7 +107,7 @@ describe('a release', () => {
       file: `audit-policy-operator-1.2.3-${platform}.tar.gz`,
       sha256: 'a'.repeat(64),
     }));
-    expect(parse(krewManifest('1.2.3', 'https://example.com/x/releases', archives))).toMatchObject({
+    expect(parse(renderKrewManifest('1.2.3', 'https://example.com/x/releases', archives))).toMatchObject({
       kind: 'Plugin',
       metadata: { name: 'audit-policy' },
       spec: {
@@ -126,6 +126,8 @@ describe('a release', () => {
         ],
       },
     });
-    expect(() => krewManifest('1', '', [{ file: 'x-windows-amd64.zip', sha256: '' }])).toThrow('x-windows');
+    expect(() => renderKrewManifest('1', '', [{ file: 'x-windows-amd64.zip', sha256: '' }])).toThrow(
+      'x-windows',
+    );
   });
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { whyStricter, type Vector } from '../../../tools/vectors/check.ts';
+import { findStricterReason, type Vector } from '../../../tools/vectors/check.ts';
 import { readLines } from '../../../tools/vectors/read.ts';
 import { runFile } from '../../../tools/vectors/run.ts';
 
@@ -34,7 +34,7 @@ test('the operator refuses only known documents that kube-apiserver accepts', ()
   );
   const counts: Record<string, number> = {};
   for (const { document, expect: answer } of vectors.filter(({ kind }) => kind === 'decode')) {
-    const reason = (answer.strict as { ok: boolean }).ok ? whyStricter(String(document)) : undefined;
+    const reason = (answer.strict as { ok: boolean }).ok ? findStricterReason(String(document)) : undefined;
     if (reason !== undefined) counts[reason] = (counts[reason] ?? 0) + 1;
   }
   expect(counts).toEqual({

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { addManagerOptions } from '../../../src/cli/commands/manager/options.ts';
 import { Metrics } from '../../../src/framework/observability/metrics.ts';
-import { valueRows } from '../../../tools/generate/chart-readme.ts';
-import { strictCrd } from '../../../tools/generate/strict-crd.ts';
+import { parseValueRows } from '../../../tools/generate/chart-readme.ts';
+import { renderStrictCrd } from '../../../tools/generate/strict-crd.ts';
 
 const CHART = 'charts/audit-policy-operator';
 const SOURCE = 'config/crd/k0rdent.mirantis.com_clusterauditpolicies.yaml';
@@ -23,7 +23,7 @@ group:
 c:
   inner: { x: 1 }
 `;
-    expect(valueRows(values)).toEqual([
+    expect(parseValueRows(values)).toEqual([
       ['a', '1', 'Of a, in two lines.'],
       ['group.b', '[]', 'Of b.'],
       ['c', '{"inner":{"x":1}}', 'Of c.'],
@@ -36,7 +36,7 @@ c:
     ['# a comment of another kind\na: {}', 'a has no "# --" comment'],
     ['- 1', 'the values are no map'],
   ])('refuses values that are not described: %j', (values, message) => {
-    expect(() => valueRows(values)).toThrow(message);
+    expect(() => parseValueRows(values)).toThrow(message);
   });
 });
 
@@ -44,7 +44,7 @@ describe('the strict CRD', () => {
   const source = readFileSync(SOURCE, 'utf8');
 
   test('preserves no unknown fields, and keeps all descriptions', () => {
-    const strict = strictCrd(source);
+    const strict = renderStrictCrd(source);
     expect(strict).not.toContain('preserve-unknown-fields');
     expect(listDescribedPaths(parse(strict))).toEqual(listDescribedPaths(parse(source)));
   });
@@ -52,7 +52,7 @@ describe('the strict CRD', () => {
   test('cannot be made if the source CRD has an unknown field', () => {
     const more = source.replace(/^( +)namespaces:\n/m, '$1surprise: {}\n$&');
     expect(more).not.toBe(source);
-    expect(() => strictCrd(more)).toThrow(/policy\.rules\[\]: the CRD has .*surprise/);
+    expect(() => renderStrictCrd(more)).toThrow(/policy\.rules\[\]: the CRD has .*surprise/);
   });
 });
 

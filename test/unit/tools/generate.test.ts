@@ -1,8 +1,8 @@
 import * as names from '../../../src/api/names.ts';
 import { runProgram } from '../../../src/cli/program.ts';
-import { annotationsPage } from '../../../tools/generate/annotations.ts';
-import { cliPage } from '../../../tools/generate/cli.ts';
-import { conditionsPage } from '../../../tools/generate/conditions.ts';
+import { renderAnnotationsPage } from '../../../tools/generate/annotations.ts';
+import { renderCliPage } from '../../../tools/generate/cli.ts';
+import { renderConditionsPage } from '../../../tools/generate/conditions.ts';
 import { table } from '../../../tools/generate/markdown.ts';
 
 /** Returns the help text that the program prints. */
@@ -26,7 +26,7 @@ describe('the CLI page', () => {
       .map(([, name]) => name)
       .filter((name) => name !== 'help');
     expect(listed).not.toEqual([]);
-    expect([...cliPage().matchAll(/^## ([a-z]+)$/gm)].map(([, name]) => name)).toEqual(listed);
+    expect([...renderCliPage().matchAll(/^## ([a-z]+)$/gm)].map(([, name]) => name)).toEqual(listed);
   });
 
   test.each([
@@ -45,11 +45,11 @@ describe('the CLI page', () => {
     'test',
   ])('has the words of `%s --help`, whatever the width', async (name) => {
     const collapseSpaces = (text: string): string => text.replace(/\s+/g, ' ').trim();
-    expect(collapseSpaces(cliPage())).toContain(collapseSpaces(await help(name)));
+    expect(collapseSpaces(renderCliPage())).toContain(collapseSpaces(await help(name)));
   });
 
   test('no line of a help text is wider than the page', () => {
-    const options = cliPage()
+    const options = renderCliPage()
       .split('\n')
       .filter((line) => /^ {2}-|^ {10}/.test(line));
     expect(options).not.toEqual([]);
@@ -59,7 +59,7 @@ describe('the CLI page', () => {
 
 test('the conditions page shows the status that the plan sets for a reason', () => {
   const findStatus = (reason: string): string | undefined =>
-    new RegExp(`^\\| \`${reason}\` \\| ([^|]*) \\|`, 'm').exec(conditionsPage())?.[1];
+    new RegExp(`^\\| \`${reason}\` \\| ([^|]*) \\|`, 'm').exec(renderConditionsPage())?.[1];
   expect(findStatus('Succeeded')).toBe('`True`');
   expect(findStatus('PolicyRefused')).toBe('`False`');
   expect(findStatus('Paused')).toMatch(/^`True` while .*, else `False`$/);
@@ -70,7 +70,7 @@ test('the text of a table cell cannot end the cell or the row', () => {
 });
 
 test('the page on labels and annotations lists exactly the names that the program knows', () => {
-  const page = annotationsPage();
+  const page = renderAnnotationsPage();
   const known = Object.entries(names)
     .filter(([key]) => /^(LABEL|ANNOTATION)_/.test(key))
     .map(([, value]) => String(value));
