@@ -3,14 +3,14 @@ import { benchMinimum } from './minimum.ts';
 import { buildOperator } from './operator.ts';
 import { parseOptions } from './options.ts';
 import { measureStart, START_COMMANDS } from './phases/start.ts';
-import { progressTo } from './progress.ts';
-import { editText, reportText, startText } from './report.ts';
+import { createProgress } from './progress.ts';
+import { formatEditResults, formatReport, formatStartTimes } from './report.ts';
 import type { EditResult } from './result.ts';
 import { measureDelivery, runBench } from './run.ts';
 import { SeriesFile } from './series.ts';
 import { compareWithJq, PROGRAM } from './simulate/jq.ts';
-import { memoryText } from './simulate/memory.ts';
-import { benchSimulate, simulateText } from './simulate/run.ts';
+import { reportMemory } from './simulate/memory.ts';
+import { benchSimulate, formatSimulateResults } from './simulate/run.ts';
 
 /** Runs `npm run bench`. See README.md beside this file. */
 const { bench, only, json, sizes } = parseOptions(process.argv.slice(2));
@@ -25,16 +25,18 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   });
 }
 if (only === 'simulate') {
-  process.stdout.write(simulateText(await benchSimulate()));
+  process.stdout.write(formatSimulateResults(await benchSimulate()));
   await buildOperator();
   process.stdout.write(compareWithJq());
-  process.stdout.write(await memoryText(PROGRAM));
+  process.stdout.write(await reportMemory(PROGRAM));
 }
 if (only === 'minimum') process.stdout.write(await benchMinimum());
 if (only === 'start') {
   await buildOperator();
-  const progress = progressTo(process.stderr);
-  process.stdout.write(startText(await measureStart(START_COMMANDS, bench.startRuns, stop.signal, progress)));
+  const progress = createProgress(process.stderr);
+  process.stdout.write(
+    formatStartTimes(await measureStart(START_COMMANDS, bench.startRuns, stop.signal, progress)),
+  );
 }
 const edits: EditResult[] = [];
 for (const clusters of sizes) {
@@ -42,14 +44,14 @@ for (const clusters of sizes) {
   try {
     const options = { ...bench, clusters };
     if (only !== 'edit') {
-      const result = await runBench(measureDelivery, options, stop.signal, progressTo(process.stderr));
-      process.stdout.write(reportText(result));
+      const result = await runBench(measureDelivery, options, stop.signal, createProgress(process.stderr));
+      process.stdout.write(formatReport(result));
       await file?.put(result);
     }
     if (only !== 'delivery') {
-      const result = await runBench(measureEdit, options, stop.signal, progressTo(process.stderr));
+      const result = await runBench(measureEdit, options, stop.signal, createProgress(process.stderr));
       edits.push(result);
-      process.stdout.write(editText(edits));
+      process.stdout.write(formatEditResults(edits));
       await file?.put(result);
     }
   } catch (error) {

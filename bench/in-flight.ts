@@ -1,12 +1,12 @@
 /** Calls `work` for every item in order, `limit` at a time. After the first error, rejects with it and starts no more calls. */
-export async function inFlight<T>(
+export async function forEachConcurrently<T>(
   items: readonly T[],
   limit: number,
   work: (item: T, index: number) => Promise<void>,
 ): Promise<void> {
   let next = 0;
   let failed = false;
-  const lane = async (): Promise<void> => {
+  const runWorker = async (): Promise<void> => {
     while (!failed && next < items.length) {
       const index = next++;
       try {
@@ -17,7 +17,7 @@ export async function inFlight<T>(
       }
     }
   };
-  await Promise.all(Array.from({ length: limit }, lane));
+  await Promise.all(Array.from({ length: limit }, runWorker));
 }
 
 /** The number of concurrent requests of the floor and the seeding. */

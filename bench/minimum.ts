@@ -15,9 +15,9 @@ export async function benchMinimum(): Promise<string> {
   const good = [...exemptions(RULES - 2), drop('events'), EVERYTHING];
   const weak = good.with(-2, drop('pods/exec'));
   const cases = [
-    ['a new policy that keeps the minimum', reviewOf(good)],
-    ['an edit that breaks it', reviewOf(weak, good)],
-    ['an edit of a policy that is below it', reviewOf(weak, weak.slice(2))],
+    ['a new policy that keeps the minimum', buildAdmissionReview(good)],
+    ['an edit that breaks it', buildAdmissionReview(weak, good)],
+    ['an edit of a policy that is below it', buildAdmissionReview(weak, weak.slice(2))],
   ] as const;
   const minimums = readMinimums({ warn: MINIMUM, refuse: MINIMUM });
   let text = `The webhook's answer for ${RULES} rules, CPU time, median of ${RUNS} runs\n`;
@@ -51,7 +51,7 @@ function measureRepair(): string {
   return `lint --fix with minimum-pci, 97 lines, ${corrections.length} fixes: ${Math.round((user + system) / 1000)} ms of CPU time\n`;
 }
 
-function reviewOf(rules: object[], before?: object[]): Buffer {
+function buildAdmissionReview(rules: object[], before?: object[]): Buffer {
   const request = {
     uid: 'bench',
     operation: before === undefined ? 'CREATE' : 'UPDATE',

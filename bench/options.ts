@@ -55,7 +55,7 @@ export function parseOptions(args: readonly string[]): CommandOptions {
     .option(
       '--series <counts>',
       'fleets of several sizes, one after the other, instead of --clusters',
-      counts,
+      parseCounts,
     )
     .option('--json <file>', 'put all numbers there, in the place of earlier ones of the same size')
     .option(
@@ -81,7 +81,7 @@ export function parseOptions(args: readonly string[]): CommandOptions {
   };
 }
 
-function counts(text: string): number[] {
+function parseCounts(text: string): number[] {
   return text.split(',').map(count(1));
 }
 

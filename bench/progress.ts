@@ -5,7 +5,7 @@ export interface Progress {
   count(text: string, done: number, all: number): void;
 }
 
-export function progressTo(stream: NodeJS.WriteStream): Progress {
+export function createProgress(stream: NodeJS.WriteStream): Progress {
   let isOpen = false;
   const write = (text: string): void => {
     stream.write(text);

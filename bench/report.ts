@@ -1,4 +1,4 @@
-import { isWrite, type RequestCount, total } from './measure/api-metrics.ts';
+import { isWrite, type RequestCount, sumRequests } from './measure/api-metrics.ts';
 import { mean } from './measure/percentile.ts';
 import type { StartTimes } from './phases/start.ts';
 import type { BenchResult, ColdRun, EditResult } from './result.ts';
@@ -6,22 +6,22 @@ import type { BenchResult, ColdRun, EditResult } from './result.ts';
 type Row = [label: string, floor: string, operator: string, ratio: string];
 
 /** Returns the result as a short table for people. bench/README.md explains it. */
-export function reportText(result: BenchResult): string {
+export function formatReport(result: BenchResult): string {
   const { machine, options, sizes } = result;
   const head = [
     `${machine.cores} cores (${machine.cpu}), Node.js ${machine.node}, Kubernetes ${machine.kubernetes}`,
-    `${options.clusters} clusters: ClusterDeployments of ${kilobytes(sizes.clusterDeployment)}, HelmReleases of ` +
-      `${kilobytes(sizes.helmRelease)}, ${options.policies} policies of ${kilobytes(sizes.smallestPolicy)} to ` +
-      kilobytes(sizes.largestPolicy),
+    `${options.clusters} clusters: ClusterDeployments of ${formatKilobytes(sizes.clusterDeployment)}, HelmReleases of ` +
+      `${formatKilobytes(sizes.helmRelease)}, ${options.policies} policies of ${formatKilobytes(sizes.smallestPolicy)} to ` +
+      formatKilobytes(sizes.largestPolicy),
   ];
-  const start = result.start === undefined ? [] : [startText(result.start)];
+  const start = result.start === undefined ? [] : [formatStartTimes(result.start)];
   return [
     '',
     ...head,
     '',
-    ...table(rows(result)),
+    ...formatTable(buildRows(result)),
     '',
-    ...requestLines(result.operator.requests, options.clusters),
+    ...formatRequests(result.operator.requests, options.clusters),
     ...start,
     '',
   ].join('\n');
@@ -31,125 +31,135 @@ export function reportText(result: BenchResult): string {
 const START_TARGET_MS = 150;
 
 /** Returns the run times of commands that need no server, beside their limit. */
-export function startText(times: readonly StartTimes[]): string {
+export function formatStartTimes(times: readonly StartTimes[]): string {
   const lines = times.map(({ label, p50, p95, all }) => [
     label,
-    number(Math.min(...all), 0, 'ms'),
-    number(p50, 0, 'ms'),
-    number(p95, 0, 'ms'),
+    formatNumber(Math.min(...all), 0, 'ms'),
+    formatNumber(p50, 0, 'ms'),
+    formatNumber(p95, 0, 'ms'),
     String(all.length),
   ]);
   const head = [`start and end, target ${START_TARGET_MS} ms`, 'fastest', 'median', 'p95', 'runs'];
-  return ['', ...table([head, ...lines]), ''].join('\n');
+  return ['', ...formatTable([head, ...lines]), ''].join('\n');
 }
 
 /** Returns the rollouts of one edit as a table with a column for each fleet size, and the requests of the last rollout. */
-export function editText(results: readonly EditResult[]): string {
+export function formatEditResults(results: readonly EditResult[]): string {
   const row = (label: string, cell: (result: EditResult) => string) => [label, ...results.map(cell)];
   const perCluster = (label: string, count: (result: EditResult) => number, unit = '') =>
-    row(label, (result) => number(count(result) / result.options.clusters, 2, unit));
+    row(label, (result) => formatNumber(count(result) / result.options.clusters, 2, unit));
   const cpuPerCluster = ({ cpu, options }: EditResult): number => cpu.client / options.clusters;
   const cells = [
     row('one edit reaches the whole fleet', ({ options }) => `${options.clusters} clusters`),
-    row('elapsed time', ({ seconds }) => number(seconds, 1, 's')),
+    row('elapsed time', ({ seconds }) => formatNumber(seconds, 1, 's')),
     perCluster('operator CPU per cluster', ({ cpu }) => cpu.client * 1000, 'ms'),
     row('- ratio to the first size', (result) =>
-      number(cpuPerCluster(result) / cpuPerCluster(results[0]!), 2),
+      formatNumber(cpuPerCluster(result) / cpuPerCluster(results[0]!), 2),
     ),
     perCluster('API server CPU per cluster', ({ cpu }) => cpu.apiserver * 1000, 'ms'),
-    row('CPU of others, cores', ({ cpu, windowSeconds }) => number(cpu.others / windowSeconds, 2)),
-    perCluster('writes per cluster, no Events', ({ requests }) => total(requests.filter(isOwnWrite))),
-    perCluster('Events per cluster', ({ requests }) => total(requests.filter(isEvent))),
+    row('CPU of others, cores', ({ cpu, windowSeconds }) => formatNumber(cpu.others / windowSeconds, 2)),
+    perCluster('writes per cluster, no Events', ({ requests }) => sumRequests(requests.filter(isOwnWrite))),
+    perCluster('Events per cluster', ({ requests }) => sumRequests(requests.filter(isEvent))),
     row('changing at one time', ({ changing }) => `${changing.max} of ${changing.limit}`),
-    row('memory: peak', ({ memory }) => mebibytes(memory.after.peakRss)),
+    row('memory: peak', ({ memory }) => formatMebibytes(memory.after.peakRss)),
     row("- share of the chart's limit", ({ memory }) =>
-      number((100 * memory.after.peakRss) / memory.limit, 0, '%'),
+      formatNumber((100 * memory.after.peakRss) / memory.limit, 0, '%'),
     ),
-    row('- peak before the edit', ({ memory }) => mebibytes(memory.before.peakRss)),
+    row('- peak before the edit', ({ memory }) => formatMebibytes(memory.before.peakRss)),
     row('lines logged (warn and worse)', ({ logLines }) => String(logLines)),
   ];
-  const requests = results.slice(-1).flatMap((last) => requestLines(last.requests, last.options.clusters));
-  return ['', ...table(cells), '', ...requests, ''].join('\n');
+  const requests = results.slice(-1).flatMap((last) => formatRequests(last.requests, last.options.clusters));
+  return ['', ...formatTable(cells), '', ...requests, ''].join('\n');
 }
 
-function rows(result: BenchResult): Row[] {
+function buildRows(result: BenchResult): Row[] {
   const { floors, operator, changes, options } = result;
   const [a, b] = floors;
-  const floor = (of: (run: ColdRun) => number): number => mean(floors.map(of));
-  const compared = (label: string, of: (run: ColdRun) => number, unit: string, digits: number): Row => [
+  const floor = (select: (run: ColdRun) => number): number => mean(floors.map(select));
+  const buildComparisonRow = (
+    label: string,
+    select: (run: ColdRun) => number,
+    unit: string,
+    digits: number,
+  ): Row => [
     label,
-    number(floor(of), digits, unit),
-    number(of(operator), digits, unit),
-    number(of(operator) / floor(of), 2),
+    formatNumber(floor(select), digits, unit),
+    formatNumber(select(operator), digits, unit),
+    formatNumber(select(operator) / floor(select), 2),
   ];
   const perCluster = (value: number): number => value / options.clusters;
-  const milliseconds = (of: (run: ColdRun) => number) => (run: ColdRun) => perCluster(of(run)) * 1000;
+  const milliseconds = (select: (run: ColdRun) => number) => (run: ColdRun) => perCluster(select(run)) * 1000;
   return [
     ['', 'floor', 'operator', 'ratio'],
     [
       'cold convergence',
-      `${number(a.seconds, 1)} and ${number(b.seconds, 1)} s`,
-      number(operator.seconds, 1, 's'),
-      number(result.ratio, 2),
+      `${formatNumber(a.seconds, 1)} and ${formatNumber(b.seconds, 1)} s`,
+      formatNumber(operator.seconds, 1, 's'),
+      formatNumber(result.ratio, 2),
     ],
-    compared('- until the first cluster', (run) => run.firstReadySeconds, 's', 2),
-    compared(
+    buildComparisonRow('- until the first cluster', (run) => run.firstReadySeconds, 's', 2),
+    buildComparisonRow(
       '- API server CPU per cluster',
       milliseconds((run) => run.cpu.apiserver),
       'ms',
       1,
     ),
-    compared(
+    buildComparisonRow(
       '- etcd CPU per cluster',
       milliseconds((run) => run.cpu.etcd),
       'ms',
       1,
     ),
-    compared(
+    buildComparisonRow(
       '- client CPU per cluster',
       milliseconds((run) => run.cpu.client),
       'ms',
       1,
     ),
-    compared(
+    buildComparisonRow(
       '- all CPU per cluster',
       milliseconds(({ cpu }) => cpu.apiserver + cpu.etcd + cpu.client),
       'ms',
       1,
     ),
-    compared('- CPU of others, cores', (run) => run.cpu.others / run.seconds, '', 2),
-    compared(
+    buildComparisonRow('- CPU of others, cores', (run) => run.cpu.others / run.seconds, '', 2),
+    buildComparisonRow(
       'writes per cluster, no Events',
-      (run) => perCluster(total(run.requests.filter(isOwnWrite))),
+      (run) => perCluster(sumRequests(run.requests.filter(isOwnWrite))),
       '',
       2,
     ),
-    compared(
+    buildComparisonRow(
       '- without those per policy',
-      (run) => perCluster(total(run.requests.filter((each) => isOwnWrite(each) && !isPerPolicy(each)))),
+      (run) => perCluster(sumRequests(run.requests.filter((each) => isOwnWrite(each) && !isPerPolicy(each)))),
       '',
       2,
     ),
-    ['Events per cluster', '', number(perCluster(total(operator.requests.filter(isEvent))), 2), ''],
+    [
+      'Events per cluster',
+      '',
+      formatNumber(perCluster(sumRequests(operator.requests.filter(isEvent))), 2),
+      '',
+    ],
     [
       'one change, p50',
-      number(changes.floor.p50, 1, 'ms'),
-      number(changes.operator.p50, 1, 'ms'),
-      number(changes.operator.p50 / changes.floor.p50, 2),
+      formatNumber(changes.floor.p50, 1, 'ms'),
+      formatNumber(changes.operator.p50, 1, 'ms'),
+      formatNumber(changes.operator.p50 / changes.floor.p50, 2),
     ],
     [
       'one change, p99',
-      number(changes.floor.p99, 1, 'ms'),
-      number(changes.operator.p99, 1, 'ms'),
-      number(changes.operator.p99 / changes.floor.p99, 2),
+      formatNumber(changes.floor.p99, 1, 'ms'),
+      formatNumber(changes.operator.p99, 1, 'ms'),
+      formatNumber(changes.operator.p99 / changes.floor.p99, 2),
     ],
-    ['writes after settling', '', String(total(operator.writesAfterSettling)), ''],
-    [`writes in ${operator.quiet.seconds} quiet s`, '', String(total(operator.quiet.writes)), ''],
-    ['memory: peak', '', mebibytes(operator.memory.end.peakRss), ''],
+    ['writes after settling', '', String(sumRequests(operator.writesAfterSettling)), ''],
+    [`writes in ${operator.quiet.seconds} quiet s`, '', String(sumRequests(operator.quiet.writes)), ''],
+    ['memory: peak', '', formatMebibytes(operator.memory.end.peakRss), ''],
     [
       '- converged, end',
       '',
-      `${mebibytes(operator.memory.converged.rss)}, ${mebibytes(operator.memory.end.rss)}`,
+      `${formatMebibytes(operator.memory.converged.rss)}, ${formatMebibytes(operator.memory.end.rss)}`,
       '',
     ],
     ['lines logged (warn and worse)', '', String(operator.logLines), ''],
@@ -157,13 +167,13 @@ function rows(result: BenchResult): Row[] {
 }
 
 /** Returns the requests of the operator by verb, as counted by the API server. */
-function requestLines(requests: readonly RequestCount[], clusters: number): string[] {
+function formatRequests(requests: readonly RequestCount[], clusters: number): string[] {
   const line = ({ verb, resource, subresource, code, count }: RequestCount): [string, string, string] => [
     `${verb} ${resource}${subresource === '' ? '' : `/${subresource}`}`,
     code,
-    `${count} (${number(count / clusters, 2)} per cluster)`,
+    `${count} (${formatNumber(count / clusters, 2)} per cluster)`,
   ];
-  return ['Requests of the operator until it was quiet:', ...table(requests.map(line))];
+  return ['Requests of the operator until it was quiet:', ...formatTable(requests.map(line))];
 }
 
 function isEvent({ resource, verb }: RequestCount): boolean {
@@ -182,7 +192,7 @@ function isPerPolicy({ resource }: RequestCount): boolean {
   return resource === 'clusterauditpolicies' || resource === 'controllerrevisions';
 }
 
-function table(cells: readonly (readonly string[])[]): string[] {
+function formatTable(cells: readonly (readonly string[])[]): string[] {
   const widths = (cells[0] ?? []).map((_, column) =>
     Math.max(...cells.map((row) => (row[column] ?? '').length)),
   );
@@ -193,15 +203,15 @@ function table(cells: readonly (readonly string[])[]): string[] {
   );
 }
 
-function number(value: number, digits: number, unit = ''): string {
+function formatNumber(value: number, digits: number, unit = ''): string {
   if (!Number.isFinite(value)) return '-';
   return `${value.toFixed(digits)}${unit === '' ? '' : ` ${unit}`}`;
 }
 
-function kilobytes(bytes: number): string {
-  return `${number(bytes / 1000, 1)} KB`;
+function formatKilobytes(bytes: number): string {
+  return `${formatNumber(bytes / 1000, 1)} KB`;
 }
 
-function mebibytes(bytes: number): string {
-  return `${number(bytes / 2 ** 20, 0)} MiB`;
+function formatMebibytes(bytes: number): string {
+  return `${formatNumber(bytes / 2 ** 20, 0)} MiB`;
 }

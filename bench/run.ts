@@ -4,17 +4,17 @@ import { installCrds } from '../test/support/install-crds.ts';
 import { readKubeconfig } from '../test/support/kubeconfig.ts';
 import { startControlPlane } from '../test/control-plane/start.ts';
 import { type Fleet, planFleet } from './fleet/fleet.ts';
-import { benchPolicies } from './fleet/policies.ts';
+import { buildBenchPolicies } from './fleet/policies.ts';
 import { seedFleet, type SeedSizes } from './fleet/seed.ts';
 import { verifyFleet } from './fleet/verify.ts';
-import { untilMachineQuiet } from './measure/meter.ts';
+import { waitForQuietMachine } from './measure/meter.ts';
 import { mean } from './measure/percentile.ts';
-import { memoryOf } from './measure/usage.ts';
+import { readMemory } from './measure/usage.ts';
 import { buildOperator } from './operator.ts';
 import type { BenchOptions } from './options.ts';
-import { coldFloor, coldOperator } from './phases/cold.ts';
+import { measureColdFloor, measureColdOperator } from './phases/cold.ts';
 import type { Bench, Fleets } from './phases/context.ts';
-import { settledPhases } from './phases/settled.ts';
+import { runSettledPhases } from './phases/settled.ts';
 import { measureStart, START_COMMANDS } from './phases/start.ts';
 import type { Progress } from './progress.ts';
 import type { BenchResult } from './result.ts';
@@ -48,13 +48,13 @@ export async function runBench<Result>(
  */
 export async function measureDelivery(bench: Bench): Promise<BenchResult> {
   const { options, api, controlPlane, signal, progress } = bench;
-  const policies = benchPolicies(options.policies);
+  const policies = buildBenchPolicies(options.policies);
   const fleet = (name: string): Fleet => planFleet(name, options.clusters, policies);
   const fleets: Fleets = { floorA: fleet('floor-a'), operated: fleet('operated'), floorB: fleet('floor-b') };
   const sizes = await seed(bench, fleets);
   if (options.waitMinutes > 0) {
     progress.step(`waiting ${options.waitMinutes} minutes at most for the machine to be quiet`);
-    const isQuiet = await untilMachineQuiet(controlPlane, options.waitMinutes, signal);
+    const isQuiet = await waitForQuietMachine(controlPlane, options.waitMinutes, signal);
     progress.step(isQuiet ? 'it is quiet' : 'it is not quiet');
     // The sources may have changed during the wait, so the operator that is built now may need newer CRDs.
     await installCrds(api);
@@ -62,18 +62,18 @@ export async function measureDelivery(bench: Bench): Promise<BenchResult> {
   progress.step('building the operator');
   await buildOperator();
 
-  const floorA = await coldFloor(bench, fleets.floorA);
-  const { operator, cold, trailingSeconds } = await coldOperator(bench, fleets.operated);
+  const floorA = await measureColdFloor(bench, fleets.floorA);
+  const { operator, cold, trailingSeconds } = await measureColdOperator(bench, fleets.operated);
   try {
-    const converged = await memoryOf(operator.pid);
-    const floorB = await coldFloor(bench, fleets.floorB);
+    const converged = await readMemory(operator.pid);
+    const floorB = await measureColdFloor(bench, fleets.floorB);
     progress.step('verifying every ConfigMap, HelmRelease and condition');
     for (const each of [fleets.floorA, fleets.operated, fleets.floorB]) await verifyFleet(api, each);
-    const { changes, ...settled } = await settledPhases(bench, fleets);
+    const { changes, ...settled } = await runSettledPhases(bench, fleets);
     progress.step('verifying once more');
     await verifyFleet(api, fleets.operated);
     await operator.assertRunning();
-    const end = await memoryOf(operator.pid);
+    const end = await readMemory(operator.pid);
     const start = await measureStart(START_COMMANDS, options.startRuns, signal, progress);
     const logLines = (await operator.log()).split('\n').length - 1;
     return {

@@ -2,14 +2,14 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { auditPolicies } from '../../test/support/kinds.ts';
 import { type Fleet, planFleet } from '../fleet/fleet.ts';
-import { benchPolicies, type BenchPolicy } from '../fleet/policies.ts';
+import { buildBenchPolicies, type BenchPolicy } from '../fleet/policies.ts';
 import { seedFleet } from '../fleet/seed.ts';
 import { verifyFleet } from '../fleet/verify.ts';
 import type { RequestCount } from '../measure/api-metrics.ts';
-import { untilCounted } from '../measure/counted.ts';
-import { openWindow, untilMachineQuiet } from '../measure/meter.ts';
-import { operatorsOwn, untilQuiet } from '../measure/quiet.ts';
-import { cpuSecondsOf, memoryOf } from '../measure/usage.ts';
+import { waitForPolicyCounts } from '../measure/counted.ts';
+import { openWindow, waitForQuietMachine } from '../measure/meter.ts';
+import { filterOperatorRequests, waitForLastWrite } from '../measure/quiet.ts';
+import { readCpuSeconds, readMemory } from '../measure/usage.ts';
 import type { Watch } from '../measure/watch.ts';
 import { buildOperator, type Launch, type Operator, startOperator } from '../operator.ts';
 import type { Bench } from '../phases/context.ts';
@@ -30,7 +30,7 @@ const MAX_STALL_MS = 300_000;
  */
 export async function measureEdit(bench: Bench): Promise<EditResult> {
   const { api, connection, controlPlane, options, progress, signal } = bench;
-  const [original, edited] = policyVersions();
+  const [original, edited] = buildPolicyVersions();
   const fleet = planWaves(options.clusters, original);
   // The default of --max-concurrent-changes.
   const limit = Math.max(10, Math.floor(options.clusters / 100));
@@ -47,26 +47,26 @@ export async function measureEdit(bench: Bench): Promise<EditResult> {
     delivery.observe(release);
     rollout.observe(release);
   });
-  const operator = await startOperator(controlPlane, NAMESPACE, launchOptions(bench));
+  const operator = await startOperator(controlPlane, NAMESPACE, buildLaunchOptions(bench));
   const toggleProfiler = () => options.cpuProf !== undefined && process.kill(operator.pid, 'SIGUSR2');
   try {
-    await untilFinished(bench, 'first delivery', delivery, operator, flux);
-    await untilAtRest(bench, fleet);
-    await untilMachineQuiet(controlPlane, options.waitMinutes, signal);
-    const before = await memoryOf(operator.pid);
+    await waitForRollout(bench, 'first delivery', delivery, operator, flux);
+    await waitUntilSettled(bench, fleet);
+    await waitForQuietMachine(controlPlane, options.waitMinutes, signal);
+    const before = await readMemory(operator.pid);
 
     toggleProfiler();
     const window = await openWindow(api, controlPlane);
-    const cpuBefore = await cpuSecondsOf(operator.pid);
+    const cpuBefore = await readCpuSeconds(operator.pid);
     await api.mergePatch(auditPolicies(NAMESPACE, edited.name), { spec: { policy: edited.policy } });
-    await untilFinished(bench, 'edit', rollout, operator, flux);
+    await waitForRollout(bench, 'edit', rollout, operator, flux);
     const seconds = window.seconds();
     if (rollout.violation !== undefined) throw new Error(rollout.violation);
-    await untilAtRest(bench, fleet);
+    await waitUntilSettled(bench, fleet);
     const cpu = await window.cpu({ pid: operator.pid });
     const windowSeconds = window.seconds();
-    const requests = operatorsOwn(await window.requests()).filter((each) => !isSentByBench(each));
-    const after = await memoryOf(operator.pid);
+    const requests = filterOperatorRequests(await window.requests()).filter((each) => !isSentByBench(each));
+    const after = await readMemory(operator.pid);
     toggleProfiler();
 
     progress.step('verifying every ConfigMap, HelmRelease and condition');
@@ -97,8 +97,8 @@ function isSentByBench({ resource, subresource, verb }: RequestCount): boolean {
 }
 
 /** Returns a policy of medium size, before and after an edit. */
-function policyVersions(): [BenchPolicy, BenchPolicy] {
-  const policies = benchPolicies(10);
+function buildPolicyVersions(): [BenchPolicy, BenchPolicy] {
+  const policies = buildBenchPolicies(10);
   const original = policies[4]!;
   return [original, { ...policies[5]!, name: original.name }];
 }
@@ -109,7 +109,7 @@ function planWaves(size: number, policy: BenchPolicy): Fleet {
   return { ...fleet, clusters };
 }
 
-function launchOptions({ options: { clusters, cpuProf } }: Bench): Launch {
+function buildLaunchOptions({ options: { clusters, cpuProf } }: Bench): Launch {
   if (cpuProf === undefined) return { nodeFlags: HEAP_FLAGS };
   return {
     nodeFlags: [...HEAP_FLAGS, '--import', new URL('profiler.ts', import.meta.url).href],
@@ -118,7 +118,7 @@ function launchOptions({ options: { clusters, cpuProf } }: Bench): Launch {
 }
 
 /** Resolves when every HelmRelease is Ready with the revision of `trace`. */
-async function untilFinished(
+async function waitForRollout(
   { options: { clusters }, progress, signal }: Bench,
   label: string,
   trace: RolloutTrace,
@@ -137,7 +137,7 @@ async function untilFinished(
 }
 
 /** Resolves when the operator has written the last condition, the last Event and the status of the policy. */
-async function untilAtRest({ api, controlPlane, signal }: Bench, fleet: Fleet): Promise<void> {
-  await untilQuiet(await openWindow(api, controlPlane), signal);
-  await untilCounted(api, fleet, signal);
+async function waitUntilSettled({ api, controlPlane, signal }: Bench, fleet: Fleet): Promise<void> {
+  await waitForLastWrite(await openWindow(api, controlPlane), signal);
+  await waitForPolicyCounts(api, fleet, signal);
 }

@@ -5,13 +5,13 @@ import type { BenchCluster } from './fleet.ts';
  * Returns a ClusterDeployment that its owner creates with kubectl. It has about 3 KB, and again as much in the
  * last-applied annotation.
  */
-export function clusterDeploymentBody(namespace: string, { name, policy, wave }: BenchCluster): object {
+export function buildClusterDeployment(namespace: string, { name, policy, wave }: BenchCluster): object {
   const identity = {
     apiVersion: 'k0rdent.mirantis.com/v1beta1',
     kind: 'ClusterDeployment',
   };
   const labels = { 'bench/region': 'eu-central-1', 'bench/stage': 'production', 'bench/team': 'platform' };
-  const spec = { ...clusterSpec(name), auditPolicy: policy.name };
+  const spec = { ...buildClusterSpec(name), auditPolicy: policy.name };
   const lastApplied = JSON.stringify({ ...identity, metadata: { name, namespace, labels }, spec });
   return {
     ...identity,
@@ -28,14 +28,14 @@ export function clusterDeploymentBody(namespace: string, { name, policy, wave }:
   };
 }
 
-function clusterSpec(name: string): object {
+function buildClusterSpec(name: string): object {
   return {
     template: 'openstack-hosted-cp-1-0-12',
     credential: 'openstack-cluster-identity-cred',
     propagateCredentials: true,
     ipamClaim: { name: `${name}-addresses` },
     cleanupOnDeletion: true,
-    config: clusterConfig(name),
+    config: buildClusterConfig(name),
     serviceSpec: {
       syncMode: 'Continuous',
       priority: 100,
@@ -50,7 +50,7 @@ function clusterSpec(name: string): object {
 }
 
 /** Returns the template's values, which KCM copies to the HelmRelease. */
-export function clusterConfig(name: string): object {
+export function buildClusterConfig(name: string): object {
   const flavor = {
     flavor: 'm1.large',
     image: { filter: { name: 'ubuntu-24.04-x86_64' } },
@@ -88,7 +88,7 @@ export const CLUSTER_CONDITIONS = [
 ] as const;
 
 /** Returns the status that k0rdent writes when the cluster is ready. */
-export function clusterDeploymentStatus(now: string): object {
+export function buildDeploymentStatus(now: string): object {
   return {
     observedGeneration: 1,
     k8sVersion: 'v1.34.3+k0s.0',

@@ -24,7 +24,7 @@ export function planFleet(namespace: string, size: number, policies: readonly Be
 }
 
 /** Returns at most `count` clusters, spread evenly over the fleet. */
-export function spread(fleet: Fleet, count: number): BenchCluster[] {
+export function sampleClusters(fleet: Fleet, count: number): BenchCluster[] {
   const { clusters } = fleet;
   const taken = Math.min(count, clusters.length);
   return Array.from(
@@ -34,6 +34,6 @@ export function spread(fleet: Fleet, count: number): BenchCluster[] {
 }
 
 /** Returns the policy after the cluster's own, which has another content. */
-export function otherPolicy({ policies }: Fleet, cluster: BenchCluster): BenchPolicy {
+export function pickOtherPolicy({ policies }: Fleet, cluster: BenchCluster): BenchPolicy {
   return policies[(policies.indexOf(cluster.policy) + 1) % policies.length]!;
 }

@@ -1,8 +1,8 @@
-import { clusterConfig } from './cluster-deployment.ts';
+import { buildClusterConfig } from './cluster-deployment.ts';
 import type { BenchCluster } from './fleet.ts';
 
 /** Returns the HelmRelease that k0rdent creates for a ClusterDeployment. The simulated Flux writes its status. */
-export function helmReleaseBody(namespace: string, { name }: BenchCluster): object {
+export function buildHelmRelease(namespace: string, { name }: BenchCluster): object {
   return {
     apiVersion: 'helm.toolkit.fluxcd.io/v2',
     kind: 'HelmRelease',
@@ -15,7 +15,7 @@ export function helmReleaseBody(namespace: string, { name }: BenchCluster): obje
       install: { remediation: { retries: 3 } },
       upgrade: { remediation: { retries: 3 } },
       values: {
-        ...clusterConfig(name),
+        ...buildClusterConfig(name),
         clusterIdentity: {
           apiVersion: 'v1',
           kind: 'Secret',

@@ -19,28 +19,31 @@ export const LARGEST = 8_100;
  * Returns `count` different policies whose sizes rise evenly from SMALLEST to LARGEST. The same count gives the same
  * policies.
  */
-export function benchPolicies(count: number): BenchPolicy[] {
+export function buildBenchPolicies(count: number): BenchPolicy[] {
   return Array.from({ length: count }, (_, index) => {
     const step = count === 1 ? 0 : (LARGEST - SMALLEST) / (count - 1);
-    return sized(`bench-${String(index).padStart(3, '0')}`, Math.round(SMALLEST + index * step));
+    return buildPolicyWithSize(
+      `bench-${String(index).padStart(3, '0')}`,
+      Math.round(SMALLEST + index * step),
+    );
   });
 }
 
 /** Adds rules for one tenant after another while there is room, then the rule for all other requests. */
-function sized(name: string, bytes: number): BenchPolicy {
-  let best = rendered(name, 0);
+function buildPolicyWithSize(name: string, bytes: number): BenchPolicy {
+  let best = renderBenchPolicy(name, 0);
   for (let tenants = 1; ; tenants += 1) {
-    const next = rendered(name, tenants);
+    const next = renderBenchPolicy(name, tenants);
     if (next.yaml.length > bytes) return best;
     best = next;
   }
 }
 
-function rendered(name: string, tenants: number): BenchPolicy {
+function renderBenchPolicy(name: string, tenants: number): BenchPolicy {
   const rules = [
     ...NOISE,
     ...SECRETS,
-    ...Array.from({ length: tenants }, (_, index) => tenantRule(name, index)),
+    ...Array.from({ length: tenants }, (_, index) => buildTenantRule(name, index)),
     { level: 'Metadata', omitManagedFields: true },
   ];
   const policy = { omitStages: ['RequestReceived'], rules };
@@ -111,7 +114,7 @@ const SECRETS: PolicyRule[] = [
   },
 ];
 
-function tenantRule(policy: string, index: number): PolicyRule {
+function buildTenantRule(policy: string, index: number): PolicyRule {
   return {
     level: index % 3 === 0 ? 'RequestResponse' : 'Request',
     userGroups: [`tenant-${index}:admins`],

@@ -1,10 +1,10 @@
 import type { Api, KubeObject } from '../../test/support/api.ts';
 import { computeNextStatus } from '../../test/support/flux-status.ts';
 import { auditPolicies, clusterDeployments, helmReleases, namespaces } from '../../test/support/kinds.ts';
-import { IN_FLIGHT, inFlight } from '../in-flight.ts';
-import { clusterDeploymentBody, clusterDeploymentStatus } from './cluster-deployment.ts';
+import { IN_FLIGHT, forEachConcurrently } from '../in-flight.ts';
+import { buildClusterDeployment, buildDeploymentStatus } from './cluster-deployment.ts';
 import type { Fleet } from './fleet.ts';
-import { helmReleaseBody } from './helm-release.ts';
+import { buildHelmRelease } from './helm-release.ts';
 
 /** Mean sizes of the created objects in bytes of JSON, as the API server returns them, with managedFields. */
 export interface SeedSizes {
@@ -28,7 +28,7 @@ export async function seedFleet(
 ): Promise<SeedSizes> {
   const { namespace, policies, clusters } = fleet;
   await api.create(namespaces(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
-  await inFlight(policies, IN_FLIGHT, async ({ name, policy }) => {
+  await forEachConcurrently(policies, IN_FLIGHT, async ({ name, policy }) => {
     await api.create(auditPolicies(namespace), {
       apiVersion: 'k0rdent.mirantis.com/v1beta1',
       kind: 'ClusterAuditPolicy',
@@ -37,18 +37,18 @@ export async function seedFleet(
     });
   });
   const now = new Date();
-  const status = clusterDeploymentStatus(now.toISOString().replace(/\.\d+Z$/, 'Z'));
+  const status = buildDeploymentStatus(now.toISOString().replace(/\.\d+Z$/, 'Z'));
   const bytes = { clusterDeployment: 0, helmRelease: 0 };
-  await inFlight(clusters, IN_FLIGHT, async (cluster) => {
+  await forEachConcurrently(clusters, IN_FLIGHT, async (cluster) => {
     signal.throwIfAborted();
-    await api.create(clusterDeployments(namespace), clusterDeploymentBody(namespace, cluster), {
+    await api.create(clusterDeployments(namespace), buildClusterDeployment(namespace, cluster), {
       fieldManager: 'kubectl-client-side-apply',
     });
     const deployment = await api.patchStatus(clusterDeployments(namespace, cluster.name), status, KCM);
-    const created = await api.create(helmReleases(namespace), helmReleaseBody(namespace, cluster), KCM);
-    const release = isInstalled ? await settle(api, created, now) : created;
-    bytes.clusterDeployment += jsonBytes(deployment);
-    bytes.helmRelease += jsonBytes(release);
+    const created = await api.create(helmReleases(namespace), buildHelmRelease(namespace, cluster), KCM);
+    const release = isInstalled ? await settleRelease(api, created, now) : created;
+    bytes.clusterDeployment += countJsonBytes(deployment);
+    bytes.helmRelease += countJsonBytes(release);
     onCluster();
   });
   return {
@@ -58,7 +58,7 @@ export async function seedFleet(
 }
 
 /** Writes the status that helm-controller leaves when it has rolled the release out. */
-async function settle(api: Api, release: KubeObject, now: Date): Promise<KubeObject> {
+async function settleRelease(api: Api, release: KubeObject, now: Date): Promise<KubeObject> {
   const { namespace = '', name } = release.metadata;
   const status = computeNextStatus(release, 'succeeded', now);
   return await api.patchStatus(helmReleases(namespace, name), status, { fieldManager: 'helm-controller' });
@@ -67,11 +67,11 @@ async function settle(api: Api, release: KubeObject, now: Date): Promise<KubeObj
 /** Writes the status of a completed rollout to the named HelmReleases of a fleet. */
 export async function settleReleases(api: Api, fleet: Fleet, names: readonly string[]): Promise<void> {
   const now = new Date();
-  await inFlight(names, IN_FLIGHT, async (name) => {
-    await settle(api, await api.get(helmReleases(fleet.namespace, name)), now);
+  await forEachConcurrently(names, IN_FLIGHT, async (name) => {
+    await settleRelease(api, await api.get(helmReleases(fleet.namespace, name)), now);
   });
 }
 
-function jsonBytes(object: KubeObject): number {
+function countJsonBytes(object: KubeObject): number {
   return Buffer.byteLength(JSON.stringify(object));
 }

@@ -6,7 +6,7 @@ import { clusterDeployments, configMaps, helmReleases } from '../../test/support
 import { dig } from '../../test/support/json.ts';
 import { CLUSTER_CONDITIONS } from './cluster-deployment.ts';
 import type { BenchCluster, Fleet } from './fleet.ts';
-import { helmReleaseBody } from './helm-release.ts';
+import { buildHelmRelease } from './helm-release.ts';
 
 /**
  * Checks that every cluster of a fleet has its policy. Otherwise the measured times would mean nothing.
@@ -14,11 +14,11 @@ import { helmReleaseBody } from './helm-release.ts';
  */
 export async function verifyFleet(api: Api, fleet: Fleet): Promise<void> {
   const { namespace, clusters } = fleet;
-  const deployments = await byName(api, clusterDeployments(namespace));
-  const releases = await byName(api, helmReleases(namespace));
-  const maps = await byName(api, configMaps(namespace));
+  const deployments = await listByName(api, clusterDeployments(namespace));
+  const releases = await listByName(api, helmReleases(namespace));
+  const maps = await listByName(api, configMaps(namespace));
   const wrong = clusters.flatMap((cluster) =>
-    clusterFaults(namespace, cluster, {
+    verifyCluster(namespace, cluster, {
       configMap: maps.get(configMapName(cluster.name)),
       release: releases.get(cluster.name),
       deployment: deployments.get(cluster.name),
@@ -39,19 +39,19 @@ export interface ClusterObjects {
 }
 
 /** Returns all differences between a cluster and its policy, in words. Empty if there are none. */
-export function clusterFaults(namespace: string, cluster: BenchCluster, objects: ClusterObjects): string[] {
+export function verifyCluster(namespace: string, cluster: BenchCluster, objects: ClusterObjects): string[] {
   return [
-    ...configMapFaults(objects.configMap, cluster),
-    ...releaseFaults(objects.release, namespace, cluster),
-    ...conditionFaults(objects.deployment, cluster),
+    ...verifyConfigMap(objects.configMap, cluster),
+    ...verifyRelease(objects.release, namespace, cluster),
+    ...verifyConditions(objects.deployment, cluster),
   ];
 }
 
-async function byName(api: Api, path: string): Promise<Map<string, KubeObject>> {
+async function listByName(api: Api, path: string): Promise<Map<string, KubeObject>> {
   return new Map((await api.list(path)).map((object) => [object.metadata.name, object]));
 }
 
-function configMapFaults(map: KubeObject | undefined, { name, policy }: BenchCluster): string[] {
+function verifyConfigMap(map: KubeObject | undefined, { name, policy }: BenchCluster): string[] {
   if (map === undefined) return [`${name}: no ConfigMap`];
   return isDeepStrictEqual(map.data, { policy: policy.yaml })
     ? []
@@ -59,9 +59,9 @@ function configMapFaults(map: KubeObject | undefined, { name, policy }: BenchClu
 }
 
 /** Checks that the values are the original ones and the reference, and nothing else. */
-function releaseFaults(release: KubeObject | undefined, namespace: string, cluster: BenchCluster): string[] {
+function verifyRelease(release: KubeObject | undefined, namespace: string, cluster: BenchCluster): string[] {
   const { name, policy } = cluster;
-  const seeded = dig(helmReleaseBody(namespace, cluster), 'spec', 'values');
+  const seeded = dig(buildHelmRelease(namespace, cluster), 'spec', 'values');
   const policyRef = { name: configMapName(name), key: 'policy', hash: policy.hash };
   const wanted = {
     ...(seeded as Record<string, unknown>),
@@ -74,7 +74,7 @@ function releaseFaults(release: KubeObject | undefined, namespace: string, clust
       ];
 }
 
-function conditionFaults(deployment: KubeObject | undefined, { name, policy }: BenchCluster): string[] {
+function verifyConditions(deployment: KubeObject | undefined, { name, policy }: BenchCluster): string[] {
   const conditions = dig(deployment, 'status', 'conditions');
   const list: unknown[] = Array.isArray(conditions) ? conditions : [];
   const types = list.map((condition) => String(dig(condition, 'type'))).sort();

@@ -29,7 +29,7 @@ export interface BareClient {
  * Returns the simplest client that Node.js allows. It keeps TLS connections alive, sends bodies unchanged and discards
  * the answers.
  */
-export function bareClient({ server, ca, token }: Connection, connections: number): BareClient {
+export function createBareClient({ server, ca, token }: Connection, connections: number): BareClient {
   const agent = new Agent({ keepAlive: true, maxSockets: connections, ca });
   const { hostname, port } = new URL(server);
   const send = ({ method, path, contentType, body }: BareRequest): Promise<void> =>

@@ -3,9 +3,9 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { clusterDeployments } from '../../test/support/kinds.ts';
 import { dig } from '../../test/support/json.ts';
 import { watchCollection } from '../measure/watch.ts';
-import { bareClient } from './bare-client.ts';
+import { createBareClient } from './bare-client.ts';
 import type { ChangeWork, FromWorker } from './messages.ts';
-import { changeWrites } from './writes.ts';
+import { buildChangeWrites } from './writes.ts';
 
 /**
  * The minimal reaction to a changed reference: for each event that names another policy, this thread sends the two
@@ -13,30 +13,30 @@ import { changeWrites } from './writes.ts';
  */
 const { connection, namespace, releases, policies } = workerData as ChangeWork;
 const parent = parentPort!;
-const say = (message: FromWorker): void => parent.postMessage(message);
-const client = bareClient(connection, 2);
-const releaseOf = new Map(releases.map((release) => [release.metadata.name, release]));
-const policyOf = new Map(policies.map((policy) => [policy.name, policy]));
+const post = (message: FromWorker): void => parent.postMessage(message);
+const client = createBareClient(connection, 2);
+const releasesByName = new Map(releases.map((release) => [release.metadata.name, release]));
+const policiesByName = new Map(policies.map((policy) => [policy.name, policy]));
 const known = new Map<string, string>();
 
 const stop = once(parent, 'message');
 const watch = await watchCollection(connection, clusterDeployments(namespace), ({ object }) => {
   const name = String(dig(object, 'metadata', 'name'));
   const reference = String(dig(object, 'spec', 'auditPolicy'));
-  const release = releaseOf.get(name);
-  const policy = policyOf.get(reference);
+  const release = releasesByName.get(name);
+  const policy = policiesByName.get(reference);
   if (known.get(name) === reference || release === undefined || policy === undefined) return;
   known.set(name, reference);
   // A failed write is an unhandled rejection, which ends the thread and with it the bench.
   void (async () => {
-    for (const write of changeWrites(release, policy)) await client.send(write);
+    for (const write of buildChangeWrites(release, policy)) await client.send(write);
   })();
 });
 const before = process.threadCpuUsage();
-say({ type: 'ready' });
+post({ type: 'ready' });
 await Promise.race([stop, watch.failed]);
 const { user, system } = process.threadCpuUsage(before);
-say({ type: 'done', cpuSeconds: (user + system) / 1e6 });
+post({ type: 'done', cpuSeconds: (user + system) / 1e6 });
 watch.close();
 client.close();
 parent.close();

@@ -4,15 +4,15 @@ import type { Fleet } from '../fleet/fleet.ts';
 import { IN_FLIGHT } from '../in-flight.ts';
 import type { BareRequest, Connection } from './bare-client.ts';
 import { type FloorWorker, startFloorWorker } from './worker.ts';
-import { coldWrites } from './writes.ts';
+import { buildColdWrites } from './writes.ts';
 
 /** Serialises all writes of a fleet, and starts a thread with them that waits for `go`. */
 export async function prepareColdFloor(api: Api, connection: Connection, fleet: Fleet): Promise<FloorWorker> {
-  const clusters = await allWrites(api, fleet);
+  const clusters = await buildFleetWrites(api, fleet);
   return await startFloorWorker('cold-worker.ts', { connection, clusters, inFlight: IN_FLIGHT });
 }
 
-async function allWrites(api: Api, { namespace, clusters }: Fleet): Promise<BareRequest[][]> {
+async function buildFleetWrites(api: Api, { namespace, clusters }: Fleet): Promise<BareRequest[][]> {
   const releases = new Map(
     (await api.list(helmReleases(namespace))).map((each) => [each.metadata.name, each]),
   );
@@ -24,6 +24,6 @@ async function allWrites(api: Api, { namespace, clusters }: Fleet): Promise<Bare
     const release = releases.get(name);
     const deployment = deployments.get(name);
     if (release === undefined || deployment === undefined) throw new Error(`${name} has not been seeded`);
-    return coldWrites(deployment, release, policy, now);
+    return buildColdWrites(deployment, release, policy, now);
   });
 }

@@ -16,7 +16,7 @@ export async function startFloorWorker(
   workerData: ColdWork | ChangeWork,
 ): Promise<FloorWorker> {
   const worker = new Worker(new URL(file, import.meta.url), { workerData });
-  const heard = (type: FromWorker['type']): Promise<FromWorker> =>
+  const waitForMessage = (type: FromWorker['type']): Promise<FromWorker> =>
     new Promise((resolve, reject) => {
       worker.on('message', (message: FromWorker) => {
         if (message.type === type) resolve(message);
@@ -26,9 +26,9 @@ export async function startFloorWorker(
         reject(new Error(`the floor's ${file} ended early`));
       });
     });
-  const done = heard('done').then((message) => (message.type === 'done' ? message.cpuSeconds : 0));
+  const done = waitForMessage('done').then((message) => (message.type === 'done' ? message.cpuSeconds : 0));
   done.catch(() => undefined);
-  await heard('ready');
+  await waitForMessage('ready');
   return {
     tell: (message) => {
       worker.postMessage(message);

@@ -20,7 +20,7 @@ const MANAGER = `fieldManager=${FIELD_MANAGER}`;
  * Returns the three writes that deliver a policy to a cluster without one, with the operator's own bodies. Every
  * operator needs at least these.
  */
-export function coldWrites(
+export function buildColdWrites(
   deployment: KubeObject,
   release: KubeObject,
   policy: BenchPolicy,
@@ -60,7 +60,7 @@ export function coldWrites(
         }),
       ),
     },
-    policyRefWrite(release, policy),
+    buildPolicyRefWrite(release, policy),
     {
       method: 'PATCH',
       path: `${clusterDeployments(namespace, name)}/status?${MANAGER}&force=true`,
@@ -76,7 +76,7 @@ export function coldWrites(
 }
 
 /** Returns the two writes that deliver another policy. The measured time does not include the condition that follows them. */
-export function changeWrites(release: KubeObject, policy: BenchPolicy): BareRequest[] {
+export function buildChangeWrites(release: KubeObject, policy: BenchPolicy): BareRequest[] {
   const { namespace = '', name } = release.metadata;
   return [
     {
@@ -88,11 +88,11 @@ export function changeWrites(release: KubeObject, policy: BenchPolicy): BareRequ
         data: { policy: policy.yaml },
       }),
     },
-    policyRefWrite(release, policy),
+    buildPolicyRefWrite(release, policy),
   ];
 }
 
-function policyRefWrite(release: KubeObject, policy: BenchPolicy): BareRequest {
+function buildPolicyRefWrite(release: KubeObject, policy: BenchPolicy): BareRequest {
   const { namespace = '', name } = release.metadata;
   return {
     method: 'PATCH',

@@ -37,7 +37,7 @@ function readLine(line: string): RequestCount {
  * Returns the requests between two readings. Sums them over all labels but the four of RequestCount, and leaves out
  * kinds without requests.
  */
-export function requestsBetween(
+export function diffRequestCounts(
   before: readonly RequestCount[],
   after: readonly RequestCount[],
 ): RequestCount[] {
@@ -63,6 +63,6 @@ export function isWrite({ verb }: RequestCount): boolean {
   return WRITES.has(verb);
 }
 
-export function total(counts: readonly RequestCount[]): number {
+export function sumRequests(counts: readonly RequestCount[]): number {
   return counts.reduce((sum, { count }) => sum + count, 0);
 }

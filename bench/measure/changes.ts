@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Api } from '../../test/support/api.ts';
 import { clusterDeployments, helmReleases } from '../../test/support/kinds.ts';
 import { dig } from '../../test/support/json.ts';
-import { type BenchCluster, type Fleet, otherPolicy } from '../fleet/fleet.ts';
+import { type BenchCluster, type Fleet, pickOtherPolicy } from '../fleet/fleet.ts';
 import type { Connection } from '../floor/bare-client.ts';
 import { watchCollection } from './watch.ts';
 
@@ -23,17 +23,20 @@ export async function timeChanges(
   signal: AbortSignal,
 ): Promise<number[]> {
   const { namespace } = fleet;
-  let seen: (name: unknown, hash: unknown) => void = () => undefined;
+  let onHashChange: (name: unknown, hash: unknown) => void = () => undefined;
   const watch = await watchCollection(connection, helmReleases(namespace), ({ object }) => {
-    seen(dig(object, 'metadata', 'name'), dig(object, 'spec', 'values', 'audit', 'policyRef', 'hash'));
+    onHashChange(
+      dig(object, 'metadata', 'name'),
+      dig(object, 'spec', 'values', 'audit', 'policyRef', 'hash'),
+    );
   });
   const times: number[] = [];
   try {
     for (const cluster of clusters) {
       signal.throwIfAborted();
-      const policy = otherPolicy(fleet, cluster);
+      const policy = pickOtherPolicy(fleet, cluster);
       const patched = new Promise<number>((resolve) => {
-        seen = (name, hash) => {
+        onHashChange = (name, hash) => {
           if (name === cluster.name && hash === policy.hash) resolve(performance.now());
         };
       });
@@ -41,7 +44,10 @@ export async function timeChanges(
       const sent = api.mergePatch(clusterDeployments(namespace, cluster.name), {
         spec: { auditPolicy: policy.name },
       });
-      const [end] = await Promise.all([Promise.race([patched, watch.failed, tooLate(cluster)]), sent]);
+      const [end] = await Promise.all([
+        Promise.race([patched, watch.failed, failAfterTimeout(cluster)]),
+        sent,
+      ]);
       times.push(end - start);
       cluster.policy = policy;
       await sleep(PAUSE_MS);
@@ -52,7 +58,7 @@ export async function timeChanges(
   return times;
 }
 
-async function tooLate({ name }: BenchCluster): Promise<never> {
+async function failAfterTimeout({ name }: BenchCluster): Promise<never> {
   await sleep(TIMEOUT_MS, undefined, { ref: false });
   throw new Error(`${name}: its HelmRelease has not got the new hash after ${TIMEOUT_MS / 1000} s`);
 }

@@ -11,17 +11,17 @@ const TIMEOUT_MS = 90_000;
  * have changed. Without this wait, these writes would count for the next measurement.
  * @throws Error when a number is still wrong after 90 seconds
  */
-export async function untilCounted(api: Api, fleet: Fleet, signal: AbortSignal): Promise<void> {
+export async function waitForPolicyCounts(api: Api, fleet: Fleet, signal: AbortSignal): Promise<void> {
   const deadline = performance.now() + TIMEOUT_MS;
   for (;;) {
-    const wrong = await wrongCounts(api, fleet);
+    const wrong = await findWrongCounts(api, fleet);
     if (wrong.length === 0) return;
     if (performance.now() > deadline) throw new Error(`not counted: ${wrong.slice(0, 5).join('; ')}`);
     await sleep(1000, undefined, { signal });
   }
 }
 
-async function wrongCounts(api: Api, { namespace, clusters }: Fleet): Promise<string[]> {
+async function findWrongCounts(api: Api, { namespace, clusters }: Fleet): Promise<string[]> {
   const policies = await api.list(auditPolicies(namespace));
   return policies.flatMap(({ metadata: { name }, status }) => {
     const wanted = clusters.filter(({ policy }) => policy.name === name).length;

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Api } from '../../test/support/api.ts';
 import type { ControlPlane } from '../../test/control-plane/start.ts';
-import { readRequestCounts, type RequestCount, requestsBetween } from './api-metrics.ts';
-import { cpuSecondsOf, machineCpuSeconds } from './usage.ts';
+import { readRequestCounts, type RequestCount, diffRequestCounts } from './api-metrics.ts';
+import { readCpuSeconds, readMachineCpuSeconds } from './usage.ts';
 
 /** CPU seconds of each process in a period. */
 export interface CpuUse {
@@ -28,40 +28,40 @@ export interface Window {
  * Returns the API server's current counts of requests. They cost the server some CPU time, so call this outside of
  * measured periods.
  */
-export async function requestCounts(api: Api): Promise<RequestCount[]> {
+export async function scrapeRequestCounts(api: Api): Promise<RequestCount[]> {
   const { status, body } = await api.raw('GET', '/metrics', { headers: { accept: 'text/plain' } });
   if (status !== 200 || typeof body !== 'string') throw new Error(`GET /metrics: ${status}`);
   return readRequestCounts(body);
 }
 
 export async function openWindow(api: Api, controlPlane: ControlPlane): Promise<Window> {
-  const countsBefore = await requestCounts(api);
-  const usage = async () => {
+  const countsBefore = await scrapeRequestCounts(api);
+  const readUsage = async () => {
     const { apiserver, etcd } = controlPlane.pids();
     if (apiserver === undefined) throw new Error('the API server has stopped');
     const [machine, api, store, bench] = await Promise.all([
-      machineCpuSeconds(),
-      cpuSecondsOf(apiserver),
-      cpuSecondsOf(etcd),
-      cpuSecondsOf(process.pid),
+      readMachineCpuSeconds(),
+      readCpuSeconds(apiserver),
+      readCpuSeconds(etcd),
+      readCpuSeconds(process.pid),
     ]);
     return { machine, apiserver: api, etcd: store, bench };
   };
-  const before = await usage();
+  const before = await readUsage();
   const start = performance.now();
   return {
     seconds: () => (performance.now() - start) / 1000,
     async cpu(client) {
-      const after = await usage();
+      const after = await readUsage();
       const apiserver = after.apiserver - before.apiserver;
       const etcd = after.etcd - before.etcd;
       // The floor's thread is part of the bench's process. The operator's process started within the period.
-      const ofProcess = 'pid' in client ? await cpuSecondsOf(client.pid) : 0;
+      const ofProcess = 'pid' in client ? await readCpuSeconds(client.pid) : 0;
       const known = apiserver + etcd + ofProcess + after.bench - before.bench;
       const others = Math.max(0, after.machine - before.machine - known);
       return { apiserver, etcd, client: 'pid' in client ? ofProcess : client.threadSeconds, others };
     },
-    requests: async () => requestsBetween(countsBefore, await requestCounts(api)),
+    requests: async () => diffRequestCounts(countsBefore, await scrapeRequestCounts(api)),
   };
 }
 
@@ -72,15 +72,15 @@ const IDLE_TIMEOUT_MS = 20_000;
  * Resolves when the API server has used little CPU for a second, or after 20 seconds. After seeding and lists, its
  * garbage collection would disturb the measurement.
  */
-export async function untilIdle(controlPlane: ControlPlane, signal: AbortSignal): Promise<void> {
+export async function waitForIdleApiServer(controlPlane: ControlPlane, signal: AbortSignal): Promise<void> {
   const start = performance.now();
-  const cpu = async (): Promise<number> => {
+  const readCpu = async (): Promise<number> => {
     const { apiserver } = controlPlane.pids();
-    return apiserver === undefined ? 0 : await cpuSecondsOf(apiserver);
+    return apiserver === undefined ? 0 : await readCpuSeconds(apiserver);
   };
-  for (let before = await cpu(); performance.now() - start < IDLE_TIMEOUT_MS;) {
+  for (let before = await readCpu(); performance.now() - start < IDLE_TIMEOUT_MS;) {
     await sleep(1000, undefined, { signal });
-    const now = await cpu();
+    const now = await readCpu();
     if (now - before < IDLE_SHARE) return;
     before = now;
   }
@@ -94,17 +94,17 @@ const QUIET_SECONDS = 10;
  * @param timeoutMinutes the longest wait; 0 for none
  * @returns whether the machine is quiet
  */
-export async function untilMachineQuiet(
+export async function waitForQuietMachine(
   controlPlane: ControlPlane,
   timeoutMinutes: number,
   signal: AbortSignal,
 ): Promise<boolean> {
   const deadline = performance.now() + timeoutMinutes * 60_000;
   let quietSeconds = 0;
-  let before = await othersCpuSeconds(controlPlane);
+  let before = await readOtherCpuSeconds(controlPlane);
   while (quietSeconds < QUIET_SECONDS && performance.now() < deadline) {
     await sleep(1000, undefined, { signal });
-    const now = await othersCpuSeconds(controlPlane);
+    const now = await readOtherCpuSeconds(controlPlane);
     quietSeconds = now - before < QUIET_CORES ? quietSeconds + 1 : 0;
     before = now;
   }
@@ -112,9 +112,9 @@ export async function untilMachineQuiet(
 }
 
 /** Returns the CPU seconds so far of all programs but the control plane and the bench. */
-async function othersCpuSeconds(controlPlane: ControlPlane): Promise<number> {
+async function readOtherCpuSeconds(controlPlane: ControlPlane): Promise<number> {
   const { apiserver, etcd } = controlPlane.pids();
   const own = [etcd, process.pid, ...(apiserver === undefined ? [] : [apiserver])];
-  const [machine, ...used] = await Promise.all([machineCpuSeconds(), ...own.map(cpuSecondsOf)]);
+  const [machine, ...used] = await Promise.all([readMachineCpuSeconds(), ...own.map(readCpuSeconds)]);
   return machine - used.reduce((sum, seconds) => sum + seconds, 0);
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isWrite, type RequestCount, total } from './api-metrics.ts';
+import { isWrite, type RequestCount, sumRequests } from './api-metrics.ts';
 import type { Window } from './meter.ts';
 
 /** Kinds that the operator reads or writes. Leases are left out, because the API server renews one of its own. */
@@ -20,7 +20,7 @@ const KINDS = new Set([
  * Returns the requests that only the operator or a floor can have sent. They concern its kinds, and are not those of
  * the bench itself: changed references, and the status of HelmReleases that the bench writes instead of Flux.
  */
-export function operatorsOwn(counts: readonly RequestCount[]): RequestCount[] {
+export function filterOperatorRequests(counts: readonly RequestCount[]): RequestCount[] {
   return counts.filter(
     ({ resource, subresource, verb }) =>
       KINDS.has(resource) &&
@@ -30,8 +30,8 @@ export function operatorsOwn(counts: readonly RequestCount[]): RequestCount[] {
 }
 
 /** Returns the writes among the operator's requests. */
-export function writesOf(counts: readonly RequestCount[]): RequestCount[] {
-  return operatorsOwn(counts).filter(isWrite);
+export function filterOperatorWrites(counts: readonly RequestCount[]): RequestCount[] {
+  return filterOperatorRequests(counts).filter(isWrite);
 }
 
 const QUIET_READINGS = 3;
@@ -42,12 +42,12 @@ const TIMEOUT_MS = 300_000;
  * Resolves when there was no write for three seconds.
  * @returns the time of the last write, on the clock of performance.now(); up to a second late
  */
-export async function untilQuiet(window: Window, signal: AbortSignal): Promise<number> {
+export async function waitForLastWrite(window: Window, signal: AbortSignal): Promise<number> {
   const start = performance.now();
   let written = -1;
   let lastWrite = start;
   for (let quiet = 0; quiet < QUIET_READINGS;) {
-    const now = total(writesOf(await window.requests()));
+    const now = sumRequests(filterOperatorWrites(await window.requests()));
     quiet = now === written ? quiet + 1 : 0;
     if (now !== written) lastWrite = performance.now();
     written = now;

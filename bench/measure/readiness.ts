@@ -30,7 +30,7 @@ export async function watchReadiness(connection: Connection, fleet: Fleet): Prom
   const finished = new Promise<void>((resolve) => (finish = resolve));
   const watch = await watchCollection(connection, clusterDeployments(fleet.namespace), ({ object }) => {
     const name = dig(object, 'metadata', 'name');
-    const condition = conditionOf(object);
+    const condition = findCondition(object);
     if (typeof name !== 'string' || condition === undefined) return;
     if (dig(condition, 'status') !== 'True') {
       lastWords = `${name}: ${String(dig(condition, 'reason'))}: ${String(dig(condition, 'message'))}`;
@@ -68,7 +68,7 @@ export async function watchReadiness(connection: Connection, fleet: Fleet): Prom
   };
 }
 
-function conditionOf(object: unknown): unknown {
+function findCondition(object: unknown): unknown {
   const conditions = dig(object, 'status', 'conditions');
   return Array.isArray(conditions)
     ? conditions.find((condition) => dig(condition, 'type') === CLUSTER_CONDITION)

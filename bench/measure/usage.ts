@@ -11,18 +11,18 @@ export interface Memory {
 const ticksPerSecond = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }));
 
 /** Returns the resident memory of a running process. */
-export async function memoryOf(pid: number): Promise<Memory> {
+export async function readMemory(pid: number): Promise<Memory> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');
-  const bytes = (field: string): number => {
+  const readBytes = (field: string): number => {
     const match = new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(status);
     if (!match) throw new Error(`/proc/${pid}/status has no ${field}`);
     return Number(match[1]) * 1024;
   };
-  return { rss: bytes('VmRSS'), peakRss: bytes('VmHWM') };
+  return { rss: readBytes('VmRSS'), peakRss: readBytes('VmHWM') };
 }
 
 /** Returns the CPU seconds, user and system, that a running process has used with all its threads. */
-export async function cpuSecondsOf(pid: number): Promise<number> {
+export async function readCpuSeconds(pid: number): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8');
   // The second field is the program's name in brackets, and may contain any character.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -30,7 +30,7 @@ export async function cpuSecondsOf(pid: number): Promise<number> {
 }
 
 /** Returns the CPU seconds that the whole machine has been busy, without waits for disks. */
-export async function machineCpuSeconds(): Promise<number> {
+export async function readMachineCpuSeconds(): Promise<number> {
   const [line = ''] = (await readFile('/proc/stat', 'utf8')).split('\n');
   const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0, steal = 0] = line
     .split(/\s+/)

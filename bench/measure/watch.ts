@@ -33,7 +33,7 @@ export async function watchCollection(
         .on('error', reject)
         .end();
     });
-  const list: unknown = JSON.parse(await text(await get('limit=1')));
+  const list: unknown = JSON.parse(await readBody(await get('limit=1')));
   let version = asString(dig(list, 'metadata', 'resourceVersion'), `resourceVersion of ${path}`);
   let isClosed = false;
   const { promise: failed, reject } = Promise.withResolvers<never>();
@@ -42,7 +42,7 @@ export async function watchCollection(
   };
   const open = async (): Promise<void> => {
     const stream = await get(`watch=true&timeoutSeconds=86400&resourceVersion=${version}`);
-    if (stream.statusCode !== 200) throw new Error(`watch of ${path}: ${await text(stream)}`);
+    if (stream.statusCode !== 200) throw new Error(`watch of ${path}: ${await readBody(stream)}`);
     stream.on('error', fail);
     stream.on('end', () => {
       if (!isClosed) open().catch(fail);
@@ -86,7 +86,7 @@ function readLines(stream: IncomingMessage, onLine: (line: string) => void): voi
   });
 }
 
-async function text(response: IncomingMessage): Promise<string> {
+async function readBody(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   for await (const chunk of response) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks).toString('utf8');

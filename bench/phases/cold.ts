@@ -2,22 +2,22 @@ import { resolve } from 'node:path';
 import { prepareColdFloor } from '../floor/cold.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { isWrite } from '../measure/api-metrics.ts';
-import { untilCounted } from '../measure/counted.ts';
-import { openWindow, untilIdle } from '../measure/meter.ts';
-import { operatorsOwn, untilQuiet } from '../measure/quiet.ts';
+import { waitForPolicyCounts } from '../measure/counted.ts';
+import { openWindow, waitForIdleApiServer } from '../measure/meter.ts';
+import { filterOperatorRequests, waitForLastWrite } from '../measure/quiet.ts';
 import { watchReadiness } from '../measure/readiness.ts';
 import { type Operator, startOperator } from '../operator.ts';
 import type { ColdRun } from '../result.ts';
 import type { Bench } from './context.ts';
 
 /** Measures how long the minimal loop needs to deliver every policy of a fleet. */
-export async function coldFloor(
+export async function measureColdFloor(
   { api, connection, controlPlane, signal, progress }: Bench,
   fleet: Fleet,
 ): Promise<ColdRun> {
   progress.step(`floor: the writes of ${fleet.namespace}, by a bare loop`);
   const floor = await prepareColdFloor(api, connection, fleet);
-  await untilIdle(controlPlane, signal);
+  await waitForIdleApiServer(controlPlane, signal);
   const readiness = await watchReadiness(connection, fleet);
   try {
     const window = await openWindow(api, controlPlane);
@@ -28,7 +28,7 @@ export async function coldFloor(
     });
     const [{ first, last }, threadSeconds] = await Promise.all([ready, floor.done]);
     const cpu = await window.cpu({ threadSeconds });
-    const requests = operatorsOwn(await window.requests());
+    const requests = filterOperatorRequests(await window.requests());
     return { seconds: (last - start) / 1000, firstReadySeconds: (first - start) / 1000, cpu, requests };
   } finally {
     readiness.close();
@@ -48,10 +48,10 @@ export interface ColdOperator {
  * Starts the operator on a fleet, and waits until every cluster is ready and the last Event is written.
  * @throws Error with the end of the operator's log if that fails; the operator is stopped then
  */
-export async function coldOperator(bench: Bench, fleet: Fleet): Promise<ColdOperator> {
+export async function measureColdOperator(bench: Bench, fleet: Fleet): Promise<ColdOperator> {
   const { api, connection, controlPlane, signal, progress, options } = bench;
   progress.step(`operator: cold start on ${fleet.namespace}`);
-  await untilIdle(controlPlane, signal);
+  await waitForIdleApiServer(controlPlane, signal);
   const readiness = await watchReadiness(connection, fleet);
   const window = await openWindow(api, controlPlane);
   const start = performance.now();
@@ -68,10 +68,10 @@ export async function coldOperator(bench: Bench, fleet: Fleet): Promise<ColdOper
     });
     const cpu = await window.cpu({ pid: operator.pid });
     progress.step('operator: waiting for its last Events');
-    const lastWrite = await untilQuiet(window, signal);
+    const lastWrite = await waitForLastWrite(window, signal);
     // From here on, the bench itself also reads objects.
     const reads = (await window.requests()).filter((each) => !isWrite(each));
-    await untilCounted(api, fleet, signal);
+    await waitForPolicyCounts(api, fleet, signal);
     const writes = (await window.requests()).filter(isWrite);
     return {
       operator,
@@ -79,7 +79,7 @@ export async function coldOperator(bench: Bench, fleet: Fleet): Promise<ColdOper
         seconds: (last - start) / 1000,
         firstReadySeconds: (first - start) / 1000,
         cpu,
-        requests: operatorsOwn([...reads, ...writes]),
+        requests: filterOperatorRequests([...reads, ...writes]),
       },
       trailingSeconds: Math.max(0, (lastWrite - last) / 1000),
     };
@@ -88,12 +88,12 @@ export async function coldOperator(bench: Bench, fleet: Fleet): Promise<ColdOper
     await operator.stop();
     throw log === ''
       ? error
-      : new Error(`${messageOf(error)}\nthe operator's log ends:\n${log.slice(-4000)}`);
+      : new Error(`${describeError(error)}\nthe operator's log ends:\n${log.slice(-4000)}`);
   } finally {
     readiness.close();
   }
 }
 
-function messageOf(error: unknown): string {
+function describeError(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,5 @@
 import { helmReleases } from '../../test/support/kinds.ts';
-import { type Fleet, spread } from '../fleet/fleet.ts';
+import { type Fleet, sampleClusters } from '../fleet/fleet.ts';
 import { settleReleases } from '../fleet/seed.ts';
 import { startFloorWorker } from '../floor/worker.ts';
 import { timeChanges } from '../measure/changes.ts';
@@ -9,9 +9,9 @@ import type { Bench } from './context.ts';
  * Changes references of a fleet one by one, with the minimal loop in place of the operator.
  * @returns milliseconds for each change
  */
-export async function floorChanges(bench: Bench, fleet: Fleet): Promise<number[]> {
+export async function measureFloorChanges(bench: Bench, fleet: Fleet): Promise<number[]> {
   const { api, connection, signal, progress, options } = bench;
-  const clusters = spread(fleet, options.changes);
+  const clusters = sampleClusters(fleet, options.changes);
   progress.step(`floor: ${clusters.length} references of ${fleet.namespace} changed one by one`);
   await settleReleases(
     api,

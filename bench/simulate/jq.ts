@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { auditLog } from './cluster/audit-log.ts';
-import { logOf } from './run.ts';
+import { generateAuditLog } from './cluster/audit-log.ts';
+import { joinLines } from './run.ts';
 
 export const PROGRAM = join(import.meta.dirname, '../../bin/audit-policy-operator.mjs');
 /** A program for jq that counts events by user, verb and resource. Grouping them in jq itself would take twice the time. */
@@ -14,20 +14,20 @@ const RUNS = 5;
  * as whole commands.
  */
 export function compareWithJq(): string {
-  const log = logOf([...auditLog(120, false)]);
+  const log = joinLines([...generateAuditLog(120, false)]);
   const commands = {
     simulate: [process.execPath, PROGRAM, 'simulate', '-'],
     'jq, sort and uniq': ['sh', '-ec', GROUPS],
   };
   const rows = Object.entries(commands).map(([name, command]) => {
-    const seconds = cpuSeconds(command, log);
+    const seconds = measureCpuSeconds(command, log);
     return `  ${name.padEnd(42)} ${seconds?.toFixed(2).padStart(5) ?? 'failed. Is it installed? On Debian: apt-get install jq'}\n`;
   });
   return `Who does what, in seconds of CPU for ${(log.length / 1e6).toFixed(0)} MB:\n${rows.join('')}`;
 }
 
 /** Returns the median of the runs; undefined if the command fails. */
-function cpuSeconds(command: readonly string[], log: Buffer): number | undefined {
+function measureCpuSeconds(command: readonly string[], log: Buffer): number | undefined {
   const seconds: number[] = [];
   for (let run = 0; run < RUNS; run++) {
     // Node.js does not report the CPU time of a child process.

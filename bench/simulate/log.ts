@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
-import { auditLog } from './cluster/audit-log.ts';
+import { generateAuditLog } from './cluster/audit-log.ts';
 
 /**
  * Prints the audit log of a made-up cluster: twelve nodes, ten operators, a pipeline that polls, four people.
@@ -21,5 +21,5 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   // A reader such as `head` has closed the output.
   process.exit();
 });
-for (const line of auditLog(minutes, values.bodies))
+for (const line of generateAuditLog(minutes, values.bodies))
   if (!process.stdout.write(`${line}\n`)) await once(process.stdout, 'drain');

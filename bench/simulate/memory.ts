@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { largeClusterLog } from './cluster/large-cluster.ts';
+import { generateLargeClusterLog } from './cluster/large-cluster.ts';
 import { POLICY } from './run.ts';
 
 /** The target for a cluster with 15,000 namespaces. 1 MB is 1,000,000 bytes. */
@@ -28,9 +28,9 @@ export interface LargeClusterRun {
 export async function simulateLargeCluster(program: string, namespaces: number): Promise<LargeClusterRun> {
   const child = spawn(process.execPath, ['--import', PRINT_PEAK, program, 'simulate', '-f', POLICY, '-']);
   let events = 0;
-  function* blocks(): Generator<string> {
+  function* generateBlocks(): Generator<string> {
     let block = '';
-    for (const line of largeClusterLog(namespaces)) {
+    for (const line of generateLargeClusterLog(namespaces)) {
       events++;
       block += `${line}\n`;
       if (block.length < BLOCK_BYTES) continue;
@@ -42,13 +42,13 @@ export async function simulateLargeCluster(program: string, namespaces: number):
   const [output, peak] = await Promise.all([
     text(child.stdout),
     text(child.stderr),
-    pipeline(Readable.from(blocks()), child.stdin),
+    pipeline(Readable.from(generateBlocks()), child.stdin),
   ]);
   if (!/^\d+$/.test(peak)) throw new Error(`simulate failed: ${peak}`);
   return { events, output, peakMegabytes: (Number(peak) * 1024) / 1e6 };
 }
 
-export async function memoryText(program: string): Promise<string> {
+export async function reportMemory(program: string): Promise<string> {
   const { events, peakMegabytes } = await simulateLargeCluster(program, 15_000);
   return `15,000 namespaces, ${events} events: peak memory ${Math.round(peakMegabytes)} MB, target ${MAX_MEGABYTES} MB\n`;
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { auditLog } from '../../bench/simulate/cluster/audit-log.ts';
+import { generateAuditLog } from '../../bench/simulate/cluster/audit-log.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
 import type { Simulation } from '../../src/logs/simulate/model/result.ts';
 import { formatBytes } from '../../src/text/format.ts';
@@ -13,7 +13,7 @@ import { findLowContrasts, findStructuralFaults } from './probes.ts';
 
 jest.setTimeout(120_000);
 
-const LOG = [...auditLog(1)].slice(0, 800).map((line) => `${line}\n`);
+const LOG = [...generateAuditLog(1)].slice(0, 800).map((line) => `${line}\n`);
 
 const USER_POLICY = `apiVersion: audit.k8s.io/v1
 kind: Policy

@@ -4,7 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { auditLog } from '../../bench/simulate/cluster/audit-log.ts';
+import { generateAuditLog } from '../../bench/simulate/cluster/audit-log.ts';
 import { REPO_ROOT } from '../../test/control-plane/paths.ts';
 import { GENERATE, POLICY_FILE } from './policy.ts';
 import { runPlugin } from './program.ts';
@@ -26,7 +26,7 @@ export async function findNoise(terminal: Terminal, signal: AbortSignal): Promis
     'The demo has no workloads, so it generates the log of a busy cluster. Which requests can be dropped?',
   );
   await mkdir(join(REPO_ROOT, FOLDER), { recursive: true });
-  await writeFile(join(REPO_ROOT, LOG), `${[...auditLog(10)].join('\n')}\n`);
+  await writeFile(join(REPO_ROOT, LOG), `${[...generateAuditLog(10)].join('\n')}\n`);
   const policy = await run(GENERATE);
   await writeFile(join(REPO_ROOT, POLICY), policy);
   const command = `simulate --suggest -f ${POLICY} ${LOG}`;

@@ -1,6 +1,6 @@
 import { createRandom } from '../../../test/support/random.ts';
-import { uuidOf } from './clients.ts';
-import { linesOf, type Line, type Request } from './event.ts';
+import { deriveUuid } from './clients.ts';
+import { buildLogLines, type Line, type Request } from './event.ts';
 import { PODS, ROUTINES, type Routine } from './routines.ts';
 
 const START_MS = Date.UTC(2026, 10, 24, 10);
@@ -13,7 +13,7 @@ const WARM_UP_MINUTES = 10;
  * @param hasBodies whether `examples/recording/bodies.yaml` recorded the log, and not `metadata.yaml`
  * @param seed another one gives another log of the same cluster
  */
-export function* auditLog(minutes: number, hasBodies = false, seed = 20261124): Generator<string> {
+export function* generateAuditLog(minutes: number, hasBodies = false, seed = 20261124): Generator<string> {
   const random = createRandom(seed);
   const timers = ROUTINES.map((routine) => ({
     routine,
@@ -25,8 +25,8 @@ export function* auditLog(minutes: number, hasBodies = false, seed = 20261124): 
     for (const timer of timers)
       while (timer.nextMs < endMs) {
         const { everySeconds, method, when } = timer.routine;
-        const request = requestOf(timer.routine, timer.nextMs, random);
-        if (random() < when(new Date(timer.nextMs))) waiting.push(...linesOf(request, hasBodies));
+        const request = buildRequest(timer.routine, timer.nextMs, random);
+        if (random() < when(new Date(timer.nextMs))) waiting.push(...buildLogLines(request, hasBodies));
         timer.nextMs = method === 'WATCH' ? request.endMs : timer.nextMs + everySeconds * 1000;
       }
     waiting.sort((a, b) => a.atMs - b.atMs);
@@ -35,9 +35,9 @@ export function* auditLog(minutes: number, hasBodies = false, seed = 20261124): 
   }
 }
 
-function requestOf(routine: Routine, startMs: number, random: () => number): Request {
+function buildRequest(routine: Routine, startMs: number, random: () => number): Request {
   const { client, method, uri, status, name } = routine;
-  const id = uuidOf(`${client.user.username} ${method} ${uri} ${startMs}`);
+  const id = deriveUuid(`${client.user.username} ${method} ${uri} ${startMs}`);
   const resourceVersion = String(48_000_000 + Math.floor((startMs - START_MS) / 40));
   const request = { id, client, status, resourceVersion, startMs };
   if (method === 'WATCH') {
@@ -46,13 +46,19 @@ function requestOf(routine: Routine, startMs: number, random: () => number): Req
     return { ...request, method: 'GET', uri: watched, name, endMs: startMs + seconds * 1000 };
   }
   const chosen = PODS[Math.floor(random() * PODS.length)]!;
-  const fill = (text: string): string =>
+  const fillPlaceholders = (text: string): string =>
     text
       .replace(/\{(namespace|app|pod)\}/g, (_, key: 'namespace' | 'app' | 'pod') => chosen[key])
       .replace('{id}', id.slice(-12));
   // A shell stays open for three minutes; anything else is answered within some milliseconds.
   const tookMs = status === 101 ? 3 * MINUTE_MS : 1 + 12 * random() * random();
-  return { ...request, method, uri: fill(uri), name: fill(name), endMs: startMs + tookMs };
+  return {
+    ...request,
+    method,
+    uri: fillPlaceholders(uri),
+    name: fillPlaceholders(name),
+    endMs: startMs + tookMs,
+  };
 }
 
 function watchUri(uri: string, resourceVersion: string, seconds: number): string {

@@ -1,6 +1,6 @@
 import { API_RESOURCES } from '../../../src/policy/kubernetes-api.ts';
 import type { RequestAttributes } from '../../../src/policy/evaluate.ts';
-import { uuidOf } from './clients.ts';
+import { deriveUuid } from './clients.ts';
 
 /**
  * The number of fields that gives an object about its usual size, from 0.5 KB for a lease to 12 KB for a node.
@@ -22,10 +22,10 @@ const CUSTOM_RESOURCE = 20;
 const LIST_ITEMS = 24;
 
 /** Returns the bodies that kube-apiserver records at level RequestResponse if the request succeeds. */
-export function bodiesOf(request: RequestAttributes): { requestObject?: object; responseObject: object } {
+export function buildBodies(request: RequestAttributes): { requestObject?: object; responseObject: object } {
   if (!request.isResourceRequest)
     return { responseObject: { kind: 'APIGroupDiscoveryList', items: API_RESOURCES } };
-  const responseObject = objectOf(request);
+  const responseObject = buildObject(request);
   const { kind, apiVersion, metadata, spec } = responseObject;
   switch (request.verb) {
     case 'get':
@@ -37,16 +37,16 @@ export function bodiesOf(request: RequestAttributes): { requestObject?: object; 
     case 'create':
       return { requestObject: { kind, apiVersion, spec }, responseObject };
     case 'patch':
-      return { requestObject: { spec: fields(3) }, responseObject };
+      return { requestObject: { spec: buildFields(3) }, responseObject };
     default:
       return { requestObject: responseObject, responseObject };
   }
 }
 
-function objectOf({ apiGroup, apiVersion: version, resource, namespace, name, path }: RequestAttributes) {
+function buildObject({ apiGroup, apiVersion: version, resource, namespace, name, path }: RequestAttributes) {
   const known = API_RESOURCES.find((one) => one.resource === resource && one.group === apiGroup);
   const apiVersion = apiGroup === '' ? version : `${apiGroup}/${version}`;
-  const spec = fields(FIELDS[resource] ?? CUSTOM_RESOURCE);
+  const spec = buildFields(FIELDS[resource] ?? CUSTOM_RESOURCE);
   const managed = Object.keys(spec).map((field) => [`f:${field}`, { 'f:name': {}, 'f:value': {} }]);
   const managedFields = [
     {
@@ -58,11 +58,11 @@ function objectOf({ apiGroup, apiVersion: version, resource, namespace, name, pa
       fieldsV1: { 'f:spec': Object.fromEntries(managed) as object },
     },
   ];
-  const metadata = { name, namespace, uid: uuidOf(path), resourceVersion: '48000000', managedFields };
+  const metadata = { name, namespace, uid: deriveUuid(path), resourceVersion: '48000000', managedFields };
   return { kind: known?.kind ?? resource, apiVersion, metadata, spec };
 }
 
-function fields(count: number): object {
+function buildFields(count: number): object {
   const names = Array.from({ length: count }, (_, index) => `setting${index}`);
   return Object.fromEntries(
     names.map((name) => [name, { name: `the name of ${name}`, value: 'a value of the usual length' }]),

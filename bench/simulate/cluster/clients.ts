@@ -18,29 +18,31 @@ const CONTROL_PLANE = '10.0.0.10';
 const OFFICE = '192.0.2.17';
 export const NODES = Array.from({ length: 12 }, (_, index) => `worker-${index + 1}`);
 
-const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');
+const sha256Hex = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 /** Returns a UUID that looks random, but is always the same for the same text. */
-export function uuidOf(text: string): string {
-  const hex = hashOf(text);
+export function deriveUuid(text: string): string {
+  const hex = sha256Hex(text);
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 }
 
-export function podName(app: string, key: string): string {
-  return `${app}-${hashOf(app).slice(0, 10)}-${hashOf(key).slice(0, 5)}`;
+export function derivePodName(app: string, key: string): string {
+  return `${app}-${sha256Hex(app).slice(0, 10)}-${sha256Hex(key).slice(0, 5)}`;
 }
 
-const allowed = (role: string, subject: string): string =>
+const formatRbacReason = (role: string, subject: string): string =>
   `RBAC: allowed by ClusterRoleBinding "${role}" of ClusterRole "${role}" to ${subject}`;
 
-const credential = (id: string): object => ({ 'authentication.kubernetes.io/credential-id': [id] });
-const certificateOf = (username: string): object => credential(`X509SHA256=${hashOf(username)}`);
-const tokenOf = (username: string): object => credential(`JTI=${uuidOf(`token of ${username}`)}`);
+const buildCredentialExtra = (id: string): object => ({ 'authentication.kubernetes.io/credential-id': [id] });
+const buildCertificateExtra = (username: string): object =>
+  buildCredentialExtra(`X509SHA256=${sha256Hex(username)}`);
+const buildTokenExtra = (username: string): object =>
+  buildCredentialExtra(`JTI=${deriveUuid(`token of ${username}`)}`);
 
 export const APISERVER: Client = {
   user: {
     username: 'system:apiserver',
-    uid: uuidOf('system:apiserver'),
+    uid: deriveUuid('system:apiserver'),
     groups: ['system:authenticated', 'system:masters'],
   },
   ip: '::1',
@@ -53,27 +55,31 @@ export const PROBE: Client = {
   user: { username: 'system:anonymous', groups: ['system:unauthenticated'] },
   ip: CONTROL_PLANE,
   agent: 'kube-probe/1.36',
-  reason: allowed('system:public-info-viewer', 'Group "system:unauthenticated"'),
+  reason: formatRbacReason('system:public-info-viewer', 'Group "system:unauthenticated"'),
 };
 
 /** A user whose token has expired. */
 export const EXPIRED: Client = { user: {}, ip: OFFICE, agent: KUBECTL, reason: '' };
 
 /** Returns a person who logs in with a token of an OpenID provider. */
-export function person(name: string, group: string, role: string): Client {
+export function createUserClient(name: string, group: string, role: string): Client {
   const username = `${name}@example.com`;
   return {
-    user: { username, groups: [group, 'system:authenticated'], extra: tokenOf(username) },
+    user: { username, groups: [group, 'system:authenticated'], extra: buildTokenExtra(username) },
     ip: OFFICE,
     agent: KUBECTL,
-    reason: allowed(role, `Group "${group}"`),
+    reason: formatRbacReason(role, `Group "${group}"`),
   };
 }
 
-export function kubelet(node: string): Client {
+export function createKubeletClient(node: string): Client {
   const username = `system:node:${node}`;
   return {
-    user: { username, groups: ['system:nodes', 'system:authenticated'], extra: certificateOf(username) },
+    user: {
+      username,
+      groups: ['system:nodes', 'system:authenticated'],
+      extra: buildCertificateExtra(username),
+    },
     ip: `10.0.1.${NODES.indexOf(node) + 1}`,
     agent: `kubelet/${KUBERNETES}`,
     reason: '',
@@ -81,50 +87,50 @@ export function kubelet(node: string): Client {
 }
 
 /** Returns the scheduler or the controller manager with its own user name. */
-export function component(name: string, part: string): Client {
+export function createComponentClient(name: string, part: string): Client {
   const username = `system:${name}`;
   return {
-    user: { username, groups: ['system:authenticated'], extra: certificateOf(username) },
+    user: { username, groups: ['system:authenticated'], extra: buildCertificateExtra(username) },
     ip: CONTROL_PLANE,
     agent: `${name}/${KUBERNETES}/${part}`,
-    reason: allowed(username, `User "${username}"`),
+    reason: formatRbacReason(username, `User "${username}"`),
   };
 }
 
-function serviceAccount(namespace: string, name: string, extra: object): Client['user'] {
+function buildServiceAccountUser(namespace: string, name: string, extra: object): Client['user'] {
   const username = `system:serviceaccount:${namespace}:${name}`;
   const groups = ['system:serviceaccounts', `system:serviceaccounts:${namespace}`, 'system:authenticated'];
-  return { username, uid: uuidOf(username), groups, extra: { ...tokenOf(username), ...extra } };
+  return { username, uid: deriveUuid(username), groups, extra: { ...buildTokenExtra(username), ...extra } };
 }
 
 /** Returns a part of the controller manager that has its own ServiceAccount. */
-export function controller(name: string): Client {
+export function createControllerClient(name: string): Client {
   return {
-    user: serviceAccount('kube-system', name, {}),
+    user: buildServiceAccountUser('kube-system', name, {}),
     ip: CONTROL_PLANE,
     agent: `kube-controller-manager/${KUBERNETES}/system:serviceaccount:kube-system:${name}`,
-    reason: allowed(`system:controller:${name}`, `ServiceAccount "${name}/kube-system"`),
+    reason: formatRbacReason(`system:controller:${name}`, `ServiceAccount "${name}/kube-system"`),
   };
 }
 
 /** Returns a pod with a ServiceAccount. */
-export function workload(
+export function createWorkloadClient(
   namespace: string,
   name: string,
   agent: string,
   node = NODES[name.length % 12]!,
 ): Client {
-  const pod = podName(name, node);
+  const pod = derivePodName(name, node);
   const bound = {
     'authentication.kubernetes.io/node-name': [node],
-    'authentication.kubernetes.io/node-uid': [uuidOf(node)],
+    'authentication.kubernetes.io/node-uid': [deriveUuid(node)],
     'authentication.kubernetes.io/pod-name': [pod],
-    'authentication.kubernetes.io/pod-uid': [uuidOf(pod)],
+    'authentication.kubernetes.io/pod-uid': [deriveUuid(pod)],
   };
   return {
-    user: serviceAccount(namespace, name, bound),
+    user: buildServiceAccountUser(namespace, name, bound),
     ip: `10.244.${NODES.indexOf(node) + 1}.${name.length + 10}`,
     agent,
-    reason: allowed(name, `ServiceAccount "${name}/${namespace}"`),
+    reason: formatRbacReason(name, `ServiceAccount "${name}/${namespace}"`),
   };
 }

@@ -2,8 +2,8 @@ import { explainMissingBody } from '../../../src/analysis/recorded-bodies.ts';
 import { getRequestKind, listRecordedStages } from '../../../src/analysis/recorded-stages.ts';
 import { parseRequest } from '../../../src/policy/request-path.ts';
 import type { RequestAttributes } from '../../../src/policy/evaluate.ts';
-import { bodiesOf } from './bodies.ts';
-import { uuidOf, type Client } from './clients.ts';
+import { buildBodies } from './bodies.ts';
+import { deriveUuid, type Client } from './clients.ts';
 
 export interface Request {
   /** A unique id. */
@@ -29,7 +29,7 @@ export interface Line {
  * Returns the events of a request as kube-apiserver 1.36 writes them.
  * @param hasBodies whether `examples/recording/bodies.yaml` records them, and not `metadata.yaml`
  */
-export function linesOf(request: Request, hasBodies: boolean): Line[] {
+export function buildLogLines(request: Request, hasBodies: boolean): Line[] {
   const { client, method, uri, startMs, endMs } = request;
   const { username = null, groups = [] } = client.user;
   const attributes = { ...parseRequest(method, uri), user: username, groups };
@@ -53,18 +53,18 @@ export function linesOf(request: Request, hasBodies: boolean): Line[] {
       user: client.user,
       sourceIPs: [client.ip],
       userAgent: client.agent,
-      objectRef: objectRefOf(attributes, isReceived ? undefined : request),
-      ...(isReceived ? {} : answerOf(request, attributes, hasBodies)),
-      requestReceivedTimestamp: timestamp(startMs),
-      stageTimestamp: timestamp(atMs),
-      annotations: isReceived || username === null ? undefined : annotationsOf(request, attributes),
+      objectRef: buildObjectRef(attributes, isReceived ? undefined : request),
+      ...(isReceived ? {} : buildResponse(request, attributes, hasBodies)),
+      requestReceivedTimestamp: formatTimestamp(startMs),
+      stageTimestamp: formatTimestamp(atMs),
+      annotations: isReceived || username === null ? undefined : buildAnnotations(request, attributes),
     };
-    return { atMs, text: goJson(event) };
+    return { atMs, text: toGoJson(event) };
   });
 }
 
 /** Returns the event's objectRef. kube-apiserver adds details from the body to those of the URI. */
-function objectRefOf(attributes: RequestAttributes, body: Request | undefined): object | undefined {
+function buildObjectRef(attributes: RequestAttributes, body: Request | undefined): object | undefined {
   const { isResourceRequest, verb, path, resource, namespace, name, apiGroup, apiVersion, subresource } =
     attributes;
   if (!isResourceRequest) return undefined;
@@ -73,7 +73,7 @@ function objectRefOf(attributes: RequestAttributes, body: Request | undefined): 
     resource,
     namespace,
     name: name === '' ? body?.name : name,
-    uid: updated && uuidOf(path),
+    uid: updated && deriveUuid(path),
     apiGroup,
     apiVersion,
     resourceVersion: updated?.resourceVersion,
@@ -85,17 +85,18 @@ function withoutEmpty(object: Readonly<Record<string, string | undefined>>): obj
   return Object.fromEntries(Object.entries(object).filter(([, text]) => text !== ''));
 }
 
-function answerOf({ status }: Request, attributes: RequestAttributes, hasBodies: boolean): object {
+function buildResponse({ status }: Request, attributes: RequestAttributes, hasBodies: boolean): object {
   const isBinding = attributes.subresource === 'binding';
-  const outcome = status >= 400 ? failureOf(attributes, status) : isBinding ? { status: 'Success' } : {};
+  const outcome =
+    status >= 400 ? buildFailureStatus(attributes, status) : isBinding ? { status: 'Success' } : {};
   const responseStatus = { metadata: {}, ...outcome, code: status };
   if (!hasBodies) return { responseStatus };
   if (status >= 400)
     return { responseStatus, responseObject: { kind: 'Status', apiVersion: 'v1', ...responseStatus } };
-  return { responseStatus, ...(explainMissingBody(attributes) === undefined && bodiesOf(attributes)) };
+  return { responseStatus, ...(explainMissingBody(attributes) === undefined && buildBodies(attributes)) };
 }
 
-function failureOf(
+function buildFailureStatus(
   { user, verb, apiGroup, resource, namespace, name }: RequestAttributes,
   status: number,
 ): object {
@@ -111,14 +112,14 @@ function failureOf(
   };
 }
 
-function annotationsOf(
+function buildAnnotations(
   { id, client, status }: Request,
   { verb, resource, subresource }: RequestAttributes,
 ): object {
   const created = verb === 'create' ? `${resource}/${subresource}` : '';
   return {
     ...(created === 'serviceaccounts/token' && {
-      'authentication.kubernetes.io/issued-credential-id': `JTI=${uuidOf(id)}`,
+      'authentication.kubernetes.io/issued-credential-id': `JTI=${deriveUuid(id)}`,
     }),
     'authorization.k8s.io/decision': status === 403 ? 'forbid' : 'allow',
     'authorization.k8s.io/reason': status === 403 ? '' : client.reason,
@@ -126,12 +127,12 @@ function annotationsOf(
   };
 }
 
-function timestamp(ms: number): string {
+function formatTimestamp(ms: number): string {
   const micros = String(Math.floor((ms % 1) * 1000)).padStart(3, '0');
   return new Date(ms).toISOString().replace('Z', `${micros}Z`);
 }
 
 /** Returns JSON as Go writes it. Go escapes three more characters than JavaScript. */
-function goJson(value: object): string {
+function toGoJson(value: object): string {
   return JSON.stringify(value).replace(/[&<>]/g, (one) => `\\u00${one.charCodeAt(0).toString(16)}`);
 }

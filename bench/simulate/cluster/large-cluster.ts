@@ -1,5 +1,5 @@
-import { type Client, UNVERSIONED, uuidOf } from './clients.ts';
-import { linesOf } from './event.ts';
+import { type Client, UNVERSIONED, deriveUuid } from './clients.ts';
+import { buildLogLines } from './event.ts';
 
 const START_MS = Date.UTC(2026, 10, 24, 10);
 const DURATION_MS = 7_200_000;
@@ -10,14 +10,14 @@ const LEASES = '/apis/coordination.k8s.io/v1';
 /** @param name that in the body of a POST */
 type Call = readonly [client: Client, method: string, uri: string, name?: string];
 
-function clientOf(username: string, ...groups: string[]): Client {
+function createClient(username: string, ...groups: string[]): Client {
   const user = { username, groups: [...groups, 'system:authenticated'] };
   return { user, ip: '10.244.1.2', agent: `operator/${UNVERSIONED}`, reason: '' };
 }
 
 function account(namespace: string, name: string): Client {
   const groups = ['system:serviceaccounts', `system:serviceaccounts:${namespace}`];
-  return clientOf(`system:serviceaccount:${namespace}:${name}`, ...groups);
+  return createClient(`system:serviceaccount:${namespace}:${name}`, ...groups);
 }
 
 const ARGO = account('argocd', 'argocd-application-controller');
@@ -28,24 +28,27 @@ const operator = (number: number): Client => account(`operator-${number}`, 'mana
  * Yields two hours of the log of a cluster with 200 operators, whose preview namespaces come and go. Each has its own
  * ServiceAccount, so few requests are alike. The lines are the same each time.
  */
-export function* largeClusterLog(namespaces: number): Generator<string> {
-  const idPrefix = uuidOf('large cluster').slice(0, -12);
+export function* generateLargeClusterLog(namespaces: number): Generator<string> {
+  const idPrefix = deriveUuid('large cluster').slice(0, -12);
   let count = 0;
   for (let number = 0; number < namespaces; number++) {
     const startMs = START_MS + (number * DURATION_MS) / namespaces;
-    for (const [client, method, uri, name = ''] of [...lifeOfNamespace(number), ...leaderElections(number)]) {
+    for (const [client, method, uri, name = ''] of [
+      ...generateNamespaceCalls(number),
+      ...generateLeaseRenewals(number),
+    ]) {
       const id = idPrefix + String(count++).padStart(12, '0');
       const [status, resourceVersion] = [method === 'POST' ? 201 : 200, String(48_000_000 + count)];
       const request = { id, client, method, uri, status, name, resourceVersion, startMs, endMs: startMs + 2 };
-      for (const { text } of linesOf(request, false)) yield text;
+      for (const { text } of buildLogLines(request, false)) yield text;
     }
   }
 }
 
-function* lifeOfNamespace(number: number): Generator<Call> {
+function* generateNamespaceCalls(number: number): Generator<Call> {
   const namespace = `pr-${number}`;
   const [core, apps] = [`/api/v1/namespaces/${namespace}`, `/apis/apps/v1/namespaces/${namespace}`];
-  const node = clientOf(`system:node:worker-${number % NODES}`, 'system:nodes');
+  const node = createClient(`system:node:worker-${number % NODES}`, 'system:nodes');
   const app = account(namespace, 'app');
   yield [ARGO, 'POST', '/api/v1/namespaces', namespace];
   for (const uri of [
@@ -82,7 +85,7 @@ function* lifeOfNamespace(number: number): Generator<Call> {
 }
 
 /** A tenth of the operators renews its lease while a namespace lives. */
-function* leaderElections(number: number): Generator<Call> {
+function* generateLeaseRenewals(number: number): Generator<Call> {
   for (let one = number % 10; one < OPERATORS; one += 10)
     yield [operator(one), 'PUT', `${LEASES}/namespaces/operator-${one}/leases/manager`];
 }

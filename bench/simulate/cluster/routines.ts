@@ -1,17 +1,17 @@
 import { API_RESOURCES } from '../../../src/policy/kubernetes-api.ts';
 import {
   APISERVER,
-  component,
-  controller,
+  createComponentClient,
+  createControllerClient,
   EXPIRED,
-  kubelet,
+  createKubeletClient,
   KUBERNETES,
   NODES,
-  person,
-  podName,
+  createUserClient,
+  derivePodName,
   PROBE,
   UNVERSIONED,
-  workload,
+  createWorkloadClient,
   type Client,
 } from './clients.ts';
 
@@ -50,7 +50,7 @@ export const PODS = ['shop', 'billing', 'search', 'mail', 'reports'].flatMap((na
     [0, 1, 2, 3, 4, 5].map((replica) => ({
       namespace,
       app,
-      pod: podName(app, `${namespace}/${replica}`),
+      pod: derivePodName(app, `${namespace}/${replica}`),
       node: NODES[(first * 5 + second * 7 + replica) % NODES.length]!,
     })),
   ),
@@ -67,7 +67,7 @@ const DISCOVERY = `
   30 GET /api
   30 GET /apis`;
 
-function habitsOfNode(node: string): Habit[] {
+function listNodeHabits(node: string): Habit[] {
   const own = `
     10 PUT ${LEASES}/kube-node-lease/leases/${node}?timeout=10s
     300 PATCH /api/v1/nodes/${node}/status?timeout=10s
@@ -87,15 +87,15 @@ function habitsOfNode(node: string): Habit[] {
       400 PATCH ${path}/pods/${pod}/status
       400 POST ${path}/events ${pod}.{id}`;
     return [
-      [kubelet(node), mounts],
-      [kubelet(node), restarts, afterChanges],
+      [createKubeletClient(node), mounts],
+      [createKubeletClient(node), restarts, afterChanges],
     ];
   });
-  const proxy = workload('kube-system', 'kube-proxy', `kube-proxy/${KUBERNETES}`, node);
-  return [[kubelet(node), own + REVIEWS], [proxy, services], ...pods];
+  const proxy = createWorkloadClient('kube-system', 'kube-proxy', `kube-proxy/${KUBERNETES}`, node);
+  return [[createKubeletClient(node), own + REVIEWS], [proxy, services], ...pods];
 }
 
-function habitsOfControlPlane(): Habit[] {
+function listControlPlaneHabits(): Habit[] {
   const watches = API_RESOURCES.filter(({ resource }) => !/review|componentstatuses/.test(resource)).map(
     ({ group, version, resource }) =>
       `450 WATCH ${group === '' ? '/api' : `/apis/${group}`}/${version}/${resource}`,
@@ -120,17 +120,17 @@ function habitsOfControlPlane(): Habit[] {
     [APISERVER, server],
     [PROBE, probes],
     ...['kube-controller-manager', 'kube-scheduler'].map((name): Habit => [
-      component(name, 'leader-election'),
+      createComponentClient(name, 'leader-election'),
       `2 PUT ${LEASES}/kube-system/leases/${name}?timeout=5s`,
     ]),
-    [component('kube-controller-manager', 'shared-informers'), watches.join('\n')],
-    [controller('generic-garbage-collector'), DISCOVERY],
-    [controller('resourcequota-controller'), DISCOVERY],
-    [controller('horizontal-pod-autoscaler'), scaling],
-    [controller('deployment-controller'), `4 PUT ${DEPLOYMENT}/status`, afterChanges],
-    [controller('replicaset-controller'), replicas, afterChanges],
-    [component('kube-scheduler', 'scheduler'), scheduling, afterChanges],
-    [controller('endpointslice-controller'), endpoints, afterChanges],
+    [createComponentClient('kube-controller-manager', 'shared-informers'), watches.join('\n')],
+    [createControllerClient('generic-garbage-collector'), DISCOVERY],
+    [createControllerClient('resourcequota-controller'), DISCOVERY],
+    [createControllerClient('horizontal-pod-autoscaler'), scaling],
+    [createControllerClient('deployment-controller'), `4 PUT ${DEPLOYMENT}/status`, afterChanges],
+    [createControllerClient('replicaset-controller'), replicas, afterChanges],
+    [createComponentClient('kube-scheduler', 'scheduler'), scheduling, afterChanges],
+    [createControllerClient('endpointslice-controller'), endpoints, afterChanges],
   ];
 }
 
@@ -161,8 +161,8 @@ const SPECIAL: Readonly<Record<string, string>> = {
     3 PATCH ${DEPLOYMENT}?dryRun=All&fieldManager=kustomize-controller&force=true`,
 };
 
-function habitsOfOperator([namespace, name, renewal, custom]: (typeof OPERATORS)[number]): Habit[] {
-  const client = workload(namespace, name, `${name}/${UNVERSIONED}`);
+function listOperatorHabits([namespace, name, renewal, custom]: (typeof OPERATORS)[number]): Habit[] {
+  const client = createWorkloadClient(namespace, name, `${name}/${UNVERSIONED}`);
   const elector = { ...client, agent: `${client.agent}/leader-election` };
   const [group = '', ...resources] = custom.split(' ');
   const watches = resources.map((resource) => `\n450 WATCH /apis/${group}/${resource}`).join('');
@@ -180,7 +180,7 @@ function habitsOfOperator([namespace, name, renewal, custom]: (typeof OPERATORS)
   ];
 }
 
-function habitsOfPeople(): Habit[] {
+function listUserHabits(): Habit[] {
   const kubectl = `
     60 GET ${NAMESPACE}/pods?limit=500
     200 GET ${NAMESPACE}/pods/{pod}
@@ -194,10 +194,10 @@ function habitsOfPeople(): Habit[] {
     1800 GET /api/v1/nodes?limit=500 403`;
   const shell = `60 GET ${NAMESPACE}/pods/{pod}/exec?command=sh&container={app}&stdin=true&stdout=true&tty=true 101`;
   const binding = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/edit';
-  const alice = person('alice', 'platform', 'cluster-admin');
-  const bob = person('bob', 'developers', 'edit');
-  const carol = person('carol', 'platform', 'cluster-admin');
-  const dan = person('dan', 'developers', 'edit');
+  const alice = createUserClient('alice', 'platform', 'cluster-admin');
+  const bob = createUserClient('bob', 'developers', 'edit');
+  const carol = createUserClient('carol', 'platform', 'cluster-admin');
+  const dan = createUserClient('dan', 'developers', 'edit');
   return [
     [alice, kubectl, inOfficeHours],
     [bob, kubectl + forbidden, inOfficeHours],
@@ -213,16 +213,16 @@ function habitsOfPeople(): Habit[] {
 
 /** A script that polls until a rollout is complete. */
 const pipeline: Habit = [
-  workload('ci', 'deployer', 'OpenAPI-Generator/35.0.0/python'),
+  createWorkloadClient('ci', 'deployer', 'OpenAPI-Generator/35.0.0/python'),
   ['web', 'api', 'worker'].map((app) => `1 GET /apis/apps/v1/namespaces/shop/deployments/${app}`).join('\n'),
   inPipelines,
 ];
 
 export const ROUTINES: readonly Routine[] = [
-  ...NODES.flatMap(habitsOfNode),
-  ...habitsOfControlPlane(),
-  ...OPERATORS.flatMap(habitsOfOperator),
-  ...habitsOfPeople(),
+  ...NODES.flatMap(listNodeHabits),
+  ...listControlPlaneHabits(),
+  ...OPERATORS.flatMap(listOperatorHabits),
+  ...listUserHabits(),
   pipeline,
 ].flatMap(([client, lines, when = () => 1]) =>
   lines

@@ -2,7 +2,7 @@
  * A typical object, with the path of its collection. There is one for each resource, so that `measure.ts` learns the
  * size that kube-apiserver stores.
  */
-export interface UsualObject {
+export interface TypicalObject {
   path: string;
   body: object;
   /** The status, which a second client writes, as a controller or a kubelet does. */
@@ -180,7 +180,7 @@ const RULES = times(8, (index) => ({
   resources: ['configmaps', `things-${index}`, `things-${index}/status`],
   verbs: ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete'],
 }));
-const ROLE_REF = (kind: string): object => ({ apiGroup: 'rbac.authorization.k8s.io', kind, name: APP });
+const buildRoleRef = (kind: string): object => ({ apiGroup: 'rbac.authorization.k8s.io', kind, name: APP });
 const SUBJECTS = [{ kind: 'ServiceAccount', name: APP, namespace: NAMESPACE }];
 const REPLICAS = { replicas: 3, readyReplicas: 3, availableReplicas: 3, observedGeneration: 1 };
 const CERTIFICATE = Buffer.from('certificate'.repeat(160)).toString('base64');
@@ -196,19 +196,19 @@ const WEBHOOK = {
 
 const inNamespace = (group: string, resource: string): string =>
   `${group === 'v1' ? '/api' : '/apis'}/${group}/namespaces/${NAMESPACE}/${resource}`;
-const named = (group: string, resource: string, more: object, status?: object): UsualObject => ({
+const buildNamespaced = (group: string, resource: string, more: object, status?: object): TypicalObject => ({
   path: inNamespace(group, resource),
   body: { metadata: meta(), ...more },
   ...(status && { status }),
 });
-const global = (path: string, more: object, status?: object): UsualObject => ({
+const buildClusterScoped = (path: string, more: object, status?: object): TypicalObject => ({
   path,
   body: { metadata: meta(), ...more },
   ...(status && { status }),
 });
 
 /** The typical objects. The namespace comes first, because others need it. */
-export const USUAL_OBJECTS: readonly UsualObject[] = [
+export const TYPICAL_OBJECTS: readonly TypicalObject[] = [
   { path: '/api/v1/namespaces', body: { metadata: { name: NAMESPACE, labels: LABELS } } },
   {
     path: '/api/v1/nodes',
@@ -231,16 +231,16 @@ export const USUAL_OBJECTS: readonly UsualObject[] = [
     status: NODE_STATUS,
   },
   { path: inNamespace('v1', 'pods'), body: POD, status: POD_STATUS },
-  named('v1', 'configmaps', { data: { 'application.yaml': 'setting: value of it\n'.repeat(100) } }),
-  named('v1', 'secrets', {
+  buildNamespaced('v1', 'configmaps', { data: { 'application.yaml': 'setting: value of it\n'.repeat(100) } }),
+  buildNamespaced('v1', 'secrets', {
     type: 'kubernetes.io/tls',
     data: { 'tls.crt': CERTIFICATE, 'tls.key': CERTIFICATE },
   }),
-  named('v1', 'serviceaccounts', {}),
-  named('v1', 'services', {
+  buildNamespaced('v1', 'serviceaccounts', {}),
+  buildNamespaced('v1', 'services', {
     spec: { selector: SELECTOR.matchLabels, ports: [{ name: 'http', port: 80, targetPort: 'http' }] },
   }),
-  named('v1', 'endpoints', {
+  buildNamespaced('v1', 'endpoints', {
     subsets: [
       {
         addresses: times(3, (index) => ({ ip: `10.244.3.${index + 1}`, nodeName: NODE })),
@@ -248,14 +248,14 @@ export const USUAL_OBJECTS: readonly UsualObject[] = [
       },
     ],
   }),
-  named('v1', 'persistentvolumeclaims', {
+  buildNamespaced('v1', 'persistentvolumeclaims', {
     spec: {
       accessModes: ['ReadWriteOnce'],
       resources: { requests: { storage: '20Gi' } },
       storageClassName: 'fast',
     },
   }),
-  global('/api/v1/persistentvolumes', {
+  buildClusterScoped('/api/v1/persistentvolumes', {
     spec: {
       accessModes: ['ReadWriteOnce'],
       capacity: { storage: '20Gi' },
@@ -284,7 +284,7 @@ export const USUAL_OBJECTS: readonly UsualObject[] = [
       type: 'Normal',
     },
   },
-  named(
+  buildNamespaced(
     'apps/v1',
     'deployments',
     { spec: { replicas: 3, selector: SELECTOR, template: TEMPLATE } },
@@ -294,19 +294,19 @@ export const USUAL_OBJECTS: readonly UsualObject[] = [
       conditions: [condition('Available'), condition('Progressing')],
     },
   ),
-  named(
+  buildNamespaced(
     'apps/v1',
     'replicasets',
     { spec: { replicas: 3, selector: SELECTOR, template: TEMPLATE } },
     REPLICAS,
   ),
-  named(
+  buildNamespaced(
     'apps/v1',
     'statefulsets',
     { spec: { serviceName: APP, selector: SELECTOR, template: TEMPLATE } },
     REPLICAS,
   ),
-  named(
+  buildNamespaced(
     'apps/v1',
     'daemonsets',
     { spec: { selector: SELECTOR, template: TEMPLATE } },
@@ -315,10 +315,10 @@ export const USUAL_OBJECTS: readonly UsualObject[] = [
       ...{ numberReady: 12, numberAvailable: 12, observedGeneration: 1 },
     },
   ),
-  named('apps/v1', 'controllerrevisions', { revision: 1, data: { spec: { template: TEMPLATE } } }),
-  named('batch/v1', 'jobs', { spec: JOB }),
-  named('batch/v1', 'cronjobs', { spec: { schedule: '*/5 * * * *', jobTemplate: { spec: JOB } } }),
-  named(
+  buildNamespaced('apps/v1', 'controllerrevisions', { revision: 1, data: { spec: { template: TEMPLATE } } }),
+  buildNamespaced('batch/v1', 'jobs', { spec: JOB }),
+  buildNamespaced('batch/v1', 'cronjobs', { spec: { schedule: '*/5 * * * *', jobTemplate: { spec: JOB } } }),
+  buildNamespaced(
     'autoscaling/v2',
     'horizontalpodautoscalers',
     {
@@ -339,8 +339,8 @@ export const USUAL_OBJECTS: readonly UsualObject[] = [
       conditions: [condition('AbleToScale'), condition('ScalingActive')],
     },
   ),
-  named('policy/v1', 'poddisruptionbudgets', { spec: { maxUnavailable: 1, selector: SELECTOR } }),
-  named('networking.k8s.io/v1', 'ingresses', {
+  buildNamespaced('policy/v1', 'poddisruptionbudgets', { spec: { maxUnavailable: 1, selector: SELECTOR } }),
+  buildNamespaced('networking.k8s.io/v1', 'ingresses', {
     spec: {
       tls: [{ hosts: ['shop.example.com'], secretName: APP }],
       rules: [
@@ -355,7 +355,7 @@ export const USUAL_OBJECTS: readonly UsualObject[] = [
       ],
     },
   }),
-  named('networking.k8s.io/v1', 'networkpolicies', {
+  buildNamespaced('networking.k8s.io/v1', 'networkpolicies', {
     spec: {
       podSelector: SELECTOR,
       ingress: [{ from: [{ podSelector: SELECTOR }], ports: [{ port: 8080 }] }],
@@ -394,23 +394,30 @@ export const USUAL_OBJECTS: readonly UsualObject[] = [
       },
     },
   },
-  named('rbac.authorization.k8s.io/v1', 'roles', { rules: RULES }),
-  named('rbac.authorization.k8s.io/v1', 'rolebindings', { roleRef: ROLE_REF('Role'), subjects: SUBJECTS }),
-  global('/apis/rbac.authorization.k8s.io/v1/clusterroles', { rules: RULES }),
-  global('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
-    roleRef: ROLE_REF('ClusterRole'),
+  buildNamespaced('rbac.authorization.k8s.io/v1', 'roles', { rules: RULES }),
+  buildNamespaced('rbac.authorization.k8s.io/v1', 'rolebindings', {
+    roleRef: buildRoleRef('Role'),
     subjects: SUBJECTS,
   }),
-  global('/apis/storage.k8s.io/v1/storageclasses', {
+  buildClusterScoped('/apis/rbac.authorization.k8s.io/v1/clusterroles', { rules: RULES }),
+  buildClusterScoped('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
+    roleRef: buildRoleRef('ClusterRole'),
+    subjects: SUBJECTS,
+  }),
+  buildClusterScoped('/apis/storage.k8s.io/v1/storageclasses', {
     provisioner: 'csi.example.com',
     parameters: { type: 'fast' },
   }),
-  global('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', { webhooks: [WEBHOOK] }),
-  global('/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations', { webhooks: [WEBHOOK] }),
+  buildClusterScoped('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
+    webhooks: [WEBHOOK],
+  }),
+  buildClusterScoped('/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations', {
+    webhooks: [WEBHOOK],
+  }),
 ];
 
 /** Requests whose body is not stored as an object. */
-export const USUAL_QUESTIONS: readonly UsualObject[] = [
+export const TYPICAL_REVIEWS: readonly TypicalObject[] = [
   {
     path: `${inNamespace('v1', 'serviceaccounts')}/${APP}/token`,
     body: { spec: { audiences: ['https://kubernetes.default.svc'], expirationSeconds: 3607 } },

@@ -1,4 +1,9 @@
-import { isWrite, readRequestCounts, requestsBetween, total } from '../../../bench/measure/api-metrics.ts';
+import {
+  isWrite,
+  readRequestCounts,
+  diffRequestCounts,
+  sumRequests,
+} from '../../../bench/measure/api-metrics.ts';
 
 const METRICS = `
 # HELP apiserver_request_total [STABLE] Counter of apiserver requests
@@ -34,17 +39,17 @@ describe('requestsBetween', () => {
   test('adds up counts that differ only in other labels, and omits unchanged counts', () => {
     const before = [count('PATCH', 3), count('PATCH', 2), count('GET', 5)];
     const after = [count('PATCH', 4), count('PATCH', 6), count('GET', 5), count('POST', 1)];
-    expect(requestsBetween(before, after)).toEqual([count('PATCH', 5), count('POST', 1)]);
+    expect(diffRequestCounts(before, after)).toEqual([count('PATCH', 5), count('POST', 1)]);
   });
 
   test('a watch that has ended lowers the number of open watches', () => {
     const open = { ...count('WATCH', 2), code: 'open' };
-    expect(requestsBetween([open], [{ ...open, count: 1 }])).toEqual([{ ...open, count: -1 }]);
+    expect(diffRequestCounts([open], [{ ...open, count: 1 }])).toEqual([{ ...open, count: -1 }]);
   });
 });
 
 test('writes are all verbs that change something', () => {
   const verbs = ['GET', 'LIST', 'WATCH', 'POST', 'PUT', 'PATCH', 'APPLY', 'DELETE', 'DELETECOLLECTION'];
   const counts = verbs.map((verb) => ({ verb, resource: 'events', subresource: '', code: '200', count: 1 }));
-  expect(total(counts.filter(isWrite))).toBe(6);
+  expect(sumRequests(counts.filter(isWrite))).toBe(6);
 });

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
+import { generateAuditLog } from '../../../bench/simulate/cluster/audit-log.ts';
 import type { Client } from '../../../bench/simulate/cluster/clients.ts';
-import { linesOf } from '../../../bench/simulate/cluster/event.ts';
-import { logOf, readLog } from '../../../bench/simulate/run.ts';
+import { buildLogLines } from '../../../bench/simulate/cluster/event.ts';
+import { joinLines, readLog } from '../../../bench/simulate/run.ts';
 import { toHttpMethod } from '../../../src/policy/request-path.ts';
 import { readPolicyFile } from '../../../src/policy/content.ts';
 
@@ -11,7 +11,7 @@ const examples = new URL('../../../examples/', import.meta.url);
 const readExample = (name: string): string => readFileSync(new URL(name, examples), 'utf8');
 
 test('the log has the same bytes each time', () => {
-  const lines = [...auditLog(2)].slice(0, 1000);
+  const lines = [...generateAuditLog(2)].slice(0, 1000);
   expect(lines).toHaveLength(1000);
   expect(createHash('sha256').update(lines.join('\n')).digest('hex')).toBe(
     'be297a686c1b919b00e29f5478b65ad02a49193f37707aa1311231915175d5a4',
@@ -24,8 +24,8 @@ test.each([
 ])('every line is an event that %s records', async (name, minutes, hasBodies) => {
   const recordedWith = readPolicyFile(readExample(`recording/${name}`)).accepted?.policy;
   if (recordedWith === undefined) throw new Error(`${name} is refused`);
-  const lines = [...auditLog(minutes, hasBodies)];
-  const read = await readLog(logOf(lines), { policies: [], recordedWith });
+  const lines = [...generateAuditLog(minutes, hasBodies)];
+  const read = await readLog(joinLines(lines), { policies: [], recordedWith });
   expect(read).toMatchObject({
     recorded: { events: lines.length },
     duplicates: 0,
@@ -80,7 +80,7 @@ function regenerateLine(line: string): string | undefined {
     startMs: Date.parse(event.requestReceivedTimestamp),
     endMs: Date.parse(event.stageTimestamp),
   };
-  return linesOf(request, false).find(({ text }) => text.includes(`"stage":"${event.stage}"`))?.text;
+  return buildLogLines(request, false).find(({ text }) => text.includes(`"stage":"${event.stage}"`))?.text;
 }
 
 /** Hides what differs by chance: ids, microseconds and the time of the stage. */

@@ -1,9 +1,9 @@
-import { otherPolicy, planFleet, spread } from '../../../bench/fleet/fleet.ts';
-import { LARGEST, SMALLEST, benchPolicies } from '../../../bench/fleet/policies.ts';
+import { pickOtherPolicy, planFleet, sampleClusters } from '../../../bench/fleet/fleet.ts';
+import { LARGEST, SMALLEST, buildBenchPolicies } from '../../../bench/fleet/policies.ts';
 import { NEWEST_TESTED, OLDEST_TESTED } from '../../../src/policy/kubernetes-version.ts';
 import { validatePolicy } from '../../../src/policy/validate.ts';
 
-const policies = benchPolicies(40);
+const policies = buildBenchPolicies(40);
 
 describe('benchPolicies', () => {
   test('are valid for every tested version', () => {
@@ -22,7 +22,7 @@ describe('benchPolicies', () => {
   });
 
   test('are the same in every run', () => {
-    expect(benchPolicies(40)).toEqual(policies);
+    expect(buildBenchPolicies(40)).toEqual(policies);
   });
 });
 
@@ -32,14 +32,14 @@ describe('fleet', () => {
   test('all policies are in use, and otherPolicy returns a different policy', () => {
     expect(new Set(fleet.clusters.map(({ policy }) => policy.name)).size).toBe(policies.length);
     for (const cluster of fleet.clusters) {
-      expect(otherPolicy(fleet, cluster).hash).not.toBe(cluster.policy.hash);
+      expect(pickOtherPolicy(fleet, cluster).hash).not.toBe(cluster.policy.hash);
     }
   });
 
   test('spread selects different clusters across the whole fleet', () => {
-    const taken = spread(fleet, 50).map(({ name }) => name);
+    const taken = sampleClusters(fleet, 50).map(({ name }) => name);
     expect(new Set(taken).size).toBe(50);
     expect([taken[0], taken[49]]).toEqual(['cluster-00000', 'cluster-00098']);
-    expect(spread(fleet, 1000)).toHaveLength(100);
+    expect(sampleClusters(fleet, 1000)).toHaveLength(100);
   });
 });

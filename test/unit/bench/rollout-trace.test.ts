@@ -1,9 +1,9 @@
 import { RolloutTrace } from '../../../bench/edit/rollout-trace.ts';
-import { benchPolicies } from '../../../bench/fleet/policies.ts';
+import { buildBenchPolicies } from '../../../bench/fleet/policies.ts';
 import type { KubeObject } from '../../support/api.ts';
 import { computeNextStatus, type Outcome } from '../../support/flux-status.ts';
 
-const policy = benchPolicies(1)[0]!;
+const policy = buildBenchPolicies(1)[0]!;
 const CLUSTERS = Object.entries({ a: 0, b: 0, c: 0, d: 0, late: 2 }).map(([name, wave]) => ({
   name,
   wave,

@@ -1,6 +1,6 @@
 import { measureStart } from '../../../bench/phases/start.ts';
 import type { Progress } from '../../../bench/progress.ts';
-import { startText } from '../../../bench/report.ts';
+import { formatStartTimes } from '../../../bench/report.ts';
 
 const SILENT: Progress = { step: () => undefined, count: () => undefined };
 const measure = (code: string, runs: number, signal = new AbortController().signal) =>
@@ -25,7 +25,7 @@ test('the measurement can be stopped', async () => {
 });
 
 test('the report: fastest, median, 95th percentile, runs, and the target', () => {
-  expect(startText([{ label: '--help', p50: 71.4, p95: 90.6, all: [71.4, 90.6] }])).toBe(
+  expect(formatStartTimes([{ label: '--help', p50: 71.4, p95: 90.6, all: [71.4, 90.6] }])).toBe(
     '\nstart and end, target 150 ms  fastest  median    p95  runs\n--help                          71 ms   71 ms  91 ms     2\n',
   );
 });

@@ -1,13 +1,13 @@
-import { clusterDeploymentBody, clusterDeploymentStatus } from '../../../bench/fleet/cluster-deployment.ts';
+import { buildClusterDeployment, buildDeploymentStatus } from '../../../bench/fleet/cluster-deployment.ts';
 import { planFleet } from '../../../bench/fleet/fleet.ts';
-import { helmReleaseBody } from '../../../bench/fleet/helm-release.ts';
-import { benchPolicies } from '../../../bench/fleet/policies.ts';
-import { clusterFaults } from '../../../bench/fleet/verify.ts';
+import { buildHelmRelease } from '../../../bench/fleet/helm-release.ts';
+import { buildBenchPolicies } from '../../../bench/fleet/policies.ts';
+import { verifyCluster } from '../../../bench/fleet/verify.ts';
 import type { KubeObject } from '../../support/api.ts';
 import { asArray, asRecord, dig } from '../../support/json.ts';
 
 const NAMESPACE = 'fleet';
-const [cluster] = planFleet(NAMESPACE, 1, benchPolicies(2)).clusters;
+const [cluster] = planFleet(NAMESPACE, 1, buildBenchPolicies(2)).clusters;
 const { name, policy } = cluster!;
 const meta = { name, namespace: NAMESPACE, uid: 'u', resourceVersion: '1', creationTimestamp: '' };
 const reference = { name: `${name}-audit-policy`, key: 'policy', hash: policy.hash };
@@ -17,7 +17,7 @@ function configMap(data: Record<string, string> = { policy: policy.yaml }): Kube
 }
 
 function release(policyRef: object = reference, more: object = {}): KubeObject {
-  const values = asRecord(dig(helmReleaseBody(NAMESPACE, cluster!), 'spec', 'values'), 'values');
+  const values = asRecord(dig(buildHelmRelease(NAMESPACE, cluster!), 'spec', 'values'), 'values');
   const audit = { ...asRecord(values.audit, 'audit'), policyRef };
   return {
     apiVersion: 'v2',
@@ -28,9 +28,9 @@ function release(policyRef: object = reference, more: object = {}): KubeObject {
 }
 
 function deployment(ours: object[] = [condition()], without = ''): KubeObject {
-  const status = asRecord(clusterDeploymentStatus('2026-01-01T00:00:00Z'), 'status');
+  const status = asRecord(buildDeploymentStatus('2026-01-01T00:00:00Z'), 'status');
   const conditions = asArray(status.conditions, 'conditions').filter((each) => dig(each, 'type') !== without);
-  const body = asRecord(clusterDeploymentBody(NAMESPACE, cluster!), 'body');
+  const body = asRecord(buildClusterDeployment(NAMESPACE, cluster!), 'body');
   return {
     ...body,
     apiVersion: 'v1beta1',
@@ -47,7 +47,7 @@ function condition(hash = policy.hash, status = 'True'): object {
 const right = { configMap: configMap(), release: release(), deployment: deployment() };
 
 test('a cluster with the right ConfigMap, values and condition has no fault', () => {
-  expect(clusterFaults(NAMESPACE, cluster!, right)).toEqual([]);
+  expect(verifyCluster(NAMESPACE, cluster!, right)).toEqual([]);
 });
 
 test.each([
@@ -64,10 +64,10 @@ test.each([
   ['condition False', { deployment: deployment([condition(policy.hash, 'False')]) }],
   ["a condition of k0rdent's gone", { deployment: deployment([condition()], 'TemplateReady') }],
 ])('%s is a fault', (_, wrong) => {
-  expect(clusterFaults(NAMESPACE, cluster!, { ...right, ...wrong })).not.toEqual([]);
+  expect(verifyCluster(NAMESPACE, cluster!, { ...right, ...wrong })).not.toEqual([]);
 });
 
 test('a duplicate condition is a fault', () => {
   const objects = { ...right, deployment: deployment([condition(), condition()]) };
-  expect(clusterFaults(NAMESPACE, cluster!, objects)).toHaveLength(1);
+  expect(verifyCluster(NAMESPACE, cluster!, objects)).toHaveLength(1);
 });

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { auditLog } from '../../../bench/simulate/cluster/audit-log.ts';
+import { generateAuditLog } from '../../../bench/simulate/cluster/audit-log.ts';
 import { NO_USER_LABEL } from '../../../src/analysis/request-space/describe.ts';
 import type { Simulation } from '../../../src/logs/simulate/model/result.ts';
 import { event, toJsonLines, type Json } from '../logs/simulate/events.ts';
@@ -65,7 +65,7 @@ const describeWithJq = spawnSync('jq', ['--version']).status === 0 ? describe : 
 
 describeWithJq('an independent count', () => {
   test('events and bytes of each user and verb are those that jq counts', async () => {
-    const log = folder.write('made.log', toJsonLines([...auditLog(1)]));
+    const log = folder.write('made.log', toJsonLines([...generateAuditLog(1)]));
     const program = `[inputs | {bytes: (utf8bytelength + 1)} + (fromjson | {verb, who: .user.username}) | select(.who)
       | .who |= sub("^system:node:.*"; "node")] | group_by([.who, .verb])
       | map({key: "\\(.[0].who) \\(.[0].verb)", value: [length, (map(.bytes) | add)]}) | from_entries`;

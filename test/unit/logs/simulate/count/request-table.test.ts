@@ -1,4 +1,4 @@
-import { auditLog } from '../../../../../bench/simulate/cluster/audit-log.ts';
+import { generateAuditLog } from '../../../../../bench/simulate/cluster/audit-log.ts';
 import { OTHER } from '../../../../../src/logs/simulate/model/actors.ts';
 import { createActivityLabels } from '../../../../../src/logs/simulate/evaluate/groups.ts';
 import { limitSimulation } from '../../../../../src/logs/simulate/evaluate/limits.ts';
@@ -11,7 +11,7 @@ const at = (minutes: number) => ({ requestReceivedTimestamp: new Date(minutes * 
 test('known lines give the same result as parsed ones, whatever byte is changed', () => {
   const draw = createRandom(1);
   const drawBelow = (limit: number): number => Math.floor(draw() * limit);
-  const originals = [...auditLog(0.5, true)]
+  const originals = [...generateAuditLog(0.5, true)]
     .filter((line) => line.length < 3000)
     .filter((_, index) => index % 150 === 0);
   const mutateLine = (line: string, place: number): string =>

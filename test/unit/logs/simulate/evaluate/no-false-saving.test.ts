@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { auditLog } from '../../../../../bench/simulate/cluster/audit-log.ts';
+import { generateAuditLog } from '../../../../../bench/simulate/cluster/audit-log.ts';
 import { PRESETS } from '../../../../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS, toAuditPolicy } from '../../../../../src/analysis/presets/preset.ts';
 import { decodePolicyManifestSpec } from '../../../../../src/policy/decode/manifest.ts';
@@ -50,9 +50,9 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
     const compared = [...POLICIES.slice(first), ...POLICIES.slice(0, first)];
     const names = compared.map(([name]) => name);
     const policies = compared.map(([, policy]) => policy);
-    const events = [...auditLog(MINUTES, true, seed)].flatMap((line) => read(line) ?? []);
+    const events = [...generateAuditLog(MINUTES, true, seed)].flatMap((line) => read(line) ?? []);
     const truth = policies.map((policy) => measureOutput(policy, events));
-    const said = simulate([...auditLog(MINUTES, false, seed)], { policies, recordedWith: METADATA });
+    const said = simulate([...generateAuditLog(MINUTES, false, seed)], { policies, recordedWith: METADATA });
     const claims = said.comparisons.map((comparison) => {
       const { before, amount, after } = describeSaving(comparison, said.policies, names);
       return { text: before + amount + after, saved: (truth[0] ?? 0) - (truth[comparison.to] ?? 0) };
