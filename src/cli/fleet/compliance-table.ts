@@ -43,7 +43,7 @@ export function buildMinimumTable(
     headline: formatHeadline(summarizeCompliance(requirements, clusters.length), scope),
     requirements: requirements.map((requirement) => ({
       result: RESULT_LABELS[requirement.result],
-      kept: `${requirement.kept} of ${clusters.length}`,
+      passing: `${requirement.kept} of ${clusters.length}`,
       since: requirement.kept === 0 ? '-' : formatSince(requirement.since),
       reason: `${requirement.reason}${requirement.isWarning ? ' (warn)' : ''}`,
       findings: requirement.findings.flatMap(describeCause),

@@ -11,7 +11,7 @@ import { runWatchStream } from './watch-stream.ts';
 /** The writing half of a store. */
 export type ReflectorSink<T extends StoreItem> = Pick<
   Store<T>,
-  'upsert' | 'remove' | 'isRestoredIn' | 'replaceAll' | 'observe' | 'resourceVersion'
+  'upsert' | 'remove' | 'detectsRestore' | 'replaceAll' | 'observe' | 'resourceVersion'
 >;
 
 export interface ReflectorOptions<T extends StoreItem> {

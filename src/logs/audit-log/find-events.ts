@@ -30,7 +30,7 @@ const OPENING_LINE = /^\s*(?:\[\s*)?[[{]\s*$/;
 /** Finds the audit events in the lines of a file. It joins JSON over many lines, and leaves the rest to the unwrappers. */
 export class EventFinder<Place> {
   readonly #sink: EventSink<Place>;
-  readonly #file = { pieces: new FragmentBuffer(), isTable: false };
+  readonly #file = { fragments: new FragmentBuffer(), isTable: false };
   #wrapped: HardWrappedEvent<Place> | undefined;
   #hints = 0;
   /** The indentation of the first line of the JSON that is being collected. */
@@ -44,7 +44,7 @@ export class EventFinder<Place> {
 
   /** Whether the next line stands alone, and does not continue an earlier one. */
   get isIdle(): boolean {
-    return this.#wrapped === undefined && !this.#file.pieces.has(MULTILINE_JSON);
+    return this.#wrapped === undefined && !this.#file.fragments.has(MULTILINE_JSON);
   }
 
   /**
@@ -70,7 +70,7 @@ export class EventFinder<Place> {
   /** Call it after the last line. */
   end(): void {
     if (this.#wrapped !== undefined) this.#abandonJoin(this.#wrapped);
-    this.#file.pieces.flushAll();
+    this.#file.fragments.flushAll();
   }
 
   #createSource(place: Place, encoding: Decoded[1] = 'utf8'): Source {
@@ -119,24 +119,24 @@ export class EventFinder<Place> {
    * @returns whether the line belongs to such JSON
    */
   #collectMultiline(text: string, place: Place): boolean {
-    const { pieces } = this.#file;
+    const { fragments } = this.#file;
     let isLast = false;
-    if (pieces.has(MULTILINE_JSON)) {
+    if (fragments.has(MULTILINE_JSON)) {
       const start = text.search(/\S/);
       if (start >= 0 && this.#indent.startsWith(text.slice(0, start))) {
         // The line `}, {` also opens the next item.
         if (/^\s*[\]}]/.test(text)) isLast = !/[[{]\s*$/.test(text);
-        else pieces.flush(MULTILINE_JSON);
+        else fragments.flush(MULTILINE_JSON);
       }
     }
-    if (!pieces.has(MULTILINE_JSON) && !this.#startMultiline(text)) return false;
-    pieces.add(MULTILINE_JSON, [`${text}\n`, 'utf8'], ([whole], isTooLarge) => {
+    if (!fragments.has(MULTILINE_JSON) && !this.#startMultiline(text)) return false;
+    fragments.add(MULTILINE_JSON, [`${text}\n`, 'utf8'], ([whole], isTooLarge) => {
       const source = this.#createSource(place);
       if (isTooLarge) source.damaged(TOO_LARGE, ['', 'utf8']);
       else if (/\w/.test(whole) && !unwrapJson(whole, source) && !unwrapItems(whole, source))
         readLeftover([whole.trimEnd(), 'utf8'], source);
     });
-    if (isLast) pieces.flush(MULTILINE_JSON);
+    if (isLast) fragments.flush(MULTILINE_JSON);
     return true;
   }
 

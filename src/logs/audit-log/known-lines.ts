@@ -156,7 +156,7 @@ function matchesKnownLine({ bytes, mask }: KnownLine<unknown>, view: DataView, s
 function computeLayout(
   text: string,
   line: EventLine,
-): Omit<KnownLine<never>, 'bytes' | 'meaning'> | undefined {
+): Omit<KnownLine<never>, 'bytes' | 'payload'> | undefined {
   const { event, requestObject, responseObject } = line;
   const [, id, query] = HEAD.exec(text)?.indices ?? [];
   if (id === undefined || query === undefined || !isCanonical(line, text.length)) return undefined;

@@ -74,7 +74,7 @@ export function formatManagers(owners: readonly Pick<PolicyRefOwner, 'manager'>[
   return [...new Set(owners.map(({ manager }) => `"${manager}"`))].join(', ');
 }
 
-type ControlPlane = Pick<Observed, 'deployment' | 'helmRelease' | 'capiCluster' | 'evidence'>;
+type ControlPlane = Pick<Observed, 'deployment' | 'helmRelease' | 'capiCluster' | 'controlPlaneStatus'>;
 
 /** Returns the number of control-plane nodes: from Cluster API, else from the values, else from the deployment. */
 export function getControlPlaneSize(cluster: ControlPlane): number | undefined {

@@ -184,7 +184,7 @@ describe('leaks', () => {
   test('a wildcard: secrets are named, and the other resources keep their line', () => {
     const side = (resources: string[]) => ({
       policy: { rules: [{ level: 'Request', resources: [{ resources }] }, { level: 'Metadata' }] },
-      lineOf: () => undefined,
+      findLine: () => undefined,
     });
     expect(formatRequestChanges(side(['pods']), side(['*'])).join('\n')).toMatch(
       / leak .*\n.*create secrets[^]* more .*\n.*verb=create (?!secrets)/,

@@ -56,7 +56,7 @@ export function formatExplanation(
 export function findPolicyMismatch({
   input: { recorded },
   explanation: { decision },
-}: Pick<ExplainedRequest, 'asked' | 'explanation'>): string | undefined {
+}: Pick<ExplainedRequest, 'input' | 'explanation'>): string | undefined {
   if (recorded === undefined) return undefined;
   const { level, stage } = recorded;
   if (level !== decision.level) return `level ${level}`;

@@ -139,7 +139,7 @@ function listSteps(cluster: ClusterState): Step[] {
       ? []
       : [
           {
-            isRight: rollOut === 'underWay' ? undefined : rollOut === 'done',
+            isOk: rollOut === 'underWay' ? undefined : rollOut === 'done',
             text: `upgrade: ${ROLL_OUT[rollOut]}`,
           },
         ]),

@@ -78,7 +78,7 @@ export function computeSimulation(log: RecordedLog, context: ResultContext): Sim
   const axis = buildTimeAxis(servers.fromMs, servers.toMs, periodMs, ruleCount);
   const isRecorderKnown = recorder !== undefined && mismatched.length === 0;
   const isOmitted: StageCheck = context.isCollector ? () => false : detectOmittedStages(rows, recorder);
-  const shared = { log, context, servers, axis, lacks: isOmitted, isRecorderKnown };
+  const shared = { log, context, servers, axis, isOmitted, isRecorderKnown };
   const sides = context.policies.map((policy, index) => {
     const side = { policy, evaluated: evaluateRows(rows, policy, context.isCollector) };
     return { ...side, result: computePolicyResult(side, index, shared) };

@@ -71,7 +71,7 @@ export function explainDeadRules(
     .map((entry) => ({
       what: formatActivityKey(entry),
       request: toSampleRequest(entry),
-      taker: Math.min(...entry.rules.map(({ rule }) => rule).filter((rule) => rule >= 0)),
+      firstRule: Math.min(...entry.rules.map(({ rule }) => rule).filter((rule) => rule >= 0)),
     }));
   return rules.map((rule) => {
     const conditions = policy.rules?.[rule.rule];
@@ -119,21 +119,21 @@ function listConditions({ users = [], userGroups = [], verbs = [], ...rule }: Po
     {
       names: [...users, ...userGroups],
       words: 'from',
-      fits: ({ user }: RequestAttributes) =>
+      matches: ({ user }: RequestAttributes) =>
         user !== null && isNamed(user) && (userGroups.length === 0 || canBeMember([user], userGroups)),
     },
     {
       names: resources.length > 0 ? kinds.flatMap(listResourceNames) : nonResourceURLs,
       words: 'about',
-      fits: compileRule({ level: '', resources: kinds, nonResourceURLs: urls }),
+      matches: compileRule({ level: '', resources: kinds, nonResourceURLs: urls }),
     },
-    { names: verbs, words: 'with verb', fits: compileRule({ level: '', verbs }) },
+    { names: verbs, words: 'with verb', matches: compileRule({ level: '', verbs }) },
   ];
   return conditions
     .filter(({ names }) => names.length > 0)
-    .map(({ names, words, fits: matches }) => ({
+    .map(({ names, words, matches }) => ({
       words: `${words} ${formatShortList(names)}`,
-      fits: matches,
+      matches,
     }));
 }
 

@@ -79,9 +79,9 @@ function countMissingBodies(
     const withoutManagedFields = decision.omitManagedFields;
     const other = others[index];
     const shared = other?.decision.omitManagedFields === withoutManagedFields ? other.outcome : undefined;
-    const countMissing = (body: 'lacksRequestBody' | 'lacksResponseBody'): number =>
+    const countMissing = (body: 'missingRequestBody' | 'missingResponseBody'): number =>
       outcome?.[body] === true && shared?.[body] !== true ? row.sums.events : 0;
-    const [requests, responses] = [countMissing('lacksRequestBody'), countMissing('lacksResponseBody')];
+    const [requests, responses] = [countMissing('missingRequestBody'), countMissing('missingResponseBody')];
     if (requests + responses === 0) continue;
     const missing = bodies.get(row.kind) ?? { requests: 0, responses: 0, cut: 0, withoutManagedFields };
     bodies.set(row.kind, missing);

@@ -81,7 +81,7 @@ export class ControlPlaneReader {
       capiCluster.generation,
     ].join();
     const known = this.#known.get(deployment.key);
-    const last = known?.subject === subject ? { ...observed, evidence: known.evidence } : undefined;
+    const last = known?.subject === subject ? { ...observed, controlPlaneStatus: known.evidence } : undefined;
     // A change waits for the nodes of an unhealthy control plane, so they are followed until it is healthy.
     const isWaiting =
       getDesiredHash(observed) !== getValuesHash(observed) && describeHealthProblem(observed) !== undefined;
@@ -106,7 +106,7 @@ export async function readRunningVersion(
 }
 
 /** Whether the evidence of a cluster can become outdated only by a change of its HelmRelease. */
-function canUseCachedStatus(observed: Observed & { evidence: ControlPlaneStatus }): boolean {
+function canUseCachedStatus(observed: Observed & { controlPlaneStatus: ControlPlaneStatus }): boolean {
   const { controlPlaneStatus: evidence } = observed;
   const record = readRolloutRecord(observed);
   if (hasNodeProblem(evidence) || evidence.controlPlane?.isPaused) return false;

@@ -194,7 +194,7 @@ export class ClusterReconciler {
         const now = {
           ...(configMap && { configMap }),
           ...(this.#observeCache(deployment.key) ?? observed),
-          ...(evidence && { evidence }),
+          ...(evidence && { controlPlaneStatus: evidence }),
         };
         reported = planFailure(assessCluster(now, settings), failure);
         await send(reported.actions);

@@ -142,7 +142,7 @@ function hasFailed(cluster: Assessment, hash: string): boolean {
 /** Finds the revision behind a deployed hash: in the desired policy, or in a kept revision. */
 export function findContent(
   hash: string,
-  { desired, storedRevisions }: Pick<Assessment, 'desired' | 'keptRevisions'>,
+  { desired, storedRevisions }: Pick<Assessment, 'desired' | 'storedRevisions'>,
 ): ConfigMapContent | undefined {
   const stored = storedRevisions.find((sha256) => sha256.startsWith(hash));
   if (desired?.hash === hash && (stored === undefined || stored === desired.sha256)) {

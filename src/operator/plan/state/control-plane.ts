@@ -3,7 +3,7 @@ import { findControlPlaneKind, type ControlPlaneKind } from '../objects/control-
 import type { NodeSummary } from '../objects/nodes.ts';
 import type { Observed } from '../types.ts';
 
-type Seen = Pick<Observed, 'capiCluster' | 'evidence'> & Partial<Pick<Observed, 'deployment'>>;
+type Seen = Pick<Observed, 'capiCluster' | 'controlPlaneStatus'> & Partial<Pick<Observed, 'deployment'>>;
 
 /** Returns what is known of the kind of control plane that a cluster has. */
 export function getControlPlaneKind({

@@ -16,7 +16,7 @@ function listFindings(id: string, policy: object, options: LintOptions = {}): Fi
 }
 
 /** Leaves out what lint adds to a hint about leaks and losses. */
-const UNEXTENDED_HINT = { isQuick: true };
+const UNEXTENDED_HINT = { skipFixTrials: true };
 
 type Case = [id: string, why: string, rules: object[], paths: string[]];
 

@@ -112,7 +112,7 @@ const anyObserved: fc.Arbitrary<Observed> = fc
     helmRelease: maybe(anyHelmRelease),
     configMap: maybe(anyConfigMap),
     capiCluster: maybe(fc.constant(capiCluster())),
-    keptRevisions: fc.subarray(contents.map(({ sha256 }) => sha256)),
+    storedRevisions: fc.subarray(contents.map(({ sha256 }) => sha256)),
     fleet: fc.constantFrom(0, 9, 10).map((changing) => ({ clusters: 20, changing })),
   })
   .map(({ policy: named, helmRelease: release, configMap: found, capiCluster: cluster, ...rest }) => ({

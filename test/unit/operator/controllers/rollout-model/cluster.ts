@@ -121,7 +121,7 @@ export class SimulatedCluster {
     this.traits = traits;
     this.plane = createRunningPlane(name, KINDS[traits.kind], this.#buildSpec(NONE));
     const history = [{ version: 1, config: this.config, isFailed: false }];
-    const flags = { isRefused: false, isRolledBack: false };
+    const flags = { isRejected: false, isRolledBack: false };
     this.flux = {
       generation: 1,
       config: this.config,

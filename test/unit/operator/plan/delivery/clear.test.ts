@@ -231,7 +231,7 @@ describe('planCluster without a reference', () => {
     const given = {
       ...named,
       configMap: configMap(metadata, { annotations: { 'auditpolicy.dev/well': 'true' } }),
-      evidence: { isUnanswered: true } as const,
+      controlPlaneStatus: { isUnanswered: true } as const,
     };
     const wasReported = { ...given, deployment: deployment({}, { conditions: [reported] }) };
     expect(planCluster(wasReported, settings)).toMatchObject({ actions: [], condition: 'keep' });

@@ -36,7 +36,7 @@ function gate(own: FleetMember, others: FleetMember[], canary?: string, options:
   const members = [own, ...others];
   const marked = canary ? [revision(own.desired ?? '', { canary }, canary.split('/')[0])] : [];
   const index = {
-    member: (key: string) => members.find((each) => each.key === key),
+    getMember: (key: string) => members.find((each) => each.key === key),
     summary: (_: string, hash: string) => summarize(hash, members, hash === own.desired ? marked : []),
   };
   return findGate(own, index, { ...settings, ...options }) ?? 'none';

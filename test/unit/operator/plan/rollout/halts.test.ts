@@ -204,7 +204,7 @@ describe('a halt in another namespace', () => {
 describe('the name of the canary', () => {
   const canaryWrites = (given: Observed) =>
     buildPlan(given).actions.filter((action) => action.type === 'MarkCanary');
-  const named = { markedRevisions: [revision(NEW, { canary: 'ns/c/hr-uid' })] };
+  const named = { annotatedRevisions: [revision(NEW, { canary: 'ns/c/hr-uid' })] };
   const edit = { record: [`${OLD}/done`], desired: NEW };
 
   test('is removed after its rollout is recorded as done', () =>

@@ -78,7 +78,7 @@ export class RecordedCluster {
     this.#nodes.set(first, { hash, readyAt: Infinity });
   }
 
-  at(seconds: number): Required<Pick<Observed, 'capiCluster' | 'evidence' | 'helmRelease'>> {
+  at(seconds: number): Required<Pick<Observed, 'capiCluster' | 'controlPlaneStatus' | 'helmRelease'>> {
     const { kind } = this.#shape;
     const flux = this.#flux();
     const isApplied = flux === FLUX.settled;

@@ -158,7 +158,7 @@ test.each([
 });
 
 const UNREAD = {
-  evidence: { controlPlane: readControlPlane({}) },
+  controlPlaneStatus: { controlPlane: readControlPlane({}) },
   elapsed: { rolloutMs: 60_000, obstructedMs: 0, apiServerLostMs: 0, settledMs: 60_000, updatedNodes: 0 },
   helmRelease: delivered(metadata.hash),
 };
@@ -196,7 +196,7 @@ test.each([
   const given = {
     ...inPlace,
     helmRelease: delivered(metadata.hash, release),
-    markedRevisions: [halted(metadata)],
+    annotatedRevisions: [halted(metadata)],
   };
   const { message } = evaluateClusterState(given, settings, false);
   expect(message).toContain(advice);
