@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { fixText } from '../src/analysis/lint/correct-text.ts';
+import { fixText } from '../src/analysis/lint/fix-text.ts';
 import { readMinimumFile } from '../src/analysis/minimum/config-map.ts';
 import { STANDARD_MINIMUMS } from '../src/analysis/minimum/standards.ts';
 import { readPolicyFile } from '../src/policy/content.ts';

@@ -1,6 +1,6 @@
 import { replaceAt } from './change.ts';
 import { describeCharacter, isBlankOrQuote, stripLookalikes } from './characters.ts';
-import { withFix, fixVerb } from './corrections.ts';
+import { withFix, fixVerb } from './fixes.ts';
 import { quote } from './decode/describe.ts';
 import { EXCEPTION_ADVICE } from './decode/field-hints.ts';
 import { getGroupResources } from './kubernetes-api.ts';

@@ -1,6 +1,6 @@
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
 import { describeStage } from '../states/describe.ts';
-import { CLUSTERS, RELEASES, removeKinds } from '../states/rows/definitions.ts';
+import { CLUSTERS, RELEASES, removeKinds } from '../states/rows/crds.ts';
 import { Stage } from '../states/stage.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
 import { installCrds } from '../support/install-crds.ts';

@@ -104,7 +104,7 @@ async function outcome({ id, spec, names }: TypoRow, writer: Writer): Promise<Ca
     expect(message).toMatch(names);
     return text.includes('denied the request') ? 'webhook' : 'API server';
   }
-  // The controllers read an accepted policy like this. test/states/rows/refused.ts has the result for a policy that they refuse.
+  // The controllers read an accepted policy like this. test/states/rows/invalid-policies.ts has the result for a policy that they refuse.
   const { accepted, problems } = readClusterAuditPolicy(body).content;
   if (accepted === undefined) {
     expect(problems.map(formatProblemLine).join()).toMatch(names);

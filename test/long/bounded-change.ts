@@ -17,7 +17,7 @@ import { createTestClient, startReflector, stopReflectors } from '../support/kub
 import { auditPolicies } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { buildProgram, OperatorProcess } from '../support/operator-process.ts';
-import { ChangeTracker } from './bounded-change/changes-seen.ts';
+import { ChangeTracker } from './bounded-change/change-tracker.ts';
 
 /**
  * Tests the limit of concurrent changes with the built program and its default of `--max-concurrent-changes`. One policy of 1,000 clusters is edited. During a

@@ -10,7 +10,7 @@ import { compilePolicy } from '../../src/policy/evaluate.ts';
 import { parseKubernetesVersion, type KubernetesVersion } from '../../src/policy/kubernetes-version.ts';
 import { PRESETS } from '../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS } from '../../src/analysis/presets/preset.ts';
-import { predictLoadError } from '../oracle/load-refusal.ts';
+import { predictLoadError } from '../oracle/load-error.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { RELEASES } from '../control-plane/releases.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { playHistory } from '../unit/operator/controllers/rollout-model/history.ts';
-import { isException } from '../unit/operator/controllers/rollout-model/promises.ts';
+import { isException } from '../unit/operator/controllers/rollout-model/invariants.ts';
 
 /**
  * Plays random histories of a fleet, and counts the broken promises and the exceptions that the docs name.

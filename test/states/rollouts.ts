@@ -1,5 +1,5 @@
 import type { ControlPlaneKind } from '../support/control-planes.ts';
-import { UPDATED } from './rows-of.ts';
+import { UPDATED } from './define-rows.ts';
 import type { World } from './world.ts';
 
 /** The writes of a first delivery to a canary. The revision gets its name before the values are written. */

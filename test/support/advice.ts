@@ -5,7 +5,7 @@ import { diffRequests } from '../../src/analysis/diff/changes.ts';
 import { editText } from '../../src/analysis/edit/edit-text.ts';
 import { analyzePolicy } from '../../src/analysis/lint/decisions.ts';
 import { type Finding, lintPolicy, type LintOptions } from '../../src/analysis/lint/lint.ts';
-import { SECURITY_RELEVANT } from '../../src/analysis/lint/losses.ts';
+import { SECURITY_RELEVANT } from '../../src/analysis/lint/security-relevant.ts';
 import { toMatchable } from '../../src/analysis/lint/matchable.ts';
 import { LINT_RULES } from '../../src/analysis/lint/registry.ts';
 import type { Profile } from '../../src/analysis/lint/rule.ts';

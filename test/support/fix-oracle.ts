@@ -1,4 +1,4 @@
-import { fixText } from '../../src/analysis/lint/correct-text.ts';
+import { fixText } from '../../src/analysis/lint/fix-text.ts';
 import type { LintOptions } from '../../src/analysis/lint/lint.ts';
 import { findAccount } from '../../src/analysis/request-space/accounts.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';

@@ -5,7 +5,7 @@ import { sha256Hex } from '../../src/policy/hash.ts';
 import { NEWEST_TESTED } from '../../src/policy/kubernetes-version.ts';
 import { renderPolicy } from '../../src/policy/render/render.ts';
 import { aggregate, validatePolicy } from '../../src/policy/validate.ts';
-import { predictLoadError } from '../../test/oracle/load-refusal.ts';
+import { predictLoadError } from '../../test/oracle/load-error.ts';
 import { policyFromJson, withoutEmpty } from './policy.ts';
 import type { FileKind } from './read.ts';
 

@@ -4,7 +4,7 @@ import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { formatList } from '../../text/format.ts';
 import { isReachable, analyzePolicy, checkReach } from './decisions.ts';
-import { findNewlyDropped } from './lost-evidence.ts';
+import { findNewlyDropped } from './newly-dropped.ts';
 import { LINT_RULES } from './registry.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { findSideEffect } from './safety.ts';

@@ -5,7 +5,7 @@ import { AUTHENTICATED } from '../request-space/accounts.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { Witness } from '../request-space/space.ts';
 import { analyzePolicy, listRuleStages, findWitness } from './decisions.ts';
-import { SECURITY_RELEVANT } from './losses.ts';
+import { SECURITY_RELEVANT } from './security-relevant.ts';
 import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
 
 /** Whether the log of a policy answers a question of an investigation. */

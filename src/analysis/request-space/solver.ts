@@ -10,7 +10,7 @@ import {
   type RequestPattern,
   type Target,
 } from './request-condition.ts';
-import { makeReadable, OTHER } from './familiar-words.ts';
+import { makeReadable, OTHER } from './readable-examples.ts';
 
 /** Limits the number of conditions that are tried. One second is enough for about 10 million. */
 export interface Bounds {

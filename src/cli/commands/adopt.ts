@@ -4,7 +4,7 @@ import { formatInvalidPolicy } from '../../policy/problem.ts';
 import { count } from '../../text/format.ts';
 import { explainRejectedEdit, listPolicyObjects, applyOverlay } from '../fleet/overlay.ts';
 import { readFleet, requireKind, listSelectedKeys, CLUSTERS_HINT } from '../fleet/read-fleet.ts';
-import { forecastImpact, formatRolloutCell, type ClusterImpact } from '../fleet/rollout-impact.ts';
+import { forecastImpact, formatRolloutCell, type ClusterImpact } from '../fleet/forecast.ts';
 import {
   addOutputOption,
   addScopeOptions,

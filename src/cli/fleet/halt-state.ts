@@ -2,7 +2,7 @@ import { CONTROLLER_REVISIONS } from '../../api/kinds.ts';
 import { ANNOTATION_BROKE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
 import { OTHER_NAMESPACE, type Halt, type StoredRevision } from '../../operator/plan/objects/revision.ts';
 import { formatChangeNowCommand } from '../../operator/plan/rollout/commands.ts';
-import { isBrokenBy, readRolloutRecord } from '../../operator/plan/rollout/record.ts';
+import { isBrokenBy, readRolloutRecord } from '../../operator/plan/state/record.ts';
 import { findHalt } from '../../operator/plan/rollout/summary.ts';
 import type { ClusterState } from '../../operator/plan/status/cluster-state.ts';
 import type { NamespacedName } from './follow.ts';

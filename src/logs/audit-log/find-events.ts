@@ -1,4 +1,4 @@
-import { HardWrappedEvent } from './broken-event.ts';
+import { HardWrappedEvent } from './hard-wrapped-event.ts';
 import { type EventLine, tryReadEventLine } from './event-line.ts';
 import { type Decoded, tryParse } from './json-text.ts';
 import { MAX_VALUE_BYTES } from './line-framer.ts';

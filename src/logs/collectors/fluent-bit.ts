@@ -1,7 +1,7 @@
 import type { AuditPolicy } from '../../policy/types.ts';
 import { renderCondition, type Language } from './language.ts';
 import { LUA_JSON } from './lua-json.ts';
-import { toFilterRules, type FilterRule } from './tests.ts';
+import { toFilterRules, type FilterRule } from './filter-rules.ts';
 
 const LUA: Language = {
   and: (conditions) => conditions.join(' and '),

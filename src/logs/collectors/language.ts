@@ -1,4 +1,4 @@
-import type { Comparison, Condition, FilterRule } from './tests.ts';
+import type { Comparison, Condition, FilterRule } from './filter-rules.ts';
 
 /** The words of a collector's language. */
 export interface Language {

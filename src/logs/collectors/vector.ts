@@ -1,6 +1,6 @@
 import type { AuditPolicy } from '../../policy/types.ts';
 import { renderDecision, quoteWith, renderCondition, type Language } from './language.ts';
-import { omitsManagedFields, toFilterRules, type FilterRule } from './tests.ts';
+import { omitsManagedFields, toFilterRules, type FilterRule } from './filter-rules.ts';
 
 const VRL: Language = {
   // Vector gives && and || the same precedence.

@@ -1,6 +1,6 @@
 import { MAX_NAME_LENGTH, configMapName, isObjectName } from '../../api/names.ts';
 import { REASONS, type Reason } from '../../api/reasons.ts';
-import { assessCluster, type Assessment } from './state/assess.ts';
+import { assessCluster, type Assessment } from './assess.ts';
 import { planClear } from './delivery/clear.ts';
 import { planDelivery } from './delivery/deliver.ts';
 import { appliesPolicyRef } from './state/deployed-state.ts';

@@ -1,4 +1,4 @@
-import { CREATED, REPAIRED, defineRows } from '../rows-of.ts';
+import { CREATED, REPAIRED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 import { setUpAdopted } from './ownership.ts';
 import { setUpGivenUp } from './other-writers.ts';

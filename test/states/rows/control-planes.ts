@@ -11,7 +11,7 @@ import {
   setUpRollingOut,
   setUpRunning,
 } from '../rollouts.ts';
-import { defineRows } from '../rows-of.ts';
+import { defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'The control plane';

@@ -1,4 +1,4 @@
-import { CREATED, UPDATED, defineRows } from '../rows-of.ts';
+import { CREATED, UPDATED, defineRows } from '../define-rows.ts';
 
 const group = 'Delivery';
 

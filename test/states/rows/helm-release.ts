@@ -1,5 +1,5 @@
 import { dig } from '../../support/json.ts';
-import { CREATED, UPDATED, defineRows } from '../rows-of.ts';
+import { CREATED, UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'The HelmRelease is suspended or busy';

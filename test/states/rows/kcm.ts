@@ -4,7 +4,7 @@ import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest } from '../../support/fleet.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import { clusterDeployments, crds } from '../../support/kinds.ts';
-import { CREATED, defineRows } from '../rows-of.ts';
+import { CREATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'KCM runs here';

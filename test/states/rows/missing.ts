@@ -1,4 +1,4 @@
-import { CREATED, defineRows } from '../rows-of.ts';
+import { CREATED, defineRows } from '../define-rows.ts';
 
 const group = 'Something is missing';
 

@@ -4,7 +4,7 @@ import type { ControlPlaneKind } from '../../support/control-planes.ts';
 import { capiClusters } from '../../support/kinds.ts';
 import { buildSpec } from '../../support/provider/specs.ts';
 import { CANARY_UPDATED, setUpDelivering, setUpRolledOut, setUpRollingOut } from '../rollouts.ts';
-import { defineRows } from '../rows-of.ts';
+import { defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'The nodes are not replaced';

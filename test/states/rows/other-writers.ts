@@ -1,5 +1,5 @@
 import { helmReleases } from '../../support/kinds.ts';
-import { CREATED, UPDATED, defineRows } from '../rows-of.ts';
+import { CREATED, UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'Other writers of the values';

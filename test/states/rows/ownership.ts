@@ -1,4 +1,4 @@
-import { CREATED, REPAIRED, UPDATED, defineRows } from '../rows-of.ts';
+import { CREATED, REPAIRED, UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'Whose ConfigMap it is';

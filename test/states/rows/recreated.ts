@@ -1,4 +1,4 @@
-import { UPDATED, defineRows } from '../rows-of.ts';
+import { UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'Deleted and created again';

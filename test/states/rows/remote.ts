@@ -1,4 +1,4 @@
-import { defineRows } from '../rows-of.ts';
+import { defineRows } from '../define-rows.ts';
 
 const group = 'The target is remote';
 

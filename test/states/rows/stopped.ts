@@ -1,4 +1,4 @@
-import { UPDATED, defineRows } from '../rows-of.ts';
+import { UPDATED, defineRows } from '../define-rows.ts';
 
 const group = 'Stopped by annotation or dry run';
 const PAUSED = { 'auditpolicy.dev/paused': 'true' };

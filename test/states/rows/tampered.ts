@@ -1,5 +1,5 @@
 import { capiClusters } from '../../support/kinds.ts';
-import { REPAIRED, defineRows } from '../rows-of.ts';
+import { REPAIRED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'Someone changes the ConfigMap';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../support/eventually.ts';
-import { FOLLOWED, defineRows } from '../rows-of.ts';
+import { FOLLOWED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'Waves and halts';

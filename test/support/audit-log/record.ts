@@ -9,7 +9,7 @@ import { dig } from '../json.ts';
 import { Day, belongsToStep } from './day.ts';
 import { startKubelet } from './kubelet.ts';
 import { USERS } from './users.ts';
-import { runWorkload } from './work.ts';
+import { runWorkload } from './workload.ts';
 import { prepareWorld } from './world.ts';
 
 /** The log of a kube-apiserver during the day's work. */

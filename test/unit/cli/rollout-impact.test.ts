@@ -1,4 +1,4 @@
-import { forecastEditImpact } from '../../../src/cli/fleet/rollout-impact.ts';
+import { forecastEditImpact } from '../../../src/cli/fleet/forecast.ts';
 import type { Observed } from '../../../src/operator/plan/types.ts';
 import {
   accepted,

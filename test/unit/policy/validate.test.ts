@@ -4,7 +4,7 @@ import { readPolicySpec } from '../../../src/policy/content.ts';
 import { formatProblemLine } from '../../../src/policy/problem.ts';
 import type { AuditPolicy, PolicyRule } from '../../../src/policy/types.ts';
 import { aggregate, toProblems, validatePolicy } from '../../../src/policy/validate.ts';
-import { predictLoadError } from '../../oracle/load-refusal.ts';
+import { predictLoadError } from '../../oracle/load-error.ts';
 import { plainPolicy, arbitraryPolicy, buildVocabulary } from '../support/arbitraries/policies.ts';
 import { hostileString } from '../support/arbitraries/strings.ts';
 

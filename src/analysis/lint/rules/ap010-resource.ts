@@ -1,5 +1,5 @@
 import { type Change, insertAt, replaceAt } from '../../../policy/change.ts';
-import { isSwapped } from '../../../policy/corrections.ts';
+import { isSwapped } from '../../../policy/fixes.ts';
 import { quote } from '../../../policy/decode/describe.ts';
 import { formatList } from '../../../text/format.ts';
 import {

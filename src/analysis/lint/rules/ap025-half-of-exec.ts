@@ -4,7 +4,7 @@ import { narrowPattern } from '../../request-space/narrow.ts';
 import type { Witness } from '../../request-space/space.ts';
 import { findWitness } from '../decisions.ts';
 import { appendItems } from '../fix.ts';
-import { type Gap, findGap, listLaterExamples } from '../forgotten.ts';
+import { type Gap, findGap, listLaterExamples } from '../gaps.ts';
 import { toMatchable } from '../matchable.ts';
 import {
   type LintContext,

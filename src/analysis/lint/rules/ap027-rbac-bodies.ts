@@ -1,7 +1,7 @@
 import { replaceAt } from '../../../policy/change.ts';
 import { AUTHENTICATED } from '../../request-space/accounts.ts';
 import { findWitness } from '../decisions.ts';
-import { insertRecordingRule } from '../forgotten.ts';
+import { insertRecordingRule } from '../gaps.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { RBAC_OBJECTS, buildRbacRule, matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 

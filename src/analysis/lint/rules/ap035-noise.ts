@@ -6,7 +6,7 @@ import { AUTHENTICATED } from '../../request-space/accounts.ts';
 import type { Witness } from '../../request-space/space.ts';
 import { combineParts } from '../parts.ts';
 import { LEAN_LOG_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
-import { ANONYMOUS_USER } from '../strangers.ts';
+import { ANONYMOUS_USER } from '../unauthenticated.ts';
 
 export const rule: LintRule = {
   id: 'AP035',

@@ -2,7 +2,7 @@ import { KNOWN_RESOURCES, type KnownResource, joinResource } from '../../../poli
 import type { GroupResources } from '../../../policy/types.ts';
 import { formatList } from '../../../text/format.ts';
 import { appendItems } from '../fix.ts';
-import { adviseOnGap, findGap, listLaterExamples } from '../forgotten.ts';
+import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 

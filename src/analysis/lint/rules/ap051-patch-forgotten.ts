@@ -1,7 +1,7 @@
 import type { PolicyRule } from '../../../policy/types.ts';
 import { WITHOUT_BODIES } from '../../recorded-bodies.ts';
 import { appendItems } from '../fix.ts';
-import { adviseOnGap, findGap, listLaterExamples } from '../forgotten.ts';
+import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 import { listProtectedKinds } from './ap021-credentials.ts';

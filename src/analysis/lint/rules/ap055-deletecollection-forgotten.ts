@@ -1,7 +1,7 @@
 import { hasVerb } from '../../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../../policy/types.ts';
 import { appendItems } from '../fix.ts';
-import { adviseOnGap, findGap, listLaterExamples } from '../forgotten.ts';
+import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
 const VERB = 'deletecollection';

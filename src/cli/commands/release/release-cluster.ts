@@ -6,7 +6,7 @@ import { refreshDependencies, refreshDeployment } from '../../../operator/contro
 import { RolloutTimers } from '../../../operator/controllers/cluster/timers.ts';
 import { writeCondition } from '../../../operator/controllers/cluster/write-status.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import { assessCluster } from '../../../operator/plan/state/assess.ts';
+import { assessCluster } from '../../../operator/plan/assess.ts';
 import { planCluster } from '../../../operator/plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { isObserver, determineOwnership } from '../../../operator/plan/state/deployed-state.ts';

@@ -1,5 +1,5 @@
 import { readMinimumFile } from '../../../analysis/minimum/config-map.ts';
-import { findIneffectiveRequirements } from '../../../analysis/minimum/idle-demands.ts';
+import { findIneffectiveRequirements } from '../../../analysis/minimum/ineffective.ts';
 import type { Minimum } from '../../../analysis/minimum/minimum.ts';
 import { CAPI_CLUSTER_VERSIONS, CONFIG_MAPS } from '../../../api/kinds.ts';
 import { MINIMUM_CONFIG_MAP } from '../../../api/names.ts';

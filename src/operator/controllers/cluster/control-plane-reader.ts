@@ -23,7 +23,7 @@ import {
   statefulSetName,
 } from '../../plan/objects/nodes.ts';
 import { getDesiredHash } from '../../plan/rollout/fleet.ts';
-import { readRolloutRecord, getValuesHash } from '../../plan/rollout/record.ts';
+import { readRolloutRecord, getValuesHash } from '../../plan/state/record.ts';
 import type { ControlPlaneStatus, Observed } from '../../plan/types.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 

@@ -5,7 +5,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Logger } from '../../../framework/observability/logger.ts';
 import type { Metrics } from '../../../framework/observability/metrics.ts';
-import { assessCluster } from '../../plan/state/assess.ts';
+import { assessCluster } from '../../plan/assess.ts';
 import { planCluster } from '../../plan/cluster.ts';
 import { isObserver } from '../../plan/state/deployed-state.ts';
 import { isReadableKind } from '../../plan/state/control-plane.ts';

@@ -5,7 +5,7 @@ import { getConcurrencyLimit } from '../../plan/delivery/change-rules.ts';
 import type { Halt, StoredRevision } from '../../plan/objects/revision.ts';
 import { getDesiredHash, toFleetMember, type LastPlan } from '../../plan/rollout/fleet.ts';
 import { findGate, findGateGroup } from '../../plan/rollout/gate.ts';
-import { readRolloutRecord } from '../../plan/rollout/record.ts';
+import { readRolloutRecord } from '../../plan/state/record.ts';
 import { getStateByKind } from '../../plan/rollout/summary.ts';
 import type { Gate, Observed, OtherClusters, PlanSettings } from '../../plan/types.ts';
 import type { Clock, Timer } from '../../../framework/runtime/clock.ts';

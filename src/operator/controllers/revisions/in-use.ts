@@ -2,7 +2,7 @@ import { parseConfigMapName } from '../../../api/names.ts';
 import { VISIBILITY, determineVisibility } from '../../plan/state/control-plane.ts';
 import { isFinished } from '../../plan/objects/changes.ts';
 import type { StoredRevision } from '../../plan/objects/revision.ts';
-import { readRolloutRecord } from '../../plan/rollout/record.ts';
+import { readRolloutRecord } from '../../plan/state/record.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import { observe } from '../cluster/observe.ts';
 

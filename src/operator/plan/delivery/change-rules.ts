@@ -1,4 +1,4 @@
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import {
   isObservable,
   describeHealthProblem,
@@ -14,8 +14,8 @@ import { isInProgress, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER } from '../objects/revision.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import { formatChangeNowCommand, formatRollbackCommand } from '../rollout/commands.ts';
-import { isReplacing } from '../rollout/observation.ts';
-import { isBrokenBy } from '../rollout/record.ts';
+import { isReplacing } from '../rollout/signals.ts';
+import { isBrokenBy } from '../state/record.ts';
 import { suggestPolicyFix } from '../rollout/condition.ts';
 import { isSuspect } from '../rollout/summary.ts';
 import { findHashAtRisk } from '../state/recreated-release.ts';

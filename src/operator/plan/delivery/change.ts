@@ -1,4 +1,4 @@
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { formatChangeNowCommand, formatResumeCommand } from '../rollout/commands.ts';
 import { describeResumeRisk } from '../rollout/blocker.ts';

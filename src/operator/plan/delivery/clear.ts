@@ -1,6 +1,6 @@
 import { configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
-import { areKcmLeftovers, type Assessment } from '../state/assess.ts';
+import { areKcmLeftovers, type Assessment } from '../assess.ts';
 import { evaluateChangeRules } from './change-rules.ts';
 import { suggestResume } from './change.ts';
 import { appliesPolicyRef, isValuesWritePending } from '../state/deployed-state.ts';
@@ -11,7 +11,7 @@ import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { HelmRelease, PolicyRef } from '../objects/helm-release.ts';
 import { repairInPlace } from './repair.ts';
 import { withReleaseSnapshot, startRecord, continueRecord } from '../rollout/record-writes.ts';
-import { parseReleasedAt } from '../rollout/record.ts';
+import { parseReleasedAt } from '../state/record.ts';
 import { REMOVAL_IN_PROGRESS, describeRollout } from '../rollout/condition.ts';
 import type { Action, Plan, RecordWrite } from '../types.ts';
 

@@ -1,7 +1,7 @@
 import { FIELD_MANAGER, LABEL_MANAGED_BY, configMapName } from '../../../api/names.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import type { AcceptedPolicy } from '../../../policy/content.ts';
-import { areKcmLeftovers, type Assessment } from '../state/assess.ts';
+import { areKcmLeftovers, type Assessment } from '../assess.ts';
 import { evaluateChangeRules } from './change-rules.ts';
 import { isForced, suggestResume, type Change } from './change.ts';
 import { MAX_REWRITES } from '../defaults.ts';

@@ -1,4 +1,4 @@
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { formatMessage } from '../../../text/escape.ts';
 import { buildClusterCondition, planEventOnChange, joinSentences } from '../messages.ts';
 import { repairInPlace } from './repair.ts';

@@ -1,5 +1,5 @@
 import type { Reason } from '../../../api/reasons.ts';
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import {
   describeHealthProblem,
   isUpgrading,
@@ -11,7 +11,7 @@ import {
 import { joinSentences } from '../messages.ts';
 import { isFinished, isInProgress, NO_POLICY } from '../objects/changes.ts';
 import { formatRetryCommand } from '../rollout/commands.ts';
-import { isUntouched } from '../rollout/observation.ts';
+import { isUntouched } from '../rollout/signals.ts';
 import { describeNotConsumed } from '../rollout/condition.ts';
 import { describePendingNode, describeBlocker, describeUpgrade } from '../rollout/blocker.ts';
 import { isSuspect } from '../rollout/summary.ts';

@@ -1,5 +1,5 @@
 import { configMapName } from '../../../api/names.ts';
-import type { Assessment, Reverted } from '../state/assess.ts';
+import type { Assessment, Reverted } from '../assess.ts';
 import { MAX_REWRITES } from '../defaults.ts';
 import { hasOwnHash, holdsExactly } from '../state/deployed-state.ts';
 import { checkPolicyMounted } from '../state/control-plane.ts';
@@ -7,7 +7,7 @@ import { isFinished } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { HelmRelease } from '../objects/helm-release.ts';
 import { startRecord, continueRecord } from '../rollout/record-writes.ts';
-import { findAnnotatedRevision } from '../rollout/record.ts';
+import { findAnnotatedRevision } from '../state/record.ts';
 import { findLostRevision, isRunning } from '../state/recreated-release.ts';
 import type { Action, ConfigMapContent, ConfigMapWrite, PlannedEvent } from '../types.ts';
 

@@ -1,4 +1,4 @@
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { isForced } from './change.ts';
 import { MAX_REWRITES } from '../defaults.ts';
 import { appliesPolicyRef } from '../state/deployed-state.ts';
@@ -8,9 +8,9 @@ import { isFinished, isInProgress, NO_POLICY, type RolloutEntry } from '../objec
 import { findContent, writeConfigMap } from './repair.ts';
 import type { Action, Plan } from '../types.ts';
 import { getDesiredHash } from '../rollout/fleet.ts';
-import { isUntouched } from '../rollout/observation.ts';
+import { isUntouched } from '../rollout/signals.ts';
 import { withReleaseSnapshot } from '../rollout/record-writes.ts';
-import { hasFluxApplied, isRolledBack, type RolloutRecord } from '../rollout/record.ts';
+import { hasFluxApplied, isRolledBack, type RolloutRecord } from '../state/record.ts';
 import { releaseCanary } from '../rollout/halt-and-canary.ts';
 
 /**

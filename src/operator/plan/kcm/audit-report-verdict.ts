@@ -3,7 +3,7 @@ import { configMapName, isObjectName } from '../../../api/names.ts';
 import { REPORT_CONDITION, REPORT_REASONS, type ReportReason } from '../../../api/report-reasons.ts';
 import type { AcceptedPolicy } from '../../../policy/content.ts';
 import { formatMessage, quoted } from '../../../text/escape.ts';
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { describeMissingBackend, checkPolicyMounted, describeReadProblem } from '../state/control-plane.ts';
 import { describeInvalidReference, joinSentences } from '../messages.ts';
 import { formatErrors } from '../../../policy/problem.ts';

@@ -20,7 +20,7 @@ import {
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
 import { isObject, getList, getString, type JsonObject } from '../../../api/json.ts';
 import { formatVersion } from '../../../policy/kubernetes-version.ts';
-import { assessCluster, type Assessment } from '../state/assess.ts';
+import { assessCluster, type Assessment } from '../assess.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
 import { isObserver, findRemoteTarget } from '../state/deployed-state.ts';
 import type { ClusterAuditReport } from '../objects/audit-report.ts';

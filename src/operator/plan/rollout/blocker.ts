@@ -1,6 +1,6 @@
 import { isObjectName } from '../../../api/names.ts';
 import { formatTime } from '../../../text/format.ts';
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import {
   formatControlPlaneName,
   describeHealthProblem,
@@ -17,8 +17,8 @@ import { NO_POLICY } from '../objects/changes.ts';
 import { findHashAtRisk } from '../state/recreated-release.ts';
 import type { Observed } from '../types.ts';
 import { formatResumeCommand } from './commands.ts';
-import { isReplacing } from './observation.ts';
-import { hasFluxApplied, findAnnotatedRevision, getValuesHash } from './record.ts';
+import { isReplacing } from './signals.ts';
+import { hasFluxApplied, findAnnotatedRevision, getValuesHash } from '../state/record.ts';
 
 /** The sentences that say what a rollout waits for, and what a user can do about it. */
 

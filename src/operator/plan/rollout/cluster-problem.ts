@@ -8,7 +8,7 @@ import {
   checkPolicyMounted,
 } from '../state/control-plane.ts';
 import type { Observed } from '../types.ts';
-import { isRolledBack, type RolloutRecord } from './record.ts';
+import { isRolledBack, type RolloutRecord } from '../state/record.ts';
 
 /**
  * Decides whether an unhealthy control plane has a problem of its own, or may have been broken by the revision that is rolling out. A

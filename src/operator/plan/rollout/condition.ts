@@ -1,6 +1,6 @@
 import type { Reason } from '../../../api/reasons.ts';
 import { count } from '../../../text/format.ts';
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import {
   isObservable,
   formatControlPlaneName,
@@ -15,7 +15,7 @@ import {
 import { joinSentences } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { formatRetryCommand } from './commands.ts';
-import { hasFluxApplied } from './record.ts';
+import { hasFluxApplied } from '../state/record.ts';
 import { isSuspect } from './summary.ts';
 import {
   describeOutage,

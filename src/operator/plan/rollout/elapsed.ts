@@ -2,8 +2,8 @@ import { DEFAULT_SETTINGS } from '../defaults.ts';
 import { getReportedNodes } from '../state/control-plane.ts';
 import { countUpdated } from '../objects/nodes.ts';
 import type { Elapsed, Observed, PlanSettings } from '../types.ts';
-import { isReplacing, deriveSignals } from './observation.ts';
-import { readStoredEntries, readRolloutRecord } from './record.ts';
+import { isReplacing, deriveSignals } from './signals.ts';
+import { readStoredEntries, readRolloutRecord } from '../state/record.ts';
 
 /** The starts of the durations of one rollout, by a monotonic clock. Only the process that measures them keeps them. */
 export interface Timers {

@@ -18,7 +18,7 @@ import {
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { getPropagation } from '../status/policy-status.ts';
 import type { Observed } from '../types.ts';
-import { readRolloutRecord, getValuesHash, type RolloutRecord } from './record.ts';
+import { readRolloutRecord, getValuesHash, type RolloutRecord } from '../state/record.ts';
 
 /** An installed cluster, as far as it decides when the others may change (ADR 7). */
 export interface FleetMember {

@@ -1,4 +1,4 @@
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { isForced } from '../delivery/change.ts';
 import { isObservable, isInstalled, getReportedNodes } from '../state/control-plane.ts';
 import { isFinished } from '../objects/changes.ts';
@@ -7,7 +7,7 @@ import { isRunning } from '../state/recreated-release.ts';
 import type { Action, RevisionState } from '../types.ts';
 import { hasSuperseded } from './fleet.ts';
 import { usesCanary } from './gate.ts';
-import { isBrokenBy, findAnnotatedRevision, type RolloutRecord } from './record.ts';
+import { isBrokenBy, findAnnotatedRevision, type RolloutRecord } from '../state/record.ts';
 import { describeFailureCause, isUnrelatedRollback } from './condition.ts';
 
 /** The record has whole seconds. */

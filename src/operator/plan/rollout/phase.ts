@@ -10,8 +10,8 @@ import {
 import { getControlPlaneSize } from '../messages.ts';
 import { isFinished, isInProgress, type Phase, type RolloutEntry } from '../objects/changes.ts';
 import type { Observed, PlanSettings } from '../types.ts';
-import { getDownLimitMs, isReplacing, deriveSignals, type RolloutSignals } from './observation.ts';
-import { readRolloutRecord, getValuesHash, type RolloutRecord } from './record.ts';
+import { getDownLimitMs, isReplacing, deriveSignals, type RolloutSignals } from './signals.ts';
+import { readRolloutRecord, getValuesHash, type RolloutRecord } from '../state/record.ts';
 
 type Row = readonly [
   spec: RolloutSignals['spec'] | 'any',

@@ -1,4 +1,4 @@
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { isObservable, describeHealthProblem, isInstalled } from '../state/control-plane.ts';
 import { isFinished, type RolloutEntry } from '../objects/changes.ts';
 import { findHashAtRisk, isRunning } from '../state/recreated-release.ts';

@@ -1,7 +1,7 @@
 import { determineOwnership } from './deployed-state.ts';
 import { checkPolicyMounted } from './control-plane.ts';
 import { isFinished } from '../objects/changes.ts';
-import { readRolloutRecord } from '../rollout/record.ts';
+import { readRolloutRecord } from './record.ts';
 import type { Observed } from '../types.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { Condition, ConditionContent } from '../../../api/condition.ts';
 import { configMapName } from '../../../api/names.ts';
 import { evaluateReport } from '../kcm/audit-report-verdict.ts';
-import { assessCluster, type Assessment } from '../state/assess.ts';
+import { assessCluster, type Assessment } from '../assess.ts';
 import { planCluster } from '../cluster.ts';
 import { getAcceptedPolicy, isDelivered, determineOwnership, isObserver } from '../state/deployed-state.ts';
 import { isRecordWrite } from '../delivery/failure.ts';

@@ -1,9 +1,9 @@
 import type { Reason } from '../../../api/reasons.ts';
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { isFinished, type Phase, type RolloutEntry } from '../objects/changes.ts';
 import { checkPolicyMounted, VISIBILITY, determineVisibility } from '../state/control-plane.ts';
 import { findSoakEnd } from '../rollout/fleet.ts';
-import { readStoredEntries } from '../rollout/record.ts';
+import { readStoredEntries } from '../state/record.ts';
 import { findReportedCondition } from './reported-condition.ts';
 import { findRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './running-revision.ts';
 

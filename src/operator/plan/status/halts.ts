@@ -1,6 +1,6 @@
 import { OTHER_NAMESPACE, type StoredRevision } from '../objects/revision.ts';
 import { getDesiredHash } from '../rollout/fleet.ts';
-import { readRolloutRecord } from '../rollout/record.ts';
+import { readRolloutRecord } from '../state/record.ts';
 import { findHalt } from '../rollout/summary.ts';
 import type { Observed, RevisionState } from '../types.ts';
 

@@ -8,7 +8,7 @@ import type { ClusterAuditPolicy } from '../objects/audit-policy.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import { OTHER_NAMESPACE, HIDDEN_CLUSTER, type Halt } from '../objects/revision.ts';
 import { buildRolledOutCondition } from './rolled-out.ts';
-import { readRolloutRecord } from '../rollout/record.ts';
+import { readRolloutRecord } from '../state/record.ts';
 import type { Observed } from '../types.ts';
 
 /** How far one cluster has come with a policy, or with its removal. */

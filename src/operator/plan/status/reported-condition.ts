@@ -2,7 +2,7 @@ import { readConditions, type Condition } from '../../../api/condition.ts';
 import { getString } from '../../../api/json.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import { ROLLED_OUT } from '../../../api/rolled-out.ts';
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { getAcceptedPolicy } from '../state/deployed-state.ts';
 import type { Observed } from '../types.ts';
 

@@ -2,7 +2,7 @@ import type { ConditionContent } from '../../../api/condition.ts';
 import type { ReportReason } from '../../../api/report-reasons.ts';
 import { ROLLED_OUT, ROLLED_OUT_REASONS, type RolledOutReason } from '../../../api/rolled-out.ts';
 import { formatMessage } from '../../../text/escape.ts';
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { joinSentences } from '../messages.ts';
 import { NO_POLICY } from '../objects/changes.ts';
 import { describeRollout } from '../rollout/condition.ts';

@@ -1,5 +1,5 @@
 import type { RolledOutReason } from '../../../api/rolled-out.ts';
-import type { Assessment } from '../state/assess.ts';
+import type { Assessment } from '../assess.ts';
 import { isManaged } from '../state/control-plane.ts';
 import { findCurrentRolledOut } from './reported-condition.ts';
 

@@ -3,7 +3,7 @@ import { ERRORS } from '../../../support/provider/objects.ts';
 import { createRandom } from '../../../support/random.ts';
 import type { Fault, Kind, SimulatedCluster, Traits } from './rollout-model/cluster.ts';
 import { RolloutModel } from './rollout-model/model.ts';
-import { followAdvice } from './rollout-model/person.ts';
+import { followAdvice } from './rollout-model/user.ts';
 
 /** The five principles of docs/rollouts.md, one ordinary day at a time. */
 

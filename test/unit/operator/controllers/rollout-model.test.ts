@@ -1,5 +1,5 @@
 import { playHistory } from './rollout-model/history.ts';
-import { isException } from './rollout-model/promises.ts';
+import { isException } from './rollout-model/invariants.ts';
 import { sampleOrFull } from '../../../support/sample-size.ts';
 
 /** `npm run test:long -- --only rollout-model` plays many more, and can print one. */

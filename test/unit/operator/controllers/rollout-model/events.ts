@@ -1,7 +1,7 @@
 import { wake, type Pause } from '../../../../support/provider/model.ts';
 import { NONE, type Fault, type SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
-import type { Invariants } from './promises.ts';
+import type { Invariants } from './invariants.ts';
 
 /** One random history, as far as events change it. */
 export interface History {

@@ -4,8 +4,8 @@ import { KINDS, NONE, type Kind, type SimulatedCluster, type Traits } from './cl
 import { edit, EVENTS, repair, type History } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
 import { RolloutModel } from './model.ts';
-import { chooseCanary, followAdvice } from './person.ts';
-import { LIMIT, Invariants, type Violation, type Exception } from './promises.ts';
+import { chooseCanary, followAdvice } from './user.ts';
+import { LIMIT, Invariants, type Violation, type Exception } from './invariants.ts';
 
 const QUICK = { minutes: 0, waits: false };
 

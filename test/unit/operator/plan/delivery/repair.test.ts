@@ -1,4 +1,4 @@
-import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
+import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import { repairInPlace } from '../../../../../src/operator/plan/delivery/repair.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {

@@ -1,4 +1,4 @@
-import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
+import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import { readMachine } from '../../../../../src/operator/plan/objects/machine.ts';
 import { readRke2Nodes } from '../../../../../src/operator/plan/objects/nodes.ts';

@@ -1,4 +1,4 @@
-import { assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
+import { assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import {
   advanceTimers,
   measureElapsed,

@@ -1,4 +1,4 @@
-import { areKcmLeftovers, assessCluster } from '../../../../../src/operator/plan/state/assess.ts';
+import { areKcmLeftovers, assessCluster } from '../../../../../src/operator/plan/assess.ts';
 import { listConflictingManagers } from '../../../../../src/operator/plan/state/deployed-state.ts';
 import { formatManagers } from '../../../../../src/operator/plan/messages.ts';
 import { readHelmRelease } from '../../../../../src/operator/plan/objects/helm-release.ts';

@@ -2,9 +2,9 @@ import { evaluate } from '../../policy/evaluate.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { AUTHENTICATED } from '../request-space/accounts.ts';
 import { PolicyPair } from '../request-space/pair.ts';
-import { SECURITY_RELEVANT } from './losses.ts';
+import { SECURITY_RELEVANT } from './security-relevant.ts';
 import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
-import { UNAUTHENTICATED_REQUESTS } from './strangers.ts';
+import { UNAUTHENTICATED_REQUESTS } from './unauthenticated.ts';
 
 /**
  * Names the requests of an investigation that a correction hands to a rule at level None, because that rule begins to match or moves

@@ -5,7 +5,7 @@ import { capiClusters, crds } from '../../support/kinds.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import type { Api } from '../../support/api.ts';
 import { eventually } from '../../support/eventually.ts';
-import { CREATED, defineRows } from '../rows-of.ts';
+import { CREATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'CRDs are installed or deleted';

@@ -1,5 +1,5 @@
-import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from '../state/deployed-state.ts';
-import { isObservable, isInstalled, isManaged } from '../state/control-plane.ts';
+import { isValuesWritePending, findDeployedRef, hasOwnHash, isObserver } from './deployed-state.ts';
+import { isObservable, isInstalled, isManaged } from './control-plane.ts';
 import { isFinished, NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import type { Halt, StoredRevision } from '../objects/revision.ts';

@@ -13,7 +13,7 @@ import { getControlPlaneSize } from '../messages.ts';
 import { isFinished, NO_POLICY } from '../objects/changes.ts';
 import type { Observed, PlanSettings } from '../types.ts';
 import { hasUnrelatedProblem } from './cluster-problem.ts';
-import { hasFluxApplied, isRolledBack, type RolloutRecord } from './record.ts';
+import { hasFluxApplied, isRolledBack, type RolloutRecord } from '../state/record.ts';
 
 /** The facts that decide the phase of a rollout. None of them compares the timestamps of other programs. */
 export interface RolloutSignals {

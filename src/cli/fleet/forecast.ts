@@ -1,10 +1,10 @@
-import { assessCluster } from '../../operator/plan/state/assess.ts';
+import { assessCluster } from '../../operator/plan/assess.ts';
 import { evaluateReport } from '../../operator/plan/kcm/audit-report-verdict.ts';
 import { planCluster } from '../../operator/plan/cluster.ts';
 import { findDeployedRef, isObserver } from '../../operator/plan/state/deployed-state.ts';
 import { isManaged } from '../../operator/plan/state/control-plane.ts';
 import { getControlPlaneSize, describeQuorumRisk, joinSentences } from '../../operator/plan/messages.ts';
-import { classifyPlan, type Outlook } from '../../operator/plan/status/rollout-impact.ts';
+import { classifyPlan, type Outlook } from '../../operator/plan/status/plan-impact.ts';
 import type { Observed, OptionalPart, Plan, PlanSettings } from '../../operator/plan/types.ts';
 import { describeUnsupportedPolicy } from '../../operator/plan/state/version.ts';
 import { describeActions } from '../../operator/plan/status/cluster-state.ts';

@@ -1,4 +1,4 @@
-import type { AcceptedPolicy } from '../../../policy/content.ts';
+import type { AcceptedPolicy } from '../../policy/content.ts';
 import {
   getAcceptedPolicy,
   isValuesWritePending,
@@ -13,14 +13,14 @@ import {
   findRemoteTarget,
   type DeployedPolicyRef,
   type Ownership,
-} from './deployed-state.ts';
-import { describeQuorumRisk } from '../messages.ts';
-import type { Owner, Reverts } from '../objects/config-map.ts';
-import type { PolicyRefOwner } from '../objects/managed-fields.ts';
-import { evaluateRollout, type Rollout } from '../rollout/phase.ts';
-import { findLostRevision } from './recreated-release.ts';
-import type { Observed, PlanSettings } from '../types.ts';
-import { determineTargetVersion, type TargetVersion } from './version.ts';
+} from './state/deployed-state.ts';
+import { describeQuorumRisk } from './messages.ts';
+import type { Owner, Reverts } from './objects/config-map.ts';
+import type { PolicyRefOwner } from './objects/managed-fields.ts';
+import { evaluateRollout, type Rollout } from './rollout/phase.ts';
+import { findLostRevision } from './state/recreated-release.ts';
+import type { Observed, PlanSettings } from './types.ts';
+import { determineTargetVersion, type TargetVersion } from './state/version.ts';
 
 /** One cluster as it was observed, with every fact that follows from that: derived once, read by all steps of the plan. */
 export interface Assessment extends Observed {

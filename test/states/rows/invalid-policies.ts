@@ -1,4 +1,4 @@
-import { CREATED, UPDATED, defineRows } from '../rows-of.ts';
+import { CREATED, UPDATED, defineRows } from '../define-rows.ts';
 import { sha256Hex } from '../world.ts';
 import { controllerRevisions } from '../../support/kinds.ts';
 

@@ -1,4 +1,4 @@
-import { readRolloutRecord } from '../../../../../src/operator/plan/rollout/record.ts';
+import { readRolloutRecord } from '../../../../../src/operator/plan/state/record.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import { helmRelease, observed, without } from '../fixtures.ts';
 import {
@@ -21,7 +21,7 @@ import {
   formatMinute,
   type Parts,
   updated,
-} from './fixtures.ts';
+} from '../rollout/fixtures.ts';
 
 function listEntries(given: Observed): string[] {
   const record = readRolloutRecord(given);

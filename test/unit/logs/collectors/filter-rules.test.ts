@@ -1,4 +1,4 @@
-import { toFilterRules, type Condition } from '../../../../src/logs/collectors/tests.ts';
+import { toFilterRules, type Condition } from '../../../../src/logs/collectors/filter-rules.ts';
 import { compilePolicy, type RequestAttributes } from '../../../../src/policy/evaluate.ts';
 import { policyFromJson } from '../../../../tools/vectors/policy.ts';
 import { readLines } from '../../../../tools/vectors/read.ts';

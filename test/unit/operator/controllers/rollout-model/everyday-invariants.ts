@@ -1,6 +1,6 @@
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
-import type { Violation, Exception } from './promises.ts';
+import type { Violation, Exception } from './invariants.ts';
 
 type Report = (what: Violation | Exception, detail: string) => void;
 

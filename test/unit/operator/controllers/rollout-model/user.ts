@@ -1,7 +1,7 @@
 import { wake } from '../../../../support/provider/model.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { RolloutModel } from './model.ts';
-import type { Invariants } from './promises.ts';
+import type { Invariants } from './invariants.ts';
 
 /** Does what the condition of a cluster advises. Where the operator cannot see the nodes, the person looks at them. */
 export function followAdvice(model: RolloutModel, cluster: SimulatedCluster): void {

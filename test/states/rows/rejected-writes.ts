@@ -1,6 +1,6 @@
 import { deny, dropAuditValues } from '../../support/admission.ts';
 import { namespaces, roleBindings } from '../../support/kinds.ts';
-import { CREATED, defineRows } from '../rows-of.ts';
+import { CREATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
 const group = 'The API server refuses a write';

@@ -1,5 +1,5 @@
 import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
-import { classifyPlan } from '../../../../../src/operator/plan/status/rollout-impact.ts';
+import { classifyPlan } from '../../../../../src/operator/plan/status/plan-impact.ts';
 import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
   configMap,

@@ -1,6 +1,6 @@
 import { isUpToDate } from '../../../../support/provider/model.ts';
 import { NONE, type SimulatedCluster } from './cluster.ts';
-import { EverydayInvariants } from './everyday-promises.ts';
+import { EverydayInvariants } from './everyday-invariants.ts';
 import type { RolloutModel } from './model.ts';
 
 export const LIMIT = 2;
