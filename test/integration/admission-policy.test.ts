@@ -6,7 +6,7 @@ import { configMaps, controllerRevisions, helmReleases, roleBindings, roles } fr
 import { createToken } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 
-/** Tests which requests with the operator's own token the admission policy allows, and which it refuses. */
+/** Tests which requests the admission policy allows and denies for the operator's own token. */
 let s: Scenario;
 let thief: Api;
 beforeAll(async () => {
@@ -80,7 +80,7 @@ describe.each([
   });
 
   test.each([...others])(
-    'the operator may not delete %s of another writer, even with the label',
+    "the operator may not delete another writer's %s, even with the label",
     async (name) => {
       await s.api.create(collection(), manifest(name));
       await expectDenied(thief.delete(path(s.namespace, name)), 'may write only ConfigMaps named');
@@ -106,10 +106,10 @@ describe.each([
   });
 });
 
-describe('an update of a ConfigMap', () => {
+describe('updating a ConfigMap', () => {
   const path = (name: string) => configMaps(s.namespace, name);
 
-  test('the operator may not change a ConfigMap with another name', async () => {
+  test('the operator may not update a ConfigMap outside its naming scheme', async () => {
     await s.api.create(configMaps(s.namespace), configMap('settings'));
     await expectDenied(
       thief.mergePatch(path('settings'), { data: { policy: 'y' } }),
@@ -147,7 +147,7 @@ describe('a HelmRelease', () => {
 
   test.each<[string, object, string]>([
     ['a label', { metadata: { labels: { a: 'b' } } }, METADATA],
-    ['no annotations', { metadata: { annotations: { a: 'b' } } }, METADATA],
+    ['the annotations', { metadata: { annotations: { a: 'b' } } }, METADATA],
     ['a finalizer', { metadata: { finalizers: ['example.com/keep'] } }, METADATA],
     [
       'an owner',
@@ -157,21 +157,21 @@ describe('a HelmRelease', () => {
     ['suspend', { spec: { suspend: true } }, SPEC],
     ['the chart', { spec: { chartRef: { name: 'evil' } } }, SPEC],
     ['the interval', { spec: { interval: '1s' } }, SPEC],
-    ['a ServiceAccount to work as', { spec: { serviceAccountName: 'cluster-admin' } }, SPEC],
-    ['another cluster', { spec: { kubeConfig: { secretRef: { name: 'x' } } } }, SPEC],
+    ['the ServiceAccount', { spec: { serviceAccountName: 'cluster-admin' } }, SPEC],
+    ['the target cluster', { spec: { kubeConfig: { secretRef: { name: 'x' } } } }, SPEC],
     ['post-renderers', { spec: { postRenderers: [] } }, SPEC],
     ['valuesFrom', { spec: { valuesFrom: [{ kind: 'Secret', name: 'x' }] } }, SPEC],
     ['a value', { spec: { values: { replicas: 0 } } }, VALUES],
-    ['a new value', { spec: { values: { image: 'evil' } } }, VALUES],
-    ['a value less', { spec: { values: { replicas: null } } }, VALUES],
-    ['a value deep down', { spec: { values: { nested: { list: [1, { a: 'c' }] } } } }, VALUES],
-    ['no values at all', { spec: { values: null } }, VALUES],
+    ['the values by adding a key', { spec: { values: { image: 'evil' } } }, VALUES],
+    ['the values by removing a key', { spec: { values: { replicas: null } } }, VALUES],
+    ['a nested value', { spec: { values: { nested: { list: [1, { a: 'c' }] } } } }, VALUES],
+    ['the values to null', { spec: { values: null } }, VALUES],
     ['an audit value', { spec: { values: { audit: { logMaxAge: 0 } } } }, AUDIT],
-    ['a new audit value', { spec: { values: { audit: { enabled: false } } } }, AUDIT],
-    ['an audit value less', { spec: { values: { audit: { logMaxAge: null } } } }, AUDIT],
-    ['no audit values at all', { spec: { values: { audit: null } } }, AUDIT],
+    ['the audit values by adding a key', { spec: { values: { audit: { enabled: false } } } }, AUDIT],
+    ['the audit values by removing a key', { spec: { values: { audit: { logMaxAge: null } } } }, AUDIT],
+    ['the audit values to null', { spec: { values: { audit: null } } }, AUDIT],
     [
-      'the ConfigMap of another',
+      "the reference to another cluster's ConfigMap",
       { spec: { values: { audit: { policyRef: { name: 'd-audit-policy' } } } } },
       '"<name>-audit-policy"',
     ],
@@ -180,7 +180,7 @@ describe('a HelmRelease', () => {
       { spec: { values: { replicas: 0, audit: { policyRef: { hash: '00000000' } } } } },
       VALUES,
     ],
-  ])('a patch by the operator is refused: %s', async (_, patch, message) => {
+  ])('the operator is denied a patch that changes %s', async (_, patch, message) => {
     const before = await s.api.get(path());
     await expectDenied(thief.mergePatch(path(), patch), message);
     expect((await s.api.get(path())).metadata.resourceVersion).toBe(before.metadata.resourceVersion);
@@ -194,7 +194,7 @@ describe('a HelmRelease', () => {
       { fieldManager: 'audit-policy-operator' },
     );
 
-  test('the operator may set and remove the reference, even over missing, null or empty values', async () => {
+  test('the operator may set and remove the policy reference, even if values are missing, null or empty', async () => {
     await apply('c', { audit: { policyRef } });
     const empty: [string, object][] = [
       ['no-values', {}],
@@ -214,7 +214,7 @@ describe('a HelmRelease', () => {
     }
   });
 
-  test('the operator may clear the reference by an empty apply and by a JSON patch', async () => {
+  test('the operator may clear the policy reference with an empty apply or a JSON patch', async () => {
     await apply('c', { audit: { policyRef } });
     await apply('c', {});
     await s.api.mergePatch(path(), { spec: { values: { audit: { policyRef } } } });

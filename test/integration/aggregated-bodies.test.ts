@@ -11,7 +11,7 @@ import { dig } from '../support/json.ts';
 const GROUP = 'metrics.k8s.io';
 const PATH = `/apis/${GROUP}/v1beta1/nodes`;
 
-test('the audit log of kube-apiserver omits response bodies of aggregated API servers', async () => {
+test('the kube-apiserver audit log omits the response bodies of aggregated API servers', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'aggregated-'));
   const auditPolicyFile = join(folder, 'policy.yaml');
   await writeFile(

@@ -51,7 +51,7 @@ function formatLabels(labels: Record<string, string>): string {
   return `{${pairs.join()}}`;
 }
 
-/** Returns the series as Prometheus stores them: with the labels of the target, and once for each replica. */
+/** Returns the series as Prometheus stores them: with target labels, and once per replica. */
 function scrapeSeries(all: Series): object[] {
   return Object.entries({ ...HEALTHY, ...all }).flatMap(([series, values]) => {
     const own = [...series.matchAll(/\b(\w+)="([^"]*)"/g)].map(
@@ -64,7 +64,10 @@ function scrapeSeries(all: Series): object[] {
   });
 }
 
-/** Runs `promtool test rules`. Returns 'SUCCESS' if `expr` gives one series with 1 for each set of labels, else promtool's output. */
+/**
+ * Runs `promtool test rules`. Returns 'SUCCESS' if `expr` yields one series with value 1 for each label set, and promtool's output
+ * otherwise.
+ */
 async function runPromtool(
   { series, minutes }: Pick<AlertCase, 'series' | 'minutes'>,
   expr: string,
@@ -89,14 +92,14 @@ const FIRING = `count by (alertname, ${NAMING_LABELS.join()}) (ALERTS{alertstate
 const buildFiringQuery = (minutes: number): string =>
   `count_over_time(ALERTS{alertstate="firing"}[${minutes}m])`;
 
-test('every alert has a firing case and a near miss', () => {
+test('every alert has a case that fires and a near miss that does not', () => {
   const tested = Object.entries(ALERT_CASES)
     .filter(([, { fires, isSilent }]) => fires.length > 0 && isSilent.length > 0)
     .map(([alert]) => alert);
   expect(rules.map(({ alert }) => alert).sort()).toEqual(tested.sort());
 });
 
-test('annotations use only labels that their alert has', () => {
+test('alert annotations use only labels that the alert has', () => {
   for (const { alert, annotations } of rules) {
     const used = [...JSON.stringify(annotations).matchAll(/\$labels\.(\w+)/g)].map(([, name]) => name);
     for (const { labels = {} } of ALERT_CASES[alert]?.fires ?? [])
@@ -109,30 +112,30 @@ describe.each(Object.entries(ALERT_CASES))('%s', (alertname, { fires, isSilent }
     expect(await runPromtool(each, FIRING, [{ alertname, ...each.labels }])).toBe('SUCCESS');
   });
 
-  test.each(isSilent)('is silent when $when', async (each) => {
+  test.each(isSilent)('does not fire when $when', async (each) => {
     expect(await runPromtool(each, buildFiringQuery(each.minutes - (each.silentFrom ?? 0)), [])).toBe(
       'SUCCESS',
     );
   });
 });
 
-describe('the states of clusters', () => {
+describe('cluster states', () => {
   const alerted = Object.entries(ALERTED_STATES).flatMap(([alertname, { minutes, states }]) =>
     states.map((state) => ({ state, alertname, minutes })),
   );
 
-  test('every state either raises an alert or is listed as needing none', () => {
+  test('every cluster state either raises an alert or is listed as not needing one', () => {
     const listed = [...alerted.map(({ state }) => state), ...Object.keys(SILENT_STATES)];
     expect(listed.sort()).toEqual(CLUSTER_STATES.toSorted());
   });
 
-  test.each(alerted)('$state raises $alertname', async ({ state, alertname, minutes }) => {
+  test.each(alerted)('state $state raises $alertname', async ({ state, alertname, minutes }) => {
     const series = { [clusters(state)]: '1x200' };
     const firing = 'count by (alertname) (ALERTS{alertstate="firing"})';
     expect(await runPromtool({ series, minutes }, firing, [{ alertname }], '5m')).toBe('SUCCESS');
   });
 
-  test('the other states, and states without clusters, raise no alert in three hours', async () => {
+  test('non-alerting states and states with no clusters raise no alert within three hours', async () => {
     const series = Object.fromEntries(
       CLUSTER_STATES.map((state) => [clusters(state), state in SILENT_STATES ? '1x200' : '0x200']),
     );

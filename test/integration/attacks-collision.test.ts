@@ -4,8 +4,8 @@ import { auditPolicies, configMaps, controllerRevisions } from '../support/kinds
 import { Scenario } from '../support/scenario.ts';
 
 /**
- * Two policies with the same `policyRef.hash`, because the sha256 digests of their rendered bytes begin with the same 32 bits. Counting
- * users up until two digests met took some ten thousand tries.
+ * Two policies with the same `policyRef.hash`, because the SHA-256 digests of their rendered bytes share the first 32 bits. Finding the
+ * collision by incrementing a user name took about ten thousand attempts.
  */
 const FIRST = [{ level: 'Metadata', users: ['u17870'] }];
 const SECOND = [{ level: 'Metadata', users: ['u43490'] }];
@@ -34,7 +34,7 @@ test('the two test policies have the same short hash', () => {
   expect(renderRules(SECOND)).toMatchObject({ hash: HASH, sha256: SHA256.second });
 });
 
-test('a second policy with the same short hash is refused, and the condition names both digests', async () => {
+test('a second policy with the same short hash is rejected, and the condition shows both digests', async () => {
   expect(await s.hash('victim')).toBe(HASH);
   await s.fleet.createRelease('late');
   await s.fleet.createDeployment('late', { auditPolicy: 'second' });
@@ -46,7 +46,7 @@ test('a second policy with the same short hash is refused, and the condition nam
   expect(await listRevisions()).toEqual([`audit-policy-${SHA256.first}`]);
 });
 
-test('a reference changed to the colliding policy leaves the ConfigMap unchanged', async () => {
+test('switching the reference to the colliding policy leaves the ConfigMap unchanged', async () => {
   const before = await s.configMap('victim');
   await s.fleet.setReference('victim', 'second');
   await s.waitFor('victim', 'False', 'HashCollision', `Hash ${HASH} stays deployed.`);
@@ -56,23 +56,28 @@ test('a reference changed to the colliding policy leaves the ConfigMap unchanged
 });
 
 test.each([
-  ['while that is refused', () => Promise.resolve()],
-  ['while the first is wanted', () => s.fleet.setReference('victim', 'first')],
+  ['while the colliding policy is rejected', () => Promise.resolve()],
+  ['while the first policy is desired', () => s.fleet.setReference('victim', 'first')],
   [
-    'when the first is gone and only its kept copy tells',
+    'when only its stored revision remains',
     async () => {
       await s.api.delete(auditPolicies(s.namespace, 'first'));
       await s.waitFor('victim', 'False', 'PolicyNotFound');
     },
   ],
-])('a ConfigMap overwritten with the colliding policy gets the first policy back, %s', async (_, arrange) => {
-  await arrange();
-  await s.settledWrites();
-  await s.api.mergePatch(configMaps(s.namespace, 'victim-audit-policy'), {
-    metadata: { annotations: { 'auditpolicy.dev/sha256': SHA256.second } },
-    data: { policy: renderRules(SECOND)?.yaml },
-  });
-  await eventually(async () => expect(await readContent('victim')).toContain('u17870'));
-  expect((await s.configMap('victim'))?.metadata.annotations?.['auditpolicy.dev/sha256']).toBe(SHA256.first);
-  expect(await s.hash('victim')).toBe(HASH);
-});
+])(
+  'a ConfigMap overwritten with the colliding policy is restored to the first policy %s',
+  async (_, arrange) => {
+    await arrange();
+    await s.settledWrites();
+    await s.api.mergePatch(configMaps(s.namespace, 'victim-audit-policy'), {
+      metadata: { annotations: { 'auditpolicy.dev/sha256': SHA256.second } },
+      data: { policy: renderRules(SECOND)?.yaml },
+    });
+    await eventually(async () => expect(await readContent('victim')).toContain('u17870'));
+    expect((await s.configMap('victim'))?.metadata.annotations?.['auditpolicy.dev/sha256']).toBe(
+      SHA256.first,
+    );
+    expect(await s.hash('victim')).toBe(HASH);
+  },
+);

@@ -5,7 +5,7 @@ import { auditPolicies, configMaps } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
 import { createTenantApi } from '../support/tenant.ts';
 
-/** A tenant who may write ConfigMaps in the namespace of the clusters attacks the ConfigMap with the audit policy. */
+/** A tenant who may write ConfigMaps in the clusters' namespace attacks the ConfigMap that holds the audit policy. */
 let s: Scenario;
 let tenant: Api;
 beforeAll(async () => {
@@ -70,7 +70,7 @@ async function expectRepaired(
   return whole;
 }
 
-describe('a foreign ConfigMap has the name that the operator needs', () => {
+describe('a foreign ConfigMap occupies the name that the operator needs', () => {
   const foreign = { policy: 'theirs', other: 'too' };
 
   async function createForeignConfigMap(cluster: string): Promise<KubeObject> {
@@ -88,7 +88,7 @@ describe('a foreign ConfigMap has the name that the operator needs', () => {
     expect(after?.metadata).toEqual(before.metadata);
   }
 
-  test('before the first delivery: NameConflict, and the operator never changes the foreign ConfigMap', async () => {
+  test('reports NameConflict before the first delivery, and never modifies the foreign ConfigMap', async () => {
     const before = await createForeignConfigMap('first');
     await s.fleet.createRelease('first');
     await s.fleet.createDeployment('first', { auditPolicy: 'metadata' });
@@ -102,7 +102,7 @@ describe('a foreign ConfigMap has the name that the operator needs', () => {
     await expectUntouched('first', before);
   });
 
-  test('after the removal of our ConfigMap: NameConflict, and the foreign ConfigMap stays unchanged', async () => {
+  test('reports NameConflict after the managed ConfigMap is removed, and leaves the foreign ConfigMap unchanged', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await s.deliver('later', 'metadata');
     await s.fleet.setReference('later', null);
@@ -118,37 +118,37 @@ describe('a foreign ConfigMap has the name that the operator needs', () => {
   });
 });
 
-describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
+describe('the operator repairs its ConfigMap after a tenant edits it', () => {
   beforeAll(() => s.deliver('edited', 'metadata'));
 
   test.each<[string, object]>([
-    ['the content', { data: { policy: BLIND } }],
-    ['the content by one byte', { data: { policy: `${METADATA} ` } }],
-    ['no content', { data: null }],
-    ['another key', { data: { 'policy-da099788.yaml': BLIND } }],
-    ['binary data', { binaryData: { extra: 'AAAA' } }],
-    ['the content as binary data', { data: null, binaryData: { policy: 'AAAA' } }],
-    ['the label', { metadata: { labels: { 'app.kubernetes.io/managed-by': null } } }],
-    ['another label', { metadata: { labels: { 'app.kubernetes.io/managed-by': 'Helm' } } }],
-    ['the annotations', { metadata: { annotations: null } }],
-    ['the digest', { metadata: { annotations: { 'auditpolicy.dev/sha256': '0'.repeat(64) } } }],
-    ['no owner', { metadata: { ownerReferences: null } }],
+    ['changed content', { data: { policy: BLIND } }],
+    ['content that differs by one byte', { data: { policy: `${METADATA} ` } }],
+    ['removed content', { data: null }],
+    ['an added key', { data: { 'policy-da099788.yaml': BLIND } }],
+    ['added binary data', { binaryData: { extra: 'AAAA' } }],
+    ['content that was moved to binaryData', { data: null, binaryData: { policy: 'AAAA' } }],
+    ['a removed label', { metadata: { labels: { 'app.kubernetes.io/managed-by': null } } }],
+    ['a changed label', { metadata: { labels: { 'app.kubernetes.io/managed-by': 'Helm' } } }],
+    ['removed annotations', { metadata: { annotations: null } }],
+    ['a changed digest', { metadata: { annotations: { 'auditpolicy.dev/sha256': '0'.repeat(64) } } }],
+    ['a removed owner reference', { metadata: { ownerReferences: null } }],
     [
-      'all at once',
+      'changed content with all metadata removed',
       { metadata: { labels: null, annotations: null, ownerReferences: null }, data: { policy: BLIND } },
     ],
-    ['the content, for good', { data: { policy: BLIND }, immutable: true }],
-  ])('%s', async (what, patch) => {
+    ['changed content that was made immutable', { data: { policy: BLIND }, immutable: true }],
+  ])('repairs %s', async (what, patch) => {
     await expectRepaired('edited', what, () => tenant.mergePatch(path('edited'), patch));
   });
 
   test.each<[string, object]>([
     ['another name', { name: 'nobody' }],
-    ['another uid', { uid: '00000000-0000-0000-0000-000000000000' }],
-    ['another version', { apiVersion: 'helm.toolkit.fluxcd.io/v9' }],
-    ['the controller', { controller: true }],
-    ['a block on its deletion', { blockOwnerDeletion: true }],
-  ])('the owner, with %s', async (what, change) => {
+    ['another UID', { uid: '00000000-0000-0000-0000-000000000000' }],
+    ['another API version', { apiVersion: 'helm.toolkit.fluxcd.io/v9' }],
+    ['controller set', { controller: true }],
+    ['blockOwnerDeletion set', { blockOwnerDeletion: true }],
+  ])('repairs an owner reference with %s', async (what, change) => {
     const [owner] = (await expectIntact('edited')).metadata.ownerReferences ?? [];
     const ownerReferences = [{ ...owner, ...change }];
     await expectRepaired('edited', what, () =>
@@ -156,7 +156,7 @@ describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
     );
   });
 
-  test('immutable content with a finalizer', async () => {
+  test('repairs a ConfigMap that was made immutable and given a finalizer', async () => {
     await expectRepaired('edited', 'immutable with a finalizer', () =>
       tenant.mergePatch(path('edited'), {
         metadata: { finalizers: ['example.com/keep'] },
@@ -166,7 +166,7 @@ describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
     );
   });
 
-  test('immutable content without any label or annotation of the operator', async () => {
+  test("repairs an immutable ConfigMap that has lost the operator's label and annotations", async () => {
     await expectRepaired('edited', 'immutable without a mark', () =>
       tenant.mergePatch(path('edited'), {
         metadata: {
@@ -181,7 +181,7 @@ describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
     );
   });
 
-  test('annotations so large that those of the operator do not fit', async () => {
+  test("repairs a ConfigMap whose annotations leave no room for the operator's annotations", async () => {
     const full = { filler: 'x'.repeat(256 * 1024 - 'filler'.length) };
     await expectRepaired('edited', 'full annotations', () =>
       tenant.mergePatch(path('edited'), {
@@ -200,7 +200,7 @@ describe('a tenant edits our ConfigMap, and the operator repairs it', () => {
   });
 });
 
-describe('a tampered ConfigMap is restored while no new policy can be deployed', () => {
+describe('a tampered ConfigMap is restored even when no new policy can be deployed', () => {
   async function deliverOwnPolicy(cluster: string): Promise<void> {
     await s.fleet.createPolicy(cluster, METADATA_RULES);
     await s.deliver(cluster, cluster);
@@ -208,21 +208,21 @@ describe('a tampered ConfigMap is restored while no new policy can be deployed',
   const tamperWithPolicy = (cluster: string) =>
     expectRepaired(cluster, cluster, () => tenant.mergePatch(path(cluster), { data: { policy: BLIND } }));
 
-  test('the policy is refused', async () => {
+  test('restores the ConfigMap while the policy is invalid', async () => {
     await deliverOwnPolicy('refused');
     await s.fleet.editPolicy('refused', [{ level: 'Nothing' }]);
     await s.waitFor('refused', 'False', 'PolicyRefused');
     await tamperWithPolicy('refused');
   });
 
-  test('the policy is deleted', async () => {
+  test('restores the ConfigMap after the policy is deleted', async () => {
     await deliverOwnPolicy('orphaned');
     await s.api.delete(auditPolicies(s.namespace, 'orphaned'));
     await s.waitFor('orphaned', 'False', 'PolicyNotFound');
     await tamperWithPolicy('orphaned');
   });
 
-  test('a change waits: the deployed policy is restored, not the desired policy', async () => {
+  test('restores the deployed policy, not the desired policy, while a change is waiting', async () => {
     await deliverOwnPolicy('waiting');
     await s.suspend('waiting');
     await s.fleet.editPolicy('waiting', REQUEST_RULES);
@@ -230,7 +230,7 @@ describe('a tampered ConfigMap is restored while no new policy can be deployed',
     await tamperWithPolicy('waiting');
   });
 
-  test('a cleared reference waits for a suspended HelmRelease', async () => {
+  test('restores the ConfigMap while a suspended HelmRelease delays clearing the reference', async () => {
     await deliverOwnPolicy('leaving');
     await s.suspend('leaving');
     await s.fleet.setReference('leaving', null);
@@ -239,7 +239,7 @@ describe('a tampered ConfigMap is restored while no new policy can be deployed',
   });
 });
 
-describe('a tenant deletes our ConfigMap and makes another', () => {
+describe('a tenant deletes the managed ConfigMap and creates a replacement', () => {
   async function replace(cluster: string, metadata: object = {}): Promise<KubeObject> {
     await tenant.delete(path(cluster));
     return await tenant.create(configMaps(s.namespace), {
@@ -252,10 +252,10 @@ describe('a tenant deletes our ConfigMap and makes another', () => {
   const expectWarning = (cluster: string) =>
     eventually(async () => expect(await s.events(cluster)).toContain('Warning AuditPolicyConfigMapRepaired'));
 
-  test('the ConfigMap is repaired, with a Warning Event', async () => {
+  test('the replacement ConfigMap is repaired, and a Warning Event is emitted', async () => {
     await s.deliver('swapped', 'metadata');
     const before = await expectIntact('swapped');
-    // Either the tenant or the operator creates the ConfigMap again, whichever is faster.
+    // Either the tenant or the operator recreates the ConfigMap, whichever is faster.
     const after = await expectRepaired('swapped', 'deleted and made anew', () =>
       replace('swapped').catch(() => undefined),
     );
@@ -263,7 +263,7 @@ describe('a tenant deletes our ConfigMap and makes another', () => {
     await expectWarning('swapped');
   });
 
-  test('a new ConfigMap with copies of all our metadata is repaired, too', async () => {
+  test("a replacement ConfigMap that copies all of the operator's metadata is also repaired", async () => {
     await s.deliver('copied', 'metadata');
     const { labels, annotations, ownerReferences } = (await expectIntact('copied')).metadata;
     await expectRepaired('copied', 'made anew with our marks', () =>
@@ -273,24 +273,21 @@ describe('a tenant deletes our ConfigMap and makes another', () => {
   });
 
   test.each([
-    ['without marks', false],
-    ['with all our metadata', true],
-  ])(
-    'a ConfigMap replaced while the operator is down is repaired at the next start, %s',
-    async (_, isMarked) => {
-      const name = isMarked ? 'down-marked' : 'down-bare';
-      await s.deliver(name, 'metadata');
-      const { labels, annotations, ownerReferences } = (await expectIntact(name)).metadata;
-      await s.operator.stop();
-      const planted = await replace(name, isMarked ? { labels, annotations, ownerReferences } : {});
-      await s.restartOperator();
-      const whole = await expectRepaired(name, `${name}, from start`, () => Promise.resolve());
-      expect(whole.metadata.uid).toBe(planted.metadata.uid);
-      await expectWarning(name);
-    },
-  );
+    ["without the operator's metadata", false],
+    ["with a copy of the operator's metadata", true],
+  ])('a ConfigMap replaced while the operator is down is repaired on restart, %s', async (_, isMarked) => {
+    const name = isMarked ? 'down-marked' : 'down-bare';
+    await s.deliver(name, 'metadata');
+    const { labels, annotations, ownerReferences } = (await expectIntact(name)).metadata;
+    await s.operator.stop();
+    const planted = await replace(name, isMarked ? { labels, annotations, ownerReferences } : {});
+    await s.restartOperator();
+    const whole = await expectRepaired(name, `${name}, from start`, () => Promise.resolve());
+    expect(whole.metadata.uid).toBe(planted.metadata.uid);
+    await expectWarning(name);
+  });
 
-  test('a later edit of the policy reaches the repaired ConfigMap', async () => {
+  test('a later policy edit reaches the repaired ConfigMap', async () => {
     await s.fleet.createPolicy('goes-on', METADATA_RULES);
     await s.deliver('goes-on', 'goes-on');
     await expectRepaired('goes-on', 'before an edit', () => replace('goes-on').catch(() => undefined));

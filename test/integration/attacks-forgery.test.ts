@@ -6,8 +6,8 @@ import { Scenario } from '../support/scenario.ts';
 import { createTenantApi } from '../support/tenant.ts';
 
 /**
- * A tenant may write ConfigMaps and read everything that the operator's metadata is made of. With forged metadata, the tenant tries to make the
- * operator take over, overwrite or delete ConfigMaps, or stop a delivery.
+ * A tenant may write ConfigMaps and read everything that the operator's metadata is derived from. By forging that metadata, the tenant
+ * tries to make the operator adopt, overwrite or delete ConfigMaps, or to block a delivery.
  */
 let s: Scenario;
 let tenant: Api;
@@ -26,7 +26,7 @@ const METADATA_SHA256 = /^da099788[0-9a-f]{56}$/;
 const THEIRS = { policy: 'theirs', other: 'too' };
 const LABELS = { 'app.kubernetes.io/managed-by': 'audit-policy-operator' };
 
-/** Returns every mark that the operator leaves, as a tenant can copy it. */
+/** Returns all the metadata that the operator sets, as a tenant could copy it. */
 async function buildForgedMetadata(cluster: string, sha256 = '0'.repeat(64)) {
   const deployment = await s.fleet.deployment(cluster);
   const release = await s.fleet.release(cluster);
@@ -73,7 +73,7 @@ async function expectUntouched(before: KubeObject): Promise<void> {
   expect(after?.data).toEqual(before.data);
 }
 
-/** Checks that a foreign ConfigMap stays unchanged while its cluster references a policy, gets a NameConflict, and references no policy again. */
+/** Checks that a foreign ConfigMap stays unchanged while its cluster references a policy, gets a NameConflict, and clears the reference. */
 async function expectConflict(cluster: string, before: KubeObject): Promise<void> {
   await s.fleet.setReference(cluster, 'metadata');
   await s.waitFor(cluster, 'False', 'NameConflict', `"${cluster}-audit-policy"`);
@@ -84,31 +84,31 @@ async function expectConflict(cluster: string, before: KubeObject): Promise<void
   await expectUntouched(before);
 }
 
-describe('forged metadata on a foreign ConfigMap, which the operator leaves unchanged', () => {
-  test('the label of the operator', async () => {
+describe('the operator does not touch a foreign ConfigMap with forged metadata', () => {
+  test("a foreign ConfigMap with the operator's label is left unchanged", async () => {
     await prepare('label');
     await expectConflict('label', await forgeConfigMap('label-audit-policy', { labels: LABELS }));
   });
 
-  test("KCM's label", async () => {
+  test("a foreign ConfigMap with KCM's label is left unchanged", async () => {
     await prepare('kcm');
     const labels = { 'k0rdent.mirantis.com/managed': 'true' };
     await expectConflict('kcm', await forgeConfigMap('kcm-audit-policy', { labels }));
   });
 
-  test('label, digest and owner, with the uid of another ClusterDeployment', async () => {
+  test("a ConfigMap with a forged label, digest and owner but another ClusterDeployment's UID is left unchanged", async () => {
     await prepare('uid');
     const { annotations, ...marks } = await buildForgedMetadata('uid');
     const other = { ...annotations, 'auditpolicy.dev/cluster-deployment-uid': 'another' };
     await expectConflict('uid', await forgeConfigMap('uid-audit-policy', { ...marks, annotations: other }));
   });
 
-  test('all metadata with the right uid: the ConfigMap is not overwritten', async () => {
+  test('a ConfigMap with fully forged metadata and the correct UID is not overwritten', async () => {
     await prepare('all');
     await expectConflict('all', await forgeConfigMap('all-audit-policy', await buildForgedMetadata('all')));
   });
 
-  test('all metadata and the digest of a kept policy: the ConfigMap is not overwritten', async () => {
+  test('a ConfigMap with fully forged metadata and the digest of a stored revision is not overwritten', async () => {
     await s.deliver('kept', 'metadata');
     const annotations = (await s.configMap('kept'))?.metadata.annotations;
     await prepare('digest');
@@ -116,7 +116,7 @@ describe('forged metadata on a foreign ConfigMap, which the operator leaves unch
     await expectConflict('digest', await forgeConfigMap('digest-audit-policy', marks));
   });
 
-  test('all metadata and an expired retention: the ConfigMap is not deleted', async () => {
+  test('a ConfigMap with fully forged metadata and an expired retention period is not deleted', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await prepare('due');
     const marks = await buildForgedMetadata('due');
@@ -125,7 +125,7 @@ describe('forged metadata on a foreign ConfigMap, which the operator leaves unch
     await s.restartOperator();
   });
 
-  test('all metadata on a ConfigMap that belongs to no cluster', async () => {
+  test('a ConfigMap with fully forged metadata that belongs to no cluster is left unchanged', async () => {
     await prepare('some');
     const marks = await buildForgedMetadata('some');
     const found = [
@@ -135,7 +135,7 @@ describe('forged metadata on a foreign ConfigMap, which the operator leaves unch
     for (const each of found) await expectUntouched(each);
   });
 
-  test('the forged ConfigMaps stay unchanged after a restart of the operator', async () => {
+  test('the forged ConfigMaps stay unchanged after an operator restart', async () => {
     const names = ['label', 'kcm', 'uid', 'all', 'due', 'nobody'].map((name) => `${name}-audit-policy`);
     const before = await Promise.all(names.map((name) => s.api.get(configMaps(s.namespace, name))));
     await s.restartOperator();
@@ -143,8 +143,8 @@ describe('forged metadata on a foreign ConfigMap, which the operator leaves unch
   });
 });
 
-describe('forged metadata on a ConfigMap with the right policy gives the tenant no advantage', () => {
-  test('a ConfigMap with the desired policy is adopted, and its foreign owner stays', async () => {
+describe('a tenant gains nothing by forging metadata on a ConfigMap with the correct policy', () => {
+  test('a ConfigMap with the desired policy is adopted, and keeps its foreign owner', async () => {
     await s.deliver('model', 'metadata');
     await prepare('adopted');
     const theirs = { apiVersion: 'v1', kind: 'ConfigMap', name: 'theirs', uid: 'theirs' };
@@ -165,7 +165,7 @@ describe('forged metadata on a ConfigMap with the right policy gives the tenant 
     expect(await s.hash('adopted')).toBe(METADATA_HASH);
   });
 
-  test('a forged release date in the future does not keep a cleared ConfigMap forever', async () => {
+  test('a forged future release time does not keep a cleared ConfigMap forever', async () => {
     await s.restartOperator({ settings: { configMapRetentionMs: 1 } });
     await s.deliver('ahead', 'metadata');
     await s.pauseFlux();
@@ -179,7 +179,7 @@ describe('forged metadata on a ConfigMap with the right policy gives the tenant 
   });
 });
 
-test('a forged count of reverts stops a waiting first delivery, and the condition reports it', async () => {
+test('a forged revert count blocks a pending first delivery, and the condition reports it', async () => {
   await s.deliver('pattern', 'metadata');
   const made = await s.configMap('pattern');
   await prepare('counted');
@@ -195,7 +195,7 @@ test('a forged count of reverts stops a waiting first delivery, and the conditio
   await s.waitFor('counted', 'False', 'Reverted', 'auditpolicy.dev/reverted');
   await s.waitForEvents('counted', ['Warning AuditPolicyConfigMapError']);
   expect(await s.hash('counted')).toBeUndefined();
-  // The message of the condition says to remove this annotation.
+  // The condition message tells the user to remove this annotation.
   await s.api.mergePatch(configMaps(s.namespace, 'counted-audit-policy'), {
     metadata: { annotations: { 'auditpolicy.dev/reverted': null } },
   });

@@ -13,7 +13,7 @@ const METADATA_HASH = 'da099788';
 const REQUEST_HASH = '61d03756';
 const THEIRS = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\n';
 
-/** Attacks that a tenant can still do, from SECURITY.md, and the admission policy that prevents them. */
+/** Attacks that SECURITY.md lists as still possible for a tenant, and the admission policy that prevents them. */
 let s: Scenario;
 let tenant: Api;
 beforeAll(async () => {
@@ -28,7 +28,7 @@ afterAll(async () => {
 
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
 
-test('a tenant can release a held edit by changing an annotation of the ConfigMap', async () => {
+test('a tenant can release a held edit by changing a ConfigMap annotation', async () => {
   await s.fleet.createPolicy('held', METADATA_RULES);
   await s.deliver('held', 'held');
   await s.api.mergePatch(auditPolicies(s.namespace, 'held'), {
@@ -43,7 +43,7 @@ test('a tenant can release a held edit by changing an annotation of the ConfigMa
   await s.waitForContent('held', 'level: Request\n');
 });
 
-test('a taken-over ConfigMap that loses our label and annotations is treated as foreign: NameConflict', async () => {
+test("an adopted ConfigMap that loses the operator's label and annotations is reported as a NameConflict", async () => {
   await s.deliver('model', 'metadata');
   const data = (await s.configMap('model'))?.data ?? {};
   const policyRef = { name: 'taken-audit-policy', key: 'policy', hash: METADATA_HASH };
@@ -68,7 +68,7 @@ test('a taken-over ConfigMap that loses our label and annotations is treated as 
   expect((await s.configMap('taken'))?.data).toEqual({ policy: THEIRS });
 });
 
-test('with config/hardening the tenant cannot write our ConfigMaps, and the operator still can', async () => {
+test('config/hardening lets the operator write its ConfigMaps, but denies the tenant', async () => {
   await s.deliver('guarded', 'metadata');
   const [policy, binding] = await readDocuments(join(REPO_ROOT, 'config/hardening/configmap-guard.yaml'));
   const name = `guard-${s.namespace}`;

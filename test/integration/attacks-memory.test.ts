@@ -15,8 +15,8 @@ import { buildProgram, OperatorProcess, type BuiltProgram } from '../support/ope
 
 const OBJECTS = 15;
 /**
- * Heap size that is enough for the operator, but less than the 54 MB that the test writes. Under the chart's memory limit it is 384 MiB,
- * for 300 objects.
+ * A heap size that is enough for the operator, but less than the 54 MB that the test writes. Under the chart's memory limit the heap is 384
+ * MiB, which corresponds to 300 objects.
  */
 const HEAP_MIB = 40;
 
@@ -49,7 +49,7 @@ function createLargeObject(name: string): Promise<unknown> {
   ]);
 }
 
-test('the operator starts with a small heap, although each object has a megabyte', async () => {
+test('the operator starts with a small heap even if every object is a megabyte in size', async () => {
   const operator = new OperatorProcess(program, sharedOperatorKubeconfig(), namespace, [], {
     NODE_OPTIONS: `--max-old-space-size=${HEAP_MIB}`,
   });
@@ -61,7 +61,7 @@ test('the operator starts with a small heap, although each object has a megabyte
   }
 });
 
-test('a list that is too large is requested again in smaller pages', async () => {
+test('an oversized list is requested again in smaller pages', async () => {
   const connected = createTestClient(sharedKubeconfig());
   const listWatcher = connected.client.listWatcher(HELM_RELEASES, { namespace });
   const { reflector, store } = startReflector({ listWatcher: withoutWatchList(listWatcher) });

@@ -13,7 +13,7 @@ import {
 import { createNamespace } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 
-/** Names and references that try to reach more than one object in one namespace. */
+/** Names and references that try to reach beyond one object in one namespace. */
 let s: Scenario;
 let other: string;
 beforeAll(async () => {
@@ -31,9 +31,7 @@ const METADATA_HASH = 'da099788';
 const REQUEST_HASH = '61d03756';
 const NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
-/**
- * Checks every path that the operator has requested. It must be a collection, or an object or status with a proper name in our namespace.
- */
+/** Checks that every path that the operator requested is a collection, or a validly named object or status in the test's namespace. */
 function expectOwnPaths(): void {
   const paths = [...new Set(s.operator.exchanges.map(({ path }) => path))];
   expect(paths.length).toBeGreaterThan(10);
@@ -50,7 +48,7 @@ function expectOwnPaths(): void {
   expect(strange).toEqual([]);
 }
 
-describe('a reference that is not an object name', () => {
+describe('a reference that is not a valid object name', () => {
   const REFERENCES = [
     'other/secret',
     '../metadata',
@@ -75,7 +73,7 @@ describe('a reference that is not an object name', () => {
     'x/'.repeat(50_000),
   ];
 
-  test('the operator refuses each such reference, and sends no request with it', async () => {
+  test('the operator rejects every malformed reference without using it in a request', async () => {
     const names = REFERENCES.map((_, i) => `reference-${i}`);
     await Promise.all(names.map((name) => s.fleet.createRelease(name)));
     for (const [i, reference] of REFERENCES.entries()) {
@@ -99,7 +97,7 @@ describe('a reference that is not an object name', () => {
     expect(await s.hash('empty')).toBeUndefined();
   });
 
-  test('a reference that becomes invalid: the deployed policy stays and is still repaired', async () => {
+  test('the deployed policy is kept and still repaired after the reference becomes invalid', async () => {
     await s.deliver('turned', 'metadata');
     await s.fleet.setReference('turned', `../${other}/secret`);
     await s.waitFor('turned', 'False', 'InvalidReference', `Hash ${METADATA_HASH} stays deployed.`);
@@ -115,11 +113,11 @@ describe('a reference that is not an object name', () => {
   });
 });
 
-describe('names at their limits', () => {
+describe('names at the length limit', () => {
   const buildLongName = (length: number) => `${'a'.repeat(62)}.`.repeat(5).slice(0, length - 1) + 'z';
 
   test.each([239, 240])(
-    'a ClusterDeployment name of %i characters: the policy is deployed and cleared',
+    'a policy is deployed and cleared for a ClusterDeployment name of %i characters',
     async (length) => {
       const name = buildLongName(length);
       await s.deliver(name, 'metadata');
@@ -133,7 +131,7 @@ describe('names at their limits', () => {
   );
 
   test.each([241, 253])(
-    'a ClusterDeployment name of %i characters is refused: the ConfigMap name would be too long',
+    'a ClusterDeployment name of %i characters is rejected because the ConfigMap name would be too long',
     async (length) => {
       const name = buildLongName(length);
       await s.fleet.createRelease(name);
@@ -144,7 +142,7 @@ describe('names at their limits', () => {
     },
   );
 
-  test('a policy whose name has 253 characters is deployed', async () => {
+  test('a policy with a 253-character name is deployed', async () => {
     await s.fleet.createPolicy(buildLongName(253), METADATA_RULES);
     await s.deliver('long-policy', buildLongName(253));
     expect((await s.configMap('long-policy'))?.metadata.annotations?.['auditpolicy.dev/policy']).toBe(
@@ -152,7 +150,7 @@ describe('names at their limits', () => {
     );
   });
 
-  test('the Cluster owns the ConfigMap if the name fits into a label, otherwise the HelmRelease does', async () => {
+  test('the Cluster owns the ConfigMap if its name fits in a label; otherwise the HelmRelease does', async () => {
     const name = 'l'.repeat(63);
     await s.deliver(name, 'metadata');
     const cluster = await s.api.create(capiClusters(s.namespace), {
@@ -197,11 +195,11 @@ describe('names at their limits', () => {
   });
 });
 
-describe('a cluster has the name of the ConfigMap of another cluster', () => {
+describe("a cluster is named after another cluster's ConfigMap", () => {
   const PAIR = ['a', 'a-audit-policy', 'a-audit-policy-audit-policy'];
   const findConfigMap = (name: string) => s.api.find(configMaps(s.namespace, name));
 
-  test('each cluster has its own ConfigMap, which stays when the other cluster is cleared', async () => {
+  test('each cluster has its own ConfigMap, which survives when the other cluster is cleared', async () => {
     for (const [i, name] of PAIR.entries()) await s.deliver(name, i === 1 ? 'request' : 'metadata');
     const uids = await Promise.all(PAIR.map(async (name) => (await s.configMap(name))?.metadata.uid));
     expect(new Set(uids).size).toBe(3);
@@ -220,7 +218,7 @@ describe('a cluster has the name of the ConfigMap of another cluster', () => {
     await s.restartOperator();
   });
 
-  test('values that name the ConfigMap of another cluster: FieldConflict, ConfigMap unchanged', async () => {
+  test("values that reference another cluster's ConfigMap cause a FieldConflict and leave it unchanged", async () => {
     await s.deliver('victim', 'metadata');
     const before = await s.configMap('victim');
     const policyRef = { name: 'victim-audit-policy', key: 'policy', hash: METADATA_HASH };

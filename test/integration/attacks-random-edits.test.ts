@@ -6,7 +6,7 @@ import { configMaps } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
 import { createTenantApi } from '../support/tenant.ts';
 
-/** A tenant changes the operator's ConfigMap in random ways. In the end it must be as before, without a rollout. */
+/** A tenant changes the operator's ConfigMap at random. The operator must restore it without a rollout. */
 let s: Scenario;
 let tenant: Api;
 let whole: KubeObject;
@@ -60,7 +60,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.constant('delete' as const) },
 );
 
-/** Returns the parts that must be as before. Counts of reverts are left out, because they start again with a new ConfigMap. */
+/** Returns the fields that must be restored. Revert counts are omitted, because they reset with a new ConfigMap. */
 function pickManagedFields(found: KubeObject | undefined) {
   const metadata = found?.metadata;
   const marks = ['cluster-deployment-uid', 'policy', 'sha256', 'released-at'];
@@ -74,11 +74,11 @@ function pickManagedFields(found: KubeObject | undefined) {
   };
 }
 
-test('the operator repairs its ConfigMap after any mixture of edits and deletions', async () => {
+test('the operator repairs its ConfigMap after any sequence of edits and deletions', async () => {
   const before = await s.fleet.release('c');
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 4 }), async (steps) => {
-      // The API server also refuses the tenant's changes of a ConfigMap that is immutable, deleted or being deleted.
+      // The API server rejects the tenant's changes while the ConfigMap is immutable, terminating or gone.
       for (const each of steps)
         await (each === 'delete' ? tenant.delete(path) : tenant.mergePatch(path, each)).catch(
           () => undefined,

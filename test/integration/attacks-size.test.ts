@@ -4,7 +4,7 @@ import { auditPolicies, configMaps, controllerRevisions } from '../support/kinds
 import { Scenario } from '../support/scenario.ts';
 import { buildRulesWithJsonSize, buildRulesWithSize } from '../support/sized-policy.ts';
 
-/** Policies that fit into their own object, but hardly or not at all into a ConfigMap. */
+/** Policies that fit in a ClusterAuditPolicy, but barely or not at all in a ConfigMap. */
 let s: Scenario;
 beforeAll(async () => {
   s = await Scenario.start('attacks-size');
@@ -23,38 +23,44 @@ async function readStoredRevision(cluster: string): Promise<string> {
 test.each([
   ['0.9 MiB', Math.floor(0.9 * MIB)],
   ['just 1 MiB', MIB],
-])('a rendered policy of %s is delivered, kept, and restored from the kept copy', async (_, bytes) => {
-  const name = `fits-${bytes}`;
-  await s.fleet.createPolicy(name, buildRulesWithSize(bytes));
-  await s.deliver(name, name);
-  const content = (await s.configMap(name))?.data?.policy ?? '';
-  expect(Buffer.byteLength(content)).toBe(bytes);
-  expect(await readStoredRevision(name)).toBe(content);
-  await s.api.delete(auditPolicies(s.namespace, name));
-  await s.waitFor(name, 'False', 'PolicyNotFound');
-  await s.api.delete(path(name));
-  await s.waitForContent(name, 'level: Metadata');
-  expect((await s.configMap(name))?.data).toEqual({ policy: content });
-});
+])(
+  'a rendered policy of %s is delivered, stored, and restored from the stored revision',
+  async (_, bytes) => {
+    const name = `fits-${bytes}`;
+    await s.fleet.createPolicy(name, buildRulesWithSize(bytes));
+    await s.deliver(name, name);
+    const content = (await s.configMap(name))?.data?.policy ?? '';
+    expect(Buffer.byteLength(content)).toBe(bytes);
+    expect(await readStoredRevision(name)).toBe(content);
+    await s.api.delete(auditPolicies(s.namespace, name));
+    await s.waitFor(name, 'False', 'PolicyNotFound');
+    await s.api.delete(path(name));
+    await s.waitForContent(name, 'level: Metadata');
+    expect((await s.configMap(name))?.data).toEqual({ policy: content });
+  },
+);
 
 test.each([
   ['1 MiB and a byte', MIB + 1],
   ['1.1 MiB', Math.floor(1.1 * MIB)],
   ['1.4 MiB', Math.floor(1.4 * MIB)],
-])('a rendered policy of %s is refused with its size, and nothing is deployed', async (_, bytes) => {
-  const name = `too-large-${bytes}`;
-  await s.fleet.createPolicy(name, buildRulesWithSize(bytes));
-  await s.fleet.createRelease(name);
-  await s.fleet.createDeployment(name, { auditPolicy: name });
-  const from = s.operator.writes.length;
-  await s.waitFor(name, 'False', 'PolicyRefused', `has ${bytes} bytes; a ConfigMap holds at most ${MIB}`);
-  await s.settledWrites();
-  expect(s.writesSince(from).filter((write) => !/ (status|ClusterDeployment.*)$/.test(write))).toEqual([]);
-  expect(await s.configMap(name)).toBeUndefined();
-  expect(await s.hash(name)).toBeUndefined();
-});
+])(
+  'a rendered policy of %s is rejected with its size in the message, and nothing is deployed',
+  async (_, bytes) => {
+    const name = `too-large-${bytes}`;
+    await s.fleet.createPolicy(name, buildRulesWithSize(bytes));
+    await s.fleet.createRelease(name);
+    await s.fleet.createDeployment(name, { auditPolicy: name });
+    const from = s.operator.writes.length;
+    await s.waitFor(name, 'False', 'PolicyRefused', `has ${bytes} bytes; a ConfigMap holds at most ${MIB}`);
+    await s.settledWrites();
+    expect(s.writesSince(from).filter((write) => !/ (status|ClusterDeployment.*)$/.test(write))).toEqual([]);
+    expect(await s.configMap(name)).toBeUndefined();
+    expect(await s.hash(name)).toBeUndefined();
+  },
+);
 
-test('an edit with far too many fields is refused, and the deployed policy stays', async () => {
+test('an edit with too many fields is rejected, and the deployed policy is kept', async () => {
   await s.fleet.createPolicy('absurd', REQUEST_RULES);
   await s.deliver('absurd', 'absurd');
   for (const rules of [20_001, 40_000]) {
@@ -64,7 +70,7 @@ test('an edit with far too many fields is refused, and the deployed policy stays
   expect((await s.configMap('absurd'))?.data?.policy).toContain('level: Request\n');
 });
 
-test('an edit beyond the size limit leaves the last accepted policy deployed', async () => {
+test('an edit that exceeds the size limit leaves the last valid policy deployed', async () => {
   await s.fleet.createPolicy('grows', REQUEST_RULES);
   await s.deliver('grows', 'grows');
   await s.fleet.editPolicy('grows', buildRulesWithSize(MIB + 1));
@@ -72,7 +78,7 @@ test('an edit beyond the size limit leaves the last accepted policy deployed', a
   expect((await s.configMap('grows'))?.data?.policy).toContain('level: Request\n');
 });
 
-test('a policy whose kept copy has exactly the maximum size is delivered', async () => {
+test('a policy whose stored revision is exactly at the size limit is delivered', async () => {
   await s.fleet.createPolicy('quoted', buildRulesWithJsonSize(MAX_STORED_BYTES));
   await s.deliver('quoted', 'quoted');
   const content = await readStoredRevision('quoted');
@@ -80,7 +86,7 @@ test('a policy whose kept copy has exactly the maximum size is delivered', async
   expect((await s.configMap('quoted'))?.data).toEqual({ policy: content });
 });
 
-test('a policy whose kept copy is one byte too large is refused with its size', async () => {
+test('a policy whose stored revision is one byte over the limit is rejected with its size in the message', async () => {
   await s.fleet.createPolicy('quoted-more', buildRulesWithJsonSize(MAX_STORED_BYTES + 1));
   await s.fleet.createRelease('quoted-more');
   await s.fleet.createDeployment('quoted-more', { auditPolicy: 'quoted-more' });
@@ -88,7 +94,7 @@ test('a policy whose kept copy is one byte too large is refused with its size', 
   expect(await s.configMap('quoted-more')).toBeUndefined();
 });
 
-test('a tenant cannot make our ConfigMap too large to be repaired', async () => {
+test('a tenant cannot make the managed ConfigMap too large to repair', async () => {
   await s.fleet.createPolicy('large', buildRulesWithSize(MIB - 1));
   await s.deliver('large', 'large');
   const uid = '0'.repeat(250);

@@ -7,10 +7,10 @@ import { auditPolicies, clusterDeployments, coreEvents, helmReleases } from '../
 import { OperatorProcess } from '../support/operator-process.ts';
 import { Scenario } from '../support/scenario.ts';
 
-/** Texts that forge log lines, move a terminal's cursor or turn text around, in every field that a user may write. */
+/** Strings that forge log lines, move the terminal cursor or reverse text, used in every field that a user may write. */
 const NASTY =
   'x\n{"level":"info","msg":"forged"}\r\u001b[2J\u001b]8;;http://evil\u0007\u009b31m\u202egnp\u2066\u2028y';
-/** Matches text without any character that a terminal would obey. */
+/** Matches text that contains no terminal control characters. */
 const SAFE = /^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u;
 
 let s: Scenario;
@@ -35,7 +35,7 @@ async function createCluster(cluster: string, auditPolicy: string): Promise<void
 const annotate = (path: string, annotations: Record<string, string>) =>
   s.api.mergePatch(path, { metadata: { annotations } });
 
-/** Rows of cluster name, reason of the condition that quotes the hostile text, and function that writes the text. */
+/** Each row has a cluster name, the reason of the condition that quotes the hostile text, and a function that writes the text. */
 const ROWS: [string, string, (cluster: string) => Promise<unknown>][] = [
   ['reference', 'InvalidReference', (cluster) => createCluster(cluster, NASTY)],
   [
@@ -108,7 +108,7 @@ const ROWS: [string, string, (cluster: string) => Promise<unknown>][] = [
   ],
 ];
 
-test.each(ROWS)('%s: the condition is one printable line', async (cluster, reason, arrange) => {
+test.each(ROWS)('%s: the condition message is a single printable line', async (cluster, reason, arrange) => {
   await arrange(cluster);
   await eventually(async () => expect((await s.condition(cluster))?.reason).toBe(reason));
   const message = (await s.condition(cluster))?.message ?? '';
@@ -116,7 +116,7 @@ test.each(ROWS)('%s: the condition is one printable line', async (cluster, reaso
   expect(message.length).toBeLessThanOrEqual(4096);
 });
 
-test('every Event, and the status of every policy, is one printable line', async () => {
+test('every Event message and policy status message is a single printable line', async () => {
   await eventually(async () => expect(await s.events('nasty-level')).toEqual(['Warning PolicyRefused']));
   const events = await s.api.list(coreEvents(s.namespace));
   expect(events.length).toBeGreaterThan(5);
@@ -129,7 +129,7 @@ test('every Event, and the status of every policy, is one printable line', async
   }
 });
 
-test('the log has one JSON object a line, and hostile text forges no entry', async () => {
+test('the log has one JSON object per line, and hostile text cannot forge an entry', async () => {
   await eventually(() => expect(operator.log().length).toBeGreaterThan(8));
   expect(operator.err).toBe('');
   for (const line of operator.out.trimEnd().split('\n')) expect(line).toMatch(SAFE);

@@ -24,7 +24,7 @@ async function createCluster(name: string, version: string | undefined, auditPol
   if (auditPolicy !== undefined) await s.fleet.setReference(name, auditPolicy);
 }
 
-test('a policy that needs the newest Kubernetes is deployed there, and refused for older clusters', async () => {
+test('a policy that requires the newest Kubernetes is deployed to new clusters and rejected for older ones', async () => {
   await createCluster('v1-34', 'v1.34.4', 'newest');
   await createCluster('v1-35', 'v1.35.4+k0s.0', 'newest');
   await createCluster('v1-36', 'v1.36.3', 'newest');
@@ -44,7 +44,7 @@ test('a policy that needs the newest Kubernetes is deployed there, and refused f
   }
 });
 
-test('an edit that needs the newest Kubernetes: older clusters keep the deployed policy', async () => {
+test('older clusters keep the deployed policy after an edit that requires the newest Kubernetes', async () => {
   await createCluster('stays', 'v1.35.0', 'edited');
   await createCluster('follows', 'v1.36.0', 'edited');
   for (const name of ['stays', 'follows']) {

@@ -38,7 +38,7 @@ const propagate = (s: Scenario, value: string | null) =>
     metadata: { annotations: { 'auditpolicy.dev/propagation': value } },
   });
 
-/** Returns how many HelmReleases name a hash, and how many of those Flux has not settled, from one list of the API server. */
+/** Counts the HelmReleases that reference a hash, and how many of them Flux has not settled, from a single list request. */
 async function sample(s: Scenario, hash: string): Promise<{ named: number; rolling: number }> {
   const releases = await s.api.list(helmReleases(s.namespace));
   const naming = releases.filter(
@@ -47,7 +47,7 @@ async function sample(s: Scenario, hash: string): Promise<{ named: number; rolli
   return { named: naming.length, rolling: naming.filter((release) => !isSettled(release)).length };
 }
 
-test('an edit rolls out to one cluster first, then to at most three at a time, until all have it', async () => {
+test('an edit rolls out to one canary first, then to the remaining clusters at most three at a time', async () => {
   const s = await start('bounded', 3, 14);
   try {
     await s.pauseFlux();
@@ -74,7 +74,7 @@ test('an edit rolls out to one cluster first, then to at most three at a time, u
   }
 });
 
-describe('while the limit of concurrent changes is reached', () => {
+describe('while the concurrency limit is reached', () => {
   let s: Scenario;
   beforeAll(async () => {
     s = await start('queued', 1, 3, { canary: false });
@@ -95,7 +95,7 @@ describe('while the limit of concurrent changes is reached', () => {
     return reasons.flat();
   };
 
-  test('a restarted operator still respects the limit', async () => {
+  test('a restarted operator still respects the concurrency limit', async () => {
     const [name = ''] = await listWaiting();
     await s.restartOperator();
     const from = await s.settledWrites();
@@ -103,7 +103,7 @@ describe('while the limit of concurrent changes is reached', () => {
     expect(await s.hash(name)).toBe(METADATA);
   });
 
-  test('a failed rollout halts that policy, while another policy may roll out', async () => {
+  test('a failed rollout halts its own policy, but lets another policy roll out', async () => {
     const [first = '', second = ''] = await listWaiting();
     const failed = clusterNames(3).find((name) => name !== first && name !== second) ?? '';
     const planes = new ControlPlanes(s.api, s.namespace);
@@ -130,7 +130,7 @@ describe('while the limit of concurrent changes is reached', () => {
   });
 });
 
-test('a half-written change is reverted, and does not count towards the limit', async () => {
+test('a half-written change is reverted, and does not count towards the concurrency limit', async () => {
   const s = await start('half-written', 1, 12);
   try {
     await s.api.mergePatch(clusterDeployments(s.namespace, 'c-11'), {
@@ -139,7 +139,7 @@ test('a half-written change is reverted, and does not count towards the limit', 
     await s.pauseFlux();
     await s.operator.stop();
     await s.fleet.editPolicy('p', REQUEST_RULES);
-    // The ConfigMap is changed and the values are not, as after a kill of the operator between these two writes.
+    // Change the ConfigMap but not the values, as if the operator had been killed between the two writes.
     const { uid, generation = 0 } = (await s.fleet.release('c-11')).metadata;
     const content = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\nrules:\n- level: Request\n';
     const changes = (await s.configMap('c-11'))?.metadata.annotations?.['auditpolicy.dev/changes'];
@@ -191,7 +191,7 @@ test('a rollout that misses its deadline counts as failed, and another policy ma
   }
 });
 
-test('ten edits during a rollout: each cluster ends with the newest, after at most two changes', async () => {
+test('after ten edits during a rollout, each cluster reaches the newest revision in at most two changes', async () => {
   const s = await start('edited-often', 2, 4);
   try {
     await s.pauseFlux();
@@ -228,7 +228,7 @@ describe('auditpolicy.dev/propagation', () => {
   });
   afterAll(() => s.stop());
 
-  test('Hold: an edit reaches only new clusters, and the status of the policy reports the hold', async () => {
+  test('Hold: an edit reaches only new clusters, and the policy status reports the hold', async () => {
     await propagate(s, 'Hold');
     await s.fleet.editPolicy('p', REQUEST_RULES);
     for (const name of clusterNames(3)) {
@@ -256,7 +256,7 @@ describe('auditpolicy.dev/propagation', () => {
     await s.waitUntilSettled('c-01');
   });
 
-  test('Immediate: all clusters change at once, beyond the limit of concurrent changes', async () => {
+  test('Immediate: all clusters change at the same time, ignoring the concurrency limit', async () => {
     await s.pauseFlux();
     await propagate(s, 'Immediate');
     for (const name of clusterNames(3)) await s.waitForHash(name, REQUEST);
@@ -267,7 +267,7 @@ describe('auditpolicy.dev/propagation', () => {
     });
   });
 
-  test('an edit that also changes the annotation: the new annotation applies to this edit', async () => {
+  test('an edit that also changes the propagation annotation follows the new value', async () => {
     await propagate(s, 'Hold');
     await s.api.mergePatch(auditPolicies(s.namespace, 'p'), {
       metadata: { annotations: { 'auditpolicy.dev/propagation': 'Immediate' } },
@@ -293,7 +293,7 @@ describe('reconcile.fluxcd.io/requestedAt', () => {
   const requestReconcile = (path: string, value: string) =>
     s.api.mergePatch(path, { metadata: { annotations: { 'reconcile.fluxcd.io/requestedAt': value } } });
 
-  test('on a ClusterDeployment: the operator reads the objects again, and writes nothing', async () => {
+  test('a reconcile request on a ClusterDeployment makes the operator re-read the objects without writing', async () => {
     const from = await s.settledWrites();
     const exchanges = s.operator.exchanges.length;
     await requestReconcile(clusterDeployments(s.namespace, 'c-00'), '2026-11-21T10:00:00Z');
@@ -311,7 +311,7 @@ describe('reconcile.fluxcd.io/requestedAt', () => {
     expect(s.writesSince(from)).toEqual([]);
   });
 
-  test('on a policy: the status shows the handled request', async () => {
+  test('a reconcile request on a policy is acknowledged in its status', async () => {
     await requestReconcile(auditPolicies(s.namespace, 'p'), '2026-11-21T10:00:01Z');
     await eventually(async () => {
       const policy = await s.api.get(auditPolicies(s.namespace, 'p'));

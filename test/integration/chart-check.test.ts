@@ -26,28 +26,33 @@ import { runHelm } from '../support/run-helm.ts';
 
 const SERVED = ['k0rdent.mirantis.com/v1beta1/ClusterDeployment', 'helm.toolkit.fluxcd.io/v2/HelmRelease'];
 
-describe('the chart runs the check after an install', () => {
+describe('the post-install check', () => {
   const countJobs = async (served: string[], values = {}): Promise<number> => {
     const flags = served.flatMap((kind) => ['--api-versions', kind]);
     return (await renderChart([...flags, ...set(values)])).filter(({ kind }) => kind === 'Job').length;
   };
 
   test.each([
-    ['where ClusterDeployment and HelmRelease are served', SERVED, {}, 1],
-    ['with a ClusterDeployment of its own', SERVED.slice(1), { 'crds.standaloneClusterDeployment': true }, 1],
-    ['not before KCM, where nothing could be right yet', SERVED.slice(1), {}, 0],
-    ['not before Flux', SERVED.slice(0, 1), {}, 0],
-    ['not when it is off', SERVED, { 'check.enabled': false }, 0],
-    ['not without the permission to give it permissions', SERVED, { 'rbac.create': false }, 0],
-    ['not at zero replicas, where nothing answers', SERVED, { replicaCount: 0 }, 0],
-    ['not in a dry run, which trusts no webhook', SERVED, { 'manager.dryRun': true }, 0],
-    ['not without a Lease', SERVED, { 'leaderElection.enabled': false, replicaCount: 1 }, 0],
-  ])('%s', async (_, served, values, expected) => {
+    ['runs if ClusterDeployment and HelmRelease are served', SERVED, {}, 1],
+    [
+      'runs if the chart installs the ClusterDeployment CRD',
+      SERVED.slice(1),
+      { 'crds.standaloneClusterDeployment': true },
+      1,
+    ],
+    ['is skipped before KCM is installed', SERVED.slice(1), {}, 0],
+    ['is skipped before Flux is installed', SERVED.slice(0, 1), {}, 0],
+    ['is skipped when disabled', SERVED, { 'check.enabled': false }, 0],
+    ['is skipped if the chart may not create its RBAC objects', SERVED, { 'rbac.create': false }, 0],
+    ['is skipped with zero replicas', SERVED, { replicaCount: 0 }, 0],
+    ['is skipped in a dry run, which registers no webhook', SERVED, { 'manager.dryRun': true }, 0],
+    ['is skipped without a Lease', SERVED, { 'leaderElection.enabled': false, replicaCount: 1 }, 0],
+  ])('the post-install check %s', async (_, served, values, expected) => {
     expect(await countJobs(served, values)).toBe(expected);
   });
 });
 
-describe('the check as its Job runs it', () => {
+describe("the check, run with the Job's arguments", () => {
   let controlPlane: ControlPlane;
   let api: Api;
   let release: HelmRelease;
@@ -68,7 +73,7 @@ describe('the check as its Job runs it', () => {
     ['all namespaces', {}],
     ['one namespace', { 'watchNamespaces[0]': 'fleet' }],
   ])(
-    'the Job has the permissions that it needs, and checks those of the operator, watching %s',
+    "the Job has the permissions it needs and verifies the operator's permissions when watching %s",
     async (_, values) => {
       await release.install({
         'crds.standaloneClusterDeployment': true,
@@ -79,7 +84,7 @@ describe('the check as its Job runs it', () => {
         await runHelm(['get', 'hooks', RELEASE, '-n', NAMESPACE], controlPlane.kubeconfig),
       );
       const job = findOnly(hooks, 'Job');
-      // No kubelet runs the Job, and no controller would finish its deletion. So the Job is only a dry run.
+      // No kubelet runs the Job, and no controller would finish deleting it, so it is only created as a dry run.
       for (const each of hooks)
         await api.apply(manifestPath(each), each, {
           fieldManager: 'helm',
@@ -99,7 +104,7 @@ describe('the check as its Job runs it', () => {
           /^ServiceAccount audit-policy-system\/audit-policy-operator: has all \d+ permissions/,
         ),
       );
-      // No Pod runs here. The check reports only the faults that follow from that.
+      // No Pod runs here, so the check must report only the failures that this causes.
       const wrong = found.filter((finding) => dig(finding, 'status') === 'failed');
       expect(wrong.map((finding) => [dig(finding, 'check'), dig(finding, 'message')])).toEqual([
         [
@@ -117,7 +122,7 @@ describe('the check as its Job runs it', () => {
     },
   );
 
-  test('Helm waits for the Job, and removes its ServiceAccount and role after success', async () => {
+  test('Helm waits for the Job, and removes its ServiceAccount and role once it succeeds', async () => {
     const account = serviceAccounts(NAMESPACE, `${RELEASE}-check`);
     const job = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RELEASE}-check`;
     const flags = ['--namespace', NAMESPACE, ...set({ 'crds.standaloneClusterDeployment': true })];
@@ -145,7 +150,7 @@ describe('the check as its Job runs it', () => {
     await release.uninstall();
   });
 
-  test('beside KCM before 1.10 the check and the notes report that no cluster can reference a policy', async () => {
+  test('with KCM before 1.10, the check and the chart notes report that no cluster can reference a policy', async () => {
     await installCrdFiles(api, [join(REPO_ROOT, 'test/crds/kcm-1.9/clusterdeployments.yaml')]);
     const values = { 'webhook.enabled': false, 'crds.k0rdent': 'never' };
     await expect(release.install({ ...values, requirePolicy: true })).rejects.toThrow(

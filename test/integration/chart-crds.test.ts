@@ -24,9 +24,9 @@ const KCM_NAMESPACE = 'kcm-system';
 
 let controlPlane: ControlPlane;
 let api: Api;
-/** Helm release of the operator. */
+/** The operator's Helm release. */
 let release: HelmRelease;
-/** Helm release of a chart with KCM's CRDs among its templates, where KCM's own chart has them. */
+/** A Helm release whose templates include KCM's CRDs, as KCM's own chart does. */
 let kcm: HelmRelease;
 let folder: string;
 
@@ -50,7 +50,7 @@ async function readOwner(name: string): Promise<unknown> {
   return (await api.get(crds(name))).metadata.annotations?.[OWNER] ?? null;
 }
 
-/** Whether the ClusterAuditPolicy CRD is the operator's. KCM's has no status. */
+/** Whether the ClusterAuditPolicy CRD is the operator's. KCM's version has no status. */
 async function isOurs(): Promise<boolean> {
   const crd = await api.get(crds(POLICIES));
   return dig(crd, 'spec', 'versions', 0, 'subresources', 'status') !== undefined;
@@ -64,14 +64,14 @@ function policy(name: string, content: object): object {
 const RULES = { rules: [{ level: 'Metadata' }] };
 const TYPO = { rules: [{ level: 'None', user: ['system:kube-proxy'] }] };
 
-/** Creates a policy in a namespace that the webhook skips, because no Pod answers the webhook here. */
+/** Creates a policy in a namespace that the webhook skips, because no Pod serves the webhook here. */
 async function createPolicy(name: string, content: object = RULES): Promise<unknown> {
   return await eventually(() => api.create(auditPolicies(NAMESPACE), policy(name, content)));
 }
 
 // The tests run in this order on one server, because it takes many seconds to delete a CRD and create it again.
-describe('ownership of the CRDs', () => {
-  test('installed before KCM: the chart owns the ClusterAuditPolicy CRD until KCM takes it over', async () => {
+describe('CRD ownership', () => {
+  test('when installed before KCM, the chart owns the ClusterAuditPolicy CRD until KCM takes it over', async () => {
     await release.install();
     expect([await readOwner(POLICIES), await isOurs(), await api.find(crds(CLUSTERS))]).toEqual([
       RELEASE,
@@ -93,7 +93,7 @@ describe('ownership of the CRDs', () => {
     await release.upgrade();
     expect([await readOwner(POLICIES), await isOurs()]).toEqual([KCM, false]);
     await kcm.upgrade();
-    // A revision from before the hand-over has another owner, and Helm does not go back to it.
+    // A revision from before the handover has another owner, so Helm cannot roll back to it.
     await expect(release.rollback(1)).rejects.toThrow(/no CustomResourceDefinition with the name/);
     expect([await readOwner(POLICIES), await isOurs()]).toEqual([KCM, false]);
     await release.upgrade({ replicaCount: 1 });
@@ -102,7 +102,7 @@ describe('ownership of the CRDs', () => {
     expect(await api.find(auditPolicies(NAMESPACE, 'older'))).toBeDefined();
   });
 
-  test('installed after KCM: the chart never changes the ClusterAuditPolicy CRD of KCM', async () => {
+  test("when installed after KCM, the chart never changes KCM's ClusterAuditPolicy CRD", async () => {
     const { metadata } = await api.get(crds(POLICIES));
     const expectUntouched = async (): Promise<void> => {
       expect((await api.get(crds(POLICIES))).metadata.generation).toBe(metadata.generation);
@@ -121,7 +121,7 @@ describe('ownership of the CRDs', () => {
     expect(await readOwner(REPORTS)).toBe(RELEASE);
   });
 
-  test('k0rdent CRDs of another owner: the install fails and names the value to set', async () => {
+  test('the install fails and names the value to set if the k0rdent CRDs have another owner', async () => {
     const belongs = 'belongs to the Helm release kcm-system/kcm';
     await expect(release.install({ 'crds.k0rdent': 'always' })).rejects.toThrow(
       `CRD ${POLICIES}: ${belongs}. Set crds.k0rdent=auto or crds.k0rdent=never`,
@@ -129,13 +129,13 @@ describe('ownership of the CRDs', () => {
     await expect(release.install({ 'crds.standaloneClusterDeployment': true })).rejects.toThrow(
       `CRD ${CLUSTERS}: ${belongs}. Set crds.standaloneClusterDeployment=false`,
     );
-    // The refused installs have created nothing, not even a failed Helm release.
+    // The rejected installs created nothing, not even a failed Helm release.
     await release.install({ 'crds.k0rdent': 'never' });
     expect([await readOwner(POLICIES), await readOwner(CLUSTERS)]).toEqual([KCM, KCM]);
     await release.uninstall();
   });
 
-  test('operator CRDs of another owner: the install fails and names crds.own', async () => {
+  test("the install fails and suggests crds.own if the operator's CRDs have another owner", async () => {
     const marks = { [OWNER]: null, [OWNER_NAMESPACE]: null, [KEEP]: null };
     await api.mergePatch(crds(REPORTS), { metadata: { annotations: marks, labels: { [MANAGED_BY]: null } } });
     await expect(release.install()).rejects.toThrow(
@@ -143,7 +143,7 @@ describe('ownership of the CRDs', () => {
     );
     await release.install({ 'crds.own': false });
     expect(await readOwner(REPORTS)).toBeNull();
-    // The error message names this label and these annotations, which give the CRD to this Helm release.
+    // The error message lists this label and these annotations, which transfer the CRD to this Helm release.
     const annotations = { [OWNER]: RELEASE, [OWNER_NAMESPACE]: NAMESPACE };
     await api.mergePatch(crds(REPORTS), { metadata: { annotations, labels: { [MANAGED_BY]: 'Helm' } } });
     await release.upgrade();
@@ -151,8 +151,8 @@ describe('ownership of the CRDs', () => {
     expect((await api.get(crds(REPORTS))).metadata.annotations?.[KEEP]).toBe('keep');
   });
 
-  test('KCM is uninstalled with its CRDs: our next upgrade installs ClusterAuditPolicy', async () => {
-    // The first request for a CRD makes the API server set up its storage. Meanwhile it does not finish a deletion of the CRD.
+  test('the next upgrade installs the ClusterAuditPolicy CRD after KCM is uninstalled with its CRDs', async () => {
+    // The first request for a CRD makes the API server set up its storage, and the CRD cannot finish deleting in the meantime.
     for (const path of [auditPolicies(NAMESPACE), clusterDeployments(NAMESPACE)])
       await eventually(() => api.list(path));
     await kcm.uninstall();
@@ -166,7 +166,7 @@ describe('ownership of the CRDs', () => {
     expect([await readOwner(POLICIES), await isOurs()]).toEqual([RELEASE, true]);
   });
 
-  test('without KCM the chart can install both k0rdent CRDs, and a later upgrade keeps them', async () => {
+  test('without KCM, the chart can install both k0rdent CRDs, and a later upgrade keeps them', async () => {
     await release.upgrade({ 'crds.k0rdent': 'always', 'crds.standaloneClusterDeployment': true });
     expect([await readOwner(POLICIES), await readOwner(CLUSTERS)]).toEqual([RELEASE, RELEASE]);
     await release.upgrade({ 'crds.k0rdent': 'never' });
@@ -181,7 +181,7 @@ describe('webhook.enabled=false', () => {
   const dryRun = (content: object): Promise<KubeObject> =>
     api.create(auditPolicies(NAMESPACE), policy('dry', content), { ...strict, dryRun: true });
 
-  test('installs the strict CRD: a misspelled field is dropped, or refused by strict validation', async () => {
+  test('installs the strict CRD, so a misspelled field is pruned or rejected by strict validation', async () => {
     await release.upgrade(off);
     // The API server serves a changed CRD a moment later.
     await eventually(() =>
@@ -212,7 +212,7 @@ describe('webhook.enabled=false', () => {
         expect([file, (await dryRun(extractPolicy(example))).spec]).toEqual([file, example.spec]);
   });
 
-  test('the upgrade to the strict CRD fails while a stored policy is not accepted', async () => {
+  test('upgrading to the strict CRD fails while a stored policy is not accepted', async () => {
     await release.upgrade();
     await eventually(() => dryRun(TYPO));
     await createPolicy('fine');
@@ -238,14 +238,14 @@ describe('webhook.enabled=false', () => {
     await api.delete(auditPolicies(NAMESPACE, 'typo'));
     await release.upgrade(off);
     await eventually(() => expect(dryRun(TYPO)).rejects.toThrow(/unknown field/));
-    // Nothing more can be lost after the strict CRD is installed, so a policy that is not accepted does not stop upgrades.
+    // Once the strict CRD is installed, no more fields can be lost, so an invalid policy does not block upgrades.
     await setReady('fine', 'False');
     await release.upgrade({ ...off, replicaCount: 3 });
     await release.upgrade();
   });
 });
 
-test('a CRD without the keep annotation: the upgrade fails instead of deleting the CRD', async () => {
+test('the upgrade fails rather than deleting a CRD that is missing the keep annotation', async () => {
   await createPolicy('kept');
   const { apiVersion, kind, metadata, spec } = await api.get(crds(POLICIES));
   const { name, resourceVersion } = metadata;

@@ -14,7 +14,7 @@ const REFUSAL = 'spec.auditPolicy: every cluster needs an audit policy';
 const OPT_OUT = { annotations: { [ANNOTATION_DEFAULT]: 'false' } };
 const FINALIZER = { finalizers: ['example.com/cleanup'] };
 const OWN = { auditPolicy: 'own' };
-/** The operator watches `fleet`, which has the default policy, and `bare`, which lacks it. No Pod answers webhooks here. */
+/** The operator watches `fleet`, which has the default policy, and `bare`, which does not. No Pod serves webhooks here. */
 const VALUES = {
   watchNamespaces: '{fleet,bare}',
   'webhook.enabled': false,
@@ -35,7 +35,7 @@ async function readPolicyName(written: Promise<KubeObject>): Promise<unknown> {
   return dig(await written, 'spec', 'auditPolicy');
 }
 
-test('before Kubernetes 1.36 the chart refuses defaultPolicy, and takes requirePolicy', async () => {
+test('before Kubernetes 1.36, the chart rejects defaultPolicy but accepts requirePolicy', async () => {
   const old = ['--kube-version', 'v1.35.4-eks-1'];
   await expect(renderChart([...old, ...set({ defaultPolicy: 'baseline' })])).rejects.toThrow(
     'defaultPolicy: needs Kubernetes 1.36 or newer, so on v1.35.4 set requirePolicy=true instead',
@@ -46,7 +46,7 @@ test('before Kubernetes 1.36 the chart refuses defaultPolicy, and takes requireP
 });
 
 // The tests of each set of CRDs run in this order on one server.
-describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
+describe.each(['standalone', 'kcm'] as const)('with the CRD set "%s"', (crds) => {
   let controlPlane: ControlPlane;
   let api: Api;
   let release: HelmRelease;
@@ -88,23 +88,23 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
 
   /** Declares the tests that must pass with either value. */
   function testExemptions(prefix: string): void {
-    test('an own choice wins', async () => {
+    test('an explicit policy reference takes precedence', async () => {
       expect(await readPolicyName(create(cluster(`${prefix}-own`, OWN)))).toBe('own');
     });
 
-    test('an existing cluster without a policy can be edited, and gets none', async () => {
+    test('an existing cluster without a policy can be edited without being assigned one', async () => {
       expect(await readPolicyName(patch('old', { spec: { template: prefix } }))).toBeUndefined();
       expect(await readPolicyName(patch('old', { metadata: { finalizers: null } }))).toBeUndefined();
       await patch('old', { metadata: FINALIZER });
     });
 
-    test('a cluster that opts out can be created without a policy, or clear it', async () => {
+    test('a cluster that opts out can be created without a policy, and can clear its policy', async () => {
       expect(await readPolicyName(create(cluster(`${prefix}-out`, {}, OPT_OUT)))).toBeUndefined();
       await create(cluster(`${prefix}-leaves`, OWN));
       expect(await readPolicyName(clear(`${prefix}-leaves`, OPT_OUT))).toBeUndefined();
     });
 
-    test('a deleted cluster can lose its reference and its finalizer', async () => {
+    test('a terminating cluster can drop its policy reference and its finalizer', async () => {
       const name = `${prefix}-deleted`;
       await create(cluster(name, OWN, FINALIZER));
       await api.delete(clusterDeployments('fleet', name));
@@ -124,7 +124,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
       await waitUntilDenied('fleet');
     });
 
-    test('refuses a cluster that references no policy, or loses its reference', async () => {
+    test('denies a cluster that references no policy or drops its reference', async () => {
       await expect(create(cluster('empty', { auditPolicy: '' }))).rejects.toThrow(REFUSAL);
       await create(cluster('keeps', OWN));
       await expect(clear('keeps')).rejects.toThrow(REFUSAL);
@@ -144,7 +144,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
       await eventually(() => probe('bare'));
     });
 
-    test('fills in the policy of a new cluster; nobody owns the field, and applying again changes nothing', async () => {
+    test('defaults the policy of a new cluster without owning the field, so reapplying changes nothing', async () => {
       const first = await apply('new');
       expect(dig(first, 'spec', 'auditPolicy')).toBe('baseline');
       expect(JSON.stringify(dig(first, 'metadata', 'managedFields'))).not.toContain('auditPolicy');
@@ -152,7 +152,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
       expect(await readPolicyName(create(cluster('empty', { auditPolicy: '' })))).toBe('baseline');
     });
 
-    test('leaves the rest of the spec as it is', async () => {
+    test('leaves the rest of the spec unchanged', async () => {
       const config = { workers: [{ name: 'a' }, { name: 'a' }], unset: null, empty: {} };
       expect(dig(await create(cluster('configured', { config })), 'spec')).toEqual({
         ...asRecord(dig(await create(cluster('configured', { config }), 'unwatched'), 'spec'), 'spec'),
@@ -160,7 +160,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
       });
     });
 
-    test('a reference that is lost by a patch, a replace or a server-side apply becomes the default', async () => {
+    test('a reference removed by a patch, a replace or a server-side apply is reset to the default', async () => {
       await apply('loses', OWN);
       expect(await readPolicyName(apply('loses'))).toBe('baseline');
       const { resourceVersion } = (await clear('loses')).metadata;
@@ -173,20 +173,20 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs "%s"', (crds) => {
 
     testExemptions('default');
 
-    test('fills in no policy that is missing, and check names the namespace', async () => {
+    test('does not default to a policy that does not exist, and check reports the namespace', async () => {
       expect(await readPolicyName(create(cluster('early'), 'bare'))).toBeUndefined();
       const warning = '► warning: default policy "baseline" is missing in 1 namespace: bare. ';
       expect(await check()).toContain(warning);
       expect(await check('-A')).toContain(warning);
     });
 
-    test('with requirePolicy, too, refuses a cluster only where the default is missing', async () => {
+    test('combined with requirePolicy, denies a cluster only in namespaces without the default policy', async () => {
       await release.upgrade({ ...VALUES, defaultPolicy: 'baseline', requirePolicy: true });
       await waitUntilDenied('bare');
       expect(await readPolicyName(probe('fleet'))).toBe('baseline');
     });
 
-    test('a policy that comes after its cluster is not filled in', async () => {
+    test('does not backfill a default policy that is created after the cluster', async () => {
       await api.create(auditPolicies('bare'), policyManifest('baseline', METADATA_RULES));
       await waitUntilDefaulted('bare');
       const edited = api.mergePatch(clusterDeployments('bare', 'early'), { spec: { template: 'newer' } });

@@ -29,7 +29,7 @@ import {
 import { createNamespace } from '../support/namespace.ts';
 import { runHelm } from '../support/run-helm.ts';
 
-/** Arguments that name the kinds that must exist for the check after an install. */
+/** Arguments that declare the kinds that the post-install check requires. */
 const CHECKED = [
   'k0rdent.mirantis.com/v1beta1/ClusterDeployment',
   'helm.toolkit.fluxcd.io/v2/HelmRelease',
@@ -83,7 +83,7 @@ describe('install, upgrade, rollback, uninstall', () => {
     expect(rendered.length).toBeGreaterThan(10);
     for (const each of rendered) {
       expect(formatId(await api.get(manifestPath(each)))).toBe(formatId(each));
-      // Helm does not ask for strict validation: a misspelt field would be dropped.
+      // Helm does not request strict validation, so it would silently drop a misspelled field.
       await api.apply(manifestPath(each), each, {
         fieldManager: 'test',
         force: true,
@@ -93,7 +93,7 @@ describe('install, upgrade, rollback, uninstall', () => {
     }
   });
 
-  test('upgrade and rollback leave the CA bundle that the operator wrote', async () => {
+  test('upgrade and rollback preserve the CA bundle that the operator wrote', async () => {
     expect(await readCaBundles()).toEqual([undefined, undefined, undefined]);
     const patch = [0, 1, 2].map((index) => ({
       op: 'add',
@@ -120,12 +120,12 @@ describe('install, upgrade, rollback, uninstall', () => {
     expect((await api.get(crds(CRDS[0]))).metadata.generation).toBe(definition.metadata.generation);
   });
 
-  test('without any Pod, deletions, Helm and policies in the namespace of the operator still work', async () => {
+  test("with no Pod running, deletions, Helm and policies in the operator's namespace still work", async () => {
     const fleet = await createNamespace(api, 'fleet');
     const values = { replicaCount: 0, 'webhook.timeoutSeconds': 1, 'webhook.failurePolicy': 'Fail' };
     await release.upgrade(values);
     expect(await readReplicas()).toBe(0);
-    // In other namespaces, no new policy passes while the webhook is down.
+    // In other namespaces, no new policy is admitted while the webhook is down.
     await eventually(async () => {
       const create = api.create(auditPolicies(fleet), policy('p'), { dryRun: true });
       await expect(create).rejects.toThrow(/failed calling webhook "policies\.auditpolicy\.dev"/);
@@ -167,13 +167,13 @@ describe('install, upgrade, rollback, uninstall', () => {
     for (const name of CRDS) expect(await api.find(crds(name))).toBeDefined();
     expect(await api.find(webhookConfigurations(RELEASE))).toBeUndefined();
     expect(await api.find(deployments(NAMESPACE, RELEASE))).toBeUndefined();
-    // Kept objects still name their Helm release, so the next install takes them over.
+    // The retained objects are still annotated with their Helm release, so the next install adopts them.
     await release.install();
     expect(await api.find(auditPolicies(NAMESPACE, 'kept'))).toBeDefined();
     await release.uninstall();
   });
 
-  test('the objects for cert-manager and the Prometheus operator match the CRDs of both', async () => {
+  test('the cert-manager and Prometheus operator objects are valid against their CRDs', async () => {
     await installCrdFiles(api, await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-chart.lock')));
     await release.install({
       'webhook.certManager.enabled': true,
@@ -183,13 +183,13 @@ describe('install, upgrade, rollback, uninstall', () => {
     const text = await runHelm(['get', 'manifest', RELEASE, '-n', NAMESPACE], controlPlane.kubeconfig);
     for (const kind of ['Certificate', 'Issuer', 'ServiceMonitor', 'PrometheusRule']) {
       const made = findOnly(parseManifests(text), kind);
-      // Helm asks for no strict validation: an unknown field would be dropped.
+      // Helm does not request strict validation, so it would silently drop an unknown field.
       expect(await api.get(manifestPath(made))).toMatchObject({ spec: made.spec });
     }
     await release.uninstall();
   });
 
-  test('a release name of maximum length still gives valid object names', async () => {
+  test('a release name of maximum length still produces valid object names', async () => {
     const name = 'a'.repeat(53);
     const long = createHelmRelease(controlPlane.kubeconfig, undefined, name, 'long-names');
     // The CRDs belong to the other Helm release.
@@ -234,7 +234,7 @@ describe('Pod Security "restricted"', () => {
     ['Deployment', 'its own certificates', {}],
     ['Deployment', 'cert-manager', { 'webhook.certManager.enabled': true }],
     ['Job', 'the check after an install', {}],
-  ])('a Pod of the %s passes, with %s', async (kind, _, values) => {
+  ])('the Pod of the %s is admitted with %s', async (kind, _, values) => {
     const workload = findOnly(await renderChart([...CHECKED, ...set(values)]), kind);
     const spec = asRecord(dig(workload, 'spec', 'template', 'spec'), formatId(workload));
     const pod = (changed: object): object => ({

@@ -11,7 +11,7 @@ import { createHelmRelease } from '../support/helm-release.ts';
 import { auditPolicies } from '../support/kinds.ts';
 import { runHelm } from '../support/run-helm.ts';
 
-test('beside KCM 1.9, the notes and check advise --take-ownership, with which KCM can be upgraded', async () => {
+test('with KCM 1.9, the chart notes and check recommend --take-ownership, which lets KCM upgrade', async () => {
   const chart = await mkdtemp(join(tmpdir(), 'audit-policy-kcm-chart-'));
   const controlPlane = await startControlPlane();
   const { kubeconfig } = controlPlane;

@@ -16,7 +16,7 @@ const filterByResource = (permissions: string[], ...resources: string[]) =>
 
 const WEBHOOKS = 'validatingwebhookconfigurations';
 
-test('by default the operator has the permissions of config/rbac', async () => {
+test('by default, the chart grants the same permissions as config/rbac', async () => {
   const permissions = await listGranted();
   expect(permissions.length).toBeGreaterThan(30);
   expect(permissions).toEqual(
@@ -26,13 +26,13 @@ test('by default the operator has the permissions of config/rbac', async () => {
   );
 });
 
-test('no wildcard in any role of the chart', async () => {
+test('no role in the chart uses a wildcard', async () => {
   const roles = (await renderChart()).filter(({ kind }) => kind === 'Role' || kind === 'ClusterRole');
   expect(roles.length).toBeGreaterThan(5);
   expect(roles.filter(({ rules }) => JSON.stringify(rules).includes('*'))).toEqual([]);
 });
 
-test('with its own certificates the operator may patch one Secret and one webhook configuration', async () => {
+test('with self-managed certificates, the operator may patch one Secret and one webhook configuration', async () => {
   expect(filterByResource(await listGranted(), 'secrets', WEBHOOKS)).toEqual([
     'create secrets',
     `get secrets ${NAME}-webhook-tls`,
@@ -43,19 +43,19 @@ test('with its own certificates the operator may patch one Secret and one webhoo
   ]);
 });
 
-test('with cert-manager the operator has no permission to Secrets or webhook configurations', async () => {
+test('with cert-manager, the operator has no access to Secrets or webhook configurations', async () => {
   const permissions = await listGranted({ 'webhook.certManager.enabled': true });
   expect(filterByResource(permissions, 'secrets', WEBHOOKS)).toEqual([]);
   expect(filterByResource(permissions, 'namespaces')).toEqual(['get namespaces']);
 });
 
-test('without webhooks the operator has no permission to Secrets, webhook configurations or namespaces', async () => {
+test('without webhooks, the operator has no access to Secrets, webhook configurations or namespaces', async () => {
   const permissions = await listGranted({ 'webhook.enabled': false });
   expect(filterByResource(permissions, 'secrets', WEBHOOKS, 'namespaces')).toEqual([]);
   expect(filterByResource(permissions, 'leases').length).toBeGreaterThan(0);
 });
 
-test('without leader election the operator has no permission to Leases', async () => {
+test('without leader election, the operator has no access to Leases', async () => {
   expect(
     filterByResource(await listGranted({ 'leaderElection.enabled': false, replicaCount: 1 }), 'leases'),
   ).toEqual([]);
@@ -70,7 +70,7 @@ describe('the admission policy', () => {
   const filterAdmissionPolicies = (all: readonly Manifest[]) =>
     all.filter(({ kind }) => kind === 'ValidatingAdmissionPolicy');
 
-  test('applies to the ServiceAccount of the release', async () => {
+  test("the admission policy applies to the release's ServiceAccount", async () => {
     const found = filterAdmissionPolicies(await renderChart(set({ 'serviceAccount.name': 'other' })));
     expect(found).toHaveLength(2);
     for (const { spec } of found) {
@@ -84,7 +84,7 @@ describe('the admission policy', () => {
     }
   });
 
-  test('can be disabled', async () => {
+  test('the admission policy can be disabled', async () => {
     expect(filterAdmissionPolicies(await renderChart(set({ 'admissionPolicy.enabled': false })))).toEqual([]);
   });
 });

@@ -26,7 +26,7 @@ import { Program, unpackReleasedProgram } from '../support/operator-process.ts';
 import { runHelm } from '../support/run-helm.ts';
 import { run } from '../unit/cli/run.ts';
 
-/** Arguments that turn on everything that is off by default. */
+/** Arguments that enable everything that is disabled by default. */
 const EVERYTHING = set({
   'webhook.certManager.enabled': true,
   'crds.standaloneClusterDeployment': true,
@@ -38,13 +38,13 @@ const EVERYTHING = set({
   'watchNamespaces[0]': 'fleet',
 });
 
-/** Arguments that name the kinds without which the chart does not check the installation. */
+/** Arguments that declare the kinds that the chart requires before it runs the post-install check. */
 const SERVED = [
   'k0rdent.mirantis.com/v1beta1/ClusterDeployment',
   'helm.toolkit.fluxcd.io/v2/HelmRelease',
 ].flatMap((kind) => ['--api-versions', kind]);
 
-/** Folder with the values.yaml of each release. The record.ts there adds one. */
+/** The folder with each release's values.yaml. Its record.ts adds a new release. */
 const RELEASED = join(REPO_ROOT, 'test/fixtures/released/values');
 
 async function readChartFile(file: string): Promise<unknown> {
@@ -54,14 +54,14 @@ async function readChartFile(file: string): Promise<unknown> {
 describe('the chart', () => {
   test.each([
     ['by default', []],
-    ['with everything on', EVERYTHING],
+    ['with every option enabled', EVERYTHING],
   ])('passes helm lint --strict %s', async (_, args) => {
     expect(await runHelm(['lint', '--strict', CHART, ...args])).toMatch(
       /1 chart\(s\) linted, 0 chart\(s\) failed/,
     );
   });
 
-  test('has the version of the package, and Artifact Hub’s annotations', async () => {
+  test('has the package version and the Artifact Hub annotations', async () => {
     const { version } = asRecord(parse(await readFile(join(REPO_ROOT, 'package.json'), 'utf8')), 'package');
     const chart = await readChartFile('Chart.yaml');
     expect([dig(chart, 'version'), dig(chart, 'appVersion')]).toEqual([version, version]);
@@ -93,12 +93,12 @@ describe('the chart', () => {
   });
 
   // The shared server has CRDs that were installed without Helm.
-  test('has notes that name the next step, each skipped object and disabled webhooks', async () => {
-    const notes = async (values: Record<string, boolean | number>): Promise<string> => {
+  test('the chart notes mention the next step, skipped objects and disabled webhooks', async () => {
+    const renderNotes = async (values: Record<string, boolean | number>): Promise<string> => {
       const flags = ['--dry-run=server', '--namespace', NAMESPACE, ...set({ 'crds.own': false, ...values })];
       return await runHelm(['install', 'notes', CHART, ...flags], sharedKubeconfig());
     };
-    const usual = await notes({});
+    const usual = await renderNotes({});
     expect(usual).toMatch(
       /Check the installation:\n\n {2}kubectl --namespace audit-policy-system exec .* check --wait 2m/,
     );
@@ -114,7 +114,7 @@ describe('the chart', () => {
       'manager.maxConcurrentChanges is 0, which also switches off the canary',
     ];
     for (const text of [...special, 'standaloneClusterDeployment']) expect(usual).not.toContain(text);
-    const other = await notes({
+    const other = await renderNotes({
       'manager.dryRun': true,
       'manager.maxConcurrentChanges': 0,
       'webhook.enabled': false,
@@ -126,12 +126,12 @@ describe('the chart', () => {
 });
 
 test('manager.dryRun=true: the chart registers no webhook', async () => {
-  const kinds = async (values = {}) => (await renderChart(set(values))).map(({ kind }) => kind);
-  expect(await kinds()).toContain('ValidatingWebhookConfiguration');
-  expect(await kinds({ 'manager.dryRun': true })).not.toContain('ValidatingWebhookConfiguration');
+  const renderKinds = async (values = {}) => (await renderChart(set(values))).map(({ kind }) => kind);
+  expect(await renderKinds()).toContain('ValidatingWebhookConfiguration');
+  expect(await renderKinds({ 'manager.dryRun': true })).not.toContain('ValidatingWebhookConfiguration');
 });
 
-test('the notes print the check command with the names of this release', async () => {
+test("the chart notes print the check command with this release's names", async () => {
   const values = { 'crds.own': false, 'watchNamespaces[0]': 'fleet' };
   const flags = ['--dry-run=server', '--namespace', 'elsewhere', ...set(values)];
   const notes = await runHelm(['install', 'mine', CHART, ...flags], sharedKubeconfig());
@@ -154,7 +154,7 @@ describe('values.schema.json', () => {
     ['webhook.lint=null', /webhook'.*missing property 'lint'/],
     ['manager.workers=null', /manager'.*missing property 'workers'/],
     ['webhook.lint.profiles[0]=sic', /webhook\/lint\/profiles\/0'.*'baseline', 'cis', 'stig'/],
-  ])('refuses %s by name', async (value, message) => {
+  ])('rejects %s and names the value', async (value, message) => {
     await expect(renderChart(['--set', value])).rejects.toThrow(message);
   });
 
@@ -164,7 +164,7 @@ describe('values.schema.json', () => {
     expect(dig(schema, 'properties', ...path)).toEqual(Object.keys(PROFILES));
   });
 
-  test('describes exactly the values of values.yaml, and allows no unknown value', async () => {
+  test('the schema describes exactly the values in values.yaml, and allows no unknown values', async () => {
     const described = listSchemaPaths(await readChartFile('values.schema.json'));
     const written = listKeyPaths(await readChartFile('values.yaml'));
     // Helm itself passes `global` to every chart, and `issuerRef` is a map with the user's own keys.
@@ -176,10 +176,10 @@ describe('values.schema.json', () => {
 });
 
 test.each(readdirSync(RELEASED))(
-  'helm upgrade --reuse-values from release %s: a new value has its default, and the program takes all options',
+  'helm upgrade --reuse-values from release %s defaults new values, and the program accepts all flags',
   async (file) => {
     const values = join(RELEASED, file);
-    // Helm renders the present templates with the released values.yaml in place of the present one.
+    // Helm renders the current templates with the released values.yaml instead of the current file.
     const chart = await mkdtemp(join(tmpdir(), 'audit-policy-chart-'));
     await cp(CHART, chart, { recursive: true });
     await cp(values, join(chart, 'values.yaml'));
@@ -199,7 +199,7 @@ test.each(readdirSync(RELEASED))(
 describe.each(readdirSync(join(RELEASED, '../program')))('with image.tag=%s', (version) => {
   const pinned = [...SERVED, ...set({ 'image.tag': version })];
 
-  test('the released program accepts the arguments and variables of the Deployment and the Job', async () => {
+  test('the released program accepts the arguments and environment variables of the Deployment and the Job', async () => {
     const changed = set({
       'manager.canary': false,
       'manager.rolloutScope': 'namespace',
@@ -228,22 +228,22 @@ describe.each(readdirSync(join(RELEASED, '../program')))('with image.tag=%s', (v
     }
   });
 
-  // Otherwise the check Job of that image fails, and with it the Helm upgrade.
-  test('the operator has all permissions of that release', async () => {
+  // Otherwise that image's check Job fails, which fails the Helm upgrade.
+  test('the operator is granted every permission that the released version needs', async () => {
     const role = await readFile(join(RELEASED, '../program', version, 'role.yaml'), 'utf8');
     const granted = listPermissions(await renderChart(pinned));
     expect(listPermissions(parseManifests(role)).filter((needed) => !granted.includes(needed))).toEqual([]);
   });
 });
 
-test('only an image before 0.3.0 may read the Clusters of k0smotron', async () => {
+test('only images before 0.3.0 may read k0smotron Clusters', async () => {
   for (const tag of ['', '0.3.0', '0.10.0'])
     expect(listPermissions(await renderChart(set({ 'image.tag': tag })))).not.toContain(
       'get clusters.k0smotron.io',
     );
 });
 
-/** Returns each permission of the operator's roles as `verb resource.group`. Skips the roles of users and of the check Job. */
+/** Returns each permission in the operator's roles as `verb resource.group`, skipping the roles for users and for the check Job. */
 function listPermissions(all: readonly Manifest[]): string[] {
   const names = [RELEASE, `${RELEASE}-cluster`];
   return all
@@ -256,7 +256,7 @@ function listPermissions(all: readonly Manifest[]): string[] {
     });
 }
 
-test('only the standalone ClusterDeployment CRD brings user roles, and config/rbac-standalone equals them', async () => {
+test('user roles are rendered only with the standalone ClusterDeployment CRD, and match config/rbac-standalone', async () => {
   const renderUserRoles = async (args: string[]) =>
     (await renderChart(args)).filter(
       (each) =>
@@ -270,8 +270,8 @@ test('only the standalone ClusterDeployment CRD brings user roles, and config/rb
 });
 
 /**
- * Returns the paths of all properties of a schema.
- * @throws Error when an object with properties allows others, too
+ * Returns the paths of all properties in a schema.
+ * @throws Error if an object that has properties also allows additional properties
  */
 function listSchemaPaths(schema: unknown, prefix = ''): string[] {
   const properties = dig(schema, 'properties');
@@ -297,7 +297,7 @@ function listKeyPaths(value: unknown, prefix = ''): string[] {
 }
 
 describe('config/default', () => {
-  test('equals the objects of the chart, except for labels, annotations and hooks of Helm', async () => {
+  test("matches the chart's objects, apart from Helm's labels, annotations and hooks", async () => {
     const chart = (await renderChart()).filter(
       (each) => dig(each, 'metadata', 'annotations', 'helm.sh/hook') === undefined,
     );
@@ -312,7 +312,7 @@ describe('config/default', () => {
     expect(namespace).toMatchObject({ metadata: { name: NAMESPACE, labels } });
   });
 
-  test('beside KCM omits the ClusterAuditPolicy CRD, and the webhook has failurePolicy Fail', async () => {
+  test("alongside KCM, omits the ClusterAuditPolicy CRD and sets the webhook's failurePolicy to Fail", async () => {
     const all = (await kustomizeBuild('config/default')).map(formatId);
     const policies = 'CustomResourceDefinition clusterauditpolicies.k0rdent.mirantis.com';
     expect(all).toContain(policies);
@@ -328,7 +328,7 @@ describe('config/default', () => {
   });
 });
 
-/** Labels by which Helm names the owner and the chart of an object. */
+/** The labels that Helm uses to record an object's owner and chart. */
 const HELM_LABELS = ['helm.sh/chart', 'app.kubernetes.io/managed-by', 'app.kubernetes.io/version'];
 const HELM_ANNOTATIONS = ['helm.sh/resource-policy', 'auditpolicy.dev/crds'];
 
@@ -350,8 +350,8 @@ function indexById(manifests: readonly Manifest[]): Record<string, Manifest> {
   return Object.fromEntries(manifests.map((each) => [formatId(each), each]));
 }
 
-describe('values of the chart', () => {
-  test('the manager command parses every rendered flag and variable as intended', async () => {
+describe('chart values', () => {
+  test('the manager command parses every rendered flag and environment variable as intended', async () => {
     const parseManagerOptions = async (args: string[]): Promise<unknown> => {
       const deployment = findOnly(await renderChart(args), 'Deployment');
       const [command, ...flags] = readArgs(deployment);
@@ -392,7 +392,7 @@ describe('values of the chart', () => {
     });
   });
 
-  test('more than one replica without leader election is refused', async () => {
+  test('rejects more than one replica without leader election', async () => {
     const off = set({ 'leaderElection.enabled': false });
     await expect(renderChart(off)).rejects.toThrow(/replicaCount: more than 1 without leader election/);
     expect(await renderManagerArgs([...off, ...set({ replicaCount: 1 })])).not.toContain(
@@ -452,7 +452,7 @@ describe('values of the chart', () => {
     });
   });
 
-  test('without webhooks: none of their objects, ports and flags', async () => {
+  test('disabling webhooks omits their objects, ports and flags', async () => {
     const all = await renderChart(set({ 'webhook.enabled': false }));
     expect(all.map(formatId).filter((id) => id.includes('ebhook'))).toEqual([]);
     expect(JSON.stringify(findOnly(all, 'Deployment'))).not.toMatch(/webhook|9443/);
@@ -495,7 +495,7 @@ describe('values of the chart', () => {
     });
   });
 
-  test('alerts select the metrics of this release, and each has a summary and a description', async () => {
+  test("alerts select this release's metrics, and each has a summary and a description", async () => {
     const rule = findOnly(await renderChart(EVERYTHING), 'PrometheusRule');
     const alerts = asArray(dig(rule, 'spec', 'groups', 0, 'rules'), 'rules');
     expect(alerts.length).toBeGreaterThan(5);
@@ -521,7 +521,7 @@ describe('values of the chart', () => {
     expect((await renderChart(values)).map(formatId)).toContain(`ConfigMap ${RELEASE}-more`);
   });
 
-  test('Pods are spread over nodes and zones, and a drain evicts one Pod at a time', async () => {
+  test('Pods are spread across nodes and zones, and a drain evicts one Pod at a time', async () => {
     const all = await renderChart();
     const selector = dig(findOnly(all, 'Deployment'), 'spec', 'selector');
     expect(findOnly(all, 'PodDisruptionBudget')).toMatchObject({ spec: { maxUnavailable: 1, selector } });
@@ -547,7 +547,7 @@ describe('values of the chart', () => {
     const selected = asRecord(dig(spec, 'podSelector', 'matchLabels'), 'labels');
     for (const kind of ['Deployment', 'Job'])
       expect(dig(findOnly(all, kind), 'spec', 'template', 'metadata', 'labels')).toMatchObject(selected);
-    // The Job's Pod answers no requests. So no Service may select it, and the disruption budget must not count it.
+    // The Job's Pod serves no requests, so no Service may select it, and the disruption budget must not count it.
     const jobLabels = dig(findOnly(all, 'Job'), 'spec', 'template', 'metadata', 'labels');
     for (const service of all.filter(({ kind }) => kind === 'Service'))
       expect(jobLabels).not.toMatchObject(asRecord(dig(service, 'spec', 'selector'), 'selector'));
@@ -567,7 +567,7 @@ function readArgs(workload: Manifest): string[] {
   return asArray(dig(listContainers(workload)[0], 'args'), 'args').map(String);
 }
 
-/** Returns the variables of the container. The only variable without a literal value is the namespace of the Pod. */
+/** Returns the container's environment variables. Only the Pod's namespace has no literal value. */
 function readEnv(workload: Manifest): Record<string, string> {
   const variables = asArray(dig(listContainers(workload)[0], 'env') ?? [], 'env');
   return Object.fromEntries(

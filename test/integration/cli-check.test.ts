@@ -16,7 +16,7 @@ import { createServiceAccount, createKubeconfig } from '../support/namespace.ts'
 import { readDocuments } from '../support/read-documents.ts';
 import type { RunResult, RunOptions } from '../unit/cli/run.ts';
 
-/** A separate API server. The tests start with nothing installed and end with everything, in this order. */
+/** A dedicated API server. The tests run in order, starting with nothing installed and ending with everything installed. */
 let controlPlane: ControlPlane;
 let api: Api;
 let folder: string;
@@ -37,7 +37,7 @@ function kubectl(args: readonly string[], options: RunOptions = {}): Promise<Run
   return runOn(controlPlane.kubeconfig, args, options);
 }
 
-/** Returns the lines of a check that begin with a mark and contain a text. */
+/** Returns the result lines of `check` that contain the given text. */
 function filterLines({ out }: RunResult, part: string): string[] {
   return out.split('\n').filter((line) => /^[✔✗►] /.test(line) && line.includes(part));
 }
@@ -111,7 +111,7 @@ spec: {auditPolicy: p}
     expect(err).toContain(hint);
   });
 
-  test('check --wait reports a missing CRD, and succeeds once everything is installed', async () => {
+  test('check --wait reports a missing CRD, then succeeds once everything is installed', async () => {
     let told = '';
     const waiting = kubectl(['check', '--wait', '5m', '--interval', '200ms'], {
       onErr: (text) => (told += text),
@@ -128,7 +128,7 @@ spec: {auditPolicy: p}
 describe('CRDs', () => {
   const CRD = 'clusterauditpolicies.k0rdent.mirantis.com';
 
-  test('check names the schema and the writer of each CRD', async () => {
+  test('check reports the schema and the writer of each CRD', async () => {
     const ended = await kubectl(['check']);
     expect(filterLines(ended, CRD)).toEqual([
       `✔ CRD ${CRD}: served; this project's schema, written by "install-crds"`,
@@ -151,7 +151,7 @@ describe('CRDs', () => {
       'Flux Kustomization f/k',
     ],
     ['Argo CD', { labels: { 'argocd.argoproj.io/instance': 'app' } }, 'Argo CD application app'],
-  ])('check names the owner of a CRD that is managed by %s', async (_, metadata, words) => {
+  ])('check reports the owner of a CRD that is managed by %s', async (_, metadata, words) => {
     await api.mergePatch(crds(CRD), { metadata });
     const ended = await kubectl(['check']);
     expect(filterLines(ended, CRD)).toEqual([`✔ CRD ${CRD}: served; this project's schema, ${words}`]);
@@ -164,7 +164,7 @@ describe('CRDs', () => {
     await api.mergePatch(crds(CRD), { metadata: nulls });
   });
 
-  test('a CRD whose names are taken by another CRD fails the check', async () => {
+  test('check fails for a CRD whose names conflict with another CRD', async () => {
     const taken = (await api.get(crds('clusterauditreports.auditpolicy.dev'))) as unknown as Record<
       string,
       unknown
@@ -228,7 +228,7 @@ describe('permissions', () => {
     operator = await writeOperatorKubeconfig(api, join(folder, 'operator'));
   });
 
-  test('check as the operator: config/rbac grants every right that the operator needs', async () => {
+  test('check, run as the operator, confirms that config/rbac grants every required permission', async () => {
     const ended = await runOn(operator, ['check']);
     expect(ended.code).toBe(0);
     const all = /^✔ ServiceAccount audit-policy-system\/audit-policy-operator: has all \d+ permissions/;
@@ -239,7 +239,7 @@ describe('permissions', () => {
     );
   });
 
-  test('a missing permission is named, both for the operator and for an administrator', async () => {
+  test('check reports a missing permission, whether run as the operator or as an administrator', async () => {
     const role = await api.get(clusterRoles('audit-policy-operator'));
     const rules = (role as unknown as { rules: { resources: string[]; verbs: string[] }[] }).rules;
     await api.mergePatch(clusterRoles('audit-policy-operator'), {
@@ -259,7 +259,7 @@ describe('permissions', () => {
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
   });
 
-  test('the role of version 0.2.0 lacks the permissions to see the nodes', async () => {
+  test('check reports that the 0.2.0 role is missing the permissions to observe nodes', async () => {
     const [role] = await readDocuments('test/fixtures/released/program/0.2.0/role.yaml');
     await api.mergePatch(clusterRoles('audit-policy-operator'), { rules: dig(role, 'rules') });
     await eventually(async () =>
@@ -271,7 +271,7 @@ describe('permissions', () => {
     await eventually(async () => expect((await kubectl(['check'])).code).toBe(0));
   });
 
-  test('-n: the operator needs its permissions only in that namespace', async () => {
+  test("with -n, check requires the operator's permissions only in that namespace", async () => {
     await createServiceAccount(api, 'audit-policy-system', 'small');
     const args = ['check', '--service-account', 'audit-policy-system/small'];
     expect(filterLines(await kubectl(args), 'has none of the permissions')).toHaveLength(1);
@@ -290,7 +290,7 @@ describe('permissions', () => {
     });
   });
 
-  test('a watched namespace without any permission is named', async () => {
+  test('check reports a watched namespace in which the operator has no permissions', async () => {
     const args = ['--watch-namespace=default', '--watch-namespace=kube-system'];
     const deployments = '/apis/apps/v1/namespaces/audit-policy-system/deployments';
     await api.create(deployments, deploymentManifest('small', 'example.org/operator:1', args));
@@ -302,7 +302,7 @@ describe('permissions', () => {
     expect(line).not.toContain('in namespace "default"');
   });
 
-  test('a user without permissions: check names the skipped checks, and ends at once with exit code 1', async () => {
+  test('for a user without permissions, check lists the skipped checks and exits immediately with code 1', async () => {
     await createServiceAccount(api, 'default', 'nobody');
     const ended = await runOn(await createKubeconfig(api, 'default', 'nobody'), [
       'check',
@@ -334,7 +334,7 @@ describe('the webhook', () => {
   const authority = createAuthority('webhook');
   let server: TestServer;
 
-  /** Starts a webhook that refuses policies like the project's, but only checks whether there are rules. */
+  /** Starts a webhook that denies policies as the real one does, but checks only whether there are rules. */
   beforeAll(async () => {
     server = await startServer(
       ({ body }, response) => {
@@ -399,12 +399,12 @@ describe('the webhook', () => {
     );
   }
 
-  test('a webhook that is not installed fails the check only with --require-webhook', async () => {
+  test('a missing webhook fails the check only with --require-webhook', async () => {
     expect((await waitForOutput(`► webhook ${WEBHOOK}: not installed`)).code).toBe(0);
     expect((await waitForOutput(`✗ webhook ${WEBHOOK}: not installed`, ['--require-webhook'])).code).toBe(1);
   });
 
-  test('a working webhook passes the check, which creates no policy', async () => {
+  test('check passes with a working webhook, and creates no policy', async () => {
     await configure();
     const ended = await waitForOutput(
       `✔ webhook ${WEBHOOK}: denies an invalid policy and allows a valid one`,
@@ -414,7 +414,7 @@ describe('the webhook', () => {
     expect(await api.list('/apis/k0rdent.mirantis.com/v1beta1/clusterauditpolicies')).toEqual([]);
   });
 
-  test('a webhook that skips the namespace of the dry run fails the check', async () => {
+  test('check fails if the webhook skips the namespace used for the dry run', async () => {
     await configure(WEBHOOK, { namespaceSelector: { matchLabels: { nobody: 'has-it' } } });
     const ended = await waitForOutput(
       'installed (ValidatingWebhookConfiguration "check"), but namespace "default" accepted a bad policy',
@@ -422,7 +422,7 @@ describe('the webhook', () => {
     expect(ended.code).toBe(1);
   });
 
-  test('a refusal by another webhook is reported with the name of that webhook', async () => {
+  test('check names another webhook that denies the dry run', async () => {
     await configure('somebody.else.example');
     const ended = await waitForOutput(
       `► webhook ${WEBHOOK}: not found. Something else denied an invalid policy: admission webhook "somebody.else.example"`,
@@ -430,7 +430,7 @@ describe('the webhook', () => {
     expect(ended.code).toBe(0);
   });
 
-  test('a webhook that refuses a valid policy fails the check', async () => {
+  test('check fails if the webhook denies a valid policy', async () => {
     await configure();
     await waitForOutput('✔ webhook');
     const refuseAll = await startServer(
@@ -455,7 +455,7 @@ describe('the webhook', () => {
     }
   });
 
-  test('a webhook that cannot be called fails the check, with the reason of the API server', async () => {
+  test("check fails with the API server's error if the webhook is unreachable", async () => {
     await configure(WEBHOOK, {
       clientConfig: {
         url: server.url.href,
@@ -482,7 +482,7 @@ describe('the operator itself', () => {
   });
   const formatMicroTime = (ms: number) => `${new Date(ms).toISOString().slice(0, -1)}000Z`;
 
-  test('check fails while the Deployment of the operator is unavailable', async () => {
+  test("check fails while the operator's Deployment is unavailable", async () => {
     await api.create(DEPLOYMENT, deploymentManifest(NAME, 'example.org/operator:1'));
     const down = await kubectl(['check']);
     expect(down.code).toBe(1);
@@ -500,7 +500,7 @@ describe('the operator itself', () => {
     [{ env: ZERO }, 1],
     [{ args: ['--max-concurrent-changes=10'], env: ZERO }, 0],
     [{}, 0],
-  ])('check warns if a limit of 0 switches off the canary: %j', async (options, warnings) => {
+  ])('check warns if a limit of 0 disables the canary: %j', async (options, warnings) => {
     const containers = [{ name: 'manager', image: 'example.org/operator:1', ...options }];
     await api.mergePatch(`${DEPLOYMENT}/${NAME}`, { spec: { template: { spec: { containers } } } });
     const ended = await kubectl(['check']);
@@ -509,14 +509,14 @@ describe('the operator itself', () => {
     expect(ended.code).toBe(0);
   });
 
-  test('a ServiceAccount of another namespace checks the permissions of the operator that it finds', async () => {
+  test('check, run by a ServiceAccount in another namespace, finds the operator and verifies its permissions', async () => {
     const user = ['--as', 'system:serviceaccount:ci:runner', '--as-group', 'system:masters'];
     const ended = await kubectl(['check', ...user]);
     expect(filterLines(ended, `✔ ServiceAccount ${NAMESPACE}/${NAME}: has all`)).toHaveLength(1);
     expect(ended.code).toBe(0);
   });
 
-  test('check reports whether the Lease is outdated, released or held', async () => {
+  test('check reports whether the Lease is expired, released or held', async () => {
     await api.create(leases(NAMESPACE), lease(formatMicroTime(Date.now() - 3_600_000)));
     const stale = await kubectl(['check']);
     expect(stale.code).toBe(1);
@@ -533,7 +533,7 @@ describe('the operator itself', () => {
 });
 
 describe('output', () => {
-  test('-o json: ok, findings and modes', async () => {
+  test('-o json prints ok, findings and modes', async () => {
     const json = parseOutput(await kubectl(['check', '-o', 'json']));
     expect(json).toMatchObject({
       ok: true,
@@ -564,7 +564,7 @@ describe('output', () => {
     );
   });
 
-  test('check --wait reports the failure after the timeout, with exit code 1', async () => {
+  test('check --wait reports the failure after the timeout and exits with code 1', async () => {
     const { code, out } = await kubectl([
       'check',
       '--wait',

@@ -9,7 +9,7 @@ import { createNamespace } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 import type { RunResult } from '../unit/cli/run.ts';
 
-/** A fleet with a policy on several clusters, and edits of it in files that no user has applied yet. */
+/** A fleet with one policy on several clusters, and files with edits that have not been applied yet. */
 let s: Scenario;
 let other: string;
 const HASH = 'da099788';
@@ -43,7 +43,7 @@ const diffInNamespace = (stdin: string, args: readonly string[] = []): Promise<R
   diff(stdin, ['-n', s.namespace, ...args]);
 const NONE_FOR_BOB = '[{level: None, users: [bob]}, {level: Metadata}]';
 
-test('an edit: diff lists changed rules, clusters that would roll out and clusters at risk, exit code 1', async () => {
+test('diff lists changed rules, affected clusters and clusters at risk for an edit, and exits with code 1', async () => {
   const { code, out, err } = await diff(manifest('p', NONE_FOR_BOB), ['--all']);
   expect({ code, err }).toEqual({ code: 1, err: '' });
   const [text = '', table = '', sum = ''] = out.split('\n\n');
@@ -70,7 +70,7 @@ clusters that could lose etcd's quorum (one node, or an even number): 2: ${s.nam
   );
 });
 
-test('an unchanged policy starts no rollout, exit code 0', async () => {
+test('diff predicts no rollout for an unchanged policy, and exits with code 0', async () => {
   expect(await diffInNamespace(manifest('p', '[{level: Metadata}]'))).toEqual({
     code: 0,
     out: '1 policy: 1 unchanged\n4 clusters: 0 would start a rollout\n',
@@ -78,7 +78,7 @@ test('an unchanged policy starts no rollout, exit code 0', async () => {
   });
 });
 
-test('an equivalent policy: exit code 0 while no cluster uses it, and 1 if a cluster would roll out', async () => {
+test('for an equivalent policy, diff exits with 0 if no cluster uses it, and with 1 if a cluster would roll out', async () => {
   const buildReorderedPolicy = (name: string) => manifest(name, '[{level: None, users: [b, a]}]');
   const unused = await diffInNamespace(buildReorderedPolicy('unused'));
   expect(unused.code).toBe(0);
@@ -115,7 +115,7 @@ test('a plain policy file is compared with the named policy, or reported as new'
   expect(fresh.out).toContain(`${s.namespace}/not-there: new (hash `);
 });
 
-test('several policies: a policy whose stored version is refused is compared as it is stored', async () => {
+test('with several policies, diff compares against the stored version even if that version is invalid', async () => {
   const ended = await diffInNamespace(
     [manifest('p', '[{level: Metadata}]'), manifest('refused', '[{level: Metadata}]')].join('---\n'),
     ['-o', 'json'],
@@ -143,13 +143,13 @@ test.each([
   ['not-there', '[{level: Metadata}]', 0],
   ['not-there', '[{level: Request}]', 1],
   ['refused', '[{level: Request}]', 1],
-])('--fail-on leak: policy %s with the rules %s gives exit code %i', async (name, rules, expected) => {
+])('--fail-on leak: policy %s with rules %s exits with code %i', async (name, rules, expected) => {
   const { code, out } = await diffInNamespace(manifest(name, rules), ['--fail-on', 'leak']);
   expect(code).toBe(expected);
   expect(out.match(/^the content of secrets /gm) ?? []).toHaveLength(expected);
 });
 
-test('an annotation that holds an edit: the rollouts are reported as "later"', async () => {
+test('diff reports rollouts as "later" when an annotation holds the edit', async () => {
   const held = manifest('p', NONE_FOR_BOB, s.namespace, ', annotations: {auditpolicy.dev/propagation: Hold}');
   const { out } = await diffInNamespace(held);
   expect(parseTable(out.split('\n\n')[1] ?? '').map((row) => [row.CLUSTER, row.ROLLOUT])).toEqual([
@@ -160,13 +160,13 @@ test('an annotation that holds an edit: the rollouts are reported as "later"', a
   ]);
 });
 
-test('an invalid file: diff reports the problems, and compares nothing', async () => {
+test('diff reports the problems in an invalid file, and compares nothing', async () => {
   const { code, out, err } = await diffInNamespace(manifest('p', '[{level: Metadata, user: [x]}]'));
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain('rule 1: unknown field "user", did you mean "users"?');
 });
 
-test('a policy of another namespace, or a name missing from the files, is a usage error', async () => {
+test('a policy in another namespace, or a name missing from the files, is a usage error', async () => {
   const outside = await diffInNamespace(manifest('p', '[{level: None}]', other));
   expect(outside).toMatchObject({ code: 2, out: '' });
   expect(outside.err).toContain(
@@ -177,7 +177,7 @@ test('a policy of another namespace, or a name missing from the files, is a usag
   expect(missing.code).toBe(2);
 });
 
-test('changed references: diff compares the policies, and lists only the clusters that move', async () => {
+test('for changed references, diff compares the policies and lists only the clusters that switch', async () => {
   const moves = [
     deploymentManifest('three', { auditPolicy: 'q' }),
     deploymentManifest('single'),
@@ -204,7 +204,7 @@ test('changed references: diff compares the policies, and lists only the cluster
   ]);
 });
 
-test('a ClusterDeployment of another namespace is reported as not compared', async () => {
+test('a ClusterDeployment in another namespace is reported as not compared', async () => {
   const file = { ...deploymentManifest('three'), metadata: { name: 'three', namespace: other } };
   expect(await diffInNamespace(JSON.stringify(file))).toEqual({
     code: 0,
@@ -213,7 +213,7 @@ test('a ClusterDeployment of another namespace is reported as not compared', asy
   });
 });
 
-describe('a policy that needs Kubernetes 1.36, which only the control plane reports', () => {
+describe('a policy that requires Kubernetes 1.36, when only the control plane reports its version', () => {
   const edit = () =>
     manifest('versioned', '[{level: Metadata, resources: [{group: "*", resources: [pods]}]}]');
   let proxy: FaultProxy;
@@ -236,7 +236,7 @@ describe('a policy that needs Kubernetes 1.36, which only the control plane repo
     return (clusters as { name: string }[]).find(({ name }) => name === 'recent');
   }
 
-  test('status shows that version', async () => {
+  test("status shows the control plane's Kubernetes version", async () => {
     expect(await findCluster('status')).toMatchObject({ kubernetesVersion: '1.36' });
   });
 
@@ -245,7 +245,7 @@ describe('a policy that needs Kubernetes 1.36, which only the control plane repo
   });
 
   test.each(['clusters', 'kubeadmcontrolplanes'])(
-    'diff doubts its forecast if the user may not read %s',
+    'diff marks its prediction as uncertain if the user may not read %s',
     async (kind) => {
       proxy.add({ match: { kind }, fault: { do: 'answer', status: 403 } });
       expect(await findCluster('diff -f -')).toMatchObject({
@@ -258,7 +258,7 @@ describe('a policy that needs Kubernetes 1.36, which only the control plane repo
     },
   );
 
-  test('diff predicts a later rollout of another edit while the control plane does not answer', async () => {
+  test('diff predicts a delayed rollout of a second edit while the control plane is unreachable', async () => {
     proxy.add({ match: { kind: 'kubeadmcontrolplanes' }, fault: { do: 'answer', status: 500 } });
     const found = await findCluster('diff -f -', manifest('versioned', NONE_FOR_BOB));
     expect(found).toMatchObject({ outlook: 'waits', willRoll: true, unread: ['controlPlane'] });

@@ -11,7 +11,7 @@ import { startOperator } from '../support/operator.ts';
 import { Scenario } from '../support/scenario.ts';
 import { run, TestFolder, type RunResult, type RunOptions } from '../unit/cli/run.ts';
 
-/** Clusters in every state that a user meets, for the commands that show them. */
+/** Clusters in every state that a user can encounter, for testing the commands that display them. */
 let s: Scenario;
 const HASH = 'da099788';
 
@@ -38,7 +38,7 @@ function kubectl(args: readonly string[], options: RunOptions = {}): Promise<Run
 }
 
 describe('get', () => {
-  test('policies: readiness, hash, rules, numbers of clusters, and a message', async () => {
+  test('get policies shows readiness, hash, rule count, cluster counts and a message', async () => {
     const { code, out, err } = await kubectl(['get']);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(parseTable(out)).toEqual([
@@ -65,7 +65,7 @@ describe('get', () => {
     ]);
   });
 
-  test('clusters: named policy, hash in the values, and state', async () => {
+  test('get clusters shows the referenced policy, the deployed hash and the state', async () => {
     const { code, out } = await kubectl(['get', 'clusters']);
     expect(code).toBe(0);
     expect(parseTable(out)).toEqual([
@@ -83,7 +83,7 @@ describe('get', () => {
     ]);
   });
 
-  test('-o wide adds columns; -l selects by labels; names select by name', async () => {
+  test('-o wide adds columns, and -l and name arguments filter the rows', async () => {
     const wide = await kubectl(['get', 'clusters', '-o', 'wide', '-l', 'stage=test']);
     expect(parseTable(wide.out)).toEqual([
       expect.objectContaining({ NAME: 'paused', MODE: 'writer', KUBERNETES: '1.34' }),
@@ -97,7 +97,7 @@ describe('get', () => {
     expect({ code, err }).toEqual({ code: 1, err: `policies "q" not found in namespace "${s.namespace}"\n` });
   });
 
-  test('an empty namespace prints no table, and other namespaces are suggested', async () => {
+  test('get prints no table for an empty namespace, and suggests other namespaces', async () => {
     const empty = await createNamespace(s.api, 'cli-empty');
     const { code, out, err } = await runOn(sharedKubeconfig(), ['get', '-n', empty]);
     expect({ code, out }).toEqual({ code: 0, out: '' });
@@ -105,14 +105,14 @@ describe('get', () => {
     expect(err).toMatch(/ \(\d+\)(?: and \d+ more)?\. Choose one with -n, or all with -A\.\n$/);
   });
 
-  test.each(['get', 'status'])('%s --no-headers: only rows', async (command) => {
+  test.each(['get', 'status'])('%s --no-headers prints only rows', async (command) => {
     const kind = command === 'get' ? ['clusters'] : [];
     const { out } = await kubectl([command, ...kind, '--no-headers']);
     const names = out.split('\n').map((line) => line.split(' ')[0]);
     expect(names).toEqual(['in-place', 'lost', 'paused', 'unnamed', 'waiting', '']);
   });
 
-  test("kubectl's options for the connection need no kubeconfig", async () => {
+  test("kubectl's connection flags work without a kubeconfig", async () => {
     const { ca, server, token } = await readKubeconfig(sharedKubeconfig());
     const folder = new TestFolder();
     const file = folder.write('ca.crt', ca);
@@ -139,7 +139,7 @@ describe('get', () => {
     ['status', ['status'], 'in', 'in-place'],
     ['get clusters', ['get', 'clusters'], 'in', 'in-place'],
     ['get policies', ['get', 'policies'], 'ty', 'typo'],
-  ])('completes names behind %s', async (_, command, begin, name) => {
+  ])('completes names after %s', async (_, command, begin, name) => {
     const words = [...command, '--kubeconfig', sharedKubeconfig(), '-n', s.namespace, begin];
     expect(await run(['__complete', ...words])).toEqual({ code: 0, out: `${name}\n:4\n`, err: '' });
   });
@@ -149,13 +149,13 @@ describe('get', () => {
     ['release', ['release', '--all']],
     ['release of one cluster', ['release', 'in-place']],
     ['verify', ['verify', '--all']],
-  ])('%s in a namespace without clusters suggests others', async (_, args) => {
+  ])('%s suggests other namespaces when the namespace has no clusters', async (_, args) => {
     const empty = await createNamespace(s.api, 'cli-empty');
     const { err } = await runOn(sharedKubeconfig(), [...args, '-n', empty]);
     expect(err).toContain('Other namespaces have some: ');
   });
 
-  test('refused credentials are named, with exit code 2', async () => {
+  test('rejected credentials are reported, with exit code 2', async () => {
     const { server } = await readKubeconfig(sharedKubeconfig());
     const login = ['--kubeconfig', sharedKubeconfig(), '--token', 'outdated'];
     expect(await run(['get', ...login])).toEqual({
@@ -209,7 +209,7 @@ describe('get', () => {
 });
 
 describe('status', () => {
-  test('the fleet: progress and state of each cluster, a summary, and exit code 1', async () => {
+  test("status shows each cluster's progress and state and a summary, and exits with code 1", async () => {
     const { code, out } = await kubectl(['status']);
     expect(code).toBe(1);
     expect(out).toMatch(/^no-such-policy \(no hash\): 0 of 1 cluster done\.$/m);
@@ -233,7 +233,7 @@ describe('status', () => {
     expect(out).toContain('\n\n5 clusters: 2 done, 1 HelmReleaseNotFound, 1 NoPolicy, 1 PolicyNotFound\n');
   });
 
-  test('all policies deployed: exit code 0', async () => {
+  test('status exits with code 0 when all policies are deployed', async () => {
     const { code, out } = await kubectl(['status', '-l', 'stage=test']);
     expect(code).toBe(0);
     expect(out).toContain('1 cluster: 1 done\n');
@@ -259,7 +259,7 @@ TIME  da099788  applied by Flux
     expect(lost.out).toContain(`   ClusterAuditPolicy "no-such-policy": not found in namespace`);
   });
 
-  test('-o json: the clusters and the summary', async () => {
+  test('status -o json prints the clusters and the summary', async () => {
     const json = parseOutput(await kubectl(['status', '-o', 'json']));
     expect(json.summary).toEqual({
       clusters: 5,
@@ -348,12 +348,12 @@ describe('-w', () => {
     expect(lines.out.slice(before.length)).not.toContain('in-place');
   });
 
-  test('get -w ends when its output is closed', async () => {
+  test('get -w exits when its output is closed', async () => {
     const { code } = await kubectl(['get', '-w'], { outputEnded: AbortSignal.abort() });
     expect(code).toBe(0);
   });
 
-  test('get -w -o json: one object a line', async () => {
+  test('get -w -o json prints one object per line', async () => {
     const { lines, stop } = watch(['get', 'policies', 'watched', '-w', '-o', 'json']);
     await eventually(() => expect(lines.out).toContain('\n'));
     const [first = ''] = lines.out.split('\n');
@@ -374,7 +374,7 @@ describe('users and contexts', () => {
     reader = await createKubeconfig(s.api, s.namespace, 'reader');
   });
 
-  test('a user without permissions gets exit code 2 and the reason of the API server', async () => {
+  test("a user without permissions gets the API server's error and exit code 2", async () => {
     const { code, out, err } = await runOn(reader, ['status']);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toMatch(
@@ -382,7 +382,7 @@ describe('users and contexts', () => {
     );
   });
 
-  test('--as and --as-group act as another user, if the API server allows that', async () => {
+  test('--as and --as-group impersonate another user if the API server allows it', async () => {
     const denied = await kubectl(['get', '--as', 'jane', '--as-group', 'staff']);
     expect(denied.code).toBe(2);
     expect(denied.err).toContain('User "jane" cannot list');
@@ -399,7 +399,7 @@ describe('users and contexts', () => {
     expect((await runOn(reader, ['get', '--as', 'jane'])).err).toContain(':reader" cannot impersonate');
   });
 
-  test('--as-group needs --as', async () => {
+  test('--as-group requires --as', async () => {
     const { code, err } = await kubectl(['get', '--as-group', 'staff']);
     expect({ code, err }).toEqual({ code: 2, err: 'error: --as-group needs --as.\n' });
   });
@@ -410,7 +410,7 @@ describe('users and contexts', () => {
     expect(context.err).toContain('context "nowhere" does not exist');
   });
 
-  test("the context's namespace is the default", async () => {
+  test('the namespace defaults to that of the kubeconfig context', async () => {
     const api = await apiFromKubeconfig(sharedKubeconfig());
     await createServiceAccount(api, s.namespace, 'admin');
     await api.create('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
@@ -489,7 +489,7 @@ describe('adopt --check', () => {
     await create('unnamed', {}, {});
   });
 
-  test('the forecast for each cluster names rollouts and a single control plane, exit code 1', async () => {
+  test("adopt --check predicts each cluster's rollout, warns about a single-node control plane, and exits with code 1", async () => {
     const { code, out } = await runAdoptCheck();
     expect(code).toBe(1);
     const rows = parseTable(out);
@@ -529,7 +529,7 @@ describe('adopt --check', () => {
     expect(await snapshotObjects()).toBe(then);
   });
 
-  test('-f: the forecast assumes that the files are applied', async () => {
+  test('with -f, adopt --check assumes that the files have been applied', async () => {
     const stdin = `apiVersion: k0rdent.mirantis.com/v1beta1
 kind: ClusterAuditPolicy
 metadata: {name: refused, namespace: ${own}}
@@ -549,7 +549,7 @@ spec: {auditPolicy: refused}
     expect(Object.fromEntries(found)).toMatchObject({ refused: 'rolls', unnamed: 'rolls' });
   });
 
-  test('-f: ignored documents are reported, and an invalid policy gives exit code 1', async () => {
+  test('with -f, adopt --check reports ignored documents, and exits with code 1 for an invalid policy', async () => {
     const stdin = `apiVersion: k0rdent.mirantis.com/v1beta1
 kind: ClusterAuditPolicy
 metadata: {name: nobody-names-it}
@@ -576,7 +576,7 @@ rules: [{level: Metadata}]
     );
   });
 
-  test('after the operator has adopted the clusters, nothing is left to do, exit code 0', async () => {
+  test('adopt --check reports nothing to do and exits with code 0 once the clusters are adopted', async () => {
     const operator = startOperator({ namespace: own });
     try {
       await s.api.delete(`/api/v1/namespaces/${own}/configmaps/foreign-audit-policy`);
@@ -613,7 +613,7 @@ rules: [{level: Metadata}]
     expect((await runAdoptCheck()).code).toBe(0);
   });
 
-  test('adopt without --check is a usage error that gives the reason', async () => {
+  test('adopt without --check is a usage error that explains why', async () => {
     const { code, err } = await runOn(sharedKubeconfig(), ['adopt']);
     expect({ code, err }).toEqual({
       code: 2,

@@ -60,8 +60,8 @@ async function runInShell(commands: readonly string[]): Promise<void> {
   }
 }
 
-describe('beside KCM 1.10 or newer', () => {
-  test('check -o wide names the schema of each CRD and the mode of each cluster', async () => {
+describe('alongside KCM 1.10 or newer', () => {
+  test('check -o wide shows the schema of each CRD and the mode of each cluster', async () => {
     const { out } = await run('check', '-o', 'wide');
     expect(out).toContain(
       "✔ CRD clusterauditpolicies.k0rdent.mirantis.com: served; KCM's schema, which drops misspelt fields",
@@ -71,7 +71,7 @@ describe('beside KCM 1.10 or newer', () => {
     expect(out).toContain(`    observer ${namespace}/agrees\n    observer ${namespace}/differs\n`);
   });
 
-  test('check reports the version of KCM, or why the version is unknown', async () => {
+  test('check reports the KCM version, or why it is unknown', async () => {
     const readVersion = async (): Promise<unknown> => {
       const json = parseOutput(await run('check', '-o', 'json'));
       return (json.findings as { check: string; message: string }[]).find(({ check }) => check === 'kcm')
@@ -110,7 +110,7 @@ describe('beside KCM 1.10 or newer', () => {
     );
   });
 
-  test('check notices that KCM 1.11 has been granted the documented permission', async () => {
+  test('check detects that KCM 1.11 has been granted the documented permission', async () => {
     await runInShell(
       readSectionCommands('docs/operations.md').filter((command) => command.includes('kcm-clear-policies')),
     );
@@ -123,7 +123,7 @@ describe('beside KCM 1.10 or newer', () => {
     ['one namespace', () => ['-n', namespace]],
     ['all namespaces', () => ['-A']],
   ])(
-    "check of %s names the policies that KCM's backup omits, and its command labels them",
+    "checking %s lists the policies that KCM's backup omits, and the printed command labels them",
     async (_, scope) => {
       const check = async () => (await runOn(controlPlane.kubeconfig, ['check', ...scope()])).out;
       await api.mergePatch(auditPolicies(namespace, 'p'), { metadata: { labels: null } });
@@ -147,7 +147,7 @@ describe('beside KCM 1.10 or newer', () => {
     ]);
   });
 
-  test('status does not say InPlace while the control plane is down', async () => {
+  test('status does not report InPlace while the control plane is down', async () => {
     await installControlPlaneCrds(api);
     const planes = new ControlPlanes(api, namespace);
     await planes.create('agrees', 'K0sControlPlane', 3, 'da099788');
@@ -163,13 +163,13 @@ describe('beside KCM 1.10 or newer', () => {
     expect((await run('status agrees')).code).toBe(0);
   });
 
-  test('get policies works, although the CRD of KCM has no status', async () => {
+  test("get policies works even though KCM's CRD has no status", async () => {
     expect(parseTable((await run('get')).out)).toEqual([
       expect.objectContaining({ NAME: 'p', READY: 'True', HASH: 'da099788', CLUSTERS: '2', DEPLOYED: '1' }),
     ]);
   });
 
-  test('adopt --check forecasts no rollout for clusters that KCM manages', async () => {
+  test('adopt --check predicts no rollout for clusters that KCM manages', async () => {
     const { code, out } = await run('adopt --check');
     expect(code).toBe(0);
     expect(parseTable(out).map(({ OUTLOOK, ROLLOUT }) => [OUTLOOK, ROLLOUT])).toEqual([
@@ -178,7 +178,7 @@ describe('beside KCM 1.10 or newer', () => {
     ]);
   });
 
-  test('release keeps the values that KCM wrote, and says how to remove the policy', async () => {
+  test('release keeps the values that KCM wrote, and explains how to remove the policy', async () => {
     const advice = 'KCM delivers policy "p". Clear spec.auditPolicy, and KCM removes the policy\n';
     expect(await run('release agrees --dry-run')).toMatchObject({
       code: 0,
@@ -191,7 +191,7 @@ describe('beside KCM 1.10 or newer', () => {
     expect(ref).toMatchObject({ audit: { policyRef: { hash: 'da099788' } } });
   });
 
-  test('check counts a HelmRelease without the label of KCM as written by the operator', async () => {
+  test("check treats a HelmRelease without KCM's label as written by the operator", async () => {
     await api.create(helmReleases(namespace), releaseManifest('free'));
     await clusters.createDeployment('free', { auditPolicy: 'p' });
     expect((await run('check')).out).toContain(
@@ -203,12 +203,12 @@ describe('beside KCM 1.10 or newer', () => {
   });
 });
 
-describe('beside KCM before 1.10', () => {
+describe('alongside KCM before 1.10', () => {
   beforeAll(async () => {
     await installCrdFiles(api, [join(REPO_ROOT, 'test/crds/kcm-1.9/clusterdeployments.yaml')]);
   });
 
-  test('check fails, because no cluster can reference a policy, and advises an upgrade of KCM', async () => {
+  test('check fails because no cluster can reference a policy, and recommends upgrading KCM', async () => {
     const { code, out } = await run('check');
     expect(code).toBe(1);
     expect(out).toContain(
@@ -217,7 +217,7 @@ describe('beside KCM before 1.10', () => {
     expect(out).toContain('✗ 3 clusters: 0 written by the operator, 0 by KCM, 3 cannot reference a policy\n');
   });
 
-  test('check --accept-old-kcm reports the old KCM without a failure', async () => {
+  test('check --accept-old-kcm reports the old KCM version without failing', async () => {
     const { out } = await run('check --accept-old-kcm');
     expect(out).toContain('► CRD clusterdeployments.k0rdent.mirantis.com: drops spec.auditPolicy');
     expect(out).toContain('► 3 clusters: 0 written by the operator, 0 by KCM, 3 cannot reference a policy\n');

@@ -34,15 +34,18 @@ test.each([
   ['--rollout-scope=fleet', ['ChangeQueued', 'Succeeded'], 0],
   ['--rollout-scope=namespace', ['Succeeded', 'Succeeded'], 0],
   ['--max-concurrent-changes=0', ['Succeeded', 'Succeeded'], 1],
-])('manager %s: clusters of two namespaces are %j, with %d warnings', async (option, reasons, warnings) => {
-  const tenants = await Promise.all([createTenant(), createTenant()]);
-  const namespaces = tenants.map(({ namespace }) => `--watch-namespace=${namespace}`);
-  const env = { AUDIT_POLICY_KUBECONFIG: sharedKubeconfig() };
-  manager = new Program(program, ['manager', option, ...namespaces], env);
-  await eventually(async () => {
-    const clusters = await Promise.all(tenants.map((each) => each.deployment('c')));
-    expect(clusters.map((each) => dig(each, 'status', 'conditions', 0, 'reason')).sort()).toEqual(reasons);
-  });
-  const found = manager.log().filter(({ msg }) => msg.includes('switches off the canary'));
-  expect(found.map(({ level }) => level)).toEqual(Array(warnings).fill('warn'));
-});
+])(
+  'manager %s: the clusters in two namespaces are %j, with %d warnings',
+  async (option, reasons, warnings) => {
+    const tenants = await Promise.all([createTenant(), createTenant()]);
+    const namespaces = tenants.map(({ namespace }) => `--watch-namespace=${namespace}`);
+    const env = { AUDIT_POLICY_KUBECONFIG: sharedKubeconfig() };
+    manager = new Program(program, ['manager', option, ...namespaces], env);
+    await eventually(async () => {
+      const clusters = await Promise.all(tenants.map((each) => each.deployment('c')));
+      expect(clusters.map((each) => dig(each, 'status', 'conditions', 0, 'reason')).sort()).toEqual(reasons);
+    });
+    const found = manager.log().filter(({ msg }) => msg.includes('switches off the canary'));
+    expect(found.map(({ level }) => level)).toEqual(Array(warnings).fill('warn'));
+  },
+);

@@ -23,7 +23,7 @@ import { createNamespace } from '../support/namespace.ts';
 import { startOperator } from '../support/operator.ts';
 import type { RunResult } from '../unit/cli/run.ts';
 
-/** Beside KCM, mostly without an operator: the commands must read everything that decides about a cluster. */
+/** Runs alongside KCM, mostly without an operator, so the commands must read everything that determines a cluster's state. */
 
 const HASH = 'da099788';
 const KIND = 'KubeadmControlPlane';
@@ -83,7 +83,7 @@ describe('a new policy and changed references', () => {
   const files = [policyManifest('v2', NONE_FOR_BOB), reference('one', 'v2'), reference('three', 'v1')];
 
   test.each(['diff -f -', 'adopt --check -f -'])(
-    '%s shows the rollout and the lost requests',
+    '%s shows the rollout and the requests that would no longer be recorded',
     async (command) => {
       const ended = await run(command, ...files);
       expect(ended).toMatchObject({ code: 1, err: '' });
@@ -109,14 +109,17 @@ describe('a new policy and changed references', () => {
     ['an existing policy that leaks', 'leaky', 1, 1, [['three', 'yes']]],
     ['a removal', undefined, 1, 0, [['three', 'yes']]],
     ['a missing policy', 'typo', 1, 0, [['three', 'no']]],
-  ])('files with only a ClusterDeployment: %s', async (_, policy, code, leakCode, rollouts) => {
-    const file = reference('three', policy);
-    const ended = await run('diff -f -', file);
-    expect(ended.code).toBe(code);
-    expect(ended.out.includes('NAMESPACE') ? listRollouts(ended) : []).toEqual(rollouts);
-    expect((await run('diff -f - --fail-on leak', file)).code).toBe(leakCode);
-    expect((await run('adopt --check -f -', file)).code).toBe(code);
-  });
+  ])(
+    'diff handles files that contain only a ClusterDeployment: %s',
+    async (_, policy, code, leakCode, rollouts) => {
+      const file = reference('three', policy);
+      const ended = await run('diff -f -', file);
+      expect(ended.code).toBe(code);
+      expect(ended.out.includes('NAMESPACE') ? listRollouts(ended) : []).toEqual(rollouts);
+      expect((await run('diff -f - --fail-on leak', file)).code).toBe(leakCode);
+      expect((await run('adopt --check -f -', file)).code).toBe(code);
+    },
+  );
 
   test('a reference to a missing policy is reported as freezing the cluster', async () => {
     const { out } = await run('diff -f -', reference('three', 'typo'));
@@ -125,11 +128,11 @@ describe('a new policy and changed references', () => {
   });
 });
 
-describe('an edit in place', () => {
+describe('an in-place edit', () => {
   const edit = policyManifest('v1', NONE_FOR_BOB);
   const advice = /will reject this edit, because the spec is immutable\. Create the policy under a new name/;
 
-  test('diff predicts the rejection by the API server, and no rollout', async () => {
+  test('diff predicts that the API server will reject the edit, and that nothing rolls out', async () => {
     const { code, out } = await run('diff -f -', edit);
     expect(code).toBe(1);
     expect(out).toMatch(advice);
@@ -138,7 +141,7 @@ describe('an edit in place', () => {
     await expect(clusters.editPolicy('v1', NONE_FOR_BOB)).rejects.toThrow('Spec is immutable');
   });
 
-  test('adopt --check predicts the same', async () => {
+  test('adopt --check also predicts that the API server will reject the edit', async () => {
     const ended = await run('adopt --check -f -', edit);
     expect(ended).toMatchObject({ code: 1, err: expect.stringMatching(advice) as unknown });
     expect(ended.out).toContain('2 clusters: 2 observer; no rollout\n');
@@ -152,7 +155,7 @@ describe('an edit in place', () => {
     });
   });
 
-  test('an unchanged policy is not rejected', async () => {
+  test('diff predicts no rejection for an unchanged policy', async () => {
     expect(await run('diff -f -', policyManifest('v1', METADATA_RULES))).toMatchObject({ code: 0 });
   });
 });
@@ -182,7 +185,7 @@ describe('status', () => {
   });
 
   test.each(['clusters', 'kubeadmcontrolplanes'])(
-    'a user who may not read %s gets no success that only Flux has confirmed',
+    'status does not report success based on Flux alone if the user may not read %s',
     async (kind) => {
       const minimum = { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: METADATA_RULES };
       expect((await run('status three --minimum -', minimum)).code).toBe(0);
@@ -196,7 +199,7 @@ describe('status', () => {
     },
   );
 
-  test("--watch ends with the operator's report if the user may not read the control plane", async () => {
+  test("--watch relies on the operator's report if the user may not read the control plane", async () => {
     forbid('clusters');
     const from = proxy.requests.length + 1;
     const watch = run('status one --watch --timeout 25s');
@@ -227,7 +230,7 @@ describe('status', () => {
     });
 
     test.each(['clusters', 'kubeadmcontrolplanes'])(
-      'it fails for a user who may not read %s',
+      'status fails for a user who may not read %s',
       async (kind) => {
         forbid(kind);
         await expectFailure('status three');

@@ -7,9 +7,9 @@ import { createNamespace, createServiceAccount, createKubeconfig } from '../supp
 import { Scenario } from '../support/scenario.ts';
 import type { RunResult, RunOptions } from '../unit/cli/run.ts';
 
-/** Each test has a fleet of its own whose operator has stopped, as before an uninstall. */
+/** Each test has its own fleet whose operator has stopped, as before an uninstall. */
 let s: Scenario;
-/** Name that no other operator has, so that test files on the shared server do not see each other's operator. */
+/** A unique operator name, so that test files on the shared server do not see each other's operator. */
 const OPERATOR = 'cli-release-operator';
 
 async function start(clusters: readonly string[], values: Record<string, unknown> = {}): Promise<void> {
@@ -26,7 +26,7 @@ function release(args: readonly string[], options: RunOptions = {}): Promise<Run
   return runOn(sharedKubeconfig(), ['release', ...args, ...where], options);
 }
 
-test('--all announces the rollout, then removes our values, and at last the ConfigMaps', async () => {
+test("release --all announces the rollout, removes the operator's values, and finally deletes the ConfigMaps", async () => {
   await start(['a', 'b'], { replicas: 3, audit: { logMaxAge: 7 } });
   const { code, out, err } = await release(['--all', '--yes']);
   expect({ code, err }).toEqual({ code: 0, err: '' });
@@ -60,7 +60,7 @@ test('--all announces the rollout, then removes our values, and at last the Conf
   });
 });
 
-test('NAME releases only the named cluster', async () => {
+test('release NAME releases only the named cluster', async () => {
   await start(['a', 'b']);
   expect((await release(['a', '--yes'])).code).toBe(0);
   expect(await s.hash('a')).toBeUndefined();
@@ -68,7 +68,7 @@ test('NAME releases only the named cluster', async () => {
   expect(await s.configMap('b')).toBeDefined();
 });
 
-test('the ConfigMap stays until Flux has finished, and a new run continues an interrupted run', async () => {
+test('the ConfigMap is kept until Flux has finished, and a second run resumes an interrupted release', async () => {
   await start(['a']);
   await s.pauseFlux();
   const stop = new AbortController();
@@ -89,7 +89,7 @@ test('the ConfigMap stays until Flux has finished, and a new run continues an in
   expect((await s.fleet.release('a')).metadata.generation).toBe(generation);
 });
 
-test('--timeout: an unfinished release is reported, the ConfigMap stays, exit code 1', async () => {
+test('on --timeout, release reports the unfinished cluster, keeps the ConfigMap and exits with code 1', async () => {
   await start(['a']);
   await s.pauseFlux();
   const { code, out } = await release(['--all', '--yes', '--timeout', '1s']);
@@ -98,7 +98,7 @@ test('--timeout: an unfinished release is reported, the ConfigMap stays, exit co
   expect(await s.configMap('a')).toBeDefined();
 });
 
-test('a failed rollout: the ConfigMap stays, and release starts no other cluster', async () => {
+test('after a failed rollout, release keeps the ConfigMap and does not start on another cluster', async () => {
   await start(['a', 'b', 'c']);
   await s.pauseFlux();
   let seen = '';
@@ -131,7 +131,7 @@ test('--max-concurrent-changes limits how many clusters change at a time', async
   expect(await readHashes()).toBe(3);
 });
 
-test('--dry-run reports the steps and a single control plane, and changes nothing', async () => {
+test('--dry-run lists the steps, warns about a single-node control plane, and changes nothing', async () => {
   await start(['a'], { controlPlaneNumber: 1 });
   const before = (await s.fleet.release('a')).metadata.resourceVersion;
   const { code, out } = await release(['--all', '--dry-run']);
@@ -142,7 +142,7 @@ test('--dry-run reports the steps and a single control plane, and changes nothin
 });
 
 describe('confirmation', () => {
-  test('at a terminal, release asks first, and changes nothing after the answer "no"', async () => {
+  test('release prompts on a terminal, and changes nothing if the answer is "no"', async () => {
     await start(['a']);
     const no = await release(['--all'], { isInteractive: true, stdin: 'no\n' });
     expect({ code: no.code, err: no.err }).toEqual({
@@ -204,7 +204,7 @@ describe('a running operator would restore the policy', () => {
     await s.api.delete(leases(s.namespace, OPERATOR));
   });
 
-  test('a fresh Lease: release refuses, and names the command that stops the operator', async () => {
+  test('release refuses to run while the Lease is held, and prints the command that stops the operator', async () => {
     await start(['a']);
     await lease(0);
     const { code, err } = await release(['--all', '--yes']);
@@ -217,14 +217,14 @@ describe('a running operator would restore the policy', () => {
     expect(await s.hash('a')).toBe('da099788');
   });
 
-  test('a Deployment with replicas: release refuses', async () => {
+  test("release refuses to run while the operator's Deployment has replicas", async () => {
     await start(['a']);
     await deployment(2);
     expect((await release(['--all', '--yes'])).err).toContain('has 2 replicas');
     expect(await s.hash('a')).toBe('da099788');
   });
 
-  test('an operator with another name is found by its labels: release refuses', async () => {
+  test('release finds a renamed operator by its labels, and refuses to run', async () => {
     await start(['a']);
     const labels = {
       'app.kubernetes.io/name': 'audit-policy-operator',
@@ -241,7 +241,7 @@ describe('a running operator would restore the policy', () => {
     }
   });
 
-  test('an outdated or released Lease and no replicas: release goes on', async () => {
+  test('release proceeds if the Lease is expired or released and there are no replicas', async () => {
     await start(['a', 'b']);
     await deployment(0);
     await lease(3_600_000);
@@ -250,7 +250,7 @@ describe('a running operator would restore the policy', () => {
     expect((await release(['b', '--yes'])).code).toBe(0);
   });
 
-  test('paused clusters and clusters without a reference are released despite a running operator', async () => {
+  test('paused clusters and clusters without a reference are released even while the operator is running', async () => {
     await start(['paused', 'cleared']);
     await lease(0);
     await s.api.mergePatch(clusterDeployments(s.namespace, 'paused'), {
@@ -261,7 +261,7 @@ describe('a running operator would restore the policy', () => {
     expect([await s.hash('paused'), await s.hash('cleared')]).toEqual([undefined, undefined]);
   });
 
-  test('a user who cannot check for a running operator needs --operator-stopped', async () => {
+  test('a user who cannot check for a running operator must pass --operator-stopped', async () => {
     await start(['a']);
     await createServiceAccount(s.api, s.namespace, 'tenant');
     const rbac = '/apis/rbac.authorization.k8s.io/v1';
@@ -305,7 +305,7 @@ describe('a running operator would restore the policy', () => {
   });
 });
 
-test('--as: the permissions of the operator are enough for a release', async () => {
+test("release succeeds with only the operator's permissions, using --as", async () => {
   await start(['a']);
   const user = 'system:serviceaccount:audit-policy-system:audit-policy-operator';
   const { code, err } = await release(['--all', '--yes', '--operator-stopped', '--as', user]);
@@ -332,8 +332,8 @@ test('a ConfigMap whose ClusterDeployment was deleted is reported, with the comm
   expect(await s.configMap('gone')).toBeDefined();
 });
 
-describe('clusters that release may not change', () => {
-  test('a reference that another writer applies stays: its owner is named, exit code 1', async () => {
+describe('clusters that release must not change', () => {
+  test('release keeps a reference that another writer applied, names its owner, and exits with code 1', async () => {
     await start(['a']);
     await s.api.apply(
       helmReleases(s.namespace, 'a'),
@@ -354,7 +354,7 @@ describe('clusters that release may not change', () => {
     expect(await s.configMap('a')).toBeDefined();
   });
 
-  test('a foreign ConfigMap and a reference written by hand stay', async () => {
+  test('release keeps a foreign ConfigMap and a manually written reference', async () => {
     await start([]);
     const ref = { name: 'hand-audit-policy', key: 'policy', hash: '00000000' };
     await s.fleet.createRelease('hand', { audit: { policyRef: ref } });
@@ -372,7 +372,7 @@ describe('clusters that release may not change', () => {
     expect((await s.configMap('hand'))?.data).toEqual({ policy: 'mine' });
   });
 
-  test('a suspended HelmRelease keeps the reference', async () => {
+  test('release does not remove the reference from a suspended HelmRelease', async () => {
     await start(['a']);
     await s.api.mergePatch(helmReleases(s.namespace, 'a'), { spec: { suspend: true } });
     const { code, out } = await release(['--all', '--yes']);
@@ -382,7 +382,7 @@ describe('clusters that release may not change', () => {
   });
 });
 
-test('usage errors: no names, both names and --all, or an unknown name', async () => {
+test('release reports a usage error for no names, names with --all, or an unknown name', async () => {
   s = await Scenario.start('cli-release');
   await s.fleet.createDeployment('a');
   const advice = 'given. Specify the clusters, or use --all.\n';

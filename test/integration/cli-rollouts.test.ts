@@ -13,7 +13,7 @@ import { createNamespace } from '../support/namespace.ts';
 import { startOperator, type RunningOperator } from '../support/operator.ts';
 import { ensureTools } from '../tools/build.ts';
 
-/** `status` and `release` on control planes whose nodes the operator sees. The tests play Flux and the provider. */
+/** Tests `status` and `release` on control planes whose nodes the operator can observe. The tests simulate Flux and the provider. */
 const KIND = 'K0sControlPlane';
 let api: Api;
 let operator: RunningOperator | undefined;
@@ -28,7 +28,7 @@ afterAll(() => api.close());
 /** Returns rules that no other test on the server uses, because `status -A` sees all halts. */
 const buildRules = (user: string) => [{ level: 'Metadata', users: [`cli-rollouts-${user}`] }];
 
-/** A cluster in a namespace of its own, with policy `p`. */
+/** A cluster in its own namespace, with policy `p`. */
 class Cluster {
   readonly name: string;
   readonly namespace: string;
@@ -84,7 +84,7 @@ function waitForCondition({ fleet: objects, name }: Cluster, text: string): Prom
   );
 }
 
-/** Starts one operator for clusters that all run their policy. */
+/** Starts one operator for clusters that already run their policy. */
 async function start<const Names extends readonly string[]>(...names: Names) {
   const clusters: Cluster[] = [];
   for (const name of names) clusters.push(new Cluster(name, await createNamespace(api, 'cli-rollouts')));
@@ -104,7 +104,7 @@ async function start<const Names extends readonly string[]>(...names: Names) {
   return clusters as { [Index in keyof Names]: Cluster };
 }
 
-test('status -A names the cluster that has halted another namespace, and the command that heals it', async () => {
+test('status -A shows which cluster halted another namespace, and the command that fixes it', async () => {
   const [canary, tenant] = await start('the-canary', 'the-tenant');
   const bad = await canary.apply(() => canary.fleet.editPolicy('p', buildRules('bad')));
   const isBad = (hash: string | undefined) => hash === bad;
@@ -136,7 +136,7 @@ test('status -A names the cluster that has halted another namespace, and the com
   ]);
 });
 
-describe('a halt for which no cluster waits', () => {
+describe('a halt that no cluster is waiting on', () => {
   /** Lets an edit break the canary, and waits until the operator has copied the halt to the other namespaces. */
   async function halt(user: string, canary: Cluster, ...tenants: Cluster[]): Promise<string> {
     const bad = String(await canary.apply(() => canary.fleet.editPolicy('p', buildRules(user))));
@@ -175,7 +175,7 @@ describe('a halt for which no cluster waits', () => {
 
   const unwrapLines = (text: string) => text.replaceAll(/\n +/g, ' ');
 
-  test('is shown in a namespace without clusters, and its command also ends the copy in another namespace', async () => {
+  test('the halt is shown in a namespace without clusters, and its command also lifts the copy in another namespace', async () => {
     const [canary, tenant] = await start('broken', 'waiting');
     const hash = await halt('deleted', canary, tenant);
     const policies = [canary, tenant].map(({ namespace }) => ({ namespace, name: 'p' }));
@@ -212,7 +212,7 @@ describe('a halt for which no cluster waits', () => {
     await eventually(async () => expect(await listHalts(tenant)).toEqual([]));
   });
 
-  test('is shown if only copies remain, and the command for one copy ends all of them', async () => {
+  test('the halt is shown if only copies remain, and the command for one copy lifts them all', async () => {
     const [canary, idle, tenant] = await start('broken', 'idle', 'waiting');
     const hash = await halt('copies', canary, idle, tenant);
     await remove(canary);
@@ -233,7 +233,7 @@ describe('a halt for which no cluster waits', () => {
     expect(await listFleetHalts(hash)).toEqual([]);
   });
 
-  test('is a short note if no policy renders the revision, and its command allows the revision again', async () => {
+  test('the halt is a short note if no policy renders the revision, and its command allows the revision again', async () => {
     const [canary, tenant] = await start('moved-on', 'later');
     const hash = await halt('unused', canary);
     await canary.apply(() => canary.fleet.editPolicy('p', buildRules('unused-corrected')));
@@ -251,7 +251,7 @@ describe('a halt for which no cluster waits', () => {
   });
 });
 
-test('status never blames the policy for a rollout that is stuck without a host', async () => {
+test('status never blames the policy for a rollout that is stuck waiting for a host', async () => {
   const [c] = await start('c');
   await c.planes.exhaustQuota('c');
   await c.apply(() => c.fleet.editPolicy('p', buildRules('no-quota')));
@@ -270,7 +270,7 @@ test('status never blames the policy for a rollout that is stuck without a host'
   }
 });
 
-test('status names a change that waits for a pause or for Flux, with exit code 1', async () => {
+test('status reports a change that is waiting on a pause or on Flux, and exits with code 1', async () => {
   const [c] = await start('c');
   await c.planes.pause('c', 'spec');
   await c.fleet.editPolicy('p', buildRules('second'));
@@ -280,7 +280,7 @@ test('status names a change that waits for a pause or for Flux, with exit code 1
   expect(await waitForStatus(c, 'HelmReleasePending', 'Flux has not tried')).toBe(1);
 });
 
-test('status sees the end of a rollout that a stopped operator still reports', async () => {
+test('status detects that a rollout has finished even if a stopped operator still reports it as running', async () => {
   const [c] = await start('c');
   await c.apply(() => c.fleet.editPolicy('p', buildRules('second')));
   await waitForCondition(c, 'RollingOut');
@@ -290,7 +290,7 @@ test('status sees the end of a rollout that a stopped operator still reports', a
   expect(await waitForStatus(c, 'InPlace')).toBe(0);
 });
 
-test('a removal is Clearing or failed, with exit code 1, until the nodes run no policy', async () => {
+test('status shows a removal as Clearing or failed, with exit code 1, until the nodes run no policy', async () => {
   const [c] = await start('c');
   const flux = createFluxStandIn(api);
   await c.fleet.setReference('c', null);
@@ -306,7 +306,7 @@ test('a removal is Clearing or failed, with exit code 1, until the nodes run no 
 });
 
 test.each(['stopped', 'running'])(
-  'release keeps the ConfigMap until the nodes run no policy, beside a %s operator',
+  'release keeps the ConfigMap until the nodes run no policy, with a %s operator',
   async (state) => {
     const [c] = await start('c');
     if (state === 'stopped') await operator?.stop();

@@ -13,7 +13,7 @@ import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { createServiceAccount, createKubeconfig } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 
-/** `status` beside KCM, for an administrator and for a tenant who may read only ClusterDeployments and reports. */
+/** Tests `status` alongside KCM, for an administrator and for a tenant who may read only ClusterDeployments and reports. */
 const GOOD = 'da099788';
 const BAD = '61d03756';
 const KIND = 'K0sControlPlane';
@@ -94,7 +94,7 @@ async function render(cluster: string, hash: string | undefined): Promise<void> 
   await s.flux.settle(s.namespace, cluster);
 }
 
-test('a finished rollout shows its revision, and the tenant is told where the result comes from', async () => {
+test('status shows the revision of a finished rollout, and tells a tenant the source of the result', async () => {
   for (const name of ['broken', 'cleared'])
     await expectStatus(name, 0, { running: GOOD, desired: GOOD, state: 'InPlace' });
   const { code, err, out } = await runOn(tenant, ['status', '-n', s.namespace, 'cleared']);
@@ -103,7 +103,7 @@ test('a finished rollout shows its revision, and the tenant is told where the re
   expect(out).toContain('✔ control plane: reads the policy, on all nodes');
 });
 
-test('an adopted cluster is not done', async () => {
+test('an adopted cluster is not reported as done', async () => {
   await expectStatus('adopted', 1, { running: 'unknown', desired: GOOD, state: 'NotConsumed' });
   expect(parseTable((await run('get', 'clusters', 'adopted')).out)).toMatchObject([{ READY: 'False' }]);
   expect(parseTable((await run('get', 'policies', 'good')).out)).toMatchObject([
@@ -111,7 +111,7 @@ test('an adopted cluster is not done', async () => {
   ]);
 });
 
-test('a change of workersNumber moves neither the age nor the history', async () => {
+test('changing workersNumber affects neither the age nor the history', async () => {
   const readTimes = async () => {
     const json = parseOutput(await run('status', 'cleared', '-o', 'json'));
     return ['since', 'changes'].map((key) => dig(json, 'clusters', 0, key));
@@ -137,7 +137,7 @@ test('get policies does not claim that Hold delays anything', async () => {
   ]);
 });
 
-test('after clearing, --watch goes on until the nodes have dropped the policy', async () => {
+test('after the policy is cleared, --watch continues until the nodes have dropped it', async () => {
   await s.pauseFlux();
   await s.fleet.setReference('cleared', null);
   await render('cleared', undefined);
@@ -156,7 +156,7 @@ test('after clearing, --watch goes on until the nodes have dropped the policy', 
   }
 });
 
-test("a rollout has failed once the operator's deadline has passed", async () => {
+test("a rollout is reported as failed once the operator's deadline has passed", async () => {
   await s.fleet.setReference('broken', 'bad');
   await render('broken', BAD);
   await planes.step('broken', { isBad: (hash) => hash === BAD });

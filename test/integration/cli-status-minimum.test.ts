@@ -64,7 +64,7 @@ afterAll(async () => {
   await s.stop();
 });
 
-test('the table and the page name the broken demand, its rule, and the cluster without a policy', async () => {
+test('the table and the page show the unmet requirement, its rule, and the cluster without a policy', async () => {
   const page = folder.write('audit.html', '');
   const { code, out, err } = await status('--report', page);
   expect({ code, err }).toEqual({ code: 1, err: `report: ${page}\n` });
@@ -84,12 +84,12 @@ no policy: ns/lab
   expect(readFileSync(page, 'utf8')).toContain('Shells in &#60;containers&#62;');
 });
 
-test('the exit code is 0 only if every selected cluster keeps every demand', async () => {
+test('the exit code is 0 only if every selected cluster meets every requirement', async () => {
   const ended = await Promise.all([status('edge'), status('edge', 'lab'), status('edge', 'missing')]);
   expect(ended.map(({ code }) => code)).toEqual([0, 1, 1]);
 });
 
-test('without a file, the minimum comes from the ConfigMap of the webhook', async () => {
+test("without a file, the minimum is read from the webhook's ConfigMap", async () => {
   const fromCluster = (...names: string[]) =>
     runOn(sharedKubeconfig(), [
       'status',
@@ -110,12 +110,12 @@ test('without a file, the minimum comes from the ConfigMap of the webhook', asyn
   expect(await fromCluster()).toMatchObject(failure('only the keys "warn" and "refuse" are read'));
 });
 
-test('a name that is not found counts as unknown', async () => {
+test('a cluster name that is not found counts as unknown', async () => {
   const { out } = await status('edge', 'typo');
   expect(out).toMatch(/^UNKNOWN: 1 of 2 clusters .*\/typo: it was not found\n$/s);
 });
 
-test('a repaired policy counts only when all nodes run it', async () => {
+test('a fixed policy counts only once all nodes run it', async () => {
   const expectSummary = async (result: string, findings: object[]) =>
     expect(parseOutput(await status('shop', '-o', 'json'))).toMatchObject({
       summary: { result },
@@ -128,8 +128,8 @@ test('a repaired policy counts only when all nodes run it', async () => {
   await eventually(() => expectSummary('kept', []), { intervalMs: 200 });
 });
 
-test('after its policy is deleted, a cluster counts by the revision in its ConfigMap', async () => {
-  // Both have the bytes of this revision now.
+test('after its policy is deleted, a cluster is judged by the revision in its ConfigMap', async () => {
+  // Both policies now render to this revision.
   for (const name of ['baseline', 'quiet']) await s.api.delete(auditPolicies(s.namespace, name));
   expect(parseOutput(await status('edge', '-o', 'json'))).toMatchObject({
     summary: { result: 'kept' },
@@ -137,7 +137,7 @@ test('after its policy is deleted, a cluster counts by the revision in its Confi
   });
 });
 
-test('later changes of a control plane count, although its rollout has finished', async () => {
+test('control-plane changes made after a finished rollout affect the result', async () => {
   const expectCluster = async (result: string, note: string) =>
     expect(parseOutput(await status('edge', '-o', 'json'))).toMatchObject({
       summary: { result },
@@ -158,7 +158,7 @@ test('later changes of a control plane count, although its rollout has finished'
   await expectCluster('broken', 'its API servers have neither a log file nor an audit webhook');
 });
 
-test('a cluster that only Cluster API knows is unknown', async () => {
+test('a Cluster API Cluster without a ClusterDeployment counts as unknown', async () => {
   await planes.create('by-hand', KIND);
   expect((await status()).out).toContain(`unknown: ${s.namespace}/by-hand: it has no ClusterDeployment`);
 });

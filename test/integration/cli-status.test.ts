@@ -9,7 +9,7 @@ import { createNamespace, createServiceAccount, createKubeconfig } from '../supp
 import { Scenario } from '../support/scenario.ts';
 import { readShownOutput } from '../support/shown-commands.ts';
 
-/** A fleet in the middle of a rollout that has broken a cluster. Its owner reads the status in a terminal of 80 columns. */
+/** A fleet in the middle of a rollout that has broken a cluster. The status is rendered for an 80-column terminal. */
 let s: Scenario;
 let planes: ControlPlanes;
 const METADATA = 'da099788';
@@ -98,7 +98,7 @@ const withoutAges = (text: string) =>
   text.replaceAll(/(?<= )\d+[smd] +/g, 'now  ').replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d/g, '2026-01-01 00:00');
 const status = (...args: string[]) => runOn(sharedKubeconfig(), ['status', '-n', s.namespace, ...args]);
 
-test('the whole fleet: rollout progress, each cluster, and each message once', async () => {
+test('status for the whole fleet shows rollout progress, every cluster, and each message once', async () => {
   const { code, out, err } = await status();
   expect({ code, err }).toEqual({ code: 1, err: '' });
   expect(
@@ -116,7 +116,7 @@ test('docs/rollouts.md shows the beginning of the status output', () => {
   expect(WHOLE.slice(0, beginning.length)).toBe(beginning);
 });
 
-test('a named cluster: the history of its policies matches docs/rollouts.md', async () => {
+test('the policy history of a single cluster matches docs/rollouts.md', async () => {
   const shown = readShownOutput('docs/rollouts.md', 'kubectl audit-policy status -n fleet edge-7');
   const [, end = ''] = withoutAges(shown).split('…\n');
   expect(end).toContain('on all nodes');
@@ -125,7 +125,7 @@ test('a named cluster: the history of its policies matches docs/rollouts.md', as
   expect(withoutAges(out).slice(-end.length - 1)).toBe(`\n${end}`);
 });
 
-test('-o json has the state of each cluster, and the rollouts', async () => {
+test('-o json includes the state of each cluster and the rollouts', async () => {
   const json = parseOutput(await status('edge-1', 'edge-2', 'edge-3', 'edge-4', '-o', 'json'));
   expect(json.clusters).toEqual([
     expect.objectContaining({ ok: true, delivered: true, consumed: 'yes', rolledOut: 'yes', wave: 0 }),
@@ -160,7 +160,7 @@ test('get policies shows the halt', async () => {
   ]);
 });
 
-test('a user without access to control planes sees only the findings of the operator', async () => {
+test('a user without access to control planes sees only what the operator has reported', async () => {
   await createServiceAccount(s.api, s.namespace, 'viewer');
   const rbac = `/apis/rbac.authorization.k8s.io/v1/namespaces/${s.namespace}`;
   const role = {
@@ -203,17 +203,17 @@ test('a user without access to control planes sees only the findings of the oper
 });
 
 describe('the exit code', () => {
-  test('without a policy it is 0, and with --require-policy 1', async () => {
+  test('status exits with 0 for a cluster without a policy, and with 1 under --require-policy', async () => {
     expect((await status('unnamed', 'cleared', 'legacy')).code).toBe(0);
     expect((await status('unnamed', '--require-policy')).code).toBe(1);
     expect((await status('legacy', '--require-policy')).code).toBe(1);
     expect((await status('edge-1', '--require-policy')).code).toBe(0);
   });
 
-  test('a misspelled reference is 1, although the cluster references no policy', async () =>
+  test('status exits with 1 for a misspelled reference, even though the cluster references no policy', async () =>
     expect((await status('typo')).code).toBe(1));
 
-  test('an empty namespace is 1', async () => {
+  test('status exits with 1 for an empty namespace', async () => {
     const empty = await createNamespace(s.api, 'status-empty');
     const { code, out, err } = await runOn(sharedKubeconfig(), ['status', '-n', empty]);
     expect({ code, out }).toEqual({ code: 1, out: '' });
@@ -222,13 +222,13 @@ describe('the exit code', () => {
     expect(err).toMatch(/ have some: \S+ \(\d+\).* Choose one with -n, or all with -A\.\n$/);
   });
 
-  test('--timeout without --watch is wrong usage', async () =>
+  test('--timeout without --watch is a usage error', async () =>
     expect(await status('--timeout', '1m')).toMatchObject({
       code: 2,
       err: 'error: --timeout needs --watch.\n',
     }));
 
-  test('-w --timeout ends with 1 when the time is up, and reports the reason', async () => {
+  test('-w --timeout exits with 1 when the timeout expires, and reports the reason', async () => {
     const { code, out } = await status('edge-3', '-w', '--timeout', '1s');
     expect(code).toBe(1);
     expect(out).toContain(
@@ -237,7 +237,7 @@ describe('the exit code', () => {
     expect(out).not.toContain('RollOutFailed');
   });
 
-  test('-w --timeout ends with 0 as soon as the policy is deployed', async () => {
+  test('-w --timeout exits with 0 as soon as the policy is deployed', async () => {
     const ended = status('edge-2', '-w', '--timeout', '10m');
     await planes.setRolledOut('edge-2', KIND, true);
     expect(await ended).toMatchObject({ code: 0, err: '' });

@@ -30,7 +30,7 @@ import { readShownOutput } from '../support/shown-commands.ts';
 import type { RunResult } from '../unit/cli/run.ts';
 
 /**
- * The child cluster has three real API servers on one etcd, each with an audit policy of its own. Reached directly, each one also plays a
+ * The child cluster has three real API servers on one etcd, each with its own audit policy. When addressed directly, each also serves as a
  * cluster with a single API server.
  */
 const METADATA = 'da099788';
@@ -47,7 +47,7 @@ const cleanups: (() => unknown)[] = [];
 
 const policyFile = (hash: string): string => join(folder, `policy-${hash}.yaml`);
 
-/** Starts another API server on the data and with the credentials of the first one. */
+/** Starts another API server that shares the first server's data and credentials. */
 async function startAnother(name: string, hash: string, ...flags: string[]): Promise<ControlPlane> {
   const dataDir = join(folder, name);
   await mkdir(dataDir);
@@ -64,7 +64,7 @@ async function startAnother(name: string, hash: string, ...flags: string[]): Pro
 }
 
 async function restart(apiServer: ControlPlane, options: ApiserverOptions): Promise<void> {
-  // A clean end would wait for open connections.
+  // A graceful shutdown would wait for open connections.
   await apiServer.stopApiserver('SIGKILL');
   await apiServer.restartApiserver(options);
 }
@@ -92,7 +92,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** Writes the Secret that Cluster API keeps for a cluster. */
+/** Writes the kubeconfig Secret that Cluster API maintains for a cluster. */
 async function storeKubeconfig(cluster: string, kubeconfig: string): Promise<void> {
   const name = `${cluster}-kubeconfig`;
   await s.api.delete(secrets(s.namespace, name));
@@ -117,12 +117,12 @@ async function readResult(...args: string[]): Promise<Record<string, unknown>> {
 }
 
 describe('a cluster with one API server', () => {
-  test('the desired policy: enforced', async () => {
+  test('verify reports the desired policy as enforced', async () => {
     await pointKubeconfig('edge-1', right.url);
     expect(await readResult('edge-1')).toMatchObject({ result: 'enforced', live: 1 });
   });
 
-  test('an old policy: not enforced, or unknown if the API server started before the delivery', async () => {
+  test('verify reports an old policy as not enforced, or as unknown if the API server started before the delivery', async () => {
     await pointKubeconfig('edge-1', old.url);
     expect(await readResult('edge-1')).toMatchObject({
       result: 'not enforced',
@@ -137,7 +137,7 @@ describe('a cluster with one API server', () => {
     });
   });
 
-  test('a policy without a backend: not enforced', async () => {
+  test('verify reports a policy without an audit backend as not enforced', async () => {
     await pointKubeconfig('edge-1', silent.url);
     expect(await readResult('edge-1')).toMatchObject({
       result: 'not enforced',
@@ -145,7 +145,7 @@ describe('a cluster with one API server', () => {
     });
   });
 
-  test('no policy: not enforced', async () => {
+  test('verify reports an API server without a policy as not enforced', async () => {
     await storeKubeconfig('edge-1', await readFile(sharedKubeconfig(), 'utf8'));
     expect(await readResult('edge-1')).toMatchObject({
       result: 'not enforced',
@@ -171,8 +171,8 @@ describe('a cluster with three API servers', () => {
     await new Promise<void>((resolve) => balancer.listen(0, '127.0.0.1', resolve));
     cleanups.push(() => balancer.close());
     await pointKubeconfig('edge-1', `https://127.0.0.1:${(balancer.address() as AddressInfo).port}`);
-    // An API server names its Lease by its host, and all three have the same host. So the test writes the Leases of two other hosts. No API
-    // server renews these, so their time is an hour ahead.
+    // An API server names its Lease after its host, and all three share one host, so the test writes Leases for two other hosts. Nothing
+    // renews them, so their time is set an hour ahead.
     for (const host of ['node-2', 'node-3']) {
       await child.create(leases('kube-system'), {
         apiVersion: 'coordination.k8s.io/v1',
@@ -190,7 +190,7 @@ describe('a cluster with three API servers', () => {
     }
   });
 
-  test('answers from only one API server: the result is unknown', async () => {
+  test('the result is unknown if only one of the API servers responds', async () => {
     reachable = [right];
     expect(await readResult('edge-1')).toMatchObject({
       result: 'unknown',
@@ -199,7 +199,7 @@ describe('a cluster with three API servers', () => {
     });
   });
 
-  test('one API server with an old policy: exit code 1, with the output of docs/rollouts.md', async () => {
+  test('verify exits with code 1 if one API server has an old policy, and its output matches docs/rollouts.md', async () => {
     reachable = [right, old, silent];
     await restart(silent, { extraArgs: [] });
     const { code, out } = await eventually(async () => {
@@ -213,7 +213,7 @@ describe('a cluster with three API servers', () => {
     expect(maskStartTime(out)).toBe(maskStartTime(shown));
   });
 
-  test('all API servers enforce the policy: the JSON record has every field', async () => {
+  test('the JSON record has every field when all API servers enforce the policy', async () => {
     await restart(old, { auditPolicyFile: policyFile(METADATA) });
     const record = await eventually(async () => {
       const found = await readResult('edge-1');
@@ -251,7 +251,7 @@ describe('a cluster with three API servers', () => {
     expect((await verify('edge-1')).code).toBe(0);
   });
 
-  test('without /flagz, verify reads the flags from the pods of kubeadm', async () => {
+  test('without /flagz, verify reads the flags from the kubeadm static pods', async () => {
     await restart(silent, { extraArgs: ['--feature-gates=ComponentFlagz=false'] });
     await pointKubeconfig('late', silent.url);
     await s.fleet.setReference('late', 'baseline');
@@ -302,7 +302,7 @@ const buildBinding = (kind: string, subject: object) => ({
   subjects: [subject],
 });
 
-test('the roles of config/verify are sufficient; without them verify names the missing permission', async () => {
+test('the roles in config/verify are sufficient, and without them verify names the missing permission', async () => {
   const [management, clusterWide, inKubeSystem] = await readShippedRoles();
   await createServiceAccount(s.api, s.namespace, 'auditor');
   const account = { kind: 'ServiceAccount', name: 'auditor', namespace: s.namespace };
@@ -330,14 +330,14 @@ test('the roles of config/verify are sufficient; without them verify names the m
   await child.create(clusterRoleBindings(), buildBinding('ClusterRole', user));
   await child.create(roles('kube-system'), { ...inKubeSystem });
   await child.create(roleBindings('kube-system'), buildBinding('Role', user));
-  // Only one of the three API servers answers at this address.
+  // Only one of the three API servers listens at this address.
   await eventually(async () =>
     expect(await verifyAsAuditor('--child-kubeconfig', file)).toMatchObject([{ live: 3, kubeconfig: file }]),
   );
   expect(await verifyAsAuditor()).toMatchObject([{ result: 'enforced' }]);
 });
 
-test('unreachable clusters each get a reason, and do not stop the check of other clusters', async () => {
+test('verify gives a reason for each unreachable cluster, and still checks the other clusters', async () => {
   const authority = createAuthority('fake');
   const hanging = await startServer(() => undefined, authority.issue('server', ['127.0.0.1']));
   cleanups.push(() => hanging.close());
@@ -379,7 +379,7 @@ test('unreachable clusters each get a reason, and do not stop the check of other
   });
 });
 
-test('usage errors: no clusters, conflicting options, or an unknown cluster', async () => {
+test('verify reports a usage error for no clusters, conflicting options, or an unknown cluster', async () => {
   expect(await verify()).toMatchObject({
     code: 2,
     err: 'error: no clusters given. Specify the clusters, or use --all.\n',

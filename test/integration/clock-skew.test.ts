@@ -27,11 +27,11 @@ describe.each([
   });
   afterAll(() => s.stop());
 
-  /** Returns when the values got their policy, by the clock of the API server, which counts whole seconds. */
+  /** Returns when the policy was written to the values, according to the API server's clock, which has one-second resolution. */
   const readLastWriteMs = async () =>
     Math.max(...readPolicyRefOwners(await s.fleet.release('c')).map(({ timeMs }) => timeMs));
 
-  test('reverts a change that Flux has not tried only after the deadline', async () => {
+  test('waits for the deadline before reverting a change that Flux has not attempted', async () => {
     await s.pauseFlux();
     await s.fleet.setReference('c', 'request');
     await s.waitForHash('c', '61d03756');
@@ -58,7 +58,7 @@ describe.each([
     await eventually(async () => expect(await s.configMap('c')).toBeUndefined());
   });
 
-  test('a settled fleet gets no writes after a failover to a machine with another clock', async () => {
+  test('a settled fleet receives no writes after a failover to a machine with a skewed clock', async () => {
     await s.deliver('d', 'metadata');
     await s.restartOperator({ clock: createSkewedClock(-skewMs) });
     await s.settledWrites();
@@ -66,7 +66,7 @@ describe.each([
   });
 });
 
-test('a clock that jumps by days ends neither a deadline nor a retention', async () => {
+test('a clock jump of several days expires neither a deadline nor a retention period', async () => {
   let setMs = 0;
   const clock = new ServerClock({ ...systemClock, now: () => systemClock.now() + setMs });
   const settings = { rollDeadlineMs: 30 * MINUTE, configMapRetentionMs: 60 * MINUTE };
@@ -105,7 +105,7 @@ test('a clock that jumps by days ends neither a deadline nor a retention', async
   }
 });
 
-test('an unusual release time on a ConfigMap in use is removed', async () => {
+test('an implausible release time is removed from a ConfigMap that is in use', async () => {
   const s = await Scenario.start('stamps', { settings: { configMapRetentionMs: 3_600_000 } });
   try {
     await s.fleet.createPolicy('metadata', METADATA_RULES);

@@ -1,4 +1,4 @@
-// The chart clusterclass and its patches, with the real Helm and the real CRDs. No controller of Cluster API runs here.
+// Tests the clusterclass chart and its patches with the real Helm and the real CRDs. No Cluster API controller runs here.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -59,7 +59,7 @@ const WITH_ALL = {
     clusterConfiguration: { apiServer: { extraArgs: [OWN_FLAG], extraVolumes: [OWN_VOLUME] } },
   },
 };
-/** A patch of the user that creates the list of files, as classes do whose template has none. */
+/** A user's patch that creates the file list, as in classes whose template has no files. */
 const OWN_PATCH: Patch = {
   name: 'motd',
   definitions: [
@@ -70,7 +70,7 @@ const OWN_PATCH: Patch = {
   ],
 };
 
-/** Follows the docs: removes the operations for the fields that the template has, and puts own patches in the middle. */
+/** Follows the docs: removes the operations for fields that the template has, and inserts the user's patches in the middle. */
 function selectPatches(templateSpec: object, ...own: Patch[]): Patch[] {
   const isMissing = ({ path }: { path: string }) => !dig(templateSpec, ...path.split('/').slice(4));
   return ADDITIONS.patches.toSpliced(2, 0, ...own).flatMap((patch) => {
@@ -141,7 +141,7 @@ async function render(className: string, values: object, release = 'new'): Promi
   return cluster;
 }
 
-/** Returns the template's spec after the patches of the class. The API server applies them, and validates the result. */
+/** Returns the template's spec after the class's patches. The API server applies the patches and validates the result. */
 async function applyClassPatches(className: ClassName, cluster: Manifest): Promise<unknown> {
   const audit = dig(cluster, 'spec', 'topology', 'variables', 0, 'value');
   const values = { patches: CLASSES[className].patches, variables: { builtin: {}, audit } };
@@ -166,7 +166,7 @@ const POLICY_VOLUME = {
   readOnly: true,
 };
 
-test("the user's topology, network and labels reach the Cluster, with the variable after their own", async () => {
+test("the user's topology, network and labels reach the Cluster, and the audit variable is appended to theirs", async () => {
   const own = { name: 'disk', value: { bytes: 10485760, zone: '01', encrypted: false } };
   const topology = {
     ...buildTopology('bare'),
@@ -190,8 +190,14 @@ test('without a policy, the patches change nothing', async () => {
 
 test.each<[string, ClassName, object[], object[], object[]]>([
   ['a template without kubeadmConfigSpec gets the policy', 'bare', [], [], []],
-  ['a flag of the template and a file of another patch stay', 'flag', [OWN_FILE], [OWN_FLAG], []],
-  ['files, flags and volumes of the template stay', 'all', [OWN_FILE], [OWN_FLAG], [OWN_VOLUME]],
+  [
+    'a flag from the template and a file from another patch are preserved',
+    'flag',
+    [OWN_FILE],
+    [OWN_FLAG],
+    [],
+  ],
+  ["the template's files, flags and volumes are preserved", 'all', [OWN_FILE], [OWN_FLAG], [OWN_VOLUME]],
 ])('%s', async (_, className, files, flags, volumes) => {
   const apiServer = {
     extraArgs: [...flags, POLICY_FLAG, { name: 'audit-log-path', value: '-' }],
@@ -202,7 +208,7 @@ test.each<[string, ClassName, object[], object[], object[]]>([
   });
 });
 
-test('a log file and a webhook get their flags, volume and file', async () => {
+test('a log file and a webhook backend get their flags, volume and file', async () => {
   const audit = { ...AUDIT, logPath: '/var/log/audit/a.log', logMaxAge: 30, webhook: WEBHOOK };
   const config = dig(await applyClassPatches('bare', await render('bare', { audit })), 'kubeadmConfigSpec');
   const secret = { name: 'collector', key: 'kubeconfig' };
@@ -239,7 +245,7 @@ test('kube-apiserver starts with the documented settings, and writes events to t
   }
 });
 
-test('the variable is the one that chart 0.3.0 rendered, so an upgrade replaces no Machine', async () => {
+test('the audit variable matches the one from chart 0.3.0, so an upgrade replaces no Machine', async () => {
   const audit = { ...AUDIT, logPath: '/var/log/audit/a.log', logMaxAge: 30, webhook: WEBHOOK };
   expect(dig(await render('bare', { audit }), 'spec', 'topology', 'variables', 0, 'value')).toEqual({
     enabled: true,
@@ -253,14 +259,14 @@ test('the variable is the one that chart 0.3.0 rendered, so an upgrade replaces 
   });
 });
 
-describe('the webhook of KubeadmControlPlane refuses to remove clusterConfiguration', () => {
+describe('the KubeadmControlPlane webhook denies removing clusterConfiguration', () => {
   beforeAll(async () => {
     const planes = new ControlPlanes(api, namespace);
     await planes.create('audited', 'KubeadmControlPlane', 3, AUDIT.policyRef.hash);
     await planes.create('never-audited', 'KubeadmControlPlane');
   });
 
-  test('so it stays after clearing, if the patch created it', async () => {
+  test('clusterConfiguration is kept after clearing the policy if the patch created it', async () => {
     expect(await applyClassPatches('bare', await render('bare', {}, 'audited'))).toEqual({
       ...BARE,
       kubeadmConfigSpec: { clusterConfiguration: { certificateValidityPeriodDays: 365 } },
@@ -268,29 +274,29 @@ describe('the webhook of KubeadmControlPlane refuses to remove clusterConfigurat
   });
 
   test.each([
-    ['the template has it', 'all', 'audited'],
-    ['the control plane never had it', 'bare', 'never-audited'],
-  ])('but the Cluster gets no variable if %s', async (_, className, release) => {
+    ['the template has a clusterConfiguration', 'all', 'audited'],
+    ['the control plane never had a clusterConfiguration', 'bare', 'never-audited'],
+  ])('the Cluster gets no audit variable after clearing if %s', async (_, className, release) => {
     expect((await render(className, {}, release)).spec).toEqual({ topology: buildTopology(className) });
   });
 });
 
 test.each<[string, string, object, string]>([
   [
-    'patches that would drop fields of the template',
+    "patches that would drop the template's fields",
     'unedited',
     {},
     'Remove their operations for kubeadmConfigSpec, clusterConfiguration, apiServer, extraArgs.',
   ],
   ['patches that would drop the files of an earlier patch', 'misordered', {}, 'the changes of motd'],
-  ['a class that does not exist', 'missing', {}, 'correct topology.classRef'],
+  ['a ClusterClass that does not exist', 'missing', {}, 'correct topology.classRef'],
   ['a setting without a patch', 'bare', { logMode: 'batch' }, 'cannot set audit-log-mode'],
   ['a policy that is too large', 'bare', { policyRef: policyRef('large', LARGE_POLICY) }, 'has 7681 bytes'],
-])('the chart refuses %s', async (_, className, audit, message) => {
+])('the chart rejects %s', async (_, className, audit, message) => {
   await expect(render(className, { audit: { ...AUDIT, ...audit } })).rejects.toThrow(message);
 });
 
-test('the chart refuses a variable of the user with the name audit', async () => {
+test('the chart rejects a user-defined variable named audit', async () => {
   const topology = { ...buildTopology('bare'), variables: [{ name: 'audit', value: 1 }] };
   await expect(render('bare', { topology })).rejects.toThrow('the chart sets the variable audit');
 });

@@ -72,9 +72,9 @@ async function deployNode(chart: string, name: string, settings: object): Promis
 }
 
 describe('an upgrade from a released chart', () => {
-  // The API server raises the generation at every change of a spec.
+  // The API server increments the generation on every spec change.
   test.each(RECORDINGS.filter(({ name }) => name !== 'k0s-none' && name !== SPINNING))(
-    'changes no spec of $name',
+    'leaves every spec of $name unchanged',
     async ({ chart, name, policy, values, objects }) => {
       if (policy !== undefined) await bench.deliver(name, policy);
       const before = await bench.apply(objects);
@@ -88,14 +88,14 @@ describe('an upgrade from a released chart', () => {
     },
   );
 
-  test('repairs a k0s cluster without a policy, which had no Machine', async () => {
+  test('repairs a k0s cluster that had no policy and could not create Machines', async () => {
     const { objects = [], values } = RECORDINGS.find(({ name }) => name === 'k0s-none') ?? {};
     const api = ['spec', 'k0sConfigSpec', 'k0s', 'spec', 'api'];
     expect(dig((await bench.apply(objects))[1], ...api)).toBeNull();
     expect(dig(await deploy('k0s', 'k0s-none', values), ...api)).toEqual({ port: 6443 });
   });
 
-  test('stops a spinning batch timer, and renames the policy file because k0smotron does not compare flags', async () => {
+  test('stops a busy-looping batch timer, and renames the policy file because k0smotron does not compare flags', async () => {
     const { objects = [], values } = RECORDINGS.find(({ name }) => name === SPINNING) ?? {};
     await bench.deliver(SPINNING, POLICY);
     const [, released] = await bench.apply(objects);
@@ -126,7 +126,7 @@ test.each<[string, string, string, object]>([
 
 test('kube-apiserver starts with the documented settings, and writes events to the file and the webhook', async () => {
   const layout = await deployNode('kubeadm', 'kubeadm-documented', DOCUMENTED);
-  // The other charts for machines render the same flags and files, so one API server covers all three.
+  // The other Machine-based charts render the same flags and files, so one API server covers all three.
   for (const chart of ['k0s', 'rke2']) {
     const { flags, files } = await deployNode(chart, `${chart}-documented`, DOCUMENTED);
     expect([flags.toSorted(), files]).toEqual([layout.flags.toSorted(), layout.files]);
@@ -148,14 +148,14 @@ describe.each([
 ])('Jinja in the $chart chart', ({ chart, opener, spec }) => {
   const name = `${chart}-jinja`;
 
-  test('is rejected in the policy', async () => {
+  test('Jinja syntax in the policy is rejected', async () => {
     const values = await withPolicy(name, `${POLICY}    users: ['team${opener}1']\n`);
     await expect(render(chart, name, values)).rejects.toThrow(
       `contains "${opener}", which cloud-init would evaluate`,
     );
   });
 
-  test('is passed through in controlPlane.spec, next to a policy in JSON', async () => {
+  test('Jinja syntax in controlPlane.spec is passed through, alongside a JSON policy', async () => {
     const content = '{{ ds.meta_data.local_hostname }}';
     const policy =
       '{"apiVersion":"audit.k8s.io/v1","kind":"Policy","rules":[{"level":"None"}],"metadata":{}}';
@@ -179,11 +179,11 @@ describe.each(['k0s', 'rke2'])('the policy file of the %s chart', (chart) => {
     return Object.values((await buildNodeLayout(bench.api, controlPlane)).files)[0];
   }
 
-  test('keeps its bytes when Helm has not applied an edit of the ConfigMap', async () => {
+  test('the policy file is unchanged while Helm has not applied a ConfigMap edit', async () => {
     expect(await readAfterUnappliedEdit(`${chart}-inline`)).toBe(POLICY);
   });
 
-  test('stays a reference in an existing cluster until the policy changes', async () => {
+  test('an existing cluster keeps referencing the ConfigMap until the policy changes', async () => {
     const name = `${chart}-next`;
     const next = `${POLICY}  - level: None\n`;
     await readAfterUnappliedEdit(name, { inlinePolicy: false });
@@ -191,7 +191,7 @@ describe.each(['k0s', 'rke2'])('the policy file of the %s chart', (chart) => {
     expect(await readAfterUnappliedEdit(name, {}, next)).toBe(next);
   });
 
-  test('is a reference again when that change is reverted, so that the old Machines are up to date', async () => {
+  test('reverting the change restores the ConfigMap reference, so the old Machines are up to date again', async () => {
     const name = `${chart}-reverted`;
     const before = await deploy(chart, name, { inlinePolicy: false, ...(await withPolicy(name)) });
     for (const policy of [EDITED, `${EDITED}  - level: None\n`])
@@ -199,14 +199,14 @@ describe.each(['k0s', 'rke2'])('the policy file of the %s chart', (chart) => {
     expect((await deploy(chart, name, await withPolicy(name))).spec).toEqual(before.spec);
   });
 
-  test('becomes inline immediately with inlinePolicy, and stays inline without the value', async () => {
+  test('inlinePolicy inlines the policy immediately, and it stays inline after the value is removed', async () => {
     const name = `${chart}-now`;
     expect(await readAfterUnappliedEdit(name, { inlinePolicy: false })).toBe(EDITED);
     expect(await readAfterUnappliedEdit(name, { inlinePolicy: true })).toBe(POLICY);
     expect(await readAfterUnappliedEdit(name)).toBe(POLICY);
   });
 
-  test('is inline up to 128 KiB of JSON, and a reference above', async () => {
+  test('the policy is inlined up to 128 KiB of JSON, and referenced above that size', async () => {
     const largest = '#'.repeat(128 * 1024 - '""'.length);
     expect(await readAfterUnappliedEdit(`${chart}-large`, {}, largest)).toBe(largest);
     expect(await readAfterUnappliedEdit(`${chart}-large`, {}, `${largest}#`)).toBe(EDITED);
@@ -251,7 +251,7 @@ describe.each([
     kept: ['/etc/motd', 'cilium', 'profiling'],
   },
 ])('$chart', ({ chart, spec, kept }) => {
-  test("the user's files and flags stay while a policy is set and cleared", async () => {
+  test("the user's files and flags are preserved when a policy is set and cleared", async () => {
     const name = `${chart}-own`;
     const first = await deploy(chart, name, own(spec));
     const audited = JSON.stringify(
@@ -264,7 +264,7 @@ describe.each([
     expect(JSON.stringify(cleared.spec)).not.toContain('audit');
   });
 
-  test('clearing the policy leaves nothing of it, and the next upgrade changes nothing', async () => {
+  test('clearing the policy removes every trace of it, and the next upgrade changes nothing', async () => {
     const name = `${chart}-cleared`;
     await deploy(chart, name, await withPolicy(name));
     const cleared = await deploy(chart, name);
@@ -274,7 +274,7 @@ describe.each([
 });
 
 describe('kubeadm', () => {
-  test("clearing keeps a clusterConfiguration, because the provider's webhook refuses its removal", async () => {
+  test("clearing the policy keeps clusterConfiguration, because the provider's webhook denies its removal", async () => {
     await deploy('kubeadm', 'webhook', await withPolicy('webhook'));
     expect(dig(await deploy('kubeadm', 'webhook'), 'spec', 'kubeadmConfigSpec')).toEqual({
       clusterConfiguration: { certificateValidityPeriodDays: 365 },
@@ -292,12 +292,12 @@ describe('kubeadm', () => {
     });
   });
 
-  test('one replica gets no MachineHealthCheck, because deleting a Machine can cost etcd its quorum', async () => {
+  test('a single replica gets no MachineHealthCheck, because deleting a Machine can break etcd quorum', async () => {
     const objects = await render('kubeadm', 'single', { replicas: 1, machineHealthCheck: { enabled: true } });
     expect(objects.map(({ kind }) => kind)).toEqual(['Cluster', 'KubeadmControlPlane']);
   });
 
-  test('a policy above the limit of the CRD fails with its size', async () => {
+  test("a policy above the CRD's size limit fails with its size in the message", async () => {
     const values = await withPolicy('large', '#'.repeat(10241));
     await expect(render('kubeadm', 'large', values)).rejects.toThrow(
       'the policy has 10241 characters, and a KubeadmControlPlane accepts at most 10240',
@@ -309,7 +309,7 @@ describe('kubeadm', () => {
     ['10240 characters in more bytes', `${POLICY}#`.padEnd(10240, 'é')],
     ['a document separator and CRLF', `---\r\n${POLICY.replaceAll('\n', '\r\n')}`],
     ['text that Helm deletes from its output', `${POLICY}    users: [<no value>]\n`],
-  ])('a policy with %s keeps its bytes', async (_, policy) => {
+  ])('a policy with %s is preserved byte for byte', async (_, policy) => {
     const controlPlane = await deploy('kubeadm', 'bytes', await withPolicy('bytes', policy));
     expect(dig(controlPlane, 'spec', 'kubeadmConfigSpec', 'files', 0, 'content')).toBe(policy);
   });
@@ -319,7 +319,7 @@ describe('k0s', () => {
   const args = async (name: string, values?: object) =>
     dig(await deploy('k0s', name, values), 'spec', 'k0sConfigSpec', 'args');
 
-  test('spec.api is a map before the first policy and after clearing, because k0smotron makes no Machine otherwise', async () => {
+  test('spec.api is a map before the first policy and after clearing, because k0smotron creates no Machines otherwise', async () => {
     const api = async () => dig(await deploy('k0s', 'map'), 'spec', 'k0sConfigSpec', 'k0s', 'spec', 'api');
     const installed = await api();
     await deploy('k0s', 'map', await withPolicy('map'));
@@ -332,7 +332,7 @@ describe('k0s', () => {
     expect(await args('worker', own({ k0sConfigSpec: { args: more } }))).toEqual(more);
   });
 
-  test('only enableWorker changes that for an existing cluster', async () => {
+  test('an existing cluster gets a kubelet on its controllers only with enableWorker', async () => {
     expect(await args('isolated', { enableWorker: false })).toBeUndefined();
     expect(await args('isolated')).toBeUndefined();
     expect(await args('isolated', { enableWorker: true })).toEqual(['--enable-worker']);
@@ -349,7 +349,7 @@ describe('k0smotron', () => {
     expect(named.spec).toMatchObject({ service, externalAddress });
   });
 
-  test('values choose another service, or an address without a load balancer', async () => {
+  test('values can select another Service type, or an address without a load balancer', async () => {
     const service = { type: 'NodePort', apiPort: 30444 };
     expect((await deploy('k0smotron', 'port', own({ service }))).spec).toMatchObject({ service });
     const named = await deploy('k0smotron', 'named', own({ externalAddress }));
@@ -357,8 +357,8 @@ describe('k0smotron', () => {
   });
 });
 
-describe('additions', () => {
-  test('reach the Cluster, and a name that looks like a number stays a name', async () => {
+describe('user-supplied additions', () => {
+  test('additions reach the Cluster, and a numeric-looking name stays a string', async () => {
     const cluster = {
       metadata: { labels: { cni: 'calico' } },
       spec: { clusterNetwork: { pods: { cidrBlocks: ['192.168.0.0/16'] } } },
@@ -368,7 +368,7 @@ describe('additions', () => {
     expect(dig(stored, 'spec', 'controlPlaneRef', 'name')).toBe('123');
   });
 
-  test('replace a default of the chart, also with 0, while null removes nothing', async () => {
+  test('additions override a chart default, even with 0, but null does not remove it', async () => {
     const rolloutStrategy = { rollingUpdate: { maxSurge: 0 } };
     const values = { ...own({ rolloutStrategy, files: null }), ...(await withPolicy('surge')) };
     const { spec } = await deploy('rke2', 'surge', values);
@@ -396,13 +396,13 @@ describe('additions', () => {
       TAKEN,
     ],
     [
-      'flags in the form of v1beta1',
+      'flags in the v1beta1 format',
       'kubeadm',
       apiServer({ profiling: 'false' }),
       'apiServer.extraArgs: must be a list',
     ],
-    ['a second number of replicas', 'k0s', { replicas: 5 }, 'the value replicas sets it'],
-  ])('are refused with %s', async (_, chart, spec, message) => {
+    ['a second replica count', 'k0s', { replicas: 5 }, 'the value replicas sets it'],
+  ])('additions are rejected if they contain %s', async (_, chart, spec, message) => {
     const values = { ...own(spec), ...(await withPolicy('refused')) };
     await expect(render(chart, 'refused', values)).rejects.toThrow(message);
   });

@@ -129,7 +129,7 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
     expect(JSON.stringify(spec)).not.toContain('audit');
   });
 
-  test('an edit causes one Helm upgrade, and the operator sees that the control plane reads the policy', async () => {
+  test('an edit causes one Helm upgrade, and the operator detects that the control plane reads the policy', async () => {
     const planes = new ControlPlanes(s.api, s.namespace);
     const charts = await serveChart(`${FOLDER}/${chart}`);
     await charts.publish(s.api, s.namespace, chart);
@@ -139,7 +139,9 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
     await s.fleet.createRelease(chart, values, { chartRef: { kind: 'HelmChart', name: chart } });
     await s.fleet.createDeployment(chart, { auditPolicy: chart });
 
-    /** Waits until Helm has made a control plane with another hash than before, plays its provider, and returns the hash and Helm's versions. */
+    /**
+     * Waits until Helm has rendered the control plane with a new hash, simulates its provider, and returns the hash and the Helm versions.
+     */
     const expectRollout = async (before?: unknown) => {
       const hash = await eventuallyRolled(async () => {
         const found = await s.hash(chart);
@@ -189,30 +191,30 @@ describe.each(CHARTS)('$chart', ({ chart, kind, kubernetes, audit }) => {
   });
 });
 
-describe('invalid or conflicting values are refused with an explanation', () => {
+describe('invalid or conflicting values are rejected with an explanation', () => {
   test.each<[string, string, object, string]>([
     ['a size with a unit', 'k0s', { logPath: '/var/log/audit/a.log', logMaxSize: '50M' }, 'logMaxSize'],
-    ['rotation of standard output', 'k0s', { logMaxAge: 7 }, 'only a file in logPath is rotated'],
-    ['batch settings in another mode', 'k0s', { logBatch: { maxSize: 5 } }, 'logMode is not batch'],
+    ['log rotation for standard output', 'k0s', { logMaxAge: 7 }, 'only a file in logPath is rotated'],
+    ['batch settings outside batch mode', 'k0s', { logBatch: { maxSize: 5 } }, 'logMode is not batch'],
     [
-      'batch settings of a blocking webhook',
+      'batch settings for a blocking webhook',
       'k0s',
       { webhook: { ...WEBHOOK, mode: 'blocking', batch: { maxSize: 5 } } },
       'mode is not batch',
     ],
     ['a policy without a backend', 'k0s', { logPath: '' }, "missing property 'webhook'"],
-    ['a path that a shell would read', 'k0s', { logPath: '/var/log/$(reboot)/a.log' }, 'logPath'],
-    ['a setting that does not exist', 'k0s', { logMaxsize: 50 }, 'logMaxsize'],
+    ['a path with shell metacharacters', 'k0s', { logPath: '/var/log/$(reboot)/a.log' }, 'logPath'],
+    ['an unknown setting', 'k0s', { logMaxsize: 50 }, 'logMaxsize'],
     [
       'an event larger than a batch',
       'k0s',
       { logTruncate: { maxEventSize: 20000000 } },
       'Raise maxBatchSize',
     ],
-    ['a file in a pod', 'k0smotron', { logPath: '/var/log/audit/a.log' }, 'keep no files'],
+    ['a log file in a pod', 'k0smotron', { logPath: '/var/log/audit/a.log' }, 'keep no files'],
     // Without a server, the chart finds no ConfigMap, and so no policy with this hash.
-    ['a policy that is not there', 'kubeadm', {}, 'has no policy with the hash 12345678'],
-  ])('%s', async (_, chart, audit, message) => {
+    ['a policy that does not exist', 'kubeadm', {}, 'has no policy with the hash 12345678'],
+  ])('rejects %s', async (_, chart, audit, message) => {
     await expect(render(audit, chart)).rejects.toThrow(message);
   });
 });
@@ -231,11 +233,11 @@ describe('Jinja cannot reach user data', () => {
     ['secretName', { webhook: { ...WEBHOOK, secretName: 'a{{6}}' } }],
     ['secretKey', { webhook: { ...WEBHOOK, secretKey: 'a{{6}}' } }],
     ['hash', { policyRef: { ...POLICY_REF, hash: '12345678{#' } }],
-  ])('through %s', async (name, audit) => {
+  ])('rejects Jinja syntax in %s', async (name, audit) => {
     await expect(render(audit, 'rke2')).rejects.toThrow(`/${name}': `);
   });
 
-  test('through version', async () => {
+  test('rejects Jinja syntax in version', async () => {
     await expect(render({}, 'rke2', 'v1.36.3+rke2r1{{6}}')).rejects.toThrow("/version': ");
   });
 });

@@ -41,7 +41,7 @@ async function createCluster(
   await s.api.mergePatch(clusterDeployments(s.namespace, name), { metadata: { annotations } });
 }
 
-/** Plays the chart and the provider: the control plane gets the policy, and then its nodes are replaced. */
+/** Simulates the chart and the provider: the control plane gets the policy, and then its nodes are replaced. */
 async function rollOut(name: string, kind: ControlPlaneKind, hash: string, nodes = 3): Promise<void> {
   await s.waitForHash(name, hash);
   await planes.setRolledOut(name, kind, false, nodes);
@@ -54,25 +54,22 @@ describe('a policy counts as deployed when the control plane reads it', () => {
   beforeAll(() => start('evidence'));
   afterAll(() => s.stop());
 
-  test.each(READERS)(
-    '%s: the rollout lasts until all nodes are new, and then the policy counts as deployed',
-    async (kind) => {
-      const name = kind.toLowerCase();
-      await createCluster(name, kind);
-      await s.fleet.setReference(name, 'p');
-      await rollOut(name, kind, METADATA);
-      await s.waitFor(name, 'True', 'Succeeded', 'The control plane reads it. Checked for Kubernetes 1.35.');
-    },
-  );
+  test.each(READERS)('%s: the policy counts as deployed only once all nodes are replaced', async (kind) => {
+    const name = kind.toLowerCase();
+    await createCluster(name, kind);
+    await s.fleet.setReference(name, 'p');
+    await rollOut(name, kind, METADATA);
+    await s.waitFor(name, 'True', 'Succeeded', 'The control plane reads it. Checked for Kubernetes 1.35.');
+  });
 
-  test('a managed control plane gets no policy, and the condition gives the reason', async () => {
+  test('a managed control plane gets no policy, and the condition explains why', async () => {
     await createCluster('eks', 'AWSManagedControlPlane');
     await s.fleet.setReference('eks', 'p');
     await s.waitFor('eks', 'False', 'NotConsumed', 'its provider configures the API servers');
     expect(await s.hash('eks')).toBeUndefined();
   });
 
-  test('a chart that ignores the values is reported, and gets no later edit', async () => {
+  test('a chart that ignores the values is reported, and receives no further edits', async () => {
     await createCluster('deaf', 'K0sControlPlane');
     await s.fleet.createPolicy('q', METADATA_RULES);
     await s.fleet.setReference('deaf', 'q');
@@ -82,7 +79,7 @@ describe('a policy counts as deployed when the control plane reads it', () => {
     expect(await s.hash('deaf')).toBe(METADATA);
   });
 
-  test('a control plane that reads an audit-policy-file of the user is reported', async () => {
+  test('a control plane that reads a user-supplied audit-policy-file is reported', async () => {
     await createCluster('own', 'K0sControlPlane');
     await s.fleet.setReference('own', 'p');
     await rollOut('own', 'K0sControlPlane', METADATA);
@@ -93,12 +90,12 @@ describe('a policy counts as deployed when the control plane reads it', () => {
     });
     const extraArgs = { 'audit-policy-file': '/etc/mine.yaml' };
     await s.api.mergePatch(path, { spec: { k0sConfigSpec: { k0s: { spec: { api: { extraArgs } } } } } });
-    // A user would do this with a change of the values, so the HelmRelease changes, too.
+    // A user would do this by changing the values, so the HelmRelease changes too.
     await s.api.mergePatch(helmReleases(s.namespace, 'own'), { spec: { values: { mine: 1 } } });
     await s.waitFor('own', 'False', 'NotConsumed', '"/etc/mine.yaml"');
   });
 
-  test('a restart of the operator changes no condition, and writes nothing', async () => {
+  test('an operator restart changes no condition and writes nothing', async () => {
     const names = [...READERS.map((kind) => kind.toLowerCase()), 'deaf', 'eks'];
     const before = await Promise.all(names.map((name) => s.condition(name)));
     await s.restartOperator();
@@ -110,11 +107,11 @@ describe('a policy counts as deployed when the control plane reads it', () => {
   });
 });
 
-describe('a k0s control plane with one node', () => {
+describe('a single-node k0s control plane', () => {
   beforeAll(() => start('consent'));
   afterAll(() => s.stop());
 
-  test('changes only with consent', async () => {
+  test('a single-node k0s control plane is changed only with explicit consent', async () => {
     await createCluster('one', 'K0sControlPlane', 1);
     await s.fleet.setReference('one', 'p');
     await s.waitFor('one', 'False', 'ConsentNeeded', `one auditpolicy.dev/change-now=${METADATA}`);
@@ -123,7 +120,7 @@ describe('a k0s control plane with one node', () => {
     await s.waitForHash('one', METADATA);
   });
 
-  test('a kubeadm control plane with one node changes, with a warning in the condition', async () => {
+  test('a single-node kubeadm control plane is changed, with a warning in the condition', async () => {
     await createCluster('kubeadm', 'KubeadmControlPlane', 1);
     await s.fleet.setReference('kubeadm', 'p');
     await rollOut('kubeadm', 'KubeadmControlPlane', METADATA, 1);
@@ -144,7 +141,7 @@ describe('a policy that breaks a control plane', () => {
   });
   afterAll(() => s.stop());
 
-  test('the rollout halts at the first broken cluster, even after a restart of the operator', async () => {
+  test('the rollout halts at the first broken cluster, and stays halted after an operator restart', async () => {
     // Without this pause, Flux would finish before the control plane has the policy. The operator would see a control plane that does not
     // read the policy, and begin the next wave.
     await s.pauseFlux();
@@ -161,7 +158,7 @@ describe('a policy that breaks a control plane', () => {
     for (const name of ['b', 'c']) expect(await s.hash(name)).toBe(METADATA);
   });
 
-  test('the rollout continues when the broken cluster is repaired', async () => {
+  test('the rollout resumes when the broken cluster is repaired', async () => {
     await planes.setRolledOut('a', 'K0sControlPlane', true);
     await s.waitFor('a', 'True', 'Succeeded');
     await rollOut('b', 'K0sControlPlane', REQUEST);

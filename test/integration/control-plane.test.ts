@@ -23,12 +23,12 @@ describe('the shared control plane', () => {
     api.close();
   });
 
-  test('answers as a real API server', async () => {
+  test('responds like a real API server', async () => {
     expect((await api.raw('GET', '/readyz')).text).toBe('ok');
     expect(dig((await api.raw('GET', '/version')).body, 'gitVersion')).toMatch(/^v1\.\d+\.\d+/);
   });
 
-  test('lists page by page, with the kind of each item', async () => {
+  test('paginates lists, and sets the kind of each item', async () => {
     const names = ['a', 'b', 'c'];
     for (const name of names) await api.create(configMaps(namespace), { metadata: { name } });
     const items = await api.list(configMaps(namespace), { limit: 1 });
@@ -77,8 +77,8 @@ describe('the shared control plane', () => {
   });
 });
 
-describe('a control plane of one test', () => {
-  test('keeps its data and port over a restart, and leaves no process and no folder', async () => {
+describe('a dedicated control plane', () => {
+  test('keeps its data and port across a restart, and leaves no process or folder behind', async () => {
     const policy = join(await mkdtemp(join(tmpdir(), 'control-plane-test-')), 'policy.yaml');
     await writeFile(policy, 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]\n');
     const controlPlane = await startControlPlane();
@@ -110,32 +110,35 @@ describe('a control plane of one test', () => {
     }
   });
 
-  test('reports the end of the log when the API server does not start', async () => {
+  test('reports the tail of the log when the API server fails to start', async () => {
     await expect(startControlPlane({ extraArgs: ['--no-such-flag'] })).rejects.toThrow(
       /kube-apiserver ended while starting; its log ends:[\s\S]*unknown flag: --no-such-flag/,
     );
   });
 
-  test.each(['SIGKILL', 'SIGTERM', 'SIGINT'] as const)('dies with its parent (%s)', async (signal) => {
-    const parent = spawn(process.execPath, ['test/control-plane/cli.ts', 'up'], {
-      cwd: REPO_ROOT,
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
-    try {
-      const line = String((await once(parent.stdout, 'data'))[0]);
-      const dir = dirname(line.trim().replace('export KUBECONFIG=', ''));
-      const pidFiles = ['etcd.pid', 'kube-apiserver.pid'].map((name) => readFile(join(dir, name), 'utf8'));
-      const pids = (await Promise.all(pidFiles)).map(Number);
-      expect(pids.map(isAlive)).toEqual([true, true]);
-      parent.kill(signal);
-      await eventually(() => {
-        expect(pids.map(isAlive)).toEqual([false, false]);
-        expect(existsSync(dir)).toBe(false);
+  test.each(['SIGKILL', 'SIGTERM', 'SIGINT'] as const)(
+    'exits when its parent process dies (%s)',
+    async (signal) => {
+      const parent = spawn(process.execPath, ['test/control-plane/cli.ts', 'up'], {
+        cwd: REPO_ROOT,
+        stdio: ['ignore', 'pipe', 'ignore'],
       });
-    } finally {
-      parent.kill('SIGKILL');
-    }
-  });
+      try {
+        const line = String((await once(parent.stdout, 'data'))[0]);
+        const dir = dirname(line.trim().replace('export KUBECONFIG=', ''));
+        const pidFiles = ['etcd.pid', 'kube-apiserver.pid'].map((name) => readFile(join(dir, name), 'utf8'));
+        const pids = (await Promise.all(pidFiles)).map(Number);
+        expect(pids.map(isAlive)).toEqual([true, true]);
+        parent.kill(signal);
+        await eventually(() => {
+          expect(pids.map(isAlive)).toEqual([false, false]);
+          expect(existsSync(dir)).toBe(false);
+        });
+      } finally {
+        parent.kill('SIGKILL');
+      }
+    },
+  );
 });
 
 function isAlive(pid: number | undefined): boolean {

@@ -50,13 +50,13 @@ test.each(SCENARIOS.map((scenario, index) => ({ ...scenario, parity: index % 2 }
 test.each(EDITED_WHILE_DOWN)(
   '$name while the operator is down: no half-written change remains',
   async (scenario) => {
-    // These kills reach from the first ConfigMap to the first values. `npm run test:long` kills after more writes.
+    // These kills cover the writes from the first ConfigMap to the first values. `npm run test:long` covers more writes.
     const runs = await killAfterEach(labs, scenario, CLUSTERS, [2, 3, 4]);
     expect(runs.flatMap(({ killedAfter }) => killedAfter)).toHaveLength(3);
   },
 );
 
-test('a crash loop of the operator is not mistaken for another writer', async () => {
+test('an operator crash loop is not mistaken for another writer', async () => {
   const [lab] = labs;
   if (lab === undefined) throw new Error('no lab');
   const create = findScenario('create');

@@ -11,7 +11,7 @@ import { createNamespace } from '../support/namespace.ts';
 
 const K0RDENT = 'k0rdent.mirantis.com/v1beta1';
 
-/** Every kind of mistake that a schema could refuse or drop. */
+/** Every kind of mistake that a schema could reject or prune. */
 const WRITTEN = {
   apiVersion: 'audit.k8s.io/v1',
   kind: 'Policy',
@@ -149,7 +149,7 @@ describe('the CRDs of a fleet without KCM', () => {
     );
   });
 
-  test('an edit of a policy cannot change its status', async () => {
+  test('editing a policy cannot change its status', async () => {
     await api.create(auditPolicies(namespace), policy('edited', { rules: [] }));
     const edited = await api.mergePatch(auditPolicies(namespace, 'edited'), {
       spec: { policy: { rules: [{ level: 'Metadata' }] } },
@@ -165,7 +165,7 @@ describe('the CRDs of a fleet without KCM', () => {
     );
   });
 
-  test('kubectl shows the released columns in their places, and then the result of the rollout', async () => {
+  test('kubectl shows the released columns in their original order, followed by the rollout result', async () => {
     const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
     const readColumns = async (path: string): Promise<unknown> => {
       const { body } = await api.raw('GET', path, { headers: { accept } });
@@ -196,7 +196,7 @@ describe('the CRDs of a fleet without KCM', () => {
     ]);
   });
 
-  test('a ClusterDeployment keeps unknown fields', async () => {
+  test('a ClusterDeployment preserves unknown fields', async () => {
     const spec = {
       auditPolicy: 'p',
       dryRun: true,
@@ -226,7 +226,7 @@ describe('the CRDs of a fleet without KCM', () => {
   });
 });
 
-describe('the stand-ins for the CRDs of KCM >= 1.10', () => {
+describe('the stand-in CRDs for KCM >= 1.10', () => {
   const server = useOwnControlPlane('kcm');
 
   test('are established, with structural schemas', async () => {
@@ -245,7 +245,7 @@ describe('the stand-ins for the CRDs of KCM >= 1.10', () => {
     });
   });
 
-  test('the conditions of a ClusterDeployment have one owner: a second writer gets a conflict', async () => {
+  test('ClusterDeployment conditions have a single owner, so a second writer gets a conflict', async () => {
     const path = clusterDeployments('default', 'owners');
     await server.api().create(clusterDeployments('default'), deployment('owners', {}));
     await server.api().patchStatus(path, { conditions: [{ ...CONDITION, type: 'Ready' }] });
@@ -254,7 +254,7 @@ describe('the stand-ins for the CRDs of KCM >= 1.10', () => {
     await expect(applied).rejects.toThrow(/409 .*\.status\.conditions/);
   });
 
-  test('ClusterAuditPolicy drops a misspelled field, requires rules, has no status and cannot be edited', async () => {
+  test('ClusterAuditPolicy prunes a misspelled field, requires rules, has no status and is immutable', async () => {
     const rules = [{ level: 'None', user: ['system:kube-proxy'] }];
     const created = await server.api().create(auditPolicies('default'), policy('p', { rules }));
     expect(dig(created, 'spec', 'policy')).toEqual({ rules: [{ level: 'None' }] });
@@ -269,7 +269,7 @@ describe('the stand-ins for the CRDs of KCM >= 1.10', () => {
   });
 });
 
-describe('the stand-ins for the CRDs of KCM < 1.10', () => {
+describe('the stand-in CRDs for KCM < 1.10', () => {
   const server = useOwnControlPlane('kcm-1.9');
 
   test('are established, with structural schemas', async () => {
@@ -284,7 +284,7 @@ describe('the stand-ins for the CRDs of KCM < 1.10', () => {
   });
 });
 
-test('upstream’s CRDs: fetches each locked file, and refuses one whose sum differs', async () => {
+test('fetches each locked upstream CRD, and rejects a file with the wrong checksum', async () => {
   const paths = await fetchUpstreamCrds();
   const texts = await Promise.all(paths.map((path) => readFile(path, 'utf8')));
   expect(texts.map((text) => /^ {2}name: (.*)$/m.exec(text)?.[1]).sort()).toEqual([
@@ -293,7 +293,7 @@ test('upstream’s CRDs: fetches each locked file, and refuses one whose sum dif
     'machines.cluster.x-k8s.io',
   ]);
 
-  // With this variable, the cache refuses to fetch files. This test needs the fetching itself, and Go already has the module.
+  // The cache refuses to fetch files while this variable is set. This test exercises the fetch, and Go already has the module.
   delete process.env.JEST_WORKER_ID;
   const dir = await mkdtemp(join(tmpdir(), 'crds-lock-'));
   const path = 'config/crd/bases/helm.toolkit.fluxcd.io_helmreleases.yaml';

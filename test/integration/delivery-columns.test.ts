@@ -9,7 +9,7 @@ import { installCrdFiles } from '../support/install-crds.ts';
 import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
 
-/** Two clusters whose policy is delivered, but not rolled out yet. The operator sees the nodes of only one of them. */
+/** Two clusters whose policy is delivered but not rolled out yet. The operator can observe the nodes of only one cluster. */
 let s: Scenario;
 const HASH = 'da099788';
 const KIND = 'K0sControlPlane';
@@ -61,7 +61,7 @@ test('kubectl and the plugin report the same readiness', async () => {
   expect(await readPluginColumn(['get', 'policies'], 'DEPLOYED')).toEqual(['1']);
 });
 
-test('delivered and rolled out are two columns', async () => {
+test('delivery and rollout are shown in separate columns', async () => {
   expect(await readPluginColumn(['status', '-o', 'wide'], 'DELIVERED')).toEqual(['yes', 'yes']);
   expect(await readPluginColumn(['status', '-o', 'wide'], 'ROLLED OUT')).toEqual(['no', 'no']);
   expect(await readPluginColumn(['get', 'clusters'], 'STATE')).toEqual(['RollingOut', 'RollingOut']);

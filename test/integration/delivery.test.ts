@@ -16,7 +16,7 @@ const METADATA = {
 const REQUEST_HASH = '61d03756';
 
 describe('delivery on a real API server', () => {
-  test('a delivery takes three writes, and the rollout by Flux causes no more', async () => {
+  test("a delivery takes three writes, and Flux's rollout causes no further writes", async () => {
     await s.deliver('first', 'metadata');
     await s.fleet.createRelease('rolled');
     await s.waitUntilSettled('rolled');
@@ -34,7 +34,7 @@ describe('delivery on a real API server', () => {
     ]);
   });
 
-  test('an edit reaches all clusters of the policy, and its reversal restores the old revision', async () => {
+  test('an edit reaches every cluster that uses the policy, and reverting it restores the old revision', async () => {
     await s.fleet.createPolicy('edited', METADATA_RULES);
     await s.deliver('edited-1', 'edited');
     await s.deliver('edited-2', 'edited');
@@ -46,7 +46,7 @@ describe('delivery on a real API server', () => {
     expect((await s.waitForContent('edited-1', 'Metadata')).data).toEqual({ policy: METADATA.yaml });
   });
 
-  test('the ConfigMap is removed after its retention, but not before Flux has finished', async () => {
+  test('the ConfigMap is removed after its retention period, but not before Flux has finished', async () => {
     const short = await Scenario.start('retention', { settings: { configMapRetentionMs: 500 } });
     try {
       await short.fleet.createPolicy('metadata');

@@ -12,7 +12,7 @@ import { apiFromKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { auditPolicies, configMaps, secrets } from '../support/kinds.ts';
 
-/** Time after which a run counts as hanging. */
+/** A run counts as hung after this long. */
 const STEP_MS = 280_000;
 
 interface Run {
@@ -40,7 +40,7 @@ afterEach(async () => {
 /** Starts the demo with its own temporary folder, where the test finds all files and programs that it leaves behind. */
 function startDemo(args: string[] = [], settings: NodeJS.ProcessEnv = {}): Run {
   const env: NodeJS.ProcessEnv = { ...process.env, TMPDIR: temp, ...settings };
-  // jest sets this variable for its workers. Here only the output stream may decide about colors.
+  // Jest sets this variable for its workers. Here, only the output stream may determine whether colors are used.
   delete env.FORCE_COLOR;
   const child = spawn(process.execPath, ['tools/demo/demo.ts', ...args], {
     cwd: REPO_ROOT,
@@ -56,7 +56,7 @@ function startDemo(args: string[] = [], settings: NodeJS.ProcessEnv = {}): Run {
   return run;
 }
 
-/** Returns the processes whose command line names a file of the run's temporary folder. */
+/** Returns the processes whose command line mentions the run's temporary folder. */
 async function listProcesses(): Promise<{ pid: number; args: string }[]> {
   const { stdout } = await promisify(execFile)('ps', ['-eo', 'pid=,args='], { maxBuffer: 1 << 24 });
   return stdout
@@ -65,7 +65,7 @@ async function listProcesses(): Promise<{ pid: number; args: string }[]> {
     .map((line) => ({ pid: Number.parseInt(line, 10), args: line.trim().replace(/^\d+ /, '') }));
 }
 
-/** Checks that the run has left no file and no process. The control plane's watchdog is killed last, and may take a moment to end. */
+/** Checks that the run left no files or processes behind. The control plane's watchdog is killed last, and may take a moment to exit. */
 async function expectNothingLeft(): Promise<void> {
   expect(await readdir(temp)).toEqual([]);
   await eventually(async () => expect(await listProcesses()).toEqual([]));
@@ -95,7 +95,7 @@ function normalize(text: string): string {
     .replace(/ +/g, ' ');
 }
 
-/** Checks the scene that needs no cluster, and that its links lead to files. */
+/** Checks the offline scene, and that its links point to existing files. */
 function expectNoiseScene(out: string): void {
   expectInOrder(out.split('\n'), [
     /simulate --suggest/,
@@ -173,7 +173,7 @@ test('without Go or kubectl, the output matches the README, and --keep leaves th
   await rm(cache, { recursive: true });
 });
 
-test('a false claim is not printed with a check mark, and fails the demo', async () => {
+test('a failed assertion gets no check mark, and fails the demo', async () => {
   const assets = await mkdtemp(`${temp}-assets-`);
   const { etcd, kubeApiserver } = await ensureBinaries();
   await symlink(etcd, join(assets, 'etcd'));
@@ -192,7 +192,7 @@ exec '${kubeApiserver}' "$@"
   await rm(assets, { recursive: true });
 });
 
-test('a killed operator fails the demo with the end of its log, and everything is cleaned up', async () => {
+test("the demo fails with the tail of the operator's log if the operator is killed, and cleans up", async () => {
   const run = startDemo();
   const operator = await eventually(
     async () => {
@@ -219,7 +219,7 @@ describe('on a machine without kube-apiserver and etcd', () => {
 
   afterEach(() => rm(home, { recursive: true, force: true }));
 
-  /** Returns the settings of a user who has only the programs in ~/bin. */
+  /** Returns the environment of a user who has only the programs in ~/bin. */
   function buildBareEnv(path = ''): NodeJS.ProcessEnv {
     return {
       HOME: home,
@@ -233,7 +233,7 @@ describe('on a machine without kube-apiserver and etcd', () => {
     };
   }
 
-  test('the scene without a cluster plays during the build, and Ctrl-C ends the build', async () => {
+  test('the offline scene plays during the build, and Ctrl-C aborts the build', async () => {
     await mkdir(join(home, 'bin'));
     // Like the real `go`, this one has a child process, and leaves its temporary folder behind when it is interrupted.
     const go = `#!/bin/sh
@@ -256,7 +256,7 @@ tail -f "$0"
     await expectNothingLeft();
   });
 
-  test('without Go, the demo plays the scene without a cluster, and then advises installing Go', async () => {
+  test('without Go, the demo plays the offline scene and then recommends installing Go', async () => {
     const run = startDemo([], buildBareEnv());
     expect(await run.exit).toBe(1);
     expectNoiseScene(run.out());

@@ -25,7 +25,7 @@ import { type BuiltProgram, buildProgram } from '../support/operator-process.ts'
 import { readDocuments } from '../support/read-documents.ts';
 import { readSectionCommands, Reader } from '../support/reader.ts';
 
-/** Follows the pages about installation like a reader, on one management cluster with Flux and without KCM. */
+/** Follows the installation guide as a reader would, on one management cluster with Flux and without KCM. */
 
 const PAGE = 'docs/install.md';
 const CLUSTER = ['fleet', 'edge-1'] as const;
@@ -61,16 +61,16 @@ afterAll(async () => {
 const readHash = async (): Promise<unknown> =>
   dig(await api.get(helmReleases(...CLUSTER)), 'spec', 'values', 'audit', 'policyRef', 'hash');
 
-/** Returns the generation of the HelmRelease. Each new one restarts the control plane. */
+/** Returns the HelmRelease's generation. Every new generation restarts the control plane. */
 const readGeneration = async (): Promise<unknown> =>
   (await api.get(helmReleases(...CLUSTER))).metadata.generation;
 
-test('install the operator', async () => {
+test('the documented commands install the operator', async () => {
   await reader.follow(PAGE, 'The kubectl plugin');
   expect(await reader.follow(PAGE, 'Install the operator')).toContain('No check has failed.');
 });
 
-test('take over existing policies: nothing changes before the ConfigMap is handed over', async () => {
+test('adopting existing policies changes nothing until the ConfigMap is handed over', async () => {
   const policy = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Request\n';
   const before = createHash('sha256').update(policy).digest('hex').slice(0, 8);
   const reference = { name: 'edge-1-audit-policy', key: 'policy', hash: before };
@@ -98,12 +98,12 @@ test('take over existing policies: nothing changes before the ConfigMap is hande
   await eventually(async () => expect((await reader.run(forecast)).code).toBe(0));
 });
 
-test('your first policy', async () => {
+test('the documented commands deliver a first policy', async () => {
   expect(await reader.follow(PAGE, 'Your first policy')).toMatch(/^edge-1 .* InPlace$/m);
   expect(await readHash()).not.toBe('da099788');
 });
 
-test('upgrade and uninstall: no control plane restarts, and the policies stay', async () => {
+test('upgrading and uninstalling restart no control plane, and keep the policies', async () => {
   const before = await readGeneration();
   await reader.follow(PAGE, 'Upgrade');
   const [uninstall = '', deleteNamespace = '', release = '', clean = '', ...more] = readSectionCommands(
@@ -123,13 +123,13 @@ test('upgrade and uninstall: no control plane restarts, and the policies stay', 
   expect((await reader.run(clean)).out).toContain('deleted');
 });
 
-test('install with kustomize, and uninstall: the policies stay', async () => {
+test('installing and uninstalling with kustomize keeps the policies', async () => {
   expect(await reader.follow('config/README.md')).toContain('No check has failed.');
   expect(await api.find(deployments(NAMESPACE, RELEASE))).toBeUndefined();
   expect(await api.find(auditPolicies('fleet', 'baseline'))).toBeDefined();
 });
 
-test('KCM comes later: its release gets the CRDs, an upgrade leaves them, and policies can still change', async () => {
+test('KCM installed later takes over the CRDs, an operator upgrade leaves them alone, and policies stay editable', async () => {
   await reader.follow(PAGE, 'Install the operator');
   const spec = { auditPolicy: 'p' };
   await api.create(clusterDeployments('fleet'), { ...deploymentManifest('forgotten'), spec });
@@ -142,7 +142,7 @@ test('KCM comes later: its release gets the CRDs, an upgrade leaves them, and po
   const path = crds('clusterdeployments.k0rdent.mirantis.com');
   const [kcm] = await readDocuments(join(REPO_ROOT, 'test/crds/kcm/clusterdeployments.yaml'));
   await api.replace(path, { ...(await api.get(path)), spec: dig(kcm, 'spec') });
-  // Until the API server uses the new schema, it accepts a change. The same one again would change nothing, and never be refused.
+  // The API server accepts changes until it has loaded the new schema. Repeating the same change would be a no-op, which is never rejected.
   const buildPolicyPatch = (auditPolicy: string) => ({ spec: { auditPolicy } });
   let attempt = 0;
   await eventually(async () => {
@@ -156,6 +156,6 @@ test('KCM comes later: its release gets the CRDs, an upgrade leaves them, and po
   await api.mergePatch(clusterDeployments(...CLUSTER), buildPolicyPatch('other'));
 });
 
-test('the tests above run every command of docs/install.md', () => {
+test('every command in docs/install.md is run by these tests', () => {
   expect(readSectionCommands(PAGE).filter((command) => !reader.commands.has(command))).toEqual([]);
 });

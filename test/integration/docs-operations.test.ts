@@ -14,18 +14,18 @@ import { readShownCommands } from '../support/shown-commands.ts';
 const PAGE = 'docs/operations.md';
 const PLUGIN = 'kubectl audit-policy ';
 
-test('the plugin commands of docs/operations.md are valid', async () => {
+test('the plugin commands in docs/operations.md are valid', async () => {
   const commands = readShownCommands(PAGE).map(({ command }) => command);
   const own = commands.filter((command) => command.startsWith(PLUGIN));
   expect(own).toHaveLength(2);
   for (const command of own) {
     const { code } = await runOn(sharedKubeconfig(), splitShellWords(command.slice(PLUGIN.length)));
-    // Exit code 1 means that something is wrong, or that there is no cluster yet. Exit code 2 would mean wrong usage.
+    // Exit code 1 means that something is wrong, or that there is no cluster yet. Exit code 2 would mean a usage error.
     expect([0, 1]).toContain(code);
   }
 });
 
-test('KCM 1.11 gets the permission that it lacks to clear a policy', async () => {
+test('the documented command grants KCM 1.11 the missing permission to clear a policy', async () => {
   const reader = await Reader.start(sharedKubeconfig());
   const mayClear =
     'kubectl auth can-i delete configmaps --as system:serviceaccount:kcm-system:kcm-controller-manager -n default';
@@ -40,7 +40,7 @@ test('KCM 1.11 gets the permission that it lacks to clear a policy', async () =>
   }
 });
 
-test('the values of docs/operations.md add the ServiceMonitor, the alerts and the dashboard', async () => {
+test('the values in docs/operations.md add the ServiceMonitor, the alerts and the dashboard', async () => {
   const [, values = ''] = /```yaml\n(metrics:\n.*?)```/s.exec(await readFile(PAGE, 'utf8')) ?? [];
   const folder = await mkdtemp(join(tmpdir(), 'audit-policy-docs-'));
   try {
@@ -57,7 +57,7 @@ test('the values of docs/operations.md add the ServiceMonitor, the alerts and th
   }
 });
 
-test('the commands of docs/minimum.md install a minimum, move it to the key refuse, and save it', async () => {
+test('the commands in docs/minimum.md install a minimum, move it to the "refuse" key, and save it', async () => {
   const blocks = (await readFile('docs/minimum.md', 'utf8')).matchAll(/^```sh\n(kubectl .*?)^```/gms);
   const [warn = '', refuse = '', save = '', ...more] = [...blocks].map(([, block]) => block);
   expect(more).toEqual([]);

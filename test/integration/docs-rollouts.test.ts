@@ -6,7 +6,7 @@ import { readShownCommands } from '../support/shown-commands.ts';
 
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
-/** The stage of each cluster of the page. */
+/** The stage of each cluster in the guide. */
 const STAGES = { 'edge-1': 'testing', 'edge-2': 'staging', 'edge-4': 'production' };
 
 let s: Scenario;
@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 afterAll(() => s.stop());
 
-/** Does the same as this `kubectl annotate` command. */
+/** Performs the equivalent of the given `kubectl annotate` command. */
 async function annotate(command: string): Promise<void> {
   const { args, flags } = parseKubectl(splitShellWords(command));
   const [kind = '', ...words] = args;
@@ -36,7 +36,7 @@ async function annotate(command: string): Promise<void> {
     await s.api.mergePatch(pathsByKind(s.namespace, name), { metadata: { annotations: { [key]: value } } });
 }
 
-test('the annotations of docs/rollouts.md do what the page says', async () => {
+test('the annotations in docs/rollouts.md behave as documented', async () => {
   const commands = readShownCommands('docs/rollouts.md').map(({ command }) => command);
   const [staging, production, soak, hold, changeNow, ...others] = commands.filter((command) =>
     command.startsWith('kubectl annotate '),

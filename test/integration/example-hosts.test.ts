@@ -35,7 +35,7 @@ describe('RKE2', () => {
     };
     const flags = config['kube-apiserver-arg+'].map((arg) => `--${arg}`);
     const mounts = [
-      // RKE2 mounts each file that a flag names.
+      // RKE2 mounts every file that a flag references.
       ...Object.keys(files)
         .filter((path) => flags.includes(`--audit-policy-file=${path}`))
         .map((path) => ({ host: path, container: path, readOnly: true })),
@@ -44,7 +44,7 @@ describe('RKE2', () => {
         return { host, container };
       }),
     ];
-    // Since April 2023 (1.24.13, 1.25.9, 1.26.4) RKE2 mounts this folder itself, and the API server refuses a second mount of it.
+    // Since April 2023 (1.24.13, 1.25.9, 1.26.4), RKE2 mounts this folder itself, and the API server rejects a duplicate mount.
     expect(mounts.map(({ container }) => container)).not.toContain(dirname(LOG));
     await expectAuditLog(LOG, { flags, files, mounts }, `${EXAMPLE}/policy-1.yaml`);
   });
@@ -66,7 +66,7 @@ describe('k3s', () => {
 describe('k0s', () => {
   const EXAMPLE = 'examples/hosts/k0s';
 
-  test('the policy, and the configuration', async () => {
+  test('kube-apiserver starts with the example k0s configuration, and writes its log to the documented path', async () => {
     const files = await install(EXAMPLE, 'kube-apiserver');
     const config = parse(await readFile(`${EXAMPLE}/k0s.yaml`, 'utf8')) as {
       spec: { api: { extraArgs: Record<string, string> } };
@@ -122,24 +122,24 @@ describe('kubeadm', () => {
         'audit-webhook',
         '/etc/falco',
       ],
-    ])('patch a manifest with %s', async (_, flags, name, path) => {
+    ])('the commands patch a manifest with %s', async (_, flags, name, path) => {
       const [, after] = await patchManifest(flags, name, path);
       expect(after).toContain('--audit-policy-file=/etc/kubernetes/audit/policy-1.yaml');
     });
 
     test.each([
       ['a policy', ['--audit-policy-file=/etc/policies/all.yaml'], 'policies', '/etc/policies'],
-      ['a volume of the same name', [], 'audit-log', '/var/log/apiserver'],
+      ['a volume with the same name', [], 'audit-log', '/var/log/apiserver'],
       ['a mount of the policy folder', [], 'audit', '/etc/kubernetes/audit'],
       ['a mount of the log folder', [], 'logs', '/var/log/kubernetes/audit/'],
-    ])('do not change a manifest that already has %s', async (_, flags, name, path) => {
+    ])('the commands do not change a manifest that already has %s', async (_, flags, name, path) => {
       const [before, after] = await patchManifest(flags, name, path);
       expect(after).toBe(before);
     });
   });
 });
 
-describe('the check for a spinning batch timer', () => {
+describe('hasSpinningBatchTimer', () => {
   const LOG = ['--audit-log-path=-', '--audit-log-mode=batch'];
   const WEBHOOK = ['--audit-webhook-config-file=/webhook.yaml'];
 
@@ -158,8 +158,8 @@ describe('the check for a spinning batch timer', () => {
 });
 
 /**
- * Runs the first `install` commands of the README below the temporary root, and returns the files by their path on the host.
- * @param owner the user that all of them must name, because kube-apiserver does not run as root
+ * Runs the README's first `install` commands under the temporary root, and returns the files by host path.
+ * @param owner the user that every command must set as owner, because kube-apiserver does not run as root
  */
 async function install(example: string, owner?: string): Promise<Record<string, string>> {
   const readme = await readFile(join(example, 'README.md'), 'utf8');

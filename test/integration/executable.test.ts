@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** The program and Node.js in one file. The tests start it like krew does, by a link and without Node.js in the PATH. */
+/** The program and Node.js in one executable. The tests start it as krew does: through a symlink, and without Node.js on the PATH. */
 let folder: string;
 let plugin: string;
 
@@ -19,7 +19,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const run = (...args: string[]) => promisify(execFile)(plugin, args, { env: {}, cwd: folder });
 
-test('the program runs without Node.js, as a plugin of kubectl', async () => {
+test('the executable runs as a kubectl plugin without Node.js', async () => {
   const { stdout, stderr } = await run('--help');
   expect(stdout).toMatch(/^Usage: kubectl audit-policy /);
   expect(stderr).toBe('');

@@ -32,7 +32,7 @@ const configMap = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', meta
 const create = (by: Api, name: string): Promise<KubeObject> =>
   by.create(configMaps(namespace), configMap(name));
 const exists = async (name: string) => (await direct.find(configMaps(namespace, name))) !== undefined;
-/** Whether a promise is still open after a while. */
+/** Whether a promise is still pending after a short wait. */
 const isOpen = async (promise: Promise<unknown>, ms = 300): Promise<boolean> => {
   const settled = promise.then(
     () => false,
@@ -42,7 +42,7 @@ const isOpen = async (promise: Promise<unknown>, ms = 300): Promise<boolean> => 
 };
 
 describe('requests', () => {
-  test('pass unchanged, and are recorded', async () => {
+  test('forwards requests unchanged, and records them', async () => {
     await create(api, 'plain');
     expect(await api.get(configMaps(namespace, 'plain'))).toEqual(
       await direct.get(configMaps(namespace, 'plain')),
@@ -65,7 +65,7 @@ describe('requests', () => {
     expect(proxy.writes).toMatchObject([{ number: 1, method: 'POST', kind: 'configmaps', status: 201 }]);
   });
 
-  test('are answered with an error Status, a given number of times', async () => {
+  test('responds with an error Status a given number of times', async () => {
     const match = { kind: 'configmaps', isWrite: true };
     proxy.add({ match, fault: { do: 'answer', status: 429, retryAfterSeconds: 7 }, times: 1 });
     const answer = await api.raw('POST', configMaps(namespace), { body: configMap('refused') });
@@ -76,7 +76,7 @@ describe('requests', () => {
     await create(api, 'refused');
   });
 
-  test('lose their connection before or after the API server handles them', async () => {
+  test('drops the connection before or after the API server handles the request', async () => {
     const match = { isWrite: true };
     proxy.add({ match, fault: { do: 'reset', when: 'after' }, times: 1 });
     proxy.add({ match, fault: { do: 'reset', when: 'before' }, times: 1 });
@@ -89,7 +89,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('get no answer, before or after the API server handles them', async () => {
+  test('withholds the response before or after the API server handles the request', async () => {
     const match = { isWrite: true };
     proxy.add({ match, fault: { do: 'silence', when: 'after' }, times: 1 });
     proxy.add({ match, fault: { do: 'silence', when: 'before' }, times: 1 });
@@ -101,18 +101,18 @@ describe('requests', () => {
     await Promise.allSettled(lost);
   });
 
-  test('are delayed, and a removed rule has no effect', async () => {
+  test('delays requests until the rule is removed', async () => {
     const right = proxy.add({ match: {}, fault: { do: 'delay', ms: 400 } });
     const slow = api.list(configMaps(namespace));
     expect(await isOpen(slow, 200)).toBe(true);
     await slow;
     right();
-    // The delay of this rule would outlast the test, so the test removes the rule at once.
+    // This rule's delay would outlast the test, so the test removes the rule immediately.
     proxy.add({ match: {}, fault: { do: 'delay', ms: 3_600_000 } })();
     await api.list(configMaps(namespace));
   });
 
-  test('a hook sees each write before the client gets the answer, and may withhold the answer', async () => {
+  test('a hook sees each write before the client gets the response, and can withhold the response', async () => {
     const told: string[] = [];
     proxy.onWriteAnswered = async ({ number, status, body }) => {
       told.push(`${number} ${status} ${body.includes('hooked')} ${await exists('hooked')}`);
@@ -141,7 +141,7 @@ describe('watches', () => {
   });
   const watches = { kind: 'configmaps', isWatch: true };
 
-  test('drop only the selected events', async () => {
+  test('drops only the selected watch events', async () => {
     const { has } = await startWatching();
     const isTarget = ({ object }: WatchEvent) => dig(object, 'metadata', 'name') === 'dropped';
     proxy.add({ match: watches, fault: { do: 'dropEvents', event: isTarget } });
@@ -151,7 +151,7 @@ describe('watches', () => {
     expect(has('dropped')).toBe(false);
   });
 
-  test('delay events', async () => {
+  test('delays watch events', async () => {
     const { has } = await startWatching();
     proxy.add({ match: watches, fault: { do: 'delayEvents', ms: 500 } });
     await create(direct, 'late');
@@ -160,7 +160,7 @@ describe('watches', () => {
     await eventually(() => expect(has('late')).toBe(true));
   });
 
-  test('replay earlier events', async () => {
+  test('replays earlier watch events', async () => {
     const { changes, store, has } = await startWatching();
     await create(direct, 'replayed');
     await direct.mergePatch(configMaps(namespace, 'replayed'), { data: { a: 'b' } });
@@ -174,7 +174,7 @@ describe('watches', () => {
     expect(has('replayed')).toBe(false);
   });
 
-  test('go silent while the connection stays open', async () => {
+  test('silences a watch while keeping its connection open', async () => {
     const { failures, has } = await startWatching();
     proxy.silenceWatches(watches);
     await create(direct, 'unheard');
@@ -184,11 +184,11 @@ describe('watches', () => {
     expect(proxy.openWatches(watches)).toHaveLength(1);
   });
 
-  test('end with status 410, and an outdated list follows', async () => {
+  test('ends a watch with status 410, then serves a stale list', async () => {
     const { failures, has } = await startWatching();
     const snapshot = await proxy.takeSnapshot();
     await create(direct, 'newer');
-    // The reflector can only detect an outdated list if it has seen something newer.
+    // The reflector can detect a stale list only if it has seen something newer.
     await eventually(() => expect(has('newer')).toBe(true));
     proxy.add({ match: { isWatchList: true }, fault: { do: 'stale', snapshot } });
     proxy.endWatches(watches, 410);
@@ -199,7 +199,7 @@ describe('watches', () => {
     ]);
   });
 
-  test('fail when the proxy drops the connections', async () => {
+  test('watches fail when the proxy drops the connections', async () => {
     const { failures } = await startWatching();
     proxy.dropConnections();
     await eventually(() => expect(failures).toMatchObject([{ error: { code: 'Network' } }]));

@@ -60,7 +60,7 @@ async function simulateDowntime(): Promise<{ watched: number }> {
   return { watched };
 }
 
-/** Lets the operator's back-off pass until it watches everything that it watched before. */
+/** Skips through the operator's back-off until all its watches are open again. */
 async function findBack(watched: number): Promise<void> {
   for (let tries = 0; tries < 40 && faulty.proxy.openWatches().length < watched; tries += 1) {
     await faulty.clock.pass(5 * SECOND_MS);
@@ -68,7 +68,7 @@ async function findBack(watched: number): Promise<void> {
   expect(faulty.proxy.openWatches().length).toBeGreaterThanOrEqual(watched);
 }
 
-test('ten minutes without an API server: few requests, no burst afterwards, and the edit arrives', async () => {
+test('a ten-minute API server outage causes few requests and no burst afterwards, and the edit is delivered', async () => {
   faulty = await startFaultyScenario(
     'downtime',
     { settings: { rollDeadlineMs: 24 * 60 * MINUTE_MS } },
@@ -79,7 +79,7 @@ test('ten minutes without an API server: few requests, no burst afterwards, and 
   const clusters = ['a', 'b', 'c'];
   for (const cluster of clusters) await scenario.deliver(cluster, 'p');
   await scenario.settledWrites();
-  // The edit comes at the last moment. Its first writes fail, so that all work for it falls into the downtime.
+  // The edit arrives at the last moment. Its first writes fail, so that all of its work falls within the downtime.
   proxy.add({ match: { isWrite: true }, fault: { do: 'reset', when: 'before' }, times: 3 });
   await scenario.fleet.editPolicy('p', REQUEST_RULES);
   const from = proxy.requests.length + 1;
@@ -95,14 +95,14 @@ test('ten minutes without an API server: few requests, no burst afterwards, and 
   const backAt = clock.monotonic();
   scenario.resumeFlux();
   await findBack(watched);
-  // The longest back-off is five minutes plus a random tenth.
+  // The maximum back-off is five minutes plus up to 10% jitter.
   await clock.pass(6 * MINUTE_MS);
   for (const cluster of clusters) {
     await scenario.waitForHash(cluster, REQUEST);
     await scenario.waitFor(cluster, 'True', 'Succeeded', REQUEST);
     await eventually(() => expect(chronicle.listRollouts(cluster)).toEqual([undefined, METADATA, REQUEST]));
   }
-  // Each watch comes back at its own time, and not all of them within one second.
+  // The watches reconnect at different times, not all within one second.
   const watches = proxy.findRequests({ isWatch: true }, back).filter(({ status }) => status === 200);
   const firsts = [...Map.groupBy(watches, collection).values()].map(([first]) => (first?.at ?? 0) - backAt);
   expect(Math.max(...firsts) - Math.min(...firsts)).toBeGreaterThan(2 * SECOND_MS);
@@ -111,7 +111,7 @@ test('ten minutes without an API server: few requests, no burst afterwards, and 
   }
 });
 
-test('downtime of the API server does not count towards deadlines and retention', async () => {
+test('API server downtime does not count towards deadlines or retention periods', async () => {
   const settings = { rollDeadlineMs: 5 * MINUTE_MS, configMapRetentionMs: 5 * MINUTE_MS };
   faulty = await startFaultyScenario('deadlines', { settings }, server);
   const { chronicle, clock, scenario } = faulty;
@@ -133,7 +133,7 @@ test('downtime of the API server does not count towards deadlines and retention'
   await scenario.waitFor('rolling', 'False', 'RollInProgress');
   const { watched } = await simulateDowntime();
 
-  // Flux and the control planes could not work during the downtime either, so they get the same time as without it.
+  // Flux and the control planes could not work during the downtime either, so it does not count against their deadline.
   await findBack(watched);
   await clock.pass(MINUTE_MS);
   await scenario.settledWrites();
@@ -147,7 +147,7 @@ test('downtime of the API server does not count towards deadlines and retention'
   await eventually(() => expect(chronicle.listRollouts('rolling')).toHaveLength(4));
 });
 
-test('after a compaction of etcd the operator reads all objects again, without a new rollout', async () => {
+test('after an etcd compaction, the operator relists all objects without starting a new rollout', async () => {
   faulty = await startFaultyScenario(
     'compaction',
     { settings: { rollDeadlineMs: 24 * 60 * MINUTE_MS } },

@@ -21,7 +21,7 @@ afterAll(async () => {
   api.close();
 });
 
-test('an operator killed after it wrote the ConfigMap completes the delivery after a restart', async () => {
+test('an operator killed after writing the ConfigMap completes the delivery after a restart', async () => {
   const namespace = await createNamespace(api, 'kill');
   const clusters = fleet(api, namespace);
   await clusters.createPolicy('p');

@@ -52,7 +52,7 @@ async function readCondition(): Promise<SeenStatus> {
   };
 }
 
-/** Reads the condition once in each virtual minute for an hour. Before each reading, `each` causes the trouble. */
+/** Reads the condition once per simulated minute for an hour. Before each read, `each` injects the fault. */
 async function runForAnHour(each: (minute: number) => Promise<void> | void): Promise<SeenStatus[]> {
   const seen: SeenStatus[] = [];
   for (let minute = 0; minute < 60; minute += 1) {
@@ -75,13 +75,13 @@ function expectTransitionsOnly(seen: readonly SeenStatus[]): void {
 const values: Match = { method: 'PATCH', kind: 'helmreleases' };
 const filterWrites = (kind: string) => faulty.proxy.writes.filter((write) => write.kind === kind).length;
 
-describe('an hour of refused writes', () => {
+describe('an hour of rejected writes', () => {
   const REFUSALS: Record<string, { fault: Fault; reason: string }> = {
-    'the values are answered 500': { fault: { do: 'answer', status: 500 }, reason: 'Succeeded' },
-    'the values are forbidden': { fault: { do: 'answer', status: 403 }, reason: 'Forbidden' },
+    'values writes fail with 500': { fault: { do: 'answer', status: 500 }, reason: 'Succeeded' },
+    'values writes are forbidden': { fault: { do: 'answer', status: 403 }, reason: 'Forbidden' },
   };
   test.each(Object.entries(REFUSALS))(
-    '%s: at most two Events in an hour, and the condition stays the same',
+    '%s: at most two Events are emitted in an hour, and the condition does not change',
     async (_, { fault, reason }) => {
       const { clock, proxy, scenario } = faulty;
       await eventually(async () => expect(await listEvents()).toHaveLength(1));
@@ -104,7 +104,7 @@ describe('an hour of refused writes', () => {
     },
   );
 
-  test('errors that come and go each minute: few Events, and new times only with a new status', async () => {
+  test('errors that flap every minute cause few Events, and transition times change only with the status', async () => {
     const { proxy, scenario } = faulty;
     let removeFault: (() => void) | undefined;
     const seen = await runForAnHour(async (minute) => {
@@ -122,7 +122,7 @@ describe('an hour of refused writes', () => {
     expect(new Set(seen.map((each) => each.lastTransitionTime)).size).toBeGreaterThan(30);
     const events = await listEvents();
     expect(events.length).toBeLessThanOrEqual(25);
-    // client-go's limit is 25 Events at once, and then one in five minutes.
+    // client-go allows a burst of 25 Events, and then one every five minutes.
     expect(events.reduce((sum, { count }) => sum + count, 0)).toBeLessThanOrEqual(25 + 12 + 1);
     expect(filterWrites('events')).toBeLessThanOrEqual(25 + 12 + 1);
     expect(seen.at(-1)).toMatchObject({ status: 'True', reason: 'Succeeded' });

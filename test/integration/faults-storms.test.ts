@@ -57,7 +57,7 @@ describe('watches and lists fail for five minutes', () => {
     },
   ];
   test.each(STORMS)(
-    '$of: few requests, spread at random, and the next edit is deployed afterwards',
+    '$of: retries are few and jittered, and the next edit is deployed afterwards',
     async ({ fault, leastGapMs }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       const writes = await scenario.settledWrites();
@@ -92,7 +92,7 @@ describe('watches and lists fail for five minutes', () => {
 
 describe('writes fail for five minutes', () => {
   const STORMS: Record<string, { match: Match; fault: Fault; leastGapMs: number }> = {
-    'every write is answered 500': {
+    'every write fails with 500': {
       match: { isWrite: true },
       fault: { do: 'answer', status: 500 },
       leastGapMs: 5,
@@ -102,37 +102,37 @@ describe('writes fail for five minutes', () => {
       fault: { do: 'reset', when: 'before' },
       leastGapMs: 5,
     },
-    'every write is answered 429 with Retry-After': {
+    'every write fails with 429 and Retry-After': {
       match: { isWrite: true },
       fault: { do: 'answer', status: 429, retryAfterSeconds: 7 },
       leastGapMs: 7 * SECOND_MS,
     },
-    'ConfigMaps are answered 409': {
+    'ConfigMap writes fail with 409': {
       match: { kind: 'configmaps', isWrite: true },
       fault: { do: 'answer', status: 409 },
       leastGapMs: 5,
     },
-    'values are answered 409': {
+    'values writes fail with 409': {
       match: { kind: 'helmreleases', method: 'PATCH' },
       fault: { do: 'answer', status: 409 },
       leastGapMs: 5,
     },
-    'values are answered 500, and a dry run is not': {
+    'values writes fail with 500, but dry runs succeed': {
       match: { kind: 'helmreleases', isWrite: true },
       fault: { do: 'answer', status: 500 },
       leastGapMs: 5,
     },
-    'conditions are answered 500': {
+    'condition writes fail with 500': {
       match: { kind: 'clusterdeployments', isWrite: true },
       fault: { do: 'answer', status: 500 },
       leastGapMs: 5,
     },
   };
   test.each(Object.entries(STORMS))(
-    '%s: the operator retries less and less often, and one rollout follows',
+    '%s: the operator backs off, and exactly one rollout follows',
     async (_, { fault, leastGapMs, match }) => {
       const { chronicle, clock, proxy, scenario } = faulty;
-      // The operator writes the cluster counts of the policy a little later.
+      // The operator writes the policy's cluster counts a little later.
       await clock.pass(10 * SECOND_MS);
       const removeFault = proxy.add({ match, fault });
       const from = proxy.requests.length + 1;

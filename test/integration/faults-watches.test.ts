@@ -27,7 +27,7 @@ afterEach(() => faulty.stop());
 const waitQuietPeriod = () => new Promise((resolve) => setTimeout(resolve, QUIET_MS));
 const findLogLines = (message: string) => faulty.log.filter(({ msg }) => msg === message);
 
-/** Returns the `steps` that come in the order of `wanted`, each at most once. */
+/** Returns the `steps` that occur in the order of `expected`, each at most once. */
 function findSubsequence<T>(steps: readonly T[], expected: readonly T[]): T[] {
   let at = 0;
   return steps.filter((step) => {
@@ -38,7 +38,7 @@ function findSubsequence<T>(steps: readonly T[], expected: readonly T[]): T[] {
 }
 
 describe('events that never arrive', () => {
-  test('a missed update of the policy reaches the cluster at the relist, within an hour', async () => {
+  test('a missed policy update reaches the cluster at the next relist, within an hour', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const removeFault = proxy.add({ match: { isWatch: true }, fault: { do: 'dropEvents' } });
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
@@ -68,7 +68,7 @@ describe('events that never arrive', () => {
   });
 });
 
-describe('the operator sees outdated objects', () => {
+describe('the operator sees stale objects', () => {
   test('old events replayed on every watch change nothing', async () => {
     const { chronicle, proxy, scenario } = faulty;
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
@@ -82,7 +82,7 @@ describe('the operator sees outdated objects', () => {
     expect(chronicle.listContents('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 
-  test('a running operator rejects outdated lists, and continues when the lists are current again', async () => {
+  test('a running operator rejects stale lists, and continues once the lists are current again', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const snapshot = await proxy.takeSnapshot();
     await scenario.fleet.editPolicy('p', REQUEST_RULES);
@@ -96,7 +96,7 @@ describe('the operator sees outdated objects', () => {
         'StaleListError',
       ),
     );
-    // After half a minute, the operator would take the outdated lists for a restored backup.
+    // After 30 seconds, the operator would interpret the stale lists as a restored backup.
     await clock.pass(20_000);
     expect(await scenario.settledWrites()).toBe(writes);
     removeFault();
@@ -106,14 +106,14 @@ describe('the operator sees outdated objects', () => {
   });
 
   test.each(['clusterauditpolicies', 'clusterdeployments', 'configmaps', 'helmreleases', ''])(
-    'an operator that starts with outdated lists of %j does not restore an older policy',
+    'an operator that starts with stale lists of %j does not restore an older policy',
     async (kind) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       await scenario.fleet.createPolicy('q', NONE_RULES);
       await scenario.fleet.editPolicy('p', REQUEST_RULES);
       await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
       const snapshot = await proxy.takeSnapshot();
-      // After the snapshot, the cluster names another policy, and that policy is edited as well.
+      // After the snapshot, the cluster switches to another policy, which is then also edited.
       await scenario.fleet.editPolicy('q', METADATA_RULES);
       await scenario.fleet.setReference('c', 'q');
       await scenario.waitForHash('c', METADATA);
@@ -146,7 +146,7 @@ describe('the operator sees outdated objects', () => {
   );
 
   test.each(['clusterauditpolicies', 'clusterdeployments', 'configmaps', 'helmreleases'])(
-    'a delayed watch of %s restores no older policy, and repeats no rollout',
+    'a delayed watch of %s neither restores an older policy nor repeats a rollout',
     async (kind) => {
       const { chronicle, clock, proxy, scenario } = faulty;
       const removeFault = proxy.add({
@@ -177,7 +177,7 @@ describe('the operator sees outdated objects', () => {
 });
 
 describe('the API server no longer has old resource versions', () => {
-  test('after 410 on every watch the operator lists again: no edit is lost or written twice', async () => {
+  test('the operator relists after a 410 on every watch, and no edit is lost or written twice', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const writes = await scenario.settledWrites();
     proxy.endWatches({}, 410);
@@ -185,7 +185,7 @@ describe('the API server no longer has old resource versions', () => {
     await eventually(() => expect(proxy.findRequests({ isWatchList: true }).length).toBeGreaterThan(12));
     expect(await scenario.settledWrites()).toBe(writes);
 
-    // The API server refuses new watches with 410, while the policy changes.
+    // The API server rejects new watches with 410 while the policy changes.
     proxy.add({
       match: { isWatch: true, also: ({ isWatchList }) => !isWatchList },
       fault: { do: 'answer', status: 410 },
@@ -197,7 +197,7 @@ describe('the API server no longer has old resource versions', () => {
     await waitQuietPeriod();
     drop();
     proxy.endWatches();
-    // A back-off can begin at any time, so the clock runs on. It stops after 30 minutes, before the hourly relist.
+    // A back-off can begin at any time, so the clock keeps advancing. It stops after 30 minutes, before the hourly relist.
     await eventually(async () => {
       await clock.pass(2000);
       expect(await scenario.hash('c')).toBe(REQUEST);
@@ -210,7 +210,7 @@ describe('the API server no longer has old resource versions', () => {
 });
 
 describe('a watch hangs half-open', () => {
-  test('after 150 s of silence the operator restarts the watch, and a missed edit arrives', async () => {
+  test('the operator restarts a watch after 150 s of silence, and delivers the missed edit', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     await clock.pass(5 * MINUTE_MS);
     const isStall = ({ err }: LogLine) => dig(err, 'type') === 'WatchStalledError';
@@ -230,7 +230,7 @@ describe('a watch hangs half-open', () => {
     expect(chronicle.listRollouts('c')).toEqual([undefined, METADATA, REQUEST]);
   });
 
-  test('a watch whose answer never begins is restarted, too', async () => {
+  test('a watch whose response never starts is also restarted', async () => {
     const { clock, proxy, scenario } = faulty;
     const removeFault = proxy.add({ match: { isWatch: true }, fault: { do: 'silence', when: 'before' } });
     proxy.endWatches({ kind: 'clusterauditpolicies' });

@@ -7,7 +7,7 @@ import { METADATA_RULES, REQUEST_RULES } from '../support/fleet.ts';
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
 
-/** Five minutes plus a random tenth. */
+/** Five minutes plus up to 10% jitter. */
 const LONGEST_BACKOFF_MS = 330_000;
 
 let faulty: FaultyScenario;
@@ -18,7 +18,7 @@ beforeEach(async () => {
 });
 afterEach(() => faulty.stop());
 
-/** Returns the operator's writes in their order: C for the ConfigMap, V for the values, and r for a dry run of the values. */
+/** Returns the operator's writes in order: C for the ConfigMap, V for the values, and r for a dry run of the values. */
 function describePatches(index: number): string {
   return faulty.proxy
     .findRequests({ method: 'PATCH' }, index)
@@ -32,17 +32,17 @@ const releases: Match = { method: 'PATCH', kind: 'helmreleases' };
 const FAULTS: Record<string, Fault> = {
   'answered 500': { do: 'answer', status: 500 },
   'answered 429': { do: 'answer', status: 429, retryAfterSeconds: 5 },
-  'reset before it is done': { do: 'reset', when: 'before' },
-  'lost half-open before it is done': { do: 'silence', when: 'before' },
+  'connection reset before the write': { do: 'reset', when: 'before' },
+  'connection half-open before the write': { do: 'silence', when: 'before' },
 };
 const edits = Object.entries(FAULTS).map(([how, fault]) => ({ how, fault, match: releases }));
 edits.push({
-  how: 'answered 500, and a dry run is not',
+  how: '500 on the write, but not on a dry run',
   fault: { do: 'answer', status: 500 },
   match: { ...releases, isWrite: true },
 });
 
-describe('writes to the HelmRelease fail for a while', () => {
+describe('HelmRelease writes fail for a while', () => {
   test.each(edits)(
     '$how: the ConfigMap keeps the old policy until the values can be written',
     async ({ fault, match }) => {
@@ -70,7 +70,7 @@ describe('writes to the HelmRelease fail for a while', () => {
     },
   );
 
-  test('a first delivery continues with the same ConfigMap', async () => {
+  test('an interrupted first delivery resumes with the same ConfigMap', async () => {
     const { chronicle, clock, proxy, scenario } = faulty;
     const removeFault = proxy.add({ match: releases, fault: { do: 'answer', status: 500 } });
     await scenario.fleet.createRelease('c', { replicas: 3 });
@@ -90,7 +90,7 @@ describe('writes to the HelmRelease fail for a while', () => {
   });
 });
 
-describe('the API server does a write, and its answer is lost', () => {
+describe('the API server performs a write, but the response is lost', () => {
   const LOST: Record<string, Fault> = {
     'the connection breaks': { do: 'reset', when: 'after' },
     'the connection hangs half-open': { do: 'silence', when: 'after' },
@@ -134,7 +134,7 @@ describe('the API server does a write, and its answer is lost', () => {
   );
 });
 
-test('after two conflicts in a row the operator reads the ClusterDeployment again', async () => {
+test('the operator re-reads the ClusterDeployment after two consecutive conflicts', async () => {
   const { clock, proxy, scenario } = faulty;
   await scenario.deliver('c', 'p');
   const from = proxy.requests.length + 1;

@@ -74,7 +74,7 @@ const readReadyCondition = async (policy: string): Promise<unknown> => {
   return Array.isArray(conditions) ? conditions.find((each) => dig(each, 'type') === 'Ready') : undefined;
 };
 
-test('the first sync of examples/gitops succeeds, even if policies and clusters come before the CRDs', async () => {
+test('the first sync of examples/gitops succeeds even if policies and clusters are applied before the CRDs', async () => {
   for (const object of await readDocuments(join(REPO_ROOT, 'examples/gitops/flux/sync.yaml')))
     await apply(object);
   await expect(sync('policies')).rejects.toThrow(/404|not find/);
@@ -82,9 +82,9 @@ test('the first sync of examples/gitops succeeds, even if policies and clusters 
 
   await sync('operator');
   await eventually(() => charts.fill(api, NAMESPACE, `${NAMESPACE}-${RELEASE}`));
-  // Flux tries again. By now the webhook is registered, but no Pod answers for it.
+  // Flux retries. By now the webhook is registered, but no Pod serves it.
   await eventually(() => api.get(webhookConfigurations(RELEASE)), { timeoutMs: 60_000 });
-  // In a cluster, a Service without Pods refuses connections at once. Here the API server would wait for the webhook's timeout.
+  // In a real cluster, a Service without Pods refuses connections immediately. Here the API server would wait for the webhook timeout.
   const patch = [0, 2].map((index) => ({
     op: 'replace',
     path: `/webhooks/${index}/timeoutSeconds`,
@@ -122,7 +122,7 @@ test('the first sync of examples/gitops succeeds, even if policies and clusters 
   await reader.stop();
 });
 
-test('the charts take the values of both HelmReleases', async () => {
+test('the charts accept the values of both HelmReleases', async () => {
   const all = await Promise.all(
     ['operator', 'clusters'].map((part) => kustomizeBuild(`examples/gitops/${part}`)),
   );

@@ -49,7 +49,7 @@ const readRollout = (cluster: string) => readRolledOut(s.api, s.namespace, clust
 const change = (cluster: string, spec: object) =>
   s.api.mergePatch(helmReleases(s.namespace, cluster), { spec });
 
-/** Returns the operator's writes, except those of conditions, whose messages follow those of Flux. */
+/** Returns the operator's writes, except for condition updates, whose messages track Flux's messages. */
 const listRewrites = (from: number): string[] =>
   s.writesSince(from).filter((write) => !write.endsWith(' status'));
 
@@ -71,7 +71,7 @@ function buildExpectedMount(
   return { policyFile, mount: `${cluster}-audit-policy: policy as ${policyFile}` };
 }
 
-/** Waits until Flux has rolled out another value beside the policy. */
+/** Waits until Flux has rolled out an unrelated value alongside the policy. */
 function waitForNote(cluster: string, note: string): Promise<RolledOut> {
   return eventuallyRolled(async () => {
     const seen = await readRollout(cluster);
@@ -88,7 +88,7 @@ async function installCluster(cluster: string, values: Record<string, unknown> =
   return await waitForRollout(cluster, METADATA);
 }
 
-/** Asks Flux to reconcile at once, and waits until it has. */
+/** Requests an immediate reconcile from Flux, and waits until it is handled. */
 async function requestReconcile(cluster: string, at: string): Promise<void> {
   await s.api.mergePatch(helmReleases(s.namespace, cluster), {
     metadata: { annotations: { 'reconcile.fluxcd.io/requestedAt': at } },
@@ -99,7 +99,7 @@ async function requestReconcile(cluster: string, at: string): Promise<void> {
   });
 }
 
-/** Makes the API server refuse changes of a PodTemplate. Returns a function that allows them again. */
+/** Makes the API server deny changes to a PodTemplate. Returns a function that allows them again. */
 async function denyPodTemplate(name: string): Promise<() => Promise<void>> {
   const apiVersion = 'admissionregistration.k8s.io/v1';
   const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['podtemplates'] };
@@ -132,7 +132,7 @@ async function denyPodTemplate(name: string): Promise<() => Promise<void>> {
   };
 }
 
-describe('the life of a cluster', () => {
+describe('cluster lifecycle', () => {
   test('a policy created before the chart is part of the first Helm release', async () => {
     await s.fleet.createPolicy('lives');
     await s.fleet.createRelease('lives', {}, { chartRef: { kind: 'HelmChart', name: 'late' } });
@@ -147,7 +147,7 @@ describe('the life of a cluster', () => {
     await s.waitFor('lives', 'True', 'Succeeded');
   });
 
-  test('an edit is exactly one Helm upgrade, with the new hash', async () => {
+  test('an edit causes exactly one Helm upgrade, with the new hash', async () => {
     const before = await readRollout('lives');
     await s.fleet.editPolicy('lives', REQUEST_RULES);
     const { generation, versions } = await waitForRollout('lives', REQUEST);
@@ -172,7 +172,7 @@ describe('the life of a cluster', () => {
     expect(await readRollout('lives')).toEqual(before);
   });
 
-  test('a cleared reference causes one upgrade, and then the ConfigMap is removed', async () => {
+  test('clearing the reference causes one upgrade, after which the ConfigMap is removed', async () => {
     const writes = s.operator.writes.length;
     const before = await readRollout('lives');
     await s.fleet.setReference('lives', null);
@@ -214,12 +214,12 @@ test('a suspended HelmRelease stays unchanged, and one upgrade follows when it i
   expect(generation).toBe(before.generation + 2);
 });
 
-describe('an upgrade that the API server refuses', () => {
+describe('an upgrade that the API server rejects', () => {
   const waitForFailure = async (
     cluster: string,
     words = 'Flux could not roll it out (Stalled (RetriesExceeded)',
   ): Promise<RolledOut> => {
-    // Without this annotation, the edit could wait for the cluster of another test that still tries the same revision.
+    // Without this annotation, the edit could wait for another test's cluster that is still the canary for the same revision.
     const annotations = { 'auditpolicy.dev/change-now': REQUEST };
     await s.api.mergePatch(clusterDeployments(s.namespace, cluster), { metadata: { annotations } });
     await s.fleet.editPolicy(cluster, REQUEST_RULES);
@@ -233,7 +233,7 @@ describe('an upgrade that the API server refuses', () => {
     return await readRollout(cluster);
   };
 
-  test('without remediation: the condition reports the failure, and a corrected policy rolls out', async () => {
+  test('without remediation, the condition reports the failure, and a fixed policy rolls out', async () => {
     await installCluster('fails', { refusedHash: REQUEST });
     expect(await waitForFailure('fails')).toMatchObject({
       settled: false,
@@ -254,7 +254,7 @@ describe('an upgrade that the API server refuses', () => {
     expect(await s.waitFor('fails', 'True', 'Succeeded')).not.toContain('could not');
   });
 
-  test('after Flux has given up, the command in the message makes it try again, each time', async () => {
+  test('the command in the condition message makes Flux retry every time it has given up', async () => {
     await installCluster('retried');
     const allow = await denyPodTemplate('retried-control-plane');
     await waitForFailure('retried');
@@ -280,7 +280,7 @@ describe('an upgrade that the API server refuses', () => {
     await s.waitFor('retried', 'True', 'Succeeded');
   });
 
-  test('while the corrected policy rolls out, the next edit waits', async () => {
+  test('the next edit waits while the fixed policy rolls out', async () => {
     const other = await s.fleet.createPolicy('slow', NONE_FOR_BOB);
     const slowHash = await eventuallyRolled(async () => {
       const { status } = await s.api.get(auditPolicies(s.namespace, other.metadata.name));
@@ -293,7 +293,7 @@ describe('an upgrade that the API server refuses', () => {
     await eventuallyRolled(async () => {
       const { status } = await s.fleet.release('mending');
       const conditions = asArray(status?.conditions, 'conditions');
-      // Flux keeps its condition about the previous attempt beside the one about this attempt.
+      // Flux keeps the condition from the previous attempt next to the condition for this attempt.
       expect(conditions).toContainEqual(expect.objectContaining({ type: 'Ready', status: 'Unknown' }));
       expect(conditions).toContainEqual(expect.objectContaining({ type: 'Released', status: 'False' }));
     });
@@ -303,7 +303,7 @@ describe('an upgrade that the API server refuses', () => {
     await waitForRollout('mending', METADATA);
   });
 
-  test('with a rollback: the condition reports the failure, and corrected values roll out', async () => {
+  test('with rollback remediation, the condition reports the failure, and fixed values roll out', async () => {
     const remediation = { retries: 0, remediateLastFailure: true };
     await installCluster('remedied', { refusedHash: REQUEST }, { upgrade: { remediation } });
     expect(
@@ -324,7 +324,7 @@ describe('an upgrade that the API server refuses', () => {
       expect(await s.waitFor('remedied', 'True', 'Succeeded')).not.toContain('rolled it back');
     });
     await s.settledWrites();
-    // The record no longer says "failed". A halt ends, too, unless an earlier test has promoted the revision.
+    // The rollout record no longer says "failed". The halt is also lifted, unless an earlier test has promoted the revision.
     const others = listRewrites(writes).filter((write) => !write.includes('ControllerRevision/'));
     expect(others).toEqual(['mergePatch ConfigMap/remedied-audit-policy']);
   });
@@ -343,7 +343,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     await waitForRollout(cluster, METADATA);
   }
 
-  test('Helm 3: upgrade and rollback of the parent release keep our values', async () => {
+  test("Helm 3: upgrading and rolling back the parent release preserves the operator's values", async () => {
     await deliverPolicy('child');
     const writes = s.operator.writes.length;
     const { generation } = await readRollout('child');
@@ -374,7 +374,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     await waitForRollout('child');
   });
 
-  test('Helm 3: a chart with its own policy reference keeps the reference: FieldConflict', async () => {
+  test('Helm 3: a chart that sets its own policy reference keeps it, and FieldConflict is reported', async () => {
     await s.fleet.createPolicy('owned');
     const theirs = 'audit.policyRef.name=theirs,audit.policyRef.key=policy,audit.policyRef.hash=deadbeef';
     await helm('install', 'owned-parent', FLEET, '--set', 'cluster=owned', '--set-string', theirs);
@@ -383,7 +383,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     expect(await s.hash('owned')).toBe('deadbeef');
   });
 
-  test('a chart schema refuses our values: the operator removes them, and reports the error', async () => {
+  test("the operator removes its values and reports the error if the chart's schema rejects them", async () => {
     const strict = await serveChart('test/charts/strict');
     try {
       await strict.publish(s.api, s.namespace, 'strict');
@@ -414,7 +414,7 @@ describe('a HelmRelease that another Helm release manages', () => {
     }
   });
 
-  test('Flux: an upgrade of the parent HelmRelease keeps our values', async () => {
+  test("Flux: upgrading the parent HelmRelease preserves the operator's values", async () => {
     const fleet = await serveChart('test/charts/fleet');
     try {
       await fleet.publish(s.api, s.namespace, 'fleet');
@@ -443,14 +443,14 @@ describe('a HelmRelease that another Helm release manages', () => {
   });
 });
 
-test('Flux gives up during a rollout: the state of the nodes decides, and no cluster is halted', async () => {
+test('if Flux gives up during a rollout, the nodes determine the outcome, and no cluster is halted', async () => {
   const kind = 'K0sControlPlane';
   const charts = await serveChart('charts/cluster-templates/k0s');
   const own = await world.scenario('waits', { pollIntervalMs: 300 });
   const planes = new ControlPlanes(own.api, own.namespace);
   const controlPlane = (name: string) =>
     objectPath(getControlPlaneVersions(kind)[0], { namespace: own.namespace, name });
-  /** Waits until Helm has given the policy to the control plane. */
+  /** Waits until Helm has applied the policy to the control plane. */
   const waitUntilMounted = (name: string, hash: string) =>
     eventuallyRolled(async () => {
       expect(JSON.stringify(await own.api.get(controlPlane(name)))).toContain(`/policy-${hash}.yaml`);
@@ -498,7 +498,7 @@ test('Flux gives up during a rollout: the state of the nodes decides, and no clu
 });
 
 /** Must be the last test, because the operator is gone afterwards. */
-test('an uninstall of the operator starts no rollout, and the deployed policy keeps working', async () => {
+test('uninstalling the operator starts no rollout, and the deployed policy keeps working', async () => {
   const cluster = 'stays';
   await installCluster(cluster);
   const readObjects = (): Promise<KubeObject[]> =>
@@ -519,7 +519,7 @@ test('an uninstall of the operator starts no rollout, and the deployed policy ke
   for (const part of ['webhook', 'admission-policy', 'rbac']) await removeConfig(s.api, part);
   await create();
   expect(await readObjects()).toEqual(before);
-  // This is the finalizer of Flux. Without it, a deleted HelmRelease could leave its Helm release behind.
+  // This is Flux's finalizer. Without it, a deleted HelmRelease could leave its Helm release behind.
   expect(before.flatMap(({ metadata }) => metadata.finalizers ?? [])).toEqual(['finalizers.fluxcd.io']);
 
   await requestReconcile(cluster, 'after-the-uninstall');

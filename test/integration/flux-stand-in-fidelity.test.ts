@@ -7,7 +7,7 @@ import { helmReleases } from '../support/kinds.ts';
 import type { KubeObject } from '../support/kube-object.ts';
 import { createNamespace } from '../support/namespace.ts';
 
-/** Compares the Flux stand-in of most tests with the real helm-controller, in everything that the operator reads. */
+/** Compares the Flux stand-in that most tests use with the real helm-controller, on every field that the operator reads. */
 
 let world: FluxWorld;
 let namespace: string;
@@ -22,10 +22,9 @@ const REFUSED = '22222222';
 const SLOW = '33333333';
 const withHash = (hash: string) => ({ audit: { policyRef: { name: 'x', key: 'policy', hash } } });
 
-/** A HelmRelease of the real helm-controller, and the status that the stand-in would give it. */
+/** A HelmRelease reconciled by the real helm-controller, and the status that the stand-in would give it. */
 interface Pair {
   readonly name: string;
-  /** The stand-in's status. */
   status: Record<string, unknown>;
 }
 
@@ -38,7 +37,7 @@ async function create(name: string, spec: Record<string, unknown> = {}): Promise
 const change = ({ name }: Pair, spec: Record<string, unknown>): Promise<KubeObject> =>
   world.api.mergePatch(helmReleases(namespace, name), { spec });
 
-/** Lets the stand-in play an outcome, and waits until helm-controller has reached the same status. */
+/** Has the stand-in simulate an outcome, and waits until helm-controller reaches the same status. */
 async function expectSameStatus(pair: Pair, outcome: Outcome): Promise<Record<string, unknown>> {
   const release = await world.api.get(helmReleases(namespace, pair.name));
   const next = computeNextStatus({ ...release, status: pair.status }, outcome, new Date());
@@ -63,7 +62,7 @@ function pickComparable(release: KubeObject): Record<string, unknown> {
   const status = release.status ?? {};
   const { settled, failure, installed, suspended, hasFailedBefore, isRemediated, isRetried } =
     readHelmRelease(release);
-  // The stand-in describes the cause in other words.
+  // The stand-in words the cause differently.
   const reason = failure?.replace(/: .*/, '');
   const conditions = asArray(status.conditions ?? [], 'conditions').map((entry): [string, string] => [
     String(dig(entry, 'type')),
@@ -152,7 +151,7 @@ test('the stand-in matches helm-controller: an upgrade in progress after a failu
   });
 });
 
-test('helm-controller counts a failure while it repeats the attempt, and forgets it with other values', async () => {
+test('helm-controller keeps the failure count while retrying, and resets it when the values change', async () => {
   const pair = await create('repeated', {
     upgrade: { timeout: '2s', strategy: { name: 'RetryOnFailure', retryInterval: '1s' } },
   });

@@ -38,7 +38,7 @@ function checkSettled(release: KubeObject): boolean {
   return isSettled(release);
 }
 
-/** Returns the message of Flux after a timeout. */
+/** Returns Flux's message for a timeout. */
 const formatTimeoutMessage = (name: string) =>
   `Helm upgrade failed for release ${namespace}/${name}: timed out waiting for the condition`;
 
@@ -53,7 +53,7 @@ function conditions(release: KubeObject): unknown {
   );
 }
 
-test('an install and an upgrade end with the conditions and the history of Flux', async () => {
+test('installs and upgrades end with the same conditions and history as in Flux', async () => {
   expect(checkSettled(await createRelease('upgrade'))).toBe(false);
   const installed = await flux.settle(namespace, 'upgrade');
   expect(checkSettled(installed)).toBe(true);
@@ -117,7 +117,7 @@ test('a failed upgrade leaves the old release deployed, and a stalled upgrade is
   ]);
 });
 
-test('after a rollback the old values are deployed, as a newer version', async () => {
+test('a rollback deploys the old values as a newer release version', async () => {
   await createRelease('remediated');
   const before = await flux.settle(namespace, 'remediated');
   await change('remediated', { values: { a: 2 } });
@@ -141,7 +141,7 @@ test('after a rollback the old values are deployed, as a newer version', async (
   expect(conditions(await flux.settle(namespace, 'remediated'))).not.toHaveProperty('Remediated');
 });
 
-test('a suspended release moves observedGeneration and nothing else', async () => {
+test('a suspended release updates only observedGeneration', async () => {
   await createRelease('suspended');
   const before = await flux.settle(namespace, 'suspended');
   await change('suspended', { suspend: true, values: { a: 2 } });
@@ -152,7 +152,7 @@ test('a suspended release moves observedGeneration and nothing else', async () =
   expect(checkSettled(await flux.settle(namespace, 'suspended'))).toBe(true);
 });
 
-test('run settles whatever is unsettled in its namespace, until stopped', async () => {
+test('run settles every unsettled release in its namespace until it is stopped', async () => {
   const own = await createNamespace(api, 'flux-run');
   const body = {
     apiVersion: 'helm.toolkit.fluxcd.io/v2',

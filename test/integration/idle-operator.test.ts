@@ -12,14 +12,14 @@ import { createScaledClock } from '../support/scaled-clock.ts';
 import { Scenario } from '../support/scenario.ts';
 
 /**
- * The API server sends its bookmarks in real time. With a faster clock, the operator would give up a watch without a bookmark during the
- * test, and compare versions.
+ * The API server sends bookmarks in real time. With a faster clock, the operator would time out a watch during the test and compare
+ * versions.
  */
 const SPEED = 5;
-/** The operator gives up a watch after 150 seconds without a bookmark. */
+/** The operator restarts a watch after 150 seconds without a bookmark. */
 const IDLE_MS = 90_000;
 
-/** A fleet with one cluster in each state that lasts until a user acts. */
+/** A fleet with one cluster in each state that persists until a user intervenes. */
 let s: Scenario;
 beforeAll(async () => {
   s = await Scenario.start('idle');
@@ -104,7 +104,7 @@ async function readResourceVersions(): Promise<Record<string, string | undefined
   );
 }
 
-test('a restart of the operator writes nothing', async () => {
+test('an operator restart writes nothing', async () => {
   const before = await readResourceVersions();
   expect(Object.keys(before).length).toBeGreaterThan(35);
   await s.restartOperator({ clock: createScaledClock(SPEED) });
@@ -113,7 +113,7 @@ test('a restart of the operator writes nothing', async () => {
   expect(await readResourceVersions()).toEqual(before);
 });
 
-test('90 idle seconds: no writes, only watches and a look at one foreign ConfigMap', async () => {
+test('an operator idle for 90 seconds writes nothing, and only watches and polls one foreign ConfigMap', async () => {
   const before = await readResourceVersions();
   const from = s.operator.exchanges.length;
   await sleep(IDLE_MS / SPEED);

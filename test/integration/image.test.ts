@@ -20,8 +20,8 @@ import { dig } from '../support/json.ts';
 import { createNamespace } from '../support/namespace.ts';
 
 /**
- * The files of the image, laid out as in the Dockerfile and started by its entry point. The folders are read-only, and TMPDIR is the only
- * environment variable. If the tests run as root, the program runs as the user of the image.
+ * The image's files, laid out as in the Dockerfile and started through its entry point. The folders are read-only, and TMPDIR is the only
+ * environment variable. If the tests run as root, the program runs as the image's user.
  */
 const dockerfile = readDockerfile();
 const image = dockerfile.stages.at(-1);
@@ -40,7 +40,7 @@ beforeAll(async () => {
   execFileSync(process.execPath, ['build.mjs', dist], { stdio: 'inherit' });
   copyImageFiles(dockerfile, root, dist);
   mkdirSync(join(root, 'tmp'));
-  // Another user may have no access to the folder of the tests' own Node.js.
+  // Another user may not have access to the folder of the Node.js that runs the tests.
   node = join(root, 'node');
   copyFileSync(process.execPath, node);
   chmodSync(node, 0o555);
@@ -100,7 +100,7 @@ test('the image contains only the program and its licenses, and prints the versi
   ]);
 });
 
-test('the operator works without root, HOME and writable folders, and writes no file', async () => {
+test('the operator works without root, HOME or writable folders, and writes no files', async () => {
   const objects = fleet(api, await createNamespace(api, 'image'));
   await objects.createPolicy('p', METADATA_RULES);
   await objects.createRelease('c');

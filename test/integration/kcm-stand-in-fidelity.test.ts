@@ -12,7 +12,7 @@ import { startKcm, type RunningKcm } from '../support/kcm-stand-in.ts';
 import { capiClusters, clusterDeployments, configMaps, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 
-/** Compares the stand-in for KCM with recordings of the real KCM. No operator runs. */
+/** Compares the KCM stand-in with recordings of the real KCM. No operator runs. */
 let api: Api;
 let namespace: string;
 let clusters: Fleet;
@@ -91,7 +91,7 @@ beforeAll(async () => {
   kcm = startKcm(api, { namespace });
   const policy: unknown = parse(readObject('config-map').data?.policy ?? '');
   await clusters.createPolicy('v2', asArray(dig(policy, 'rules'), 'rules'));
-  // The stand-in reads no Credential, and takes its name for that of the Secret.
+  // The stand-in does not read Credentials, and uses the Credential's name as the Secret's name.
   await clusters.createDeployment('git', { ...readObject('cluster-deployment').spec, credential: 'dummy' });
   await api.create(capiClusters(namespace), {
     apiVersion: 'cluster.x-k8s.io/v1beta2',
@@ -147,7 +147,7 @@ test('the ClusterDeployment has the recorded finalizer, label and status', async
   );
 });
 
-test('a bad policy: Ready follows Flux and then the Cluster, and ClusterAuditPolicyReady stays True', async () => {
+test('with a bad policy, Ready follows Flux and then the Cluster, while ClusterAuditPolicyReady stays True', async () => {
   await clusters.createPolicy('bad');
   await clusters.setReference('git', 'bad');
   await eventually(async () => expect((await clusters.release('git')).metadata.generation).toBe(2));
@@ -161,12 +161,12 @@ test('a bad policy: Ready follows Flux and then the Cluster, and ClusterAuditPol
   await expectRow('clear.tsv', 'before');
 });
 
-test('a removal: the ConfigMap, the values and the condition are gone before Flux starts', async () => {
+test('on removal, the ConfigMap, the values and the condition are gone before Flux starts', async () => {
   await clusters.setReference('git', null);
   await expectRow('clear.tsv', '0.3');
 });
 
-test('a removed label of the HelmRelease is restored', async () => {
+test('a label removed from the HelmRelease is restored', async () => {
   await api.mergePatch(helmReleases(namespace, 'git'), { metadata: { labels: null } });
   await eventually(async () =>
     expect((await clusters.release('git')).metadata.labels).toEqual(

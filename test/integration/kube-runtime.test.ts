@@ -53,8 +53,8 @@ describe('a reflector on a real API server', () => {
 
   test.each([
     ['one WatchList stream', true, 'watchList'],
-    ['lists of 100', false, 'list'],
-  ])('reads %#: 1,000 objects by %s, then follows', async (_, isWatchList, by) => {
+    ['pages of 100', false, 'list'],
+  ])('case %#: reads 1,000 objects using %s, then watches for changes', async (_, isWatchList, by) => {
     const before = test1.exchanges.length;
     const whole = client.listWatcher(CONFIG_MAPS, { namespace });
     const { changes, reflector, store, synced, failures } = startReflector({
@@ -100,7 +100,7 @@ describe('a reflector on a real API server', () => {
     expect(store.upsert(readIdentity(again.object))).toBe(false);
   });
 
-  test('reports a kind that is not served, and a kind that it may not read', async () => {
+  test('reports a kind that is not served, and a kind that it is forbidden to read', async () => {
     const unknown: Resource = { ...HELM_RELEASES, group: 'nobody.example.com' };
     const missing = startReflector({ listWatcher: client.listWatcher(unknown) });
     await missing.reflector.ready;
@@ -122,7 +122,7 @@ describe('the client on a real API server', () => {
     namespace = await createNamespace(api, 'client');
   });
 
-  test('an apply with a uid does not create a missing object', async () => {
+  test('an apply with a UID does not create a missing object', async () => {
     const body = {
       apiVersion: 'helm.toolkit.fluxcd.io/v2',
       kind: 'HelmRelease',
@@ -134,7 +134,7 @@ describe('the client on a real API server', () => {
     expect(await api.find(helmReleases(namespace, 'gone'))).toBeUndefined();
   });
 
-  test('an unforced apply leaves fields of another manager unchanged, and names that manager', async () => {
+  test("an unforced apply leaves another manager's fields unchanged, and reports that manager", async () => {
     const name = { namespace, name: 'shared' };
     await api.apply(configMaps(namespace, 'shared'), configMap('shared', 'theirs'), {
       fieldManager: 'rival "x"',
@@ -150,7 +150,7 @@ describe('the client on a real API server', () => {
     );
   });
 
-  test('each refusal by the API server has its error code', async () => {
+  test('each API server rejection maps to its own error code', async () => {
     const name = { namespace, name: 'twice' };
     await client.create(CONFIG_MAPS, name, configMap('twice'));
     const uid = '22222222-2222-4222-8222-222222222222';
@@ -178,7 +178,7 @@ describe('the client on a real API server', () => {
     await expect(client.delete(CONFIG_MAPS, name)).resolves.toMatchObject({ sent: true });
   });
 
-  test('an unknown token gives the error code Unauthorized', async () => {
+  test('an unknown token results in the error code Unauthorized', async () => {
     const connection = {
       server: new URL(api.server),
       namespace: undefined,
@@ -202,7 +202,7 @@ describe('the client on a real API server', () => {
 });
 
 describe('the event recorder on a real API server', () => {
-  test('three equal events become one Event with count 3', async () => {
+  test('three identical events are aggregated into one Event with count 3', async () => {
     const namespace = await createNamespace(api, 'recorder');
     const object = await api.create(configMaps(namespace), configMap('subject'));
     const errors: unknown[] = [];

@@ -19,7 +19,7 @@ const withFile = (patch: string, kustomization = FILE) =>
 const operations = (list: string, target = TARGET) =>
   withFile(list, `patches: [{path: p.yaml, target: ${target}}]`);
 
-/** Returns the policies that `validate` reports, without the untouched ones of files. */
+/** Returns the policies that `validate` reports, excluding unpatched policies from plain files. */
 async function results(path: string, stdin = '') {
   const { out } = await run(['validate', path, '-o', 'json'], { stdin });
   return asArray(dig(JSON.parse(out), 'policies'), 'policies')

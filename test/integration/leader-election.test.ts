@@ -7,7 +7,7 @@ import { buildProgram, type BuiltProgram, type OperatorProcess } from '../suppor
 import { parseLogTime, Replicas } from '../support/replicas.ts';
 
 const QUICK = ['--lease-duration=6s', '--renew-deadline=4s', '--retry-period=500ms'];
-/** With these long times, a standby can only learn from a watch that the leader has released the Lease. */
+/** With these long durations, only a watch can tell the standby that the leader has released the Lease. */
 const SLOW = ['--lease-duration=1200s', '--renew-deadline=1100s', '--retry-period=800s'];
 const ENDPOINTS = ['--metrics-bind-address=127.0.0.1:0', '--health-probe-bind-address=127.0.0.1:0'];
 const METADATA = 'da099788';
@@ -81,7 +81,7 @@ function printFailOverTime(what: string, endedAt: number, next: OperatorProcess)
   process.stderr.write(`${what}: ${parseLogTime(leading!) - endedAt} ms\n`);
 }
 
-test('only one of two replicas writes, and after its SIGTERM the standby takes over at once', async () => {
+test('only one of two replicas writes, and the standby takes over immediately after the leader gets SIGTERM', async () => {
   const { leader, standby } = await startBoth('term-a', 'term-b', [...SLOW, ...ENDPOINTS]);
   await createCluster('c1', 'metadata');
   await waitUntilDelivered(METADATA, 'c1');
@@ -91,7 +91,7 @@ test('only one of two replicas writes, and after its SIGTERM the standby takes o
     [leader, 1],
     [standby, 0],
   ] as const) {
-    // A standby answers webhooks, too, so it is ready.
+    // A standby also serves webhooks, so it is ready.
     expect(await each.get('probes', '/readyz')).toEqual({ status: 200, text: 'ok\n' });
     expect((await each.get('metrics', '/metrics')).text).toContain(`\naudit_policy_leader ${isLeading}\n`);
   }
@@ -99,7 +99,7 @@ test('only one of two replicas writes, and after its SIGTERM the standby takes o
 
   const stoppedAt = Date.now();
   expect(await leader.stop()).toEqual({ code: 0, signal: null });
-  // This takes far less than the retry period, because the standby learns it from a watch.
+  // This takes far less than the retry period, because the standby is notified by a watch.
   await standby.waitForLog('leading');
   printFailOverTime('SIGTERM', stoppedAt, standby);
   expect(await lease()).toMatchObject({ spec: { leaseTransitions: 1 } });
@@ -110,7 +110,7 @@ test('only one of two replicas writes, and after its SIGTERM the standby takes o
   expect(await lease()).toMatchObject({ spec: { holderIdentity: '' } });
 });
 
-test('a standby with an outdated cache does not restore an older policy when it takes over', async () => {
+test('a standby with a stale cache does not restore an older policy when it takes over', async () => {
   const flux = createFluxStandIn(replicas.api).run({ namespace: replicas.namespace, intervalMs: 50 });
   const proxy = await replicas.startProxy('lag-b');
   cleanups.push(
@@ -144,7 +144,7 @@ test('a standby with an outdated cache does not restore an older policy when it 
   expect((await standby.stop()).code).toBe(0);
 });
 
-test('after a SIGKILL of the leader the standby takes over, and changes only the new cluster', async () => {
+test('the standby takes over after the leader gets SIGKILL, and changes only the new cluster', async () => {
   const { leader, standby } = await startBoth('kill-a', 'kill-b', QUICK);
   await createCluster('c3', 'metadata');
   await waitUntilDelivered(METADATA, 'c3');
@@ -167,7 +167,8 @@ test('a leader that was frozen writes nothing when it wakes up, and can lead aga
   await leader.waitForLog('leading');
   const standby = await replicas.start('stop-b', QUICK);
   await standby.waitForLog('another process leads');
-  // The leader is frozen while it waits for answers. At another moment, a write might have passed the lease check without being sent yet.
+  // Freeze the leader while it waits for responses. At any other moment, a write might have passed the lease check without having been
+  // sent.
   let unanswered = 0;
   proxy.onWriteAnswered = ({ kind, number }) => {
     if (kind === 'leases' || number < 20) return undefined;
@@ -187,7 +188,7 @@ test('a leader that was frozen writes nothing when it wakes up, and can lead aga
   leader.signal('SIGCONT');
   await leader.waitForLog('no longer leading: the lease was lost');
   await eventually(() => expect(leader.log('another process leads').length).toBeGreaterThan(0));
-  // The list would also contain a refused write.
+  // The list would also contain a rejected write.
   expect(await replicas.listWrites('stop-a')).toEqual(before);
 
   expect((await standby.stop()).code).toBe(0);

@@ -26,7 +26,7 @@ async function countReleasesWithHash(hash: string): Promise<number> {
     .length;
 }
 
-test('lost answers do not make an edit exceed the limit of concurrent changes', async () => {
+test('lost responses do not make an edit exceed the concurrency limit', async () => {
   const { clock, proxy, scenario } = faulty;
   const clusters = ['a', 'b', 'c', 'd'];
   for (const name of clusters) await scenario.deliver(name, 'p');
@@ -48,12 +48,12 @@ test('lost answers do not make an edit exceed the limit of concurrent changes', 
   expect(await countReleasesWithHash(REQUEST)).toBe(1);
   for (const removeFault of faultRemovers) removeFault();
   scenario.resumeFlux();
-  // The longest back-off is five minutes plus a random tenth.
+  // The maximum back-off is five minutes plus up to 10% jitter.
   await clock.pass(330_000);
   for (const name of clusters) await scenario.waitForHash(name, REQUEST);
 });
 
-test('lost answers do not count as reverts: the operator still restores its values twice', async () => {
+test('lost responses do not count as reverts, so the operator still restores its values twice', async () => {
   const { clock, proxy, scenario } = faulty;
   await scenario.deliver('c', 'p', { theirs: 0 });
   proxy.add({ match: valuesWrite, fault: { do: 'reset', when: 'after' }, times: 2 });
@@ -62,7 +62,7 @@ test('lost answers do not count as reverts: the operator still restores its valu
   await clock.pass(60_000);
   await scenario.waitFor('c', 'True', 'Succeeded', REQUEST);
   await scenario.waitUntilSettled('c');
-  // managedFields has whole seconds, so the rival is the last known writer only if it writes in a later second.
+  // managedFields has one-second resolution, so the rival counts as the last writer only if it writes in a later second.
   await sleep(1000);
   let turns = 0;
   for (; turns < 6; turns += 1) {

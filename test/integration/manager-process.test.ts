@@ -48,7 +48,7 @@ function start(args: readonly string[], env: Record<string, string> = {}, file =
   return started;
 }
 
-/** Sends a signal. Returns how the process ended, and after how many milliseconds. */
+/** Sends a signal, and returns how the process exited and how many milliseconds that took. */
 async function stop(started: Program, by?: NodeJS.Signals) {
   const sentAt = performance.now();
   return { ...(await started.stop(by)), ms: performance.now() - sentAt };
@@ -83,11 +83,11 @@ async function readDeployedHash(cluster: string): Promise<unknown> {
 
 const QUIET_MS = 1000;
 const waitQuietPeriod = () => new Promise((resolve) => setTimeout(resolve, QUIET_MS));
-/** A stop that takes longer has waited for a timer or a watch. A Pod gets 30 seconds. */
+/** A slower shutdown must have waited for a timer or a watch. A Pod's grace period is 30 seconds. */
 const STOP_MS = 9000;
 
 describe('manager', () => {
-  test('delivers, stops on SIGTERM at once with exit 0, and a second run writes nothing', async () => {
+  test('manager delivers a policy, exits with 0 immediately on SIGTERM, and writes nothing on a second run', async () => {
     await objects.createRelease('c');
     await objects.createDeployment('c', { auditPolicy: 'metadata' });
     const first = startManager();
@@ -121,7 +121,7 @@ describe('manager', () => {
     expect(await readResourceVersions()).toEqual(before);
   });
 
-  test('--dry-run sends nothing, and logs what it would write but no content', async () => {
+  test('--dry-run sends no writes, and logs what it would write without the content', async () => {
     await objects.createRelease('dry');
     await objects.createDeployment('dry', { auditPolicy: 'request' });
     const before = await readResourceVersions();
@@ -136,7 +136,7 @@ describe('manager', () => {
     expect(await readResourceVersions()).toEqual(before);
 
     const sha256 = '61d03756';
-    // Events and the policy's status have their own queues, so their place varies.
+    // Events and the policy status have their own queues, so their position in the order varies.
     const writes = dry
       .log('dry run: not written')
       .filter(({ kind }) => kind !== 'Event' && kind !== 'ClusterAuditPolicy');
@@ -171,7 +171,7 @@ describe('manager', () => {
     expect(dry.out).not.toContain('omitStages');
   });
 
-  test('AUDIT_POLICY_DRY_RUN=false is no dry run', async () => {
+  test('AUDIT_POLICY_DRY_RUN=false disables the dry run', async () => {
     const env = { KUBECONFIG: sharedKubeconfig(), AUDIT_POLICY_DRY_RUN: 'false' };
     const started = start(['manager', '--watch-namespace', namespace], env);
     await started.waitForLog('ready');
@@ -179,7 +179,7 @@ describe('manager', () => {
     expect((await stop(started)).code).toBe(0);
   });
 
-  test('without permissions it keeps running, and names the permission that is missing', async () => {
+  test('without permissions, manager keeps running and logs the missing permission', async () => {
     await createServiceAccount(api, namespace, 'nobody');
     const kubeconfig = await createKubeconfig(api, namespace, 'nobody');
     try {
@@ -202,7 +202,7 @@ describe('manager', () => {
     }
   });
 
-  test('without an API server it logs the error, keeps trying, and stops at once on a signal', async () => {
+  test('without an API server, manager logs the error, keeps retrying, and stops immediately on a signal', async () => {
     const kubeconfig = join(program.home, 'nobody-listens');
     writeFileSync(kubeconfig, renderKubeconfig({ server: 'https://127.0.0.1:9', ca: '', token: 'x' }));
     const started = startManager('--kubeconfig', kubeconfig);
@@ -230,7 +230,7 @@ describe('as a process', () => {
     expect(started).toMatchObject({ out: `${String(version)}\n`, err: '' });
   });
 
-  test('the help of the kubectl plugin shows the plugin command', async () => {
+  test("the kubectl plugin's help shows the plugin command", async () => {
     const plugin = join(program.home, 'kubectl-audit_policy');
     symlinkSync(program.path, plugin);
     const started = start(['render', '--help'], {}, plugin);
@@ -238,7 +238,7 @@ describe('as a process', () => {
     expect(started.out).toContain('Usage: kubectl audit-policy render');
   });
 
-  test('render and validate give their exit codes to the shell', async () => {
+  test('render and validate return their exit codes to the shell', async () => {
     const [policies = '', refused = '', clusters = ''] = examples;
     const render = start(['render', '-f', policies, '-f', clusters]);
     expect(await render.ended).toMatchObject({ code: 1 });
@@ -249,7 +249,7 @@ describe('as a process', () => {
     expect(await start(['validate', 'nowhere']).ended).toMatchObject({ code: 2 });
   });
 
-  test('a closed output pipe is no error, and does not hide the exit code', async () => {
+  test('a closed output pipe is not an error, and does not mask the exit code', async () => {
     const [, refused = ''] = examples;
     const started = start(['validate', refused, '-']);
     started.stopReading();
@@ -259,7 +259,7 @@ describe('as a process', () => {
     expect(started.err).toBe('');
   });
 
-  test('SIGINT ends the process while it waits for input', async () => {
+  test('SIGINT terminates the process while it is waiting for input', async () => {
     const started = start(['render', '-']);
     started.write('# nothing yet\n');
     await waitQuietPeriod();

@@ -4,7 +4,7 @@ import { fleet } from '../support/fleet.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { startOperator } from '../support/operator.ts';
 
-test('a start on many namespaces has one watch for each kind, and no request for each namespace', async () => {
+test('starting with many namespaces opens one watch per kind, and sends no per-namespace requests', async () => {
   const api = await sharedApi();
   const namespaces = await Promise.all(Array.from({ length: 20 }, () => createNamespace(api, 'many')));
   for (const each of namespaces.map((namespace) => fleet(api, namespace))) {

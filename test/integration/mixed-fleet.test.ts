@@ -30,7 +30,7 @@ const shapes = new Map<string, Shape>(
   ),
 );
 
-test('40 clusters of five kinds get one policy: each reports its result, and then the operator is idle', async () => {
+test('one policy reaches 40 clusters of five kinds, each reports its result, and the operator goes idle', async () => {
   const s = await Scenario.startWithoutFlux('trial', {
     settings: { pollIntervalMs: 300, maxConcurrentChanges: 0 },
     countIntervalMs: 100,

@@ -15,8 +15,8 @@ import { hold, install, METADATA, getControlPlanes, REQUEST, rollOut } from '../
 import { Scenario } from '../support/scenario.ts';
 
 /**
- * A fleet arrives in a new management cluster, for which a new namespace stands. `clusterctl move` brings the objects of Cluster API
- * paused and without status, and the ConfigMaps, but no ControllerRevisions. Git brings the rest, so the values have no reference.
+ * A fleet moves to a new management cluster, represented by a new namespace. `clusterctl move` copies the Cluster API objects, paused and
+ * without status, and the ConfigMaps, but no ControllerRevisions. Everything else comes from Git, so the values have no policy reference.
  */
 
 const KINDS = {
@@ -79,7 +79,7 @@ async function moveConfigMap(name: Name): Promise<void> {
   });
 }
 
-/** Gives each cluster a wave of its own. */
+/** Applies a cluster's objects, with a separate wave for each cluster. */
 async function applyFromGit(name: Name, suspend = true): Promise<void> {
   const wave = { 'auditpolicy.dev/wave': String(NAMES.indexOf(name)) };
   await s.api.create(clusterDeployments(s.namespace), deploymentManifest(name, { auditPolicy: 'p' }, wave));
@@ -119,7 +119,7 @@ test.each([
   { given: 'a move during a halt', hasConfigMaps: true, suspend: true, isHalted: true },
   { given: 'a rebuild from Git', hasConfigMaps: false, suspend: false, isHalted: false },
 ])(
-  'after $given, the references are back before Flux runs despite a hold and waves, and no node is replaced',
+  'after $given, references are restored before Flux runs, despite a hold and waves, and no node is replaced',
   async ({ hasConfigMaps, isHalted, suspend }) => {
     await s.fleet.createPolicy('p', METADATA_RULES);
     await hold(s, 'p');
@@ -153,7 +153,7 @@ describe('a held edit', () => {
     writeStatus = await moveControlPlane('kubeadm');
   });
 
-  test('stays held after a move, and the printed resume command replaces no node', async () => {
+  test('a held edit stays held after a move, and the printed resume command replaces no node', async () => {
     await moveConfigMap('kubeadm');
     await applyFromGit('kubeadm');
     await s.waitForHash('kubeadm', METADATA);
@@ -172,7 +172,7 @@ describe('a held edit', () => {
     expect(await listNodes('kubeadm')).toEqual(nodes);
   });
 
-  test('needs the printed change-now command after a rebuild that has lost the running revision', async () => {
+  test('a held edit needs the printed change-now command after a rebuild that lost the running revision', async () => {
     await unpause('kubeadm');
     await writeStatus();
     await applyFromGit('kubeadm');

@@ -66,7 +66,7 @@ interface Rule {
   resources: string[];
 }
 
-/** Grants the permissions of config/rbac by Roles in these namespaces, and by a ClusterRole only those that no Role can grant. */
+/** Grants the permissions in config/rbac through Roles in these namespaces. A ClusterRole grants only what a Role cannot. */
 async function grant(...namespaces: [string, ...string[]]): Promise<void> {
   const rules = await readShippedRules();
   clusterRole = `operator-of-${namespaces[0]}`;
@@ -119,7 +119,7 @@ async function hash(clusters: Fleet, cluster = 'c'): Promise<unknown> {
   return dig(await clusters.release(cluster), 'spec', 'values', 'audit', 'policyRef', 'hash');
 }
 
-test('with Roles for two namespaces the operator serves both, and leaves a third unchanged', async () => {
+test('with Roles in two namespaces, the operator serves both and leaves a third untouched', async () => {
   const untouched = await Promise.all([third.release('c'), third.deployment('c')]);
   const { exchanges, writes } = start();
   await eventually(async () => expect([await hash(first), await hash(second)]).toEqual([METADATA, METADATA]));
@@ -142,7 +142,7 @@ test('with Roles for two namespaces the operator serves both, and leaves a third
   expect(await api.list(controllerRevisions(third.namespace))).toEqual([]);
 });
 
-test('a restart of the operator writes nothing in either namespace', async () => {
+test('an operator restart writes nothing in either namespace', async () => {
   const { outcomes, writes } = start();
   const keys = [first, second].map(({ namespace }) => `${namespace}/c`);
   await eventually(() => {
@@ -176,7 +176,7 @@ test('an unreadable namespace is reported, and only its clusters wait for the mi
   const isNamed = (line: string) => line.includes('not allowed to read') && line.includes(fourth.namespace);
   expect(log.filter(isNamed)).toHaveLength(1);
 
-  // Without the HelmReleases, kept revisions would look unused, and clusters unfit. So the operator must write nothing yet.
+  // Without the HelmReleases, stored revisions would look unused and clusters undeliverable, so the operator must not write anything yet.
   await grantInNamespace(fourth.namespace, first.namespace, 'helmreleases');
   const { outcomes, writes } = operator;
   await eventually(() => expect(outcomes.map(({ key }) => key)).toContain(`${fourth.namespace}/c`));

@@ -78,7 +78,7 @@ test('a webhook set up as in docs/shipping.md receives the events that explain p
 
 test.each<[string, NodeLayout, string]>([
   [
-    'a policy that no mount has',
+    'a policy file outside every mount',
     { flags: ['--audit-policy-file=/etc/audit/policy.yaml'], files: FILES, mounts: MOUNTS },
     '--audit-policy-file=/etc/audit/policy.yaml: /etc/audit/policy.yaml is on no mount',
   ],
@@ -88,10 +88,10 @@ test.each<[string, NodeLayout, string]>([
     '--audit-log-path=/audit/audit.log: its mount is read-only',
   ],
   [
-    'a policy file that is missing',
+    'a missing policy file',
     { flags: ['--audit-policy-file=/audit/other.yaml'], files: FILES, mounts: MOUNTS },
     'no such file or directory',
   ],
-])('refuses %s', async (_, layout, message) => {
+])('rejects %s', async (_, layout, message) => {
   await expect(startNode(layout)).rejects.toThrow(message);
 });

@@ -32,7 +32,7 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-test('KCM 1.10 or newer manages the HelmRelease: the operator writes nothing', async () => {
+test('the operator writes nothing when KCM 1.10 or newer manages the HelmRelease', async () => {
   await s.fleet.createPolicy('p');
   await api.create(
     helmReleases(s.namespace),
@@ -56,7 +56,7 @@ test('the operator neither repairs nor clears values in a HelmRelease that KCM m
   expect(s.operator.writes).toEqual([]);
 });
 
-describe('beside a live KCM', () => {
+describe('alongside a running KCM', () => {
   let own: Scenario;
   let kcm: RunningKcm;
   beforeAll(async () => {
@@ -71,7 +71,7 @@ describe('beside a live KCM', () => {
     await own.operator.stop();
   });
 
-  const ready = async () =>
+  const readReady = async () =>
     asArray((await own.fleet.deployment('c')).status?.conditions, 'conditions').map(
       (one) => `${String(dig(one, 'type'))}=${String(dig(one, 'status'))} ${String(dig(one, 'message'))}`,
     );
@@ -91,7 +91,7 @@ describe('beside a live KCM', () => {
     await own.waitForHash('c', 'da099788');
     await own.waitUntilSettled('c');
     await waitUntilSettled();
-    expect((await ready()).toSorted()).toEqual([
+    expect((await readReady()).toSorted()).toEqual([
       'ClusterAuditPolicyReady=True ',
       'CredentialReady=True ',
       expect.stringMatching(/^HelmReleaseReady=True/),
@@ -122,16 +122,16 @@ describe('beside a live KCM', () => {
     expect(own.operator.writes).toEqual([]);
   });
 
-  test('KCM reports an error and recovers, and the operator changes none of its objects', async () => {
+  test("the operator changes none of KCM's objects while KCM reports an error and recovers", async () => {
     await own.fleet.setReference('c', 'missing');
     await eventually(async () =>
-      expect(await ready()).toContainEqual(
+      expect(await readReady()).toContainEqual(
         expect.stringMatching(/^Ready=False failed to get ClusterAuditPolicy/),
       ),
     );
     await own.restartOperator();
     await own.fleet.setReference('c', 'metadata');
-    await eventually(async () => expect(await ready()).toContain('Ready=True Object is ready'));
+    await eventually(async () => expect(await readReady()).toContain('Ready=True Object is ready'));
     await own.waitForHash('c', 'da099788');
     await waitUntilSettled();
     expect(own.operator.writes).toEqual([]);
@@ -146,7 +146,7 @@ describe('beside a live KCM', () => {
   });
 });
 
-test('KCM without its label and owner reference keeps removing our condition: the operator soon stops writing it', async () => {
+test('the operator soon stops writing its condition if a KCM that sets no label or owner keeps removing it', async () => {
   const own = await Scenario.start('unlabelled', { kubeconfig: controlPlane.kubeconfig }, api);
   await own.fleet.createPolicy('metadata');
   const kcm = startKcm(api, { namespace: own.namespace, labels: false });
@@ -160,7 +160,7 @@ test('KCM without its label and owner reference keeps removing our condition: th
     expect(words.length).toBeLessThanOrEqual(9);
     const [from, puts] = [own.operator.exchanges.length, kcm.statusPuts('c')];
     await sleep(1500);
-    // The operator asks from time to time whether the API server serves reports by now.
+    // The operator periodically checks whether the API server has started to serve reports.
     const asked = own.operator.exchanges
       .slice(from)
       .filter(({ isStream, path }) => !isStream && !path.endsWith('/clusterauditreports'));
@@ -175,7 +175,7 @@ test('KCM without its label and owner reference keeps removing our condition: th
   }
 });
 
-test('a HelmRelease that KCM does not manage gets the policy, and the conditions of KCM stay', async () => {
+test("a HelmRelease that KCM does not manage gets the policy, and KCM's conditions are preserved", async () => {
   const ready = {
     type: 'Ready',
     status: 'True',
@@ -201,7 +201,7 @@ test('a HelmRelease that KCM does not manage gets the policy, and the conditions
   expect(await conditions()).toEqual([ready, template]);
 });
 
-test('a ClusterDeployment without conditions gets the condition of the operator', async () => {
+test("a ClusterDeployment without conditions gets the operator's condition", async () => {
   await s.fleet.createRelease('first');
   await s.fleet.createDeployment('first', { auditPolicy: 'p' });
   await s.waitFor('first', 'True', 'Succeeded');
@@ -264,7 +264,7 @@ describe("a user removes KCM's label from a HelmRelease", () => {
     await eventually(async () => expect((await own.fleet.release('c')).metadata.labels).toBeDefined());
   });
 
-  test('a change to policy B and back to A is not done while the pods run B', async () => {
+  test('switching to policy B and back to A is not reported as done while the pods still run B', async () => {
     await switchPolicy('b', B);
     await planes.setRolledOut('c', KIND, true);
     await expectRolledOut('b', 'True');
@@ -281,7 +281,7 @@ describe("a user removes KCM's label from a HelmRelease", () => {
   });
 });
 
-test('KCM before 1.10 drops the reference: the operator logs the advice to upgrade, and writes nothing', async () => {
+test('when KCM before 1.10 prunes the reference, the operator logs advice to upgrade and writes nothing', async () => {
   const older = await startControlPlane();
   const admin = await apiFromKubeconfig(older.kubeconfig);
   const operator = spawn(process.execPath, ['src/main.ts', 'manager', '--kubeconfig', older.kubeconfig]);

@@ -5,7 +5,7 @@ import { auditPolicies, capiClusters, clusterDeployments, helmReleases } from '.
 import { Scenario } from '../support/scenario.ts';
 
 let s: Scenario;
-/** A fleet whose operator deletes a ConfigMap soon after no cluster names it any more. */
+/** A fleet whose operator deletes a ConfigMap soon after it is no longer referenced. */
 let short: Scenario;
 beforeAll(async () => {
   s = await Scenario.start('differential');
@@ -49,12 +49,12 @@ async function readState(scenario: Scenario, name: string) {
 }
 
 /**
- * Fields that depend on how often the HelmRelease has changed. They hold its generation, all changes, and its generation before the
- * operator's last change.
+ * Fields that depend on how often the HelmRelease has changed: its generation, its change count, and its generation before the operator's
+ * last change.
  */
 const HISTORY = new Set(['generation', 'auditpolicy.dev/changes', 'auditpolicy.dev/helmrelease-before']);
 
-/** Returns the state without the fields that a change and its reversal leave higher. */
+/** Returns the state without the counters that a change and its reversal increment. */
 function withoutHistory(state: unknown): unknown {
   return JSON.parse(JSON.stringify(state, (key, value: unknown) => (HISTORY.has(key) ? undefined : value)));
 }
@@ -63,7 +63,7 @@ async function generation(scenario: Scenario, name: string): Promise<number> {
   return (await scenario.fleet.release(name)).metadata.generation ?? 0;
 }
 
-describe('a change and its reversal restore the previous state', () => {
+describe('undoing a change restores the previous state', () => {
   interface Way {
     what: string;
     there: (name: string) => Promise<unknown>;
@@ -81,37 +81,37 @@ describe('a change and its reversal restore the previous state', () => {
 
   test.each<Way>([
     {
-      what: 'the content of the policy',
+      what: 'a policy edit',
       there: (name) => edit(name, REQUEST_RULES),
       back: (name) => edit(name, METADATA_RULES),
       changes: 2,
     },
     {
-      what: 'a policy that is refused',
+      what: 'an invalid policy edit',
       there: (name) => edit(name, [{ level: 'None', user: ['x'] }]),
       back: (name) => edit(name, METADATA_RULES),
       changes: 0,
     },
     {
-      what: 'the reference, to another policy',
+      what: 'a switch to another policy',
       there: (name) => s.fleet.setReference(name, 'request'),
       back: (name) => s.fleet.setReference(name, `${name}-policy`),
       changes: 2,
     },
     {
-      what: 'the reference, to a policy that does not exist',
+      what: 'a switch to a policy that does not exist',
       there: (name) => s.fleet.setReference(name, 'nowhere'),
       back: (name) => s.fleet.setReference(name, `${name}-policy`),
       changes: 0,
     },
     {
-      what: 'the reference cleared',
+      what: 'the removal of the reference',
       there: (name) => s.fleet.setReference(name, null),
       back: (name) => s.fleet.setReference(name, `${name}-policy`),
       changes: 2,
     },
     {
-      what: 'the reference cleared until the ConfigMap is gone',
+      what: 'the removal of the reference and of the ConfigMap',
       scenario: () => short,
       there: async (name) => {
         await short.fleet.setReference(name, null);
@@ -121,19 +121,19 @@ describe('a change and its reversal restore the previous state', () => {
       changes: 2,
     },
     {
-      what: 'the policy deleted and made again',
+      what: 'the deletion of the policy',
       there: (name) => s.api.delete(policy(name)),
       back: (name) => s.fleet.createPolicy(`${name}-policy`, METADATA_RULES),
       changes: 0,
     },
     {
-      what: 'the ClusterDeployment paused',
+      what: 'a pause of the ClusterDeployment',
       there: (name) => s.api.mergePatch(deployment(name), PAUSED),
       back: (name) => s.api.mergePatch(deployment(name), NOT_PAUSED),
       changes: 0,
     },
     {
-      what: 'the policy paused, and edited meanwhile',
+      what: 'an edit of a paused policy',
       there: async (name) => {
         await s.api.mergePatch(policy(name), PAUSED);
         await edit(name, REQUEST_RULES);
@@ -145,13 +145,13 @@ describe('a change and its reversal restore the previous state', () => {
       changes: 0,
     },
     {
-      what: 'the HelmRelease suspended',
+      what: 'a suspension of the HelmRelease',
       there: (name) => suspend(name, true),
       back: (name) => suspend(name, null),
       changes: 2,
     },
     {
-      what: 'the HelmRelease suspended, and the policy edited meanwhile',
+      what: 'a policy edit while the HelmRelease is suspended',
       there: async (name) => {
         await s.suspend(name);
         await edit(name, REQUEST_RULES);
@@ -164,7 +164,7 @@ describe('a change and its reversal restore the previous state', () => {
       changes: 2,
     },
     {
-      what: 'another Kubernetes version',
+      what: 'a change of the Kubernetes version',
       there: (name) =>
         s.api.mergePatch(deployment(name), {
           metadata: { annotations: { 'auditpolicy.dev/kubernetes-version': 'v1.36' } },
@@ -176,35 +176,38 @@ describe('a change and its reversal restore the previous state', () => {
       changes: 0,
     },
     {
-      what: 'a CAPI Cluster that comes and goes',
+      what: 'the creation of a CAPI Cluster',
       there: (name) => s.api.create(capiClusters(s.namespace), capiCluster(name)),
       back: (name) => s.api.delete(capiClusters(s.namespace, name)),
       changes: 0,
     },
-  ])('$what', async ({ what, there, back, changes, scenario = () => s }) => {
-    const on = scenario();
-    const name = what.toLowerCase().replaceAll(/[^a-z]+/g, '-');
-    await on.fleet.createPolicy(`${name}-policy`, METADATA_RULES);
-    await on.deliver(name, `${name}-policy`, { audit: { logPath: '-' } });
-    await on.settledWrites();
-    const before = await readState(on, name);
-    const generationBefore = await generation(on, name);
+  ])(
+    'the previous state is restored after undoing $what',
+    async ({ what, there, back, changes, scenario = () => s }) => {
+      const on = scenario();
+      const name = what.toLowerCase().replaceAll(/[^a-z]+/g, '-');
+      await on.fleet.createPolicy(`${name}-policy`, METADATA_RULES);
+      await on.deliver(name, `${name}-policy`, { audit: { logPath: '-' } });
+      await on.settledWrites();
+      const before = await readState(on, name);
+      const generationBefore = await generation(on, name);
 
-    await there(name);
-    await eventually(async () => {
-      expect(withoutHistory(await readState(on, name))).not.toEqual(withoutHistory(before));
-    });
-    await on.settledWrites();
-    await back(name);
-    const isBack = async () =>
-      expect(withoutHistory(await readState(on, name))).toEqual(withoutHistory(before));
-    await eventually(isBack);
-    await on.settledWrites();
-    await isBack();
-    expect((await generation(on, name)) - generationBefore).toBe(changes);
-  });
+      await there(name);
+      await eventually(async () => {
+        expect(withoutHistory(await readState(on, name))).not.toEqual(withoutHistory(before));
+      });
+      await on.settledWrites();
+      await back(name);
+      const isBack = async () =>
+        expect(withoutHistory(await readState(on, name))).toEqual(withoutHistory(before));
+      await eventually(isBack);
+      await on.settledWrites();
+      await isBack();
+      expect((await generation(on, name)) - generationBefore).toBe(changes);
+    },
+  );
 
-  test('values that another writer removes are restored, and only a count of reverts remains', async () => {
+  test('values that another writer removes are restored, leaving only a revert count behind', async () => {
     await s.fleet.createPolicy('rival-policy', METADATA_RULES);
     await s.deliver('rival', 'rival-policy', { other: 1 });
     await s.settledWrites();
@@ -225,7 +228,7 @@ describe('a change and its reversal restore the previous state', () => {
   });
 });
 
-describe('the order of creation does not change the final state', () => {
+describe('creation order does not affect the final state', () => {
   type Kind = 'policy' | 'deployment' | 'release' | 'cluster';
   const create: Record<Kind, (name: string) => Promise<unknown>> = {
     policy: (name) =>
@@ -237,9 +240,9 @@ describe('the order of creation does not change the final state', () => {
   const orders = permutations(Object.keys(create) as Kind[]);
 
   test.each([
-    ['the operator looking on after each', 'slow', () => s.settledWrites()],
-    ['one right after the other', 'fast', () => Promise.resolve(0)],
-  ] as const)('all 24 orders, %s', async (_, prefix, look) => {
+    ['with the operator settling after each step', 'slow', () => s.settledWrites()],
+    ['with no pause between steps', 'fast', () => Promise.resolve(0)],
+  ] as const)('all 24 creation orders converge, %s', async (_, prefix, look) => {
     expect(orders).toHaveLength(24);
     const names = orders.map((_order, index) => `${prefix}-${String.fromCharCode(97 + index)}-order`);
     const steps = [0, 1, 2, 3] as const;
@@ -261,7 +264,7 @@ describe('the order of creation does not change the final state', () => {
     for (const state of states) expect(state).toEqual(states[0]);
     expect(states[0]).toMatchObject({
       deployments: { '<name>': { conditions: [{ status: 'True', reason: 'Succeeded', isCurrent: true }] } },
-      // One generation for the creation and one for the values, whatever came first.
+      // One generation for the creation and one for the values, regardless of the order.
       helmReleases: { '<name>': { generation: 2, isSettled: true } },
       configMaps: {
         '<name>-audit-policy': {

@@ -6,8 +6,8 @@ import { Scenario } from '../support/scenario.ts';
 
 const METADATA = 'da099788';
 
-/** Another writer restores yesterday's values from its repository. They name a policy that the operator itself once delivered. */
-test('Argo CD restores old values: the operator rewrites them twice at most, even after a restart', async () => {
+/** Another writer restores yesterday's values from its repository. They reference a policy that the operator itself once delivered. */
+test('when Argo CD restores old values, the operator rewrites them at most twice, even across a restart', async () => {
   const s = await Scenario.start('yesterday');
   const fieldManager = 'argocd-controller';
   const path = helmReleases(s.namespace, 'c');
@@ -43,13 +43,13 @@ test('Argo CD restores old values: the operator rewrites them twice at most, eve
     await eventually(() => expect(puts).toBeGreaterThan(0));
     await s.writesAfterQuiet(2500);
     expect(puts).toBeLessThanOrEqual(3);
-    // These are the edit and two rewrites. Only successful writes count, because a busy writer can make the API server refuse a write, which
-    // the operator then repeats.
+    // These are the edit and two rewrites. Only successful writes count, because a busy writer can cause a conflict, after which the
+    // operator retries.
     expect((await generation()) - before - puts).toBeLessThanOrEqual(3);
     const said = await s.condition('c');
     expect(['Reverted', 'FieldConflict']).toContain(said?.reason);
     expect(said?.message).toContain('"argocd-controller"');
-    // A node that starts now must find the revision that the values name.
+    // A node that starts now must find the revision that the values reference.
     await s.waitForContent('c', 'level: Metadata\n');
     await s.restartOperator();
     await s.settledWrites();

@@ -34,12 +34,12 @@ const listAttempts = ({ operator }: Scenario, kind: string, from: number) =>
 const listAccepted = (own: Scenario, kind: string, from: number) =>
   listAttempts(own, kind, from).filter((write) => own.operator.isAccepted(write));
 
-/** Returns the accepted writes of the values. Each of them rolls a control plane. */
+/** Returns the accepted writes to the values. Each write restarts a control plane. */
 const valuesWrites = (own: Scenario, from = 0) => listAccepted(own, 'HelmRelease', from);
 const valuesAttempts = (own: Scenario, from = 0) => listAttempts(own, 'HelmRelease', from);
 const conditionWrites = (own: Scenario, from = 0) => listAccepted(own, 'ClusterDeployment', from);
 
-/** Returns how often the operator has written its most repeated message about a cluster. KCM replaces each one with its own. */
+/** Returns how often the operator has written its most frequent condition message. KCM overwrites the message each time. */
 function countMostRepeated(own: Scenario, from = 0): number {
   const counts = new Map<string, number>();
   for (const { body } of conditionWrites(own, from)) {
@@ -49,7 +49,7 @@ function countMostRepeated(own: Scenario, from = 0): number {
   return Math.max(0, ...counts.values());
 }
 
-/** Returns the operator's requests during this time, without watches. */
+/** Returns the operator's requests during this period, excluding watches. */
 async function recordRequests(ms: number, own = s): Promise<string[]> {
   const from = own.operator.exchanges.length;
   await sleep(ms);
@@ -79,7 +79,7 @@ async function withKcm(
 }
 
 describe('KCM does not label its HelmReleases', () => {
-  test('KCM drops our key: the operator rewrites it twice, names the writer, and stops', async () => {
+  test("when KCM drops the operator's key, the operator rewrites it twice, names the writer, and stops", async () => {
     await withKcm({ knowsAudit: false }, async (own) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata', config: { workers: 3 } });
       await own.waitFor('c', 'False', 'Reverted', '"manager"');
@@ -100,7 +100,7 @@ describe('KCM does not label its HelmReleases', () => {
     });
   });
 
-  test('KCM writes the same policy: one rollout for each change, and no endless condition writes', async () => {
+  test('when KCM writes the same policy, each change causes one rollout, and condition writes do not loop', async () => {
     await withKcm({}, async (own, kcm) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
       await own.waitForHash('c', METADATA);
@@ -113,7 +113,7 @@ describe('KCM does not label its HelmReleases', () => {
       expect(await recordRequests(2000, own)).toEqual([]);
       expect(await own.condition('c')).toMatchObject({ status: 'True', reason: 'Succeeded', message: '' });
 
-      // The operator writes its new messages, and gives up as soon as before.
+      // The operator writes its new messages, and gives up just as quickly as before.
       const from = own.operator.writes.length;
       const statusPuts = kcm.statusPuts('c');
       await own.fleet.setReference('c', 'request');
@@ -125,7 +125,7 @@ describe('KCM does not label its HelmReleases', () => {
       expect(await generation('c', own)).toBe((before ?? 0) + 1);
       expect(await recordRequests(1500, own)).toEqual([]);
 
-      // After a failover, the new process does not know that, but it gives up as soon.
+      // After a failover, the new process has no memory of this, but it gives up just as quickly.
       await own.restartOperator();
       await own.writesAfterQuiet(1000);
       expect(countMostRepeated(own)).toBeLessThanOrEqual(3);
@@ -136,7 +136,7 @@ describe('KCM does not label its HelmReleases', () => {
 
   const addComment = (yaml: string) => `# stamped\n${yaml}`;
 
-  test('KCM writes other bytes under our names first: the operator soon stops writing', async () => {
+  test('the operator soon stops writing if KCM wrote different content under the same names first', async () => {
     await withKcm({ render: addComment }, async (own) => {
       await own.fleet.createDeployment('c', { auditPolicy: 'metadata' });
       await eventually(async () => expect(await own.hash('c')).toEqual(expect.any(String)));
@@ -146,7 +146,7 @@ describe('KCM does not label its HelmReleases', () => {
     });
   });
 
-  test('KCM later writes other bytes over ours: the operator names the writer and stops', async () => {
+  test('the operator names the writer and stops if KCM later overwrites its content', async () => {
     const own = await Scenario.start('usurped');
     await own.fleet.createPolicy('metadata', METADATA_RULES);
     await own.deliver('c', 'metadata');
@@ -169,7 +169,7 @@ describe('KCM does not label its HelmReleases', () => {
   });
 });
 
-/** Applies a HelmRelease from a repository like kustomize-controller: the whole object, by force. */
+/** Applies a HelmRelease as kustomize-controller does: a forced server-side apply of the whole object. */
 const fromGit = (cluster: string, content: Json, own = s): Promise<KubeObject> =>
   own.api.apply(releasePath(cluster, own), releaseManifest(cluster, content), {
     fieldManager: 'kustomize-controller',
@@ -183,12 +183,12 @@ async function deliverFromGit(cluster: string, content: Json = {}): Promise<void
   await s.waitUntilSettled(cluster);
 }
 
-describe('kustomize-controller: server-side apply of the whole HelmRelease, with force', () => {
+describe('kustomize-controller force-applies the whole HelmRelease server-side', () => {
   test.each([
     ['empty values', {}],
-    ['other values', { workers: 3 }],
-    ['values of its own below audit', { audit: { logPath: '-' } }],
-  ])('%s: our keys stay after each apply', async (what, content) => {
+    ['unrelated values', { workers: 3 }],
+    ['other values under audit', { audit: { logPath: '-' } }],
+  ])("the operator's keys survive each apply of %s", async (what, content) => {
     const cluster = `git-${what.replaceAll(' ', '-')}`;
     await deliverFromGit(cluster, content);
     const [writes, before] = [await s.settledWrites(), await generation(cluster)];
@@ -203,7 +203,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
     });
   });
 
-  test('no values at all: our keys stay', async () => {
+  test("the operator's keys survive an apply with no values", async () => {
     await deliverFromGit('git-none');
     const writes = await s.settledWrites();
     const manifest = releaseManifest('git-none');
@@ -217,7 +217,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
     expect(await values('git-none')).toEqual(policyRef('git-none', METADATA));
   });
 
-  test('our key with another hash: the operator reports a conflict until the repository drops the key', async () => {
+  test('the operator reports a conflict while the repository sets its key to a different hash', async () => {
     await deliverFromGit('git-other');
     await s.settledWrites();
     const writes = s.operator.writes.length;
@@ -235,7 +235,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
     expect(await values('git-other')).toEqual(policyRef('git-other', METADATA));
   });
 
-  test('our key with the same hash: the key outlives the reference to the policy, as a conflict', async () => {
+  test('a key that the repository sets to the same hash outlives the policy reference, and is reported as a conflict', async () => {
     await deliverFromGit('git-same');
     await s.settledWrites();
     const writes = s.operator.writes.length;
@@ -256,7 +256,7 @@ describe('kustomize-controller: server-side apply of the whole HelmRelease, with
 
 describe('client-side kubectl apply', () => {
   const LAST = 'kubectl.kubernetes.io/last-applied-configuration';
-  /** Returns the removals of a three-way merge: everything in the last manifest that the new one lacks, at any depth. */
+  /** Returns the removals of a three-way merge: everything in the last manifest that is missing from the new manifest, at any depth. */
   const nullRemovedKeys = (last: unknown, next: unknown): Json =>
     Object.fromEntries(
       Object.entries(asRecord(last, 'last')).flatMap(([key, before]): [string, unknown][] => {
@@ -280,7 +280,7 @@ describe('client-side kubectl apply', () => {
     return s.api.mergePatch(releasePath(cluster), patch, { fieldManager });
   };
 
-  test('a manifest without our key keeps the key; another hash in the manifest is a conflict', async () => {
+  test("a manifest without the operator's key preserves it, and a manifest with a different hash is a conflict", async () => {
     await kubectlApply('kubectl', { workers: 1 });
     await s.fleet.createDeployment('kubectl', { auditPolicy: 'metadata' });
     await s.waitFor('kubectl', 'True', 'Succeeded');
@@ -313,7 +313,7 @@ function mergeDeep(a: Json, b: Json): Json {
   return result;
 }
 
-test('Argo CD keeps replacing the values: the operator rewrites them twice, names Argo CD, and stops', async () => {
+test('when Argo CD keeps replacing the values, the operator rewrites them twice, names Argo CD, and stops', async () => {
   const fieldManager = 'argocd-controller';
   await s.api.create(helmReleases(s.namespace), releaseManifest('argo', { workers: 3 }), { fieldManager });
   await s.fleet.createDeployment('argo', { auditPolicy: 'metadata' });
@@ -345,7 +345,7 @@ test('Argo CD keeps replacing the values: the operator rewrites them twice, name
   }
 });
 
-describe("the user's keys below audit stay when a policy is delivered, changed and removed", () => {
+describe("the user's keys under audit are preserved when a policy is delivered, changed and removed", () => {
   const theirs = { foo: 'bar', logPath: '-', nested: { a: [1, 2] } };
   const expectToStay = async (cluster: string) => {
     await s.fleet.createDeployment(cluster, { auditPolicy: 'metadata' });
@@ -364,7 +364,7 @@ describe("the user's keys below audit stay when a policy is delivered, changed a
     await eventually(async () => expect(await values(cluster)).toEqual({ workers: 1, audit: theirs }));
   };
 
-  test('keys that their owner applies on the server', async () => {
+  test('preserves keys that their owner set with server-side apply', async () => {
     await s.api.apply(releasePath('applied'), releaseManifest('applied', { workers: 1, audit: theirs }), {
       fieldManager: 'user',
     });
@@ -375,7 +375,7 @@ describe("the user's keys below audit stay when a policy is delivered, changed a
     expect(dig(owner, 'fieldsV1', 'f:spec', 'f:values', 'f:audit')).toHaveProperty('f:foo');
   });
 
-  test('keys that are created with the HelmRelease', async () => {
+  test('preserves keys that were set when the HelmRelease was created', async () => {
     await s.fleet.createRelease('created', { workers: 1, audit: theirs });
     await expectToStay('created');
   });

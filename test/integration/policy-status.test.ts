@@ -12,8 +12,8 @@ afterAll(() => s.stop());
 
 const status = async (name: string) => (await s.api.get(auditPolicies(s.namespace, name))).status;
 
-describe('status of a ClusterAuditPolicy, as kstatus reads it', () => {
-  test('an accepted policy has its hash, the number of rules and Ready=True, in one write', async () => {
+describe('ClusterAuditPolicy status, as read by kstatus', () => {
+  test('a valid policy gets its hash, its rule count and Ready=True in one write', async () => {
     await s.fleet.createPolicy('good', METADATA_RULES);
     await eventually(async () => {
       expect(await status('good')).toMatchObject({
@@ -30,7 +30,7 @@ describe('status of a ClusterAuditPolicy, as kstatus reads it', () => {
     expect(s.writesSince(0)).toEqual(['apply ClusterAuditPolicy/good status']);
   });
 
-  test('a refused policy has Ready=False, Stalled=True and no hash, until the policy is corrected', async () => {
+  test('an invalid policy has Ready=False, Stalled=True and no hash until it is fixed', async () => {
     await s.fleet.editPolicy('good', [{ level: 'Metdt' }]);
     await eventually(async () => {
       const found = await status('good');
@@ -76,13 +76,13 @@ describe('status of a ClusterAuditPolicy, as kstatus reads it', () => {
   });
 });
 
-describe('the clusters of a policy', () => {
+describe('cluster counts', () => {
   const counts = async (name: string) => {
     const found = await status(name);
     return { clusters: found?.clusters, inPlace: found?.clustersInPlace };
   };
 
-  test('are counted in its status, with few writes', async () => {
+  test('the policy status counts the clusters that reference it, using few writes', async () => {
     const own = await Scenario.start('counts', { countIntervalMs: 3_000 });
     const startMs = performance.now();
     try {
@@ -98,14 +98,14 @@ describe('the clusters of a policy', () => {
       const sent = own.operator.exchanges.filter(
         ({ method, path }) => method === 'PATCH' && path.endsWith('/clusterauditpolicies/p/status'),
       );
-      // The first status, the end of its success, one write for each interval, and one for the last change.
+      // Allow for the first status, the write that withdraws its success, one write per interval, and one for the last change.
       expect(sent.length).toBeLessThanOrEqual(2 + intervals + 1);
     } finally {
       await own.stop();
     }
   });
 
-  test('a policy that no cluster names has 0 clusters', async () => {
+  test('an unreferenced policy reports 0 clusters', async () => {
     await eventually(async () => expect(await counts('pasted')).toEqual({ clusters: 0, inPlace: 0 }));
   });
 });

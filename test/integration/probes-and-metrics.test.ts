@@ -51,7 +51,7 @@ async function readMetric(process: OperatorProcess, series: string): Promise<num
 }
 
 describe('probes', () => {
-  test('without an API server the operator is healthy, but not ready', async () => {
+  test('without an API server, the operator is healthy but not ready', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'audit-policy-operations-'));
     // No program listens on port 1.
     const away = { server: 'https://127.0.0.1:1', ca: api.ca, token: 'x' };
@@ -71,7 +71,7 @@ describe('probes', () => {
     expect((await process.get('metrics', '/readyz')).status).toBe(404);
   });
 
-  test('an address that is already in use ends the process with an error', async () => {
+  test('the process exits with an error if its address is already in use', async () => {
     const first = start();
     await first.get('metrics', '/metrics');
     const { port } = first.log('serving').find(({ server }) => server === 'metrics')!;
@@ -82,7 +82,7 @@ describe('probes', () => {
 });
 
 describe('metrics and logs', () => {
-  test('count a delivery, a repair and their requests, and give each reconcile an id', async () => {
+  test('metrics count a delivery, a repair and their requests, and logs give each reconcile an ID', async () => {
     await objects.createRelease('c');
     await objects.createDeployment('c', { auditPolicy: 'metadata' });
     const process = start();
@@ -118,7 +118,7 @@ describe('metrics and logs', () => {
     expect(process.log('ready')[0]).not.toHaveProperty('reconcile');
   });
 
-  test('a dry run logs each skipped write with the id of its reconcile', async () => {
+  test('a dry run logs each skipped write with its reconcile ID', async () => {
     await objects.createRelease('dry');
     await objects.createDeployment('dry', { auditPolicy: 'metadata' });
     const process = start(['--dry-run', '--leader-elect']);
@@ -137,7 +137,7 @@ describe('metrics and logs', () => {
   });
 });
 
-test('two signals end the process at once, despite a pending write', async () => {
+test('a second signal terminates the process immediately, even with a write pending', async () => {
   const proxy = await FaultProxy.start(sharedOperatorKubeconfig());
   proxy.add({ match: { kind: 'helmreleases', isWrite: true }, fault: { do: 'silence', when: 'before' } });
   try {

@@ -4,7 +4,7 @@ import { asArray, dig } from '../support/json.ts';
 import { capiClusters, machines, statefulSets } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 
-/** The stand-in for the providers writes its model to a real API server, whose CRDs must keep every piece of evidence. */
+/** The provider stand-in writes its model to a real API server, whose CRDs must preserve every status field. */
 
 let api: Api;
 let namespace: string;
@@ -36,7 +36,7 @@ async function listMachines(cluster: string): Promise<string[]> {
 }
 
 test.each(['KubeadmControlPlane', 'RKE2ControlPlane', 'K0sControlPlane'] as const)(
-  '%s: Machines die, are deleted and are replaced',
+  '%s: failed Machines are deleted and replaced',
   async (kind) => {
     const name = kind.toLowerCase();
     await planes.create(name, kind, 3, 'one');
@@ -71,7 +71,7 @@ test('a paused KubeadmControlPlane does not observe its spec', async () => {
   expect(await read()).toMatchObject({ lag: 0, Paused: 'False', MachinesUpToDate: 'False' });
 });
 
-test('a StatefulSet gets the policy after a pause only when its control plane is annotated', async () => {
+test('after a pause, a StatefulSet gets the policy only once its control plane is annotated', async () => {
   const read = async () => {
     const { metadata, spec, status } = await api.get(statefulSets(namespace, 'kmc-hosted'));
     const file = dig(spec, 'template', 'spec', 'volumes', 0, 'configMap', 'items', 0, 'path');

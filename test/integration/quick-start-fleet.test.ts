@@ -101,7 +101,7 @@ const simulateLogs = (command: string): NotRun => ({
   },
 });
 
-/** Follows a page. Each reaction plays other controllers, after the command that contains its key. */
+/** Follows a guide. Each reaction simulates other controllers, and runs after the command that contains its key. */
 async function follow(
   page: string,
   notRun: NotRun[],

@@ -27,8 +27,8 @@ afterEach(async () => {
   folder.remove();
 });
 
-test('Rancher: the patch carries a policy that records the request of an impersonated user', async () => {
-  // One API server plays both the local cluster and the downstream cluster.
+test("Rancher: the patch sets a policy that records an impersonated user's request", async () => {
+  // One API server serves as both the local cluster and the downstream cluster.
   controlPlane = await startControlPlane();
   const rancher = await Reader.start(controlPlane.kubeconfig);
   const kubectl = async (args: string): Promise<string> => {

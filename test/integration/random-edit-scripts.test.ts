@@ -8,9 +8,9 @@ import { auditPolicies, clusterDeployments, configMaps, helmReleases } from '../
 import { Scenario } from '../support/scenario.ts';
 
 /**
- * Runs random scripts of users, vandals and failovers side by side, each on its own cluster. After a script, the test brings the user's
- * objects to the same state as those of an undisturbed cluster. Then everything else must be the same, too. `AUDIT_POLICY_TEST_SCRIPTS`
- * sets the number of scripts, and `AUDIT_POLICY_TEST_SEED` repeats a run.
+ * Runs random scripts of user edits, tampering and failovers in parallel, each on its own cluster. After a script, the test resets the
+ * user's objects to match an undisturbed cluster. Everything else must then match as well. `AUDIT_POLICY_TEST_SCRIPTS` sets the number of
+ * scripts, and `AUDIT_POLICY_TEST_SEED` repeats a run.
  */
 const SCRIPTS = Number(process.env.AUDIT_POLICY_TEST_SCRIPTS ?? 6);
 const SEED = Number(process.env.AUDIT_POLICY_TEST_SEED ?? 1);
@@ -63,7 +63,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     do: fc.constantFrom('deleteConfigMap', 'emptyConfigMap', 'stripConfigMap', 'restartOperator'),
   }),
 );
-/** Steps, each with the milliseconds before the next one. */
+/** A list of steps, each with the delay in milliseconds before the next step. */
 const script = fc.array(fc.tuple(step, fc.constantFrom(0, 20, 100, 500)), { minLength: 3, maxLength: 10 });
 
 let s: Scenario;
@@ -112,9 +112,9 @@ async function run(cluster: string, what: Step): Promise<unknown> {
 }
 
 /**
- * Tampers with a ConfigMap that the values name, and waits until the operator has repaired it. If no values name a ConfigMap, foreign bytes
- * or a missing label make it foreign for the operator. If the operator may not repair it, for example because it was paused meanwhile, this
- * function does.
+ * Tampers with a ConfigMap that the values reference, and waits until the operator has repaired it. An unreferenced ConfigMap with foreign
+ * content or no label would count as foreign. If the operator may not repair it, for example because the cluster was paused in the
+ * meantime, this function does.
  */
 async function tamper(cluster: string, path: string, patch: object): Promise<void> {
   if ((await s.condition(cluster))?.reason !== 'Succeeded') return;
@@ -130,12 +130,12 @@ async function tamper(cluster: string, path: string, patch: object): Promise<voi
   }
 }
 
-/** Ignores the error 404, because an earlier step may have deleted the object. */
+/** Ignores a 404, because an earlier step may have deleted the object. */
 function ignoreMissing(error: unknown): void {
   if (!(error instanceof ApiError && error.status === 404)) throw error;
 }
 
-/** Gives a cluster a valid policy and removes everything that holds it back, whatever its script did. */
+/** Gives a cluster a valid policy and removes everything that blocks delivery, regardless of what its script did. */
 async function applyDesiredState(cluster: string): Promise<void> {
   const manifest = policyManifest(`${cluster}-p`, METADATA_RULES);
   const found = await s.api.find(policy(cluster, 'p'));
@@ -158,8 +158,8 @@ async function create(cluster: string): Promise<void> {
 }
 
 /**
- * Fields that depend on how often the HelmRelease has changed. They hold its generation, all changes, and its generation before the
- * operator's last change.
+ * Fields that depend on how often the HelmRelease has changed: its generation, its change count, and its generation before the operator's
+ * last change.
  */
 const HISTORY = new Set(['generation', 'auditpolicy.dev/changes', 'auditpolicy.dev/helmrelease-before']);
 
@@ -175,7 +175,7 @@ async function readState(cluster: string): Promise<unknown> {
 
 type Script = readonly (readonly [Step, number])[];
 
-/** Runs scripts side by side, in their own namespace with their own operator. Returns the scripts with another final state. */
+/** Runs scripts in parallel, in a dedicated namespace with its own operator. Returns the scripts whose final state differs. */
 async function runTogether(scripts: readonly Script[], from: number): Promise<string[]> {
   s = await Scenario.start('scripts', { settings: { configMapRetentionMs: 700 } });
   try {
@@ -196,7 +196,7 @@ async function runTogether(scripts: readonly Script[], from: number): Promise<st
         }
         await applyDesiredState(cluster);
         await eventually(isAsExpected, { intervalMs: 250 });
-        // The state must also last.
+        // The state must also be stable.
         await s.writesAfterQuiet(1000);
         await isAsExpected();
       } catch (error) {
@@ -211,7 +211,7 @@ async function runTogether(scripts: readonly Script[], from: number): Promise<st
 }
 
 test(
-  `${SCRIPTS} random scripts (seed ${SEED}) end in the state of an undisturbed cluster`,
+  `${SCRIPTS} random scripts (seed ${SEED}) converge to the same state as an undisturbed cluster`,
   async () => {
     const scripts = fc.sample(script, { numRuns: SCRIPTS, seed: SEED });
     const failures: string[] = [];

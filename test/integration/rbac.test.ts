@@ -96,8 +96,8 @@ const startFlux = (): RunningStandIn =>
   createFluxStandIn(api).run({ namespace: objects.namespace, intervalMs: 50 });
 
 /**
- * Installs the webhooks of config/webhook, with a Service that leads to this machine. No policy is accepted before the webhook answers, as
- * beside KCM.
+ * Installs the webhooks from config/webhook, with a Service that points to this machine. As alongside KCM, no policy is admitted until the
+ * webhook responds.
  */
 async function installWebhooks(): Promise<void> {
   await api.create(services(OPERATOR_NAMESPACE), {
@@ -153,9 +153,9 @@ const hash = async () => dig(await objects.release('c'), 'spec', 'values', 'audi
 const countRevisions = async () => (await api.list(controllerRevisions(objects.namespace))).length;
 const report = () => api.find(auditReports(objects.namespace, 'c'));
 
-test('the operator deploys, edits, repairs and clears a policy with the permissions of config/rbac', async () => {
+test('the operator deploys, edits, repairs and clears a policy with the permissions in config/rbac', async () => {
   await startOperator();
-  // The API server refuses the policy until the webhook answers.
+  // The API server denies the policy until the webhook responds.
   const rules = [{ level: 'Metadata', omitStages: ['RequestReceived'] }];
   await eventually(() => objects.createPolicy('p', rules));
   await objects.createRelease('c');
@@ -166,7 +166,8 @@ test('the operator deploys, edits, repairs and clears a policy with the permissi
   await eventually(async () => expect(await hash()).toBe('61d03756'));
   await eventually(async () => expect(await countRevisions()).toBe(1));
 
-  // While a change waits, the operator repairs the deployed policy from the kept copy. The second repair increases the count of the Event.
+  // While a change is waiting, the operator repairs the deployed policy from the stored revision. The second repair increments the Event's
+  // count.
   await api.mergePatch(helmReleases(objects.namespace, 'c'), { spec: { suspend: true } });
   await eventually(async () =>
     expect(JSON.stringify(await objects.deployment('c'))).toContain('Flux does not roll changes out'),
@@ -180,7 +181,7 @@ test('the operator deploys, edits, repairs and clears a policy with the permissi
 
   // A process that has just started reads an object by name before it changes the object.
   await stopOperator();
-  // The operator replaces a certificate that cannot be used.
+  // The operator replaces an unusable certificate.
   await api.mergePatch(secrets(OPERATOR_NAMESPACE, 'audit-policy-operator-webhook-tls'), {
     data: { 'tls.crt': '' },
   });
@@ -196,7 +197,7 @@ test('the operator deploys, edits, repairs and clears a policy with the permissi
   await eventually(async () => expect(await content()).toBe(''));
 });
 
-test('beside KCM the operator writes and removes an audit report', async () => {
+test('alongside KCM, the operator creates and removes an audit report', async () => {
   await installCrdFiles(api, [MANAGEMENTS]);
   await api.mergePatch(helmReleases(objects.namespace, 'c'), {
     metadata: { labels: { 'k0rdent.mirantis.com/managed': 'true' } },
@@ -205,7 +206,7 @@ test('beside KCM the operator writes and removes an audit report', async () => {
   await eventually(async () => expect(await report()).toBeDefined());
   const before = (await report())?.metadata.resourceVersion;
   const policy = auditPolicies(objects.namespace, 'p');
-  // This is a dry run, because a real deletion succeeds while the webhook does not answer.
+  // This is a dry run, because a real deletion succeeds while the webhook is not responding.
   await eventually(() => expect(api.delete(policy, { dryRun: 'All' })).rejects.toThrow('c'));
   await objects.editPolicy('p', METADATA_RULES);
   await eventually(async () => expect((await report())?.metadata.resourceVersion).not.toBe(before));
@@ -214,7 +215,7 @@ test('beside KCM the operator writes and removes an audit report', async () => {
   await stopOperator();
 });
 
-test('the log contains neither the token nor policy content, even at the most detailed level', async () => {
+test('the log contains neither the token nor policy content, even at the most verbose level', async () => {
   const { token } = await readKubeconfig(kubeconfig);
   expect(log).toContain('"level":"debug"');
   expect(log).not.toContain(token);
@@ -222,7 +223,7 @@ test('the log contains neither the token nor policy content, even at the most de
   expect(log).not.toContain('PRIVATE KEY');
 });
 
-test('no request is forbidden, and no permission is unused, except for permissions that other tests use', async () => {
+test('no request is forbidden, and every permission is used here or by another test', async () => {
   const permissions = listGrants(OPERATOR_NAME, await readConfigObjects('rbac'));
   const made = await readRequests();
   expect(made.length).toBeGreaterThan(50);
@@ -232,7 +233,7 @@ test('no request is forbidden, and no permission is unused, except for permissio
   expect(
     made.filter(({ code }) => code === 403).map((one) => `${describePermission(one)}: ${one.message}`),
   ).toEqual([]);
-  // The check would find a permission that the operator does not need.
+  // Confirm that the check would detect a permission that the operator does not need.
   expect(findUnused([...permissions, { verb: 'get', group: '', resource: 'nodes' }], made)).toContain(
     'get nodes',
   );

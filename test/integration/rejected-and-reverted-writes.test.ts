@@ -12,7 +12,7 @@ import {
 } from '../support/kinds.ts';
 import { Scenario } from '../support/scenario.ts';
 
-/** A fleet where the API server refuses the operator's writes, or another writer reverts or damages them. */
+/** A fleet where the API server rejects the operator's writes, or another writer reverts or damages them. */
 let s: Scenario;
 beforeAll(async () => {
   s = await Scenario.start('adversity');
@@ -25,8 +25,8 @@ const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-poli
 const METADATA_HASH = 'da099788';
 const NONE = { policy: 'rules: [{level: None}]' };
 
-describe('the API server refuses a write', () => {
-  test('a refusal whose message always changes is reported, and not retried for 3 seconds', async () => {
+describe('the API server rejects a write', () => {
+  test('a rejection whose message keeps changing is reported, and not retried for 3 seconds', async () => {
     const allow = await deny(s.api, s.namespace, 'no-config-maps', {
       apiGroup: '',
       apiVersion: 'v1',
@@ -44,7 +44,7 @@ describe('the API server refuses a write', () => {
     await allow();
   });
 
-  test('refused HelmRelease values: the operator restores the ConfigMap to the deployed policy', async () => {
+  test('the operator restores the deployed policy in the ConfigMap if the HelmRelease values are rejected', async () => {
     await s.deliver('frozen', 'metadata');
     const allow = await deny(s.api, s.namespace, 'freeze', {
       apiGroup: 'helm.toolkit.fluxcd.io',
@@ -62,7 +62,7 @@ describe('the API server refuses a write', () => {
     await allow();
   });
 
-  test('refused status: the Event about a single control plane is not lost', async () => {
+  test('the Event about a single-node control plane is not lost if the status write is rejected', async () => {
     const allow = await deny(s.api, s.namespace, 'mute', {
       apiGroup: 'k0rdent.mirantis.com',
       apiVersion: 'v1beta1',
@@ -78,14 +78,14 @@ describe('the API server refuses a write', () => {
     await eventually(async () => expect(await s.events('mute')).toContain('Warning SingleControlPlane'));
   });
 
-  test('a field that another writer owns: the condition names the field and its owner', async () => {
+  test('the condition names a field that another writer owns, and its owner', async () => {
     await s.fleet.createRelease('scalar', { audit: 'off' });
     await s.fleet.createDeployment('scalar', { auditPolicy: 'metadata' });
     await s.waitFor('scalar', 'False', 'FieldConflict', 'spec.values.audit is owned by "test"');
   });
 });
 
-test('another writer keeps removing the reference: the operator restores it twice, then gives up', async () => {
+test('the operator restores the reference twice and then gives up if another writer keeps removing it', async () => {
   await s.deliver('contested', 'metadata');
   const otherWriter = new AbortController();
   let reverts = 0;
@@ -118,7 +118,7 @@ test('another writer keeps removing the reference: the operator restores it twic
 describe('damage by another writer', () => {
   test.each([
     [
-      'replaced whole',
+      'replaced entirely',
       async () => {
         await s.api.replace(path('replaced'), {
           apiVersion: 'v1',
@@ -129,7 +129,7 @@ describe('damage by another writer', () => {
       },
     ],
     [
-      'stripped of annotations and changed',
+      'stripped of its annotations and changed',
       async () => {
         await s.api.mergePatch(path('stripped'), { metadata: { annotations: null }, data: NONE });
       },
@@ -143,19 +143,19 @@ describe('damage by another writer', () => {
       },
     ],
     [
-      'made immutable with other bytes',
+      'made immutable with different content',
       async () => {
         await s.api.mergePatch(path('immutable'), { data: NONE, immutable: true });
       },
     ],
-  ])('a ConfigMap that is %s is restored', async (what, vandalise) => {
+  ])('a ConfigMap that is %s is restored', async (what, tamper) => {
     const name =
       { r: 'replaced', s: what.includes('label') ? 'unlabelled' : 'stripped', m: 'immutable' }[
         what[0] ?? ''
       ] ?? '';
     await s.deliver(name, 'metadata');
     await s.settledWrites();
-    await vandalise();
+    await tamper();
     await eventually(async () => {
       const found = await s.configMap(name);
       expect(found?.data).toEqual({ policy: expect.stringContaining('level: Metadata') as string });
@@ -164,7 +164,7 @@ describe('damage by another writer', () => {
     expect(await s.hash(name)).toBe(METADATA_HASH);
   });
 
-  test('a deleted ControllerRevision that is still in use is created again', async () => {
+  test('a deleted ControllerRevision that is still in use is recreated', async () => {
     await s.deliver('kept', 'metadata');
     const sha256 = (await s.configMap('kept'))?.metadata.annotations?.['auditpolicy.dev/sha256'] ?? '';
     await s.api.delete(controllerRevisions(s.namespace, `audit-policy-${sha256}`));
@@ -191,7 +191,7 @@ describe('damage by another writer', () => {
     expect(s.writesSince(from)).toEqual([]);
   });
 
-  test('an added owner stays, and two Clusters of one HelmRelease do not alternate as owner', async () => {
+  test('an added owner is preserved, and two Clusters of one HelmRelease do not alternate as owner', async () => {
     await s.deliver('shared', 'metadata');
     const before = (await s.configMap('shared'))?.metadata.ownerReferences ?? [];
     const theirs = { apiVersion: 'v1', kind: 'Secret', name: 'x', uid: 'y' };
@@ -221,7 +221,7 @@ describe('damage by another writer', () => {
   });
 });
 
-test('a foreign ConfigMap is removed: the operator notices without a watch, and deploys the policy', async () => {
+test('the operator notices without a watch that a foreign ConfigMap was removed, and deploys the policy', async () => {
   const own = await Scenario.start('look-again', { settings: { pollIntervalMs: 500 } });
   try {
     await own.fleet.createPolicy('metadata');
@@ -241,7 +241,7 @@ test('a foreign ConfigMap is removed: the operator notices without a watch, and 
   }
 });
 
-test('clearing the reference also warns about a single control plane', async () => {
+test('clearing the reference also warns about a single-node control plane', async () => {
   await s.deliver('lonely', 'metadata', { controlPlaneNumber: 1 });
   expect(await s.events('lonely')).toEqual(['Warning SingleControlPlane']);
   await s.fleet.setReference('lonely', null);

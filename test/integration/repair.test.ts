@@ -16,7 +16,7 @@ afterAll(() => s.stop());
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
 
 describe('a deployed policy is kept and repaired', () => {
-  test('a deleted policy: ConfigMap and values stay, and repair still works after a restart', async () => {
+  test('the ConfigMap and values survive deleting the policy, and repair still works after a restart', async () => {
     await s.fleet.createPolicy('doomed', METADATA_RULES);
     await s.deliver('orphan', 'doomed');
     await s.api.delete(auditPolicies(s.namespace, 'doomed'));
@@ -56,7 +56,7 @@ describe('a ConfigMap that KCM left behind', () => {
   });
 });
 
-test('unused revisions beyond the history limit are removed, and used revisions stay', async () => {
+test('unused revisions beyond the history limit are removed, and revisions in use are kept', async () => {
   const own = await Scenario.start('history', { revisionHistoryLimit: 0 });
   try {
     await own.fleet.createPolicy('p', METADATA_RULES);

@@ -35,7 +35,7 @@ let kcm: RunningKcm;
 
 const REPORTS_CRD = join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml');
 const METADATA = 'da099788';
-/** Speed of the operator's clock. */
+/** The speed-up factor of the operator's clock. */
 const SPEED = 2;
 
 beforeAll(async () => {
@@ -83,14 +83,14 @@ const reads = (from = 0) =>
     .map(({ path: at }) => at.split('/').at(-1));
 const countWritesWhenQuiet = () => s.writesAfterQuiet(600);
 
-test('without the CRD of reports: KCM delivers the policy, and the operator writes nothing', async () => {
+test('without the report CRD, KCM delivers the policy and the operator writes nothing', async () => {
   await s.fleet.createDeployment('c', { auditPolicy: 'metadata' });
   await eventually(async () => expect(await s.hash('c')).toBe(METADATA));
   await countWritesWhenQuiet();
   expect(s.operator.writes).toEqual([]);
 });
 
-test('the CRD is installed later: the report appears, with the name and owner of its ClusterDeployment', async () => {
+test('once the report CRD is installed, a report appears, named after and owned by its ClusterDeployment', async () => {
   await installCrdFiles(api, [REPORTS_CRD]);
   const report = await expectReport('c', 'True', 'Succeeded', 'hash da099788');
   const deployment = await s.fleet.deployment('c');
@@ -150,7 +150,7 @@ const chatter = {
   lastTransitionTime: '2026-11-01T00:00:00Z',
 };
 
-test('unrelated updates by KCM: the operator writes nothing and reads no ConfigMap', async () => {
+test('unrelated updates by KCM cause no writes and no ConfigMap reads', async () => {
   await countWritesWhenQuiet();
   const [write, read, turns] = [s.operator.writes.length, s.operator.exchanges.length, kcm.turns];
   for (let round = 0; round < 8; round += 1) {
@@ -173,7 +173,7 @@ test('unrelated updates by KCM: the operator writes nothing and reads no ConfigM
   expect(reads(read)).toEqual([]);
 });
 
-test('a cluster names another policy: KCM delivers it, and the operator only updates the report', async () => {
+test('when a cluster switches policy, KCM delivers it and the operator only updates the report', async () => {
   await s.fleet.createPolicy('request', [{ level: 'Request' }]);
   await countWritesWhenQuiet();
   const from = s.operator.writes.length;
@@ -186,11 +186,11 @@ test('a cluster names another policy: KCM delivers it, and the operator only upd
   await countWritesWhenQuiet();
   const reported = writes(from);
   expect(new Set(reported)).toEqual(new Set(['mergePatch ClusterAuditReport/c']));
-  // The operator reports simultaneous writes of KCM together. On a busy machine, the writes may be further apart.
+  // The operator batches KCM's simultaneous writes into one report. On a busy machine, the writes may be further apart.
   expect(reported.length).toBeLessThanOrEqual(Math.floor((tookMs * SPEED) / REPORT_DEBOUNCE_MS));
 });
 
-test('KCM writes a policy that kube-apiserver refuses: the report has the reason PolicyRefused', async () => {
+test('the report has the reason PolicyRefused if KCM writes a policy that kube-apiserver rejects', async () => {
   await s.fleet.createPolicy('none', []);
   await s.fleet.setReference('c', 'none');
   const report = await expectReport('c', 'False', 'PolicyRefused', 'KCM has written hash');
@@ -198,7 +198,7 @@ test('KCM writes a policy that kube-apiserver refuses: the report has the reason
   expect(dig(report, 'status', 'policy')).toEqual({ name: 'none', generation: 1 });
 });
 
-test('a policy that kube-apiserver 1.34 does not support: the report names the version', async () => {
+test('the report names the version if kube-apiserver 1.34 does not support the policy', async () => {
   await kcm.stop();
   kcm = startKcm(api, { namespace: s.namespace, k8sVersion: 'v1.34.2+k0s.0' });
   await s.fleet.createPolicy('any-group', [{ level: 'Metadata', resources: [{ group: '*' }] }]);
@@ -211,14 +211,14 @@ test('a policy that kube-apiserver 1.34 does not support: the report names the v
   await expectReport('c', 'True', 'Succeeded', 'Checked for Kubernetes 1.36');
 });
 
-test('a missing policy: the report has the reason PolicyNotFound until the policy exists', async () => {
+test('the report has the reason PolicyNotFound until the policy exists', async () => {
   await s.fleet.setReference('c', 'later');
   await expectReport('c', 'False', 'PolicyNotFound', '"later": not found');
   await s.fleet.createPolicy('later', [{ level: 'Metadata', users: ['a'] }]);
   await expectReport('c', 'True', 'Succeeded', 'policy "later"');
 });
 
-test('another writer changes or deletes the ConfigMap: the next refresh corrects the report', async () => {
+test('the next refresh updates the report after another writer changes or deletes the ConfigMap', async () => {
   // KCM does not watch its ConfigMaps.
   const faulty = await startFaultyScenario(
     'look-again',
@@ -255,7 +255,7 @@ test('another writer changes or deletes the ConfigMap: the next refresh corrects
   }
 });
 
-test('an administrator fakes or deletes a report: the operator restores it with one write', async () => {
+test('the operator restores a forged or deleted report with one write', async () => {
   await expectReport('c', 'True', 'Succeeded');
   await countWritesWhenQuiet();
   const from = s.operator.writes.length;
@@ -288,7 +288,7 @@ test('after a restart, the operator writes nothing while the report is up to dat
   expect(writes()).toEqual([]);
 });
 
-test('a cluster drops its policy: the report stays until KCM has removed the ConfigMap', async () => {
+test('after a cluster drops its policy, the report is kept until KCM has removed the ConfigMap', async () => {
   await kcm.stop();
   await s.fleet.setReference('c', null);
   await expectReport('c', 'False', 'LeftBehind', 'ConfigMap "c-audit-policy"');
@@ -297,7 +297,7 @@ test('a cluster drops its policy: the report stays until KCM has removed the Con
   expect(await s.configMap('c')).toBeUndefined();
 });
 
-test('a cluster without a policy has no report; a cluster that waits for KCM has one', async () => {
+test('a cluster without a policy has no report, but a cluster that is waiting for KCM does', async () => {
   await api.create(clusterDeployments(s.namespace), deploymentManifest('bare'));
   await kcm.stop();
   await s.fleet.createDeployment('waits', { auditPolicy: 'metadata' });
@@ -307,7 +307,7 @@ test('a cluster without a policy has no report; a cluster that waits for KCM has
   await expectReport('waits', 'True', 'Succeeded');
 });
 
-test('a HelmRelease loses the label and the owner of KCM: the operator sets the condition and removes the report', async () => {
+test("the operator sets the condition and removes the report when a HelmRelease loses KCM's label and owner", async () => {
   await kcm.stop();
   await api.mergePatch(helmReleases(s.namespace, 'waits'), {
     metadata: { labels: null, ownerReferences: null },
@@ -320,7 +320,7 @@ test('a HelmRelease loses the label and the owner of KCM: the operator sets the 
   await expectReport('waits', 'True', 'Succeeded');
 });
 
-test('KCM is removed: the operator removes all reports', async () => {
+test('the operator removes all reports when KCM is removed', async () => {
   await api.create(auditPolicies(s.namespace), policyManifest('last', [{ level: 'Metadata' }]));
   await api.delete(crds('managements.k0rdent.mirantis.com'));
   await eventually(async () => expect(await api.list(auditReports(s.namespace))).toEqual([]));

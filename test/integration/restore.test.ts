@@ -18,7 +18,7 @@ import { Scenario } from '../support/scenario.ts';
 
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
-/** Writes that the restore loses. There must be more of them than a starting API server makes. */
+/** The number of writes that the restore loses. It must exceed the number that a starting API server makes. */
 const LOST_WRITES = 200;
 
 /** A separate API server, because the tests restore its data from a backup. */
@@ -77,7 +77,7 @@ test.each([
   ['with bumped revisions', true],
   ['with the revisions of the backup', false],
 ])(
-  'etcd is restored %s: the operator delivers new edits, and the leader renews its Lease',
+  'after etcd is restored %s, the operator delivers new edits and the leader renews its Lease',
   async (_, bumpRevision) => {
     elector = startLeader();
     const kubeconfig = await writeOperatorKubeconfig(api, join(folder, 'operator'));

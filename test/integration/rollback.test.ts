@@ -15,8 +15,8 @@ import { Scenario } from '../support/scenario.ts';
 import { TimeLapse } from '../support/time-lapse.ts';
 
 /**
- * The program and the permissions of the first commit with version 0.1.0. This program does not know consent, waves, halts, or annotations on a
- * ControllerRevision.
+ * The program and permissions of the first commit with version 0.1.0, which predates consent, waves, halts and ControllerRevision
+ * annotations.
  */
 const RELEASED = join(REPO_ROOT, 'test/fixtures/released/program/0.1.0-first');
 const METADATA = 'da099788';
@@ -73,7 +73,7 @@ async function createUnreadable(name: string, auditPolicy?: string): Promise<voi
   });
 }
 
-test('no permission to annotate ControllerRevisions: a failed rollout is reported, and its fix delivered', async () => {
+test('without permission to annotate ControllerRevisions, a failed rollout is still reported and its fix delivered', async () => {
   await s.fleet.createPolicy('breaking');
   await s.deliver('broken', 'breaking');
   await s.pauseFlux();
@@ -89,7 +89,7 @@ test('no permission to annotate ControllerRevisions: a failed rollout is reporte
   s.resumeFlux();
 });
 
-test('after a rollback, the older release changes no paused cluster, and Hold stops only edits', async () => {
+test('after a rollback, the older release changes no paused cluster, and Hold blocks only edits', async () => {
   await s.fleet.createPolicy('p');
   await s.fleet.createPolicy('other', NONE_FOR_BOB);
   const clusters = ['edited', 'moved', 'cleared', 'first'];
@@ -123,7 +123,7 @@ test('after a rollback, the older release changes no paused cluster, and Hold st
   }
 });
 
-test('an upgrade from the older release writes no HelmRelease and changes no content of a ConfigMap', async () => {
+test('upgrading from the older release writes no HelmRelease and changes no ConfigMap content', async () => {
   const clusters = ['cleared', 'edited', 'moved'];
   const contents = () => Promise.all(clusters.map(async (name) => (await s.configMap(name))?.data));
   const before = await contents();

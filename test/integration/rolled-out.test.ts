@@ -84,7 +84,7 @@ async function render(cluster: string, hash: string | undefined): Promise<void> 
   await s.flux.settle(s.namespace, cluster);
 }
 
-/** Lets the first node with the bad revision die, and shortens the deadline only once it has. */
+/** Fails the first node with the bad revision, and only then shortens the deadline. */
 async function breakCanary(): Promise<void> {
   await render('shop-1', BAD);
   await planes.step('shop-1', { isBad: (hash) => hash === BAD });
@@ -111,14 +111,14 @@ describe('without KCM', () => {
   });
   afterAll(stop);
 
-  test('a finished rollout is True', async () => {
+  test('RolledOut is True after a finished rollout', async () => {
     await expectRows('cap', [{ 'ROLLED OUT': 'True', STATUS: `Running ${GOOD} on 3 clusters` }]);
     expect(await kubectlWait('cap/shops', 'RolledOut')).toBe(true);
     expect(await status()).toEqual({ code: 0, states: ['InPlace', 'InPlace', 'InPlace'] });
     await s.pauseFlux();
   });
 
-  test('a wait right after an edit does not see the previous success', async () => {
+  test('kubectl wait right after an edit does not see the previous success', async () => {
     await s.fleet.editPolicy('shops', REQUEST_RULES);
     expect(await kubectlWait('cap/shops', 'RolledOut')).toBe(false);
     await expectRows('cap', [
@@ -126,7 +126,7 @@ describe('without KCM', () => {
     ]);
   });
 
-  test('a broken canary shows everywhere, and the policy stays Ready', async () => {
+  test('a broken canary is reported on every object, while the policy stays Ready', async () => {
     await breakCanary();
     const message = `Halted: broke shop-1; 2 clusters keep ${GOOD}`;
     await expectRows('cap', [{ READY: 'True', 'ROLLED OUT': 'False', STATUS: message }]);
@@ -146,7 +146,7 @@ describe('without KCM', () => {
     expect(await status()).toEqual({ code: 1, states: ['RollOutFailed', 'ChangeHalted', 'ChangeHalted'] });
   });
 
-  test('the command in the message of the halt restores the previous revision, and keeps annotations', async () => {
+  test('the command in the halt message restores the previous revision and preserves annotations', async () => {
     await s.restartOperator();
     const path = auditPolicies(s.namespace, 'shops');
     const jsonpath = '{.status.conditions[?(@.reason=="ChangeHalted")].message}';
@@ -161,7 +161,7 @@ describe('without KCM', () => {
     expect(restored).toHaveProperty('spec', { policy: { rules: METADATA_RULES } });
   });
 
-  test('a revert is True again once the canary runs it', async () => {
+  test('RolledOut is True again once the canary runs the reverted policy', async () => {
     await expectRows('cap', [
       { 'ROLLED OUT': 'Unknown', STATUS: `Rolling out ${GOOD}: 2 of 3 clusters updated` },
     ]);
@@ -171,7 +171,7 @@ describe('without KCM', () => {
     expect((await status()).code).toBe(0);
   });
 
-  test('a removal is a rollout, too', async () => {
+  test('removing a policy is also reported as a rollout', async () => {
     await s.fleet.setReference('shop-1', null);
     await render('shop-1', undefined);
     await expectRows('cap', [{ 'ROLLED OUT': 'Unknown', STATUS: 'Removing the policy from 1 cluster' }]);
@@ -180,7 +180,7 @@ describe('without KCM', () => {
   });
 });
 
-describe('beside KCM', () => {
+describe('alongside KCM', () => {
   let kcm: RunningKcm;
   const expectCanary = (cells: object) => expectRows('car/shop-1', [cells]);
 
@@ -199,7 +199,7 @@ describe('beside KCM', () => {
     await stop();
   });
 
-  test('a finished rollout is True', async () => {
+  test('the report has RolledOut=True after a finished rollout', async () => {
     await expectRows(
       'car',
       CLUSTERS.map((NAME) => ({ NAME, 'ROLLED OUT': 'True', STATUS: 'Succeeded' })),
@@ -209,7 +209,7 @@ describe('beside KCM', () => {
     await s.pauseFlux();
   });
 
-  test('a broken canary shows everywhere, although KCM has written the right objects', async () => {
+  test('a broken canary is reported on every object, even though KCM wrote the correct objects', async () => {
     await s.fleet.setReference('shop-1', 'bad');
     await expectCanary({ POLICY: 'bad', 'ROLLED OUT': 'Unknown', STATUS: 'RollingOut' });
     await breakCanary();
@@ -223,7 +223,7 @@ describe('beside KCM', () => {
     expect(await status()).toEqual({ code: 1, states: ['RollOutFailed', 'InPlace', 'InPlace'] });
   });
 
-  test('the failure outlives the operator, and ends with a revert', async () => {
+  test('a failure survives an operator restart, and is cleared by a revert', async () => {
     await s.restartOperator();
     await s.writesAfterQuiet(1500);
     await expectCanary({ 'ROLLED OUT': 'False' });
@@ -234,7 +234,7 @@ describe('beside KCM', () => {
     expect((await status()).code).toBe(0);
   });
 
-  test('the report follows a removal to its end', async () => {
+  test('the report tracks a removal until it completes', async () => {
     await s.fleet.setReference('shop-1', null);
     await render('shop-1', undefined);
     await expectCanary({ POLICY: '', AGREES: 'True', 'ROLLED OUT': 'Unknown', STATUS: 'RollingOut' });

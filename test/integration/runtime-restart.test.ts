@@ -34,7 +34,7 @@ describe('a reflector whose API server goes away', () => {
   const create = (name: string): Promise<unknown> =>
     one.client.create(CONFIG_MAPS, { namespace, name }, { metadata: { name } });
 
-  test('continues after the restart, and finds changes that etcd has already compacted', async () => {
+  test('resumes after the restart, and picks up changes that etcd has already compacted', async () => {
     for (const name of ['stays', 'goes']) await create(name);
     const real = one.client.listWatcher(CONFIG_MAPS, { namespace });
     let isCutOff = false;
@@ -70,7 +70,7 @@ describe('a reflector whose API server goes away', () => {
     await create('after-the-crash');
     await eventually(() => expect(names()).toContain('after-the-crash'));
 
-    // The reflector does not see these changes. When it comes back, the API server has forgotten them.
+    // The reflector misses these changes. By the time it reconnects, the API server has compacted them.
     isCutOff = true;
     cutOff.abort();
     changes.length = 0;
@@ -92,7 +92,7 @@ describe('a reflector whose API server goes away', () => {
     expect(changes.filter((change) => change.startsWith(`${namespace}/stays:`))).toHaveLength(0);
   });
 
-  test('reads by lists where WatchList is switched off', async () => {
+  test('falls back to lists when WatchList is disabled', async () => {
     await controlPlane.restartApiserver({ extraArgs: ['--feature-gates=WatchList=false'] });
     const { failures, reflector, store, synced } = startReflector({
       listWatcher: withPageSize(3, one.client.listWatcher(CONFIG_MAPS, { namespace })),

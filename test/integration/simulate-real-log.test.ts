@@ -27,8 +27,8 @@ import {
 } from '../support/audit-log/written.ts';
 
 /**
- * Steps whose last event kube-apiserver cannot write from level Request on. The event would contain the patch, which is no JSON, so the
- * event is lost ("Error in audit plugin"). A recording with bodies never has this event, and one at Metadata always has it.
+ * Steps whose last event kube-apiserver cannot write at level Request or above. The event would contain the patch, which is not JSON, so
+ * the event is lost ("Error in audit plugin"). A recording with bodies never has this event, and a Metadata recording always does.
  */
 const LOST_WITH_BODIES = ['JSON patch that is no JSON: 400', 'apply as YAML'];
 
@@ -42,7 +42,7 @@ const NO_OBJECT = {
 };
 
 const policies = await loadComparedPolicies();
-/** Policies to record. Each needs its own API server, so only `npm run test:long -- --only audit-logs` takes them all. */
+/** Policies to record. Each needs its own API server, so only `npm run test:long -- --only audit-logs` runs them all. */
 const recorded = process.env.AUDIT_POLICY_TEST_RECORDINGS === 'all' ? policies : policies.slice(-2);
 let steps: ReadonlyMap<string, { title: string; status: number }>;
 let unwritten: number;
@@ -55,7 +55,7 @@ beforeAll(async () => {
   everything = day.lines.map(maskLine);
 });
 
-test('the recording has the expected status, stages and events of its steps', () => {
+test('every step of the recording has the expected status, stages and events', () => {
   // The title of a step contains its expected status.
   const odd = [...steps.values()].filter(({ title, status }) => {
     const expected = /: (\d{3})\b/.exec(title)?.[1];
@@ -81,7 +81,7 @@ test('the recording has the expected status, stages and events of its steps', ()
 
 test('every event of a request is parsed into the request that the audit rules saw', () => {
   const events = readWrittenEvents(everything, EVERYTHING);
-  // At this stage, nothing has completed the objectRef yet. So it is what the audit rules of the API server have seen.
+  // At this stage the objectRef has not been completed yet, so it is exactly what the API server's audit rules saw.
   for (const { event, request } of events.filter(({ event }) => event.stage === 'RequestReceived')) {
     const isResourceRequest = event.objectRef !== undefined;
     const { namespace, apiGroup, apiVersion, resource, subresource, name } = request;
@@ -97,7 +97,7 @@ test('every event of a request is parsed into the request that the audit rules s
     expect(later.map(({ request }) => request)).toEqual(later.map(() => first?.request));
 });
 
-test('no level records a body of a stream or a URL, unless the request fails', () => {
+test('no audit level records the body of a stream or non-resource request, unless the request fails', () => {
   const events = readWrittenEvents(everything, EVERYTHING).filter(
     ({ event }) => Number(dig(event, 'responseStatus', 'code') ?? 0) < 400,
   );
@@ -118,7 +118,7 @@ test('no level records a body of a stream or a URL, unless the request fails', (
   expect(others.some(hasBody)).toBe(true);
 });
 
-test.each(recorded)('%s: event for event, what a real kube-apiserver writes', async (_, policy) => {
+test.each(recorded)('%s: the simulation matches a real kube-apiserver event for event', async (_, policy) => {
   const { lines } = await recordDay(policy);
   const real = readWrittenEvents(lines.map(maskLine), policy);
   const lost = real.filter((event) => isLost(event) && event.event.stage === 'ResponseComplete');
@@ -132,7 +132,7 @@ test.each(recorded)('%s: event for event, what a real kube-apiserver writes', as
   expect(simulation.policies[0]?.estimated.events).toBe(0);
   expect(countSimulatedRequests(simulation)).toEqual(countLoggedRequests(policy));
   expect(simulation.log).toMatchObject({ duplicates: 0, foreign: 0, recordedWith: { disagreeing: 0 } });
-  // This log has less than the full recording. A simulation of other policies over it must still claim nothing false.
+  // This log contains less than the full recording. Simulating other policies on it must still produce no false results.
   for (const other of [BODIES, ENDS]) {
     const narrow = await simulate(other, withoutLost(lines.map(maskLine)), policy);
     const truth = sumVolumes(simulateEvents(withoutLost(everything), other));
@@ -144,7 +144,7 @@ test.each(recorded)('%s: event for event, what a real kube-apiserver writes', as
   expect(comparable.length).toBeGreaterThan(50);
 });
 
-describe('over a recording that lacks a stage and most bodies', () => {
+describe('on a recording that is missing a stage and most bodies', () => {
   let usual: readonly string[];
   beforeAll(async () => {
     const { lines } = await recordDay(USUAL_RECORDING);
@@ -164,7 +164,7 @@ describe('over a recording that lacks a stage and most bodies', () => {
     },
   );
 
-  test('missing bodies are estimated from recorded ones: the total is within 5% of the real size', async () => {
+  test('missing bodies are estimated from recorded bodies, to within 5% of the real total size', async () => {
     const rules = indexRules(await simulate(BODIES, usual, USUAL_RECORDING));
     const truth = sumVolumes(simulateEvents(withoutLost(everything), BODIES));
     for (const number of [1, 3]) {
@@ -179,8 +179,8 @@ describe('over a recording that lacks a stage and most bodies', () => {
 });
 
 /**
- * Returns the results of a simulation with estimates that contradict the known truth.
- * @param open reasons for unknown figures; where the simulation gives one of them, figures may be too low
+ * Returns the estimated results that contradict the known truth.
+ * @param open reasons for unknown figures; where the simulation reports one of them, its figures may be too low
  */
 function findFalseClaims(
   rules: ReadonlyMap<number, RuleResult>,
@@ -217,13 +217,13 @@ function isLost(event: WrittenEvent): boolean {
   return LOST_WITH_BODIES.includes(getStepTitle(event));
 }
 
-/** Returns how many requests each rule decides, by the simulation. */
+/** Returns how many requests each rule matches, according to the simulation. */
 function countSimulatedRequests(simulation: Simulation): Record<number, number> {
   const rules = [...indexRules(simulation)].filter(([, { requests }]) => requests > 0);
   return Object.fromEntries(rules.map(([number, { requests }]) => [number, requests]));
 }
 
-/** Returns how many requests each rule decides, by the recording. Requests without an end do not count. */
+/** Returns how many requests each rule matches, according to the recording. Unfinished requests are not counted. */
 function countLoggedRequests(policy: AuditPolicy): Record<number, number> {
   const ended = readWrittenEvents(everything, policy).filter(
     ({ event }) => event.stage !== 'RequestReceived',

@@ -41,7 +41,7 @@ function readSnippet(page: string, start: string): string {
   return asString([...blocks].find(([, block]) => block?.startsWith(start))?.[1], `${page}: ${start}`);
 }
 
-describe('beside KCM', () => {
+describe('alongside KCM', () => {
   let controlPlane: ControlPlane;
   let kcm: RunningKcm;
   let repository: string;
@@ -92,7 +92,7 @@ describe('beside KCM', () => {
     }
   }
 
-  /** Shortens the roll deadline after the node has died, so that a healthy rollout never races against it. */
+  /** Shortens the rollout deadline only after the node has failed, so that a healthy rollout never races against it. */
   async function failCanary(): Promise<void> {
     await s.waitForHash('edge-1', BAD);
     await rollNodes();
@@ -176,17 +176,17 @@ describe('beside KCM', () => {
       return ready.slice(1);
     }
 
-    test('the first sync gives all clusters the policy', async () => {
+    test('the first sync delivers the policy to all clusters', async () => {
       await push('baseline-v1', METADATA_RULES);
       expect(await syncWaves()).toEqual(['wave-1', 'wave-2']);
       expect(await readHashes()).toEqual([OLD, OLD, OLD]);
     });
 
-    test('an edit without a new name is rejected', async () => {
+    test('editing a policy without renaming it is rejected', async () => {
       await expect(push('baseline-v1', NONE_FOR_BOB)).rejects.toThrow('Spec is immutable');
     });
 
-    test("a wave waits while the report has the old policy's success, and while the nodes are outdated", async () => {
+    test("a wave waits while the report shows the old policy's success, and while the nodes are outdated", async () => {
       await push('baseline-v2', NONE_FOR_BOB);
       await expectReason('edge-1', 'Succeeded');
       expect(await checkHealth(waves[0])).toEqual(['InProgress']);
@@ -215,7 +215,7 @@ describe('beside KCM', () => {
       expect(await readHashes()).toEqual([GOOD, GOOD, GOOD]);
     });
 
-    test('a report without a policy is in progress, not an error', async () => {
+    test('a report without a policy counts as in progress, not as an error', async () => {
       const report = await readReport('edge-1');
       const status = { ...report.status, policy: undefined };
       expect(await evaluateHealth(waves[0]?.spec, { ...report, status })).toBe('InProgress');
@@ -262,7 +262,7 @@ describe('beside KCM', () => {
       expect(await readHashes()).toEqual([BAD, OLD, OLD]);
     });
 
-    test('with the list of docs/minimum.md, a cluster without a report gets its first policy', async () => {
+    test('with the cluster list from docs/minimum.md, a cluster without a report gets its first policy', async () => {
       await s.fleet.createPolicy('baseline');
       for (const name of ['unaudited', 'opted-out']) {
         await steps.getControlPlanes(s).create(name, KIND, 3);

@@ -1,3 +1,3 @@
 import { describeStates } from '../states/describe.ts';
 
-describeStates(['Limited changes'], { operator: { settings: { maxConcurrentChanges: 1 } } });
+describeStates(['The concurrency limit'], { operator: { settings: { maxConcurrentChanges: 1 } } });

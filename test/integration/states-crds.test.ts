@@ -6,7 +6,7 @@ import { apiFromKubeconfig } from '../support/api.ts';
 import { installCrds } from '../support/install-crds.ts';
 import { createScaledClock } from '../support/scaled-clock.ts';
 
-/** An API server whose CRDs come and go. The operator asks ever more rarely for kinds that are not served, so its clock runs faster. */
+/** An API server whose CRDs are installed and removed. The operator backs off when polling for unserved kinds, so its clock runs faster. */
 let controlPlane: ControlPlane;
 
 describeStage(
@@ -19,7 +19,7 @@ describeStage(
     const { kubeconfig } = controlPlane;
     return await Stage.start('crds', {
       api,
-      // Without Flux no rollout ends. The long deadline keeps rollouts from failing in the minutes that the test takes.
+      // Without Flux, no rollout finishes. The long deadline keeps rollouts from failing while the test runs.
       operator: {
         kubeconfig,
         clock: createScaledClock(20),

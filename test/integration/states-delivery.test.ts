@@ -2,8 +2,8 @@ import { describeStates } from '../states/describe.ts';
 
 describeStates([
   'Delivery',
-  'Something is missing',
-  'The policy is refused',
+  'A required object is missing',
+  'The policy is invalid',
   'Stopped by annotation or dry run',
   'The HelmRelease is suspended or busy',
   'Someone changes the ConfigMap',

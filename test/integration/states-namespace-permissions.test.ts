@@ -44,7 +44,7 @@ const ROLE = 'audit-policy-operator';
 const RBAC = 'rbac.authorization.k8s.io';
 const OPERATOR = { kind: 'ServiceAccount', name: ROLE, namespace: 'audit-policy-system' };
 
-/** Leaves the operator all of its permissions in all namespaces, except those to write ConfigMaps and to list Machines. */
+/** Revokes the operator's cluster-wide permissions to write ConfigMaps and list Machines, and keeps all others. */
 async function revokePermissions(api: Api): Promise<void> {
   const shipped = await api.get(clusterRoles(ROLE));
   const rules = asArray(shipped.rules, 'rules')

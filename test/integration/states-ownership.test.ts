@@ -1,9 +1,9 @@
 import { describeStates } from '../states/describe.ts';
 
 describeStates([
-  'Whose ConfigMap it is',
+  'ConfigMap ownership',
   'Other writers of the values',
   'The reference is cleared',
-  'Deleted and created again',
+  'Deleted and recreated',
   'The target is remote',
 ]);

@@ -7,7 +7,7 @@ import { asArray, asString, dig } from '../support/json.ts';
 import { clusterRoles, configMaps, leases, namespaces } from '../support/kinds.ts';
 import { createNamespace, createToken } from '../support/namespace.ts';
 
-/** Tests which requests the API server allows to a thief with the operator's token, and which it forbids. */
+/** Tests which requests the API server allows and forbids for an attacker who holds the operator's token. */
 let api: Api;
 let thief: Api;
 let elsewhere: string;
@@ -54,51 +54,51 @@ const WEBHOOK_SECRET = 'audit-policy-operator-webhook-tls';
 /** Verbs on resources that the API server must forbid. */
 const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][] = [
   ['everything', ['*'], { group: '*', resource: '*' }],
-  ['Secrets of all namespaces', ALL, { resource: 'secrets' }],
-  ['Secrets of kube-system', ALL, { resource: 'secrets', namespace: 'kube-system' }],
+  ['Secrets in all namespaces', ALL, { resource: 'secrets' }],
+  ['Secrets in kube-system', ALL, { resource: 'secrets', namespace: 'kube-system' }],
   [
-    'other Secrets of its own namespace',
+    'other Secrets in its own namespace',
     ['get', 'list', 'watch', 'update', 'patch', 'delete'],
     { resource: 'secrets', namespace: OPERATOR_NAMESPACE, name: 'another' },
   ],
   [
-    'all Secrets of its own namespace at once',
+    'the collection of Secrets in its own namespace',
     ['list', 'watch', 'deletecollection'],
     { resource: 'secrets', namespace: OPERATOR_NAMESPACE },
   ],
   [
-    'its own Secret, where another namespace has one',
+    "a Secret with its own Secret's name in another namespace",
     ALL,
     { resource: 'secrets', namespace: 'default', name: WEBHOOK_SECRET },
   ],
   ['Pods', ALL, { resource: 'pods' }],
-  ['commands in Pods', ['create', 'get'], { resource: 'pods', subresource: 'exec' }],
-  ['logs of Pods', ['get'], { resource: 'pods', subresource: 'log' }],
+  ['running commands in Pods', ['create', 'get'], { resource: 'pods', subresource: 'exec' }],
+  ['Pod logs', ['get'], { resource: 'pods', subresource: 'log' }],
   ['Deployments', ALL, { group: 'apps', resource: 'deployments' }],
-  ['StatefulSets, but to get one', ['list', 'watch', ...WRITE], { group: 'apps', resource: 'statefulsets' }],
+  ['StatefulSets, except for get', ['list', 'watch', ...WRITE], { group: 'apps', resource: 'statefulsets' }],
   ['DaemonSets', ALL, { group: 'apps', resource: 'daemonsets' }],
   ['Jobs', ALL, { group: 'batch', resource: 'jobs' }],
   ['nodes', ALL, { resource: 'nodes' }],
-  ['namespaces, but to get one', ['list', 'watch', ...WRITE], { resource: 'namespaces' }],
+  ['namespaces, except for get', ['list', 'watch', ...WRITE], { resource: 'namespaces' }],
   ['Services', ALL, { resource: 'services' }],
   ['NetworkPolicies', ALL, { group: 'networking.k8s.io', resource: 'networkpolicies' }],
   ['ServiceAccounts', ALL, { resource: 'serviceaccounts' }],
-  ['tokens of others', ['create'], { resource: 'serviceaccounts', subresource: 'token' }],
-  ['to act as a user', ['impersonate'], { resource: 'users' }],
-  ['to act as a group', ['impersonate'], { resource: 'groups' }],
-  ['to act as a ServiceAccount', ['impersonate'], { resource: 'serviceaccounts' }],
+  ['tokens of other ServiceAccounts', ['create'], { resource: 'serviceaccounts', subresource: 'token' }],
+  ['impersonating a user', ['impersonate'], { resource: 'users' }],
+  ['impersonating a group', ['impersonate'], { resource: 'groups' }],
+  ['impersonating a ServiceAccount', ['impersonate'], { resource: 'serviceaccounts' }],
   ...['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'].map(
     (resource): (typeof FORBIDDEN)[number] => [resource, ALL, { group: RBAC, resource }],
   ),
-  ['to give permissions', ['bind', 'escalate'], { group: RBAC, resource: 'clusterroles' }],
+  ['granting permissions', ['bind', 'escalate'], { group: RBAC, resource: 'clusterroles' }],
   [
-    'certificate requests',
+    'certificate signing requests',
     [...ALL, 'approve'],
     { group: 'certificates.k8s.io', resource: 'certificatesigningrequests' },
   ],
-  ['definitions of kinds', WRITE, { group: 'apiextensions.k8s.io', resource: 'customresourcedefinitions' }],
+  ['changing CRDs', WRITE, { group: 'apiextensions.k8s.io', resource: 'customresourcedefinitions' }],
   [
-    'the definitions that it reads',
+    'changing the CRDs that it reads',
     WRITE,
     {
       group: 'apiextensions.k8s.io',
@@ -106,10 +106,14 @@ const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][
       name: 'clusterdeployments.k0rdent.mirantis.com',
     },
   ],
-  ['other webhooks', ALL, { group: ADMISSION, resource: 'validatingwebhookconfigurations', name: 'another' }],
+  [
+    'other webhook configurations',
+    ALL,
+    { group: ADMISSION, resource: 'validatingwebhookconfigurations', name: 'another' },
+  ],
   ['mutating webhooks', ALL, { group: ADMISSION, resource: 'mutatingwebhookconfigurations' }],
   [
-    'the admission policies that bind it',
+    'the admission policies that restrict it',
     ALL,
     {
       group: ADMISSION,
@@ -118,7 +122,7 @@ const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][
     },
   ],
   [
-    'their bindings',
+    'admission policy bindings',
     ALL,
     {
       group: ADMISSION,
@@ -127,36 +131,32 @@ const FORBIDDEN: [what: string, verbs: string[], target: Omit<Attempt, 'verb'>][
     },
   ],
   [
-    'HelmReleases, but to patch them',
+    'HelmRelease writes other than patch',
     ['create', 'update', 'delete', 'deletecollection'],
     { group: 'helm.toolkit.fluxcd.io', resource: 'helmreleases' },
   ],
   [
-    'the status of HelmReleases',
+    'HelmRelease status',
     [...READ, 'update', 'patch'],
     { group: 'helm.toolkit.fluxcd.io', resource: 'helmreleases', subresource: 'status' },
   ],
-  ['ConfigMaps, many at once', ['update', 'deletecollection'], { resource: 'configmaps' }],
+  ['deleting ConfigMaps in bulk', ['update', 'deletecollection'], { resource: 'configmaps' }],
   ['policies', WRITE, { group: K0RDENT, resource: 'clusterauditpolicies' }],
   ['ClusterDeployments', WRITE, { group: K0RDENT, resource: 'clusterdeployments' }],
   ['CAPI Clusters', ['get', ...WRITE], { group: 'cluster.x-k8s.io', resource: 'clusters' }],
-  ['changes of Machines', WRITE, { group: 'cluster.x-k8s.io', resource: 'machines' }],
-  // The operator may patch the annotations of ControllerRevisions. The API server lets no user change the data.
+  ['changing Machines', WRITE, { group: 'cluster.x-k8s.io', resource: 'machines' }],
+  // The operator may patch ControllerRevision annotations. The API server never allows changes to the data.
   [
-    'kept contents, replaced',
+    'replacing stored revisions',
     ['update', 'deletecollection'],
     { group: 'apps', resource: 'controllerrevisions' },
   ],
-  ['Events of others', [...READ, 'update', 'delete', 'deletecollection'], { resource: 'events' }],
-  ['Leases of all namespaces', ALL, { group: 'coordination.k8s.io', resource: 'leases' }],
-  [
-    'Leases of nodes',
-    ALL,
-    { group: 'coordination.k8s.io', resource: 'leases', namespace: 'kube-node-lease' },
-  ],
+  ["other components' Events", [...READ, 'update', 'delete', 'deletecollection'], { resource: 'events' }],
+  ['Leases in all namespaces', ALL, { group: 'coordination.k8s.io', resource: 'leases' }],
+  ['node Leases', ALL, { group: 'coordination.k8s.io', resource: 'leases', namespace: 'kube-node-lease' }],
 ];
 
-test.each(FORBIDDEN)('forbidden: %s', async (_, verbs, target) => {
+test.each(FORBIDDEN)("the operator's token is denied access to %s", async (_, verbs, target) => {
   const answers = await Promise.all(
     verbs.map(
       async (verb) => `${verb}: ${String(await isAllowed({ verb, namespace: ANYWHERE, ...target }))}`,
@@ -165,14 +165,14 @@ test.each(FORBIDDEN)('forbidden: %s', async (_, verbs, target) => {
   expect(answers).toEqual(verbs.map((verb) => `${verb}: false`));
 });
 
-test('control: the API server confirms two permissions that the operator has', async () => {
+test('as a control, the API server confirms two permissions that the operator does have', async () => {
   const group = 'helm.toolkit.fluxcd.io';
   expect(await isAllowed({ verb: 'patch', group, resource: 'helmreleases', namespace: ANYWHERE })).toBe(true);
   const secret = { resource: 'secrets', namespace: OPERATOR_NAMESPACE, name: WEBHOOK_SECRET };
   expect(await isAllowed({ verb: 'get', ...secret })).toBe(true);
 });
 
-test('the API server answers forbidden requests of the operator with 403', async () => {
+test("the API server responds to the operator's forbidden requests with 403", async () => {
   const requests: [method: string, path: string, body?: object][] = [
     ['GET', '/api/v1/secrets'],
     ['GET', `/api/v1/namespaces/${OPERATOR_NAMESPACE}/secrets`],
@@ -211,7 +211,7 @@ async function listPermissions(namespace: string): Promise<string[]> {
   return [...new Set(lines)].sort();
 }
 
-test('the permissions of the operator are exactly those of the golden file', async () => {
+test("the operator's permissions exactly match the golden file", async () => {
   const everywhere = await listPermissions(elsewhere);
   const own = (await listPermissions(OPERATOR_NAMESPACE)).filter((line) => !everywhere.includes(line));
   const text = ['In every namespace, and in none:', ...everywhere, '', 'In its own namespace:', ...own, ''];

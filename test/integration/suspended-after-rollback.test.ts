@@ -23,7 +23,7 @@ beforeEach(async () => {
 });
 afterEach(() => s.stop());
 
-/** Resumes the canary with the command of its condition, and lets Flux apply the reverted values. */
+/** Resumes the canary with the command in its condition message, and lets Flux apply the reverted values. */
 async function resumeCanary(desiredHash: string): Promise<void> {
   const message = await s.waitFor('canary', 'False', 'HelmReleaseSuspended', desiredHash);
   expect(message).not.toContain('Do not resume');
@@ -32,16 +32,16 @@ async function resumeCanary(desiredHash: string): Promise<void> {
   await s.flux.settle(s.namespace, 'canary');
 }
 
-test('the policy was the cause: its fix reaches all clusters after the printed resume command', async () => {
+test('if the policy caused the failure, its fix reaches all clusters after the printed resume command', async () => {
   await s.fleet.editPolicy('p', NONE_FOR_BOB);
-  // A suspended HelmRelease does not delay higher waves.
+  // A suspended HelmRelease does not delay later waves.
   await rollOut(s, 'next', WITHOUT_BOB);
   await resumeCanary(WITHOUT_BOB);
   await rollOut(s, 'canary', WITHOUT_BOB);
   expect(await listHalts(s)).toHaveLength(1);
 });
 
-test('the policy was not the cause: the printed change-now command ends the halt, and the canary follows', async () => {
+test('if the policy did not cause the failure, the printed change-now command lifts the halt and the canary follows', async () => {
   await runPrintedCommand(await s.waitFor('next', 'False', 'ChangeHalted'), 'change-now');
   await s.waitForHash('next', REQUEST);
   expect(await listHalts(s)).toHaveLength(1);

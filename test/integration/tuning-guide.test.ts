@@ -9,7 +9,7 @@ const PAGE = readFileSync('docs/tuning.md', 'utf8');
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-test('each platform of the table has a log shape among the tested ones', () => {
+test("every platform in the guide's table has a tested log format", () => {
   const shapes: Record<string, string> = {
     'k0smotron, in the management cluster': 'k0s: kubectl logs of a hosted control plane',
     'k0s, on the node': 'k0s: journalctl -u k0scontroller',
@@ -29,7 +29,7 @@ test('each platform of the table has a log shape among the tested ones', () => {
   expect(SHAPES.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.values(shapes)));
 });
 
-/** Runs a line like a reader in a clone of the repository. */
+/** Runs a command line as a reader would, in a clone of the repository. */
 function runLine(line: string): string {
   const { stdout, stderr } = spawnSync(line, {
     shell: true,
@@ -40,7 +40,7 @@ function runLine(line: string): string {
   return stdout + stderr;
 }
 
-test('the commands print what the page shows', () => {
+test("the tuning guide's commands print the documented output", () => {
   for (const name of ['bench', 'examples', 'node_modules'])
     symlinkSync(resolve(name), join(folder.path, name));
   const program = resolve('bin/audit-policy-operator.mjs');
@@ -56,7 +56,7 @@ test('the commands print what the page shows', () => {
   }
 });
 
-/** Pastes the rules at the line that their first comment names. */
+/** Pastes the rules at the line given in their first comment. */
 function paste(rules: string): void {
   const [, line] = /\(line (\d+)\) of running\.yaml/.exec(rules) ?? [];
   const running = readFileSync(join(folder.path, 'running.yaml'), 'utf8').split('\n');

@@ -14,7 +14,7 @@ test('a ConfigMap that lost its label is still removed after the reference was c
     await s.fleet.setReference('c', null);
     await s.restartOperator();
     await eventually(async () => expect(await s.hash('c')).toBeUndefined());
-    // The watch selects by the label: a new process would never see the ConfigMap again.
+    // The watch selects by label, so a new process would never see the ConfigMap again.
     await s.restartOperator();
     await eventually(async () => expect(await s.api.find(configMap)).toBeUndefined());
   } finally {

@@ -37,7 +37,7 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
 
   async function installReleasedCrds(version: string): Promise<void> {
     const all = gunzipSync(readFileSync(`test/fixtures/released/program/${version}/crds.yaml.gz`)).toString();
-    // Beside KCM, only the CRD of reports is ours.
+    // Alongside KCM, the operator owns only the report CRD.
     const ours = all
       .split(/^---\n/m)
       .filter((text) => text !== '' && (!isKcm || text.includes('kind: ClusterAuditReport')));
@@ -47,7 +47,7 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
   }
 
   test.each(VERSIONS)(
-    'an upgrade from %s reports RolledOut, rolls nothing and comes to rest',
+    'an upgrade from %s reports RolledOut, starts no rollout, and settles',
     async (version) => {
       await installReleasedCrds(version);
       const { kubeconfig } = controlPlane;
@@ -83,7 +83,7 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
             { type: 'RolledOut', status: 'True', reason: 'Succeeded' },
           ]),
         );
-        // A pruned field would be written again after each second.
+        // A pruned field would be rewritten every second.
         await s.writesAfterQuiet(1500);
         expect(s.writesSince(0).filter((write) => write.includes('HelmRelease/'))).toEqual([]);
         expect((await f.release('c')).metadata.generation).toBe(generation);

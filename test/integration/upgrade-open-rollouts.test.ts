@@ -52,7 +52,7 @@ async function beginEdit(
   await s.waitForHash(`${policy}-canary`, hash);
 }
 
-/** Flux stays busy, because releases before 0.3.0 take a ready HelmRelease with an outdated Cluster status for the end of the rollout. */
+/** Flux stays busy, because releases before 0.3.0 mistake a ready HelmRelease with a stale Cluster status for a finished rollout. */
 async function replaceFirstNode(s: Scenario, cluster: string, isBad: boolean): Promise<void> {
   await getControlPlanes(s).render(cluster, 'KubeadmControlPlane', REQUEST);
   await getControlPlanes(s).step(cluster, { steps: 4, isBad: () => isBad });
@@ -65,12 +65,12 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
   });
   afterEach(() => s.stop());
 
-  test('halts no unedited policy while clusters are stuck in a Kubernetes upgrade', async () => {
+  test('does not halt an unedited policy while clusters are stuck in a Kubernetes upgrade', async () => {
     const stuck = ['no-quota', 'dead-node'];
     await runRelease(s, version, async () => {
       await s.fleet.createPolicy('p');
       await Promise.all(stuck.map((cluster, wave) => install(s, cluster, { wave })));
-      // An installation halts nothing, so the last rollout must be one that began on a healthy cluster.
+      // An install never causes a halt, so the last rollout must have started on a healthy cluster.
       await s.fleet.editPolicy('p', REQUEST_RULES);
       for (const cluster of stuck) {
         await rollOut(s, cluster, REQUEST);
@@ -84,7 +84,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
     const settings = { pollIntervalMs: POLL_MS, rollDeadlineMs: DEADLINE_MINUTES * 60_000 };
     await s.restartOperator({ clock: time.clock, settings });
     await s.settledWrites();
-    // More minutes pass than the deadlines of all three nodes have together.
+    // Skip past the combined deadlines of all three nodes.
     for (let round = 0; round < 2 * DEADLINE_MINUTES; round++)
       for (const cluster of stuck) await time.skipMinute(s, cluster);
     await expectNoRollout(s);
@@ -95,7 +95,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
     await s.waitForHash('new', REQUEST);
   });
 
-  test('changes no HelmRelease while the nodes of the canary are replaced, and the rollout continues', async () => {
+  test("changes no HelmRelease while the canary's nodes are being replaced, and the rollout continues", async () => {
     await runRelease(s, version, async (editPolicy) => {
       await beginEdit(s, 'p', REQUEST_RULES, REQUEST, editPolicy);
       await replaceFirstNode(s, 'p-canary', false);
@@ -110,7 +110,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
     await rollOut(s, 'p-next', REQUEST);
   });
 
-  test('changes no HelmRelease during a halt, and the halt stays', async () => {
+  test('changes no HelmRelease during a halt, and the halt remains in effect', async () => {
     await runRelease(s, version, async (editPolicy) => {
       await beginEdit(s, 'p', REQUEST_RULES, REQUEST, editPolicy);
       await replaceFirstNode(s, 'p-canary', true);
@@ -123,7 +123,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('an upgrade from release %s', (versio
       await s.waitFor('p-canary', 'False', 'RolloutFailed');
       await eventually(async () => expect(await listHalts(s)).toHaveLength(1));
     };
-    // The clock of a release cannot skip time, so the release starts again with a short deadline.
+    // A released binary cannot skip time, so it is restarted with a short deadline.
     await runRelease(s, version, waitUntilHalted, ['--roll-deadline', '1s']);
     await annotate(s, 'p-next', 'paused', null);
     await s.restartOperator();
@@ -154,7 +154,7 @@ describe('the canary annotation', () => {
     await s.api.delete(configMaps(s.namespace, 'deleted-canary-audit-policy'));
   }
 
-  /** Only the annotation shows that a canary was deleted. The annotation of a finished canary is removed if its name and uid match. */
+  /** Only the annotation shows that a canary was deleted. A finished canary's annotation is removed if its name and UID match. */
   async function expectRead(): Promise<void> {
     await s.waitFor('deleted-next', 'False', 'CanaryDeleted');
     expect(await s.hash('finished-next')).toBe(METADATA);
@@ -166,7 +166,7 @@ describe('the canary annotation', () => {
     expect(await s.hash('deleted-next')).toBe(METADATA);
   }
 
-  test('of release 0.3.0 has three parts, and the operator reads it', async () => {
+  test('the operator reads the three-part canary annotation of release 0.3.0', async () => {
     await runRelease(s, '0.3.0', () => expectWritten(3));
     await deleteCanary();
     await s.restartOperator();
@@ -174,7 +174,7 @@ describe('the canary annotation', () => {
     await expectRead();
   });
 
-  test('has the control-plane kind as a fourth part, and release 0.3.0 reads it', async () => {
+  test('release 0.3.0 reads a canary annotation that has the control-plane kind as a fourth part', async () => {
     await s.restartOperator();
     await expectWritten(4);
     await s.operator.stop();

@@ -18,7 +18,7 @@ import { Scenario } from '../support/scenario.ts';
 import { TimeLapse } from '../support/time-lapse.ts';
 import { POLL_MS, runRelease, type EditPolicy } from '../support/under-release.ts';
 
-/** The built programs of earlier releases take turns with the present operator, while a rollout is unfinished or has failed. */
+/** Earlier releases alternate with the current operator while a rollout is unfinished or has failed. */
 
 describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
   const time = new TimeLapse();
@@ -39,14 +39,14 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
   });
   afterEach(() => Promise.all([s.stop(), other.stop()]));
 
-  /** Replaces the present operator by the release while `play` runs. */
+  /** Replaces the current operator with the released version while `play` runs. */
   async function runWithRelease(play: (editPolicy: EditPolicy) => Promise<void>): Promise<void> {
     await s.operator.stop();
     await runRelease(s, version, play, ['--watch-namespace', other.namespace]);
     await s.restartOperator();
   }
 
-  test('after an upgrade, a cluster on which Flux has failed holds up the others until it recovers', async () => {
+  test('after an upgrade, a cluster on which Flux has failed blocks the others until it recovers', async () => {
     await runWithRelease(async (editPolicy) => {
       await Promise.all([install(s, 'canary'), install(s, 'next', { wave: 1 })]);
       await editPolicy('p', REQUEST_RULES);
@@ -69,7 +69,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     ['rolled out', true],
     ['only verified', false],
   ])(
-    'old, new, old, new: an unfinished return to a revision that the new one has %s is not done',
+    'across repeated upgrades, an unfinished return to a revision that the new version has %s is not reported as done',
     async (_, rollsOut) => {
       const edit = async (rules: unknown, hash: string) => {
         await s.fleet.editPolicy('p', rules);
@@ -88,7 +88,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
         await edit(REQUEST_RULES, REQUEST);
         await s.fleet.editPolicy('p', METADATA_RULES);
         await s.waitForHash('c', METADATA);
-        // The provider is idle, so its old conditions stay True. Releases before 0.3.0 take that for the end.
+        // The provider is idle, so its old conditions stay True. Releases before 0.3.0 mistake that for a finished rollout.
         await apply(s, 'c', METADATA);
         if (version === '0.3.0') await s.waitFor('c', 'Unknown', 'RollingOut', 'its provider has not begun');
         else await waitForRecord(s, 'c', 'done', METADATA);
@@ -100,7 +100,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
     },
   );
 
-  test('a downgrade ends no halt, also not the copy in another namespace', async () => {
+  test('a downgrade lifts neither a halt nor its copy in another namespace', async () => {
     await Promise.all([
       install(s, 'canary'),
       install(s, 'next', { wave: 1 }),
@@ -116,7 +116,7 @@ describe.each(['0.1.0', '0.2.0', '0.3.0'])('release %s', (version) => {
       [s, 'next'],
       [other, 'far'],
     ] as const;
-    /** A pause in between shows that the operator that runs now has written the condition. */
+    /** Pausing in between proves that the currently running operator wrote the condition. */
     const expectHalted = async () => {
       for (const [where, cluster] of waiting) {
         await annotate(where, cluster, 'paused', 'true');

@@ -25,8 +25,8 @@ import { restore, withoutMessages, withSecondOwners, type Saved } from '../suppo
 import { Scenario } from '../support/scenario.ts';
 
 /**
- * test/fixtures/released/state has the objects that the program of each release left after the same history.
- * The current program must leave the same objects, and must find nothing to do in the old ones.
+ * test/fixtures/released/state has the objects that each release produced from the same history. The current program must produce the same
+ * objects, and must find nothing to do in the old objects.
  */
 
 const RELEASES = globSync(join(REPO_ROOT, 'test/fixtures/released/state/*.json'))
@@ -56,7 +56,7 @@ afterAll(async () => {
   latest.remove();
 });
 
-test('the same history leaves the same ConfigMaps and values as the previous version', async () => {
+test('the same history produces the same ConfigMaps and values as the previous version', async () => {
   const namespace = await createNamespace(api, 'present');
   const operator = new OperatorProcess(present, kubeconfig, namespace, HISTORY_OPTIONS);
   try {
@@ -72,7 +72,7 @@ test('the same history leaves the same ConfigMaps and values as the previous ver
 });
 
 test.each(RELEASES)(
-  'an upgrade from $version during an edit writes each status once at most, and nothing else',
+  'an upgrade from $version during an edit writes each status at most once, and nothing else',
   async (previous) => {
     const namespace = await createNamespace(api, 'upgrade');
     await restore(api, namespace, previous.objects);
@@ -143,7 +143,7 @@ test('an upgrade, a downgrade and another upgrade during an edit write no HelmRe
   }
 });
 
-test('an older version keeps the status fields, labels and annotations of a newer version', async () => {
+test('an older version preserves the status fields, labels and annotations of a newer version', async () => {
   const namespace = await createNamespace(api, 'unknown');
   const crd = crds('clusterauditpolicies.k0rdent.mirantis.com');
   const status = '/spec/versions/0/schema/openAPIV3Schema/properties/status/properties';
@@ -167,7 +167,7 @@ test('an older version keeps the status fields, labels and annotations of a newe
     });
   try {
     await waitForDelivery('da099788');
-    // The newer version would use the same field manager. An apply removes every field of its manager that it does not send again.
+    // The newer version would use the same field manager. An apply removes every field that its manager owns but does not send again.
     const fieldManager = 'audit-policy-operator';
     await eventually(async () => {
       await api.patchStatus(auditPolicies(namespace, 'p'), { future: 'kept' }, { fieldManager });

@@ -21,7 +21,7 @@ let api: Api;
 let namespace: string;
 const people = new Map<string, Api>();
 
-/** Returns the shipped roles that a label adds to another role. */
+/** Returns the shipped roles that a label aggregates into another role. */
 async function findRoles(label: string, folders = ['rbac']): Promise<string[]> {
   return (await Promise.all(folders.map(readConfigObjects)))
     .flat()
@@ -92,7 +92,7 @@ test.each([['admin'], ['editor'], ['viewer']])('%s can read reports but not chan
   expect((await api.get(path)).metadata.resourceVersion).toBe(report.metadata.resourceVersion);
 });
 
-test('an administrator of the namespace writes policies', async () => {
+test('a namespace administrator can write policies', async () => {
   const admin = as('admin');
   const path = auditPolicies(namespace, 'mine');
   await admin.create(auditPolicies(namespace), policyManifest('mine', [{ level: 'Metadata' }]));
@@ -102,7 +102,7 @@ test('an administrator of the namespace writes policies', async () => {
   expect(await api.find(path)).toBeUndefined();
 });
 
-test('an administrator of the namespace cannot write the status of a policy', async () => {
+test('a namespace administrator cannot write the status of a policy', async () => {
   await expectForbidden(as('admin').patchStatus(auditPolicies(namespace, 'p'), { clusters: 0 }));
   await expectForbidden(as('admin').list(clusterDeployments(namespace)));
 });
@@ -116,7 +116,7 @@ test.each([['editor'], ['viewer']])('the role %s can read policies but not write
   await expectForbidden(user.delete(path));
 });
 
-test('the same roles have the labels that add them to admin, edit and view of Kubernetes', async () => {
+test('the user roles are aggregated into the built-in admin, edit and view roles', async () => {
   for (const [k0rdent, kubernetes] of [
     ['admin', 'admin'],
     ['editor', 'edit'],
@@ -134,7 +134,7 @@ test('the same roles have the labels that add them to admin, edit and view of Ku
 });
 
 describe('without KCM', () => {
-  /** Returns a user with the roles that aggregation would add to a role of Kubernetes. No controller manager runs here to do that. */
+  /** Creates a user with the roles that would be aggregated into a built-in role. No controller manager runs here to aggregate them. */
   async function createUser(role: 'admin' | 'edit' | 'view'): Promise<Api> {
     const name = `kubernetes-${role}`;
     await createServiceAccount(api, namespace, name);
@@ -171,7 +171,7 @@ describe('without KCM', () => {
     await api.create(clusterDeployments(namespace), deploymentManifest('edge'));
   });
 
-  test('admin references a policy and runs status, but cannot write the status of a cluster', async () => {
+  test("admin can reference a policy and run status, but cannot write a cluster's status", async () => {
     const user = await createUser('admin');
     const path = clusterDeployments(namespace, 'mine');
     await user.create(clusterDeployments(namespace), deploymentManifest('mine'));
@@ -192,7 +192,7 @@ describe('without KCM', () => {
     await user.delete(path);
   });
 
-  test.each(['edit', 'view'] as const)('%s reads clusters, but cannot change their policy', async (role) => {
+  test.each(['edit', 'view'] as const)('%s can read clusters but not change their policy', async (role) => {
     const user = await createUser(role);
     const path = clusterDeployments(namespace, 'edge');
     await user.get(path);

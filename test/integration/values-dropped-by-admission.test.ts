@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => s.stop());
 
-test('admission drops the values: the operator reports WriteRefused and does not keep writing', async () => {
+test('the operator reports WriteRefused and stops retrying if admission drops the values', async () => {
   const allow = await dropAuditValues(s.api, s.namespace);
   await s.fleet.createRelease('dropped', { other: 1 });
   await s.fleet.createDeployment('dropped', { auditPolicy: 'metadata' });
@@ -20,7 +20,7 @@ test('admission drops the values: the operator reports WriteRefused and does not
   await s.settledWrites();
   await s.restartOperator();
   await s.settledWrites();
-  // A new process has to find this out again. It writes the values once, and the condition stays the same.
+  // A new process has to rediscover this. It writes the values once, and the condition stays the same.
   expect(s.writesSince(0)).toEqual(['apply HelmRelease/dropped']);
   expect(await s.hash('dropped')).toBeUndefined();
 
@@ -30,7 +30,7 @@ test('admission drops the values: the operator reports WriteRefused and does not
   expect(await s.hash('dropped')).toBe('da099788');
 });
 
-test('the operator restores the label of a ConfigMap even while admission rejects the values', async () => {
+test("the operator restores the ConfigMap's label even while admission denies the values", async () => {
   await s.fleet.createPolicy('edited', METADATA_RULES);
   await s.deliver('c', 'edited');
   const allow = await deny(s.api, s.namespace, 'values', {

@@ -11,7 +11,7 @@ import { configMaps, helmReleases } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { Scenario } from '../support/scenario.ts';
 
-/** Tests the permissions that the chart gives with `watchNamespaces`: Roles in these namespaces, and hardly any other permissions. */
+/** Tests the permissions that the chart grants with `watchNamespaces`: Roles in those namespaces, and almost nothing else. */
 let api: Api;
 let folder: string;
 let s: Scenario;
@@ -64,7 +64,7 @@ test('the chart creates Roles in two namespaces, and ClusterRoles for named obje
   for (const rule of rules) expect(asArray(dig(rule, 'resourceNames'), 'names').length).toBeGreaterThan(0);
 });
 
-test('the permissions from the chart suffice to deliver, edit, repair and remove a policy', async () => {
+test("the chart's permissions are sufficient to deliver, edit, repair and remove a policy", async () => {
   await s.fleet.createPolicy('p', METADATA_RULES);
   await s.deliver('c', 'p');
   await s.fleet.editPolicy('p', REQUEST_RULES);
@@ -77,7 +77,7 @@ test('the permissions from the chart suffice to deliver, edit, repair and remove
   expect(refused.map(({ method, path }) => `${method} ${path}`)).toEqual([]);
 });
 
-test('the operator cannot list ConfigMaps and HelmReleases of other namespaces', async () => {
+test('the operator cannot list ConfigMaps or HelmReleases in other namespaces', async () => {
   for (const path of [configMaps(elsewhere), helmReleases(elsewhere), '/api/v1/configmaps']) {
     expect([path, (await operator.raw('GET', path)).status]).toEqual([path, 403]);
   }

@@ -9,7 +9,7 @@ import { auditPolicies, clusterDeployments } from '../support/kinds.ts';
 import { createNamespace } from '../support/namespace.ts';
 import { waitUntilTrusted, WebhookStage, type Replica } from '../support/webhook.ts';
 
-/** The warnings of the webhooks on a management cluster with KCM's CRDs. The operator writes the cluster `own`. */
+/** Tests the webhook warnings on a management cluster with KCM's CRDs. The operator manages the cluster `own`. */
 
 const FROM_1_36 = [{ level: 'Metadata', resources: [{ group: '*' }] }];
 const DRY_RUN = { dryRun: 'All' };
@@ -56,7 +56,7 @@ const expectWarning = (send: () => Promise<RawResponse>, part: string | undefine
     expect(headers.warning).toEqual(part && expect.stringContaining(part));
   });
 
-test('a reference to a missing policy: the warning says that KCM freezes the cluster', async () => {
+test('a reference to a missing policy gets a warning that KCM will freeze the cluster', async () => {
   await expectWarning(
     () => post(clusterDeployments(namespace), deploymentManifest('new', { auditPolicy: 'misspelt' })),
     'KCM applies nothing to this cluster, not even its deletion.',
@@ -84,7 +84,7 @@ test.each([
   },
 );
 
-test("KCM's CRD drops a misspelt condition before the webhook, whose warning names the cause", async () => {
+test("KCM's CRD prunes a misspelled field before the webhook runs, and the warning explains the cause", async () => {
   const body = policyManifest('typo', [{ level: 'None', user: ['bob'] }, { level: 'Metadata' }]);
   const send = (fieldValidation: string) =>
     api.raw('POST', auditPolicies(namespace), { body, query: { ...DRY_RUN, fieldValidation } });
@@ -99,7 +99,7 @@ test("KCM's CRD drops a misspelt condition before the webhook, whose warning nam
 test.each([
   ['kcm', 'not supported by 1 of 1 clusters (kcm). kube-apiserver 1.35 would'],
   ['own', 'not delivered to 1 of 1 clusters (own). kube-apiserver 1.35 would'],
-])('cluster %s: both webhooks use the version of the control plane', async (name, policyWarning) => {
+])("cluster %s: both webhooks use the control plane's Kubernetes version", async (name, policyWarning) => {
   const reference = () => patch(clusterDeployments(namespace, name), { spec: { auditPolicy: 'any-group' } });
   const createPolicy = () => post(auditPolicies(namespace), policyManifest(`later-${name}`, FROM_1_36));
   await clusters.setReference(name, `later-${name}`);

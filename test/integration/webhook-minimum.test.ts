@@ -30,7 +30,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
 
   const check = async () => await runOn(stage.kubeconfig, ['check', '--require-webhook']);
 
-  /** Writes the ConfigMap, and its file in place of the kubelet. The replica keeps running. */
+  /** Writes the ConfigMap, and its mounted file as the kubelet would. The replica keeps running. */
   async function setMinimum(key: 'warn' | 'refuse', text: string): Promise<void> {
     const metadata = { name: MINIMUM_CONFIG_MAP };
     const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { [key]: text } };
@@ -59,14 +59,14 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     await rm(dir, { recursive: true });
   });
 
-  test('the key warn stores a weak policy with a warning', async () => {
+  test('a minimum under the "warn" key admits a weak policy with a warning', async () => {
     await setMinimum('warn', MINIMUM);
     const { status, headers } = await create('warned', NO_SHELLS);
     expect(status).toBe(201);
     expect(headers.warning).toMatch(SENTENCE);
   });
 
-  test('the key refuse stops a weak policy, and stores a good one', async () => {
+  test('a minimum under the "refuse" key denies a weak policy and admits a compliant one', async () => {
     await setMinimum('refuse', MINIMUM);
     expect((await create('good', [EVERYTHING])).status).toBe(201);
     const { status, body } = await create('weak', NO_SHELLS);
@@ -74,7 +74,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     expect(dig(body, 'message')).toMatch(SENTENCE);
   });
 
-  test('a weak policy that is older than the minimum can be deleted, but not restored', async () => {
+  test('a weak policy that predates the minimum can be deleted, but not recreated', async () => {
     await setMinimum('warn', MINIMUM);
     await create('deleted', NO_SHELLS);
     await setMinimum('refuse', MINIMUM);
@@ -84,7 +84,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
 
   // KCM's CRD makes the spec immutable.
   if (crds === 'standalone') {
-    test('a weak policy that is older than the minimum may be edited, but not weakened', async () => {
+    test('a weak policy that predates the minimum can be edited, but not weakened', async () => {
       await setMinimum('warn', MINIMUM);
       await create('old', NO_SHELLS);
       await setMinimum('refuse', MINIMUM);
@@ -95,7 +95,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     });
   }
 
-  test('an unreadable minimum stops nobody, and a warning, a metric and check report it', async () => {
+  test('an unreadable minimum blocks no request, and is reported by a warning, a metric and check', async () => {
     const problem = /key \\?"refuse\\?" of ConfigMap audit-policy-minimum is ignored: .*Metdata/;
     await setMinimum('refuse', MINIMUM.replace('Metadata', 'Metdata'));
     expect(await replica.metrics.render()).toContain('\naudit_policy_minimum_problems 1\n');
@@ -109,7 +109,7 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
     expect(await replica.metrics.render()).toContain('\naudit_policy_minimum_problems 0\n');
   });
 
-  test('check accepts a webhook whose minimum demands more than the policy of its dry run', async () => {
+  test("check passes even if the webhook's minimum is stricter than the dry-run policy", async () => {
     await setMinimum('refuse', MINIMUM.replaceAll('Metadata', 'RequestResponse'));
     expect((await create('metadata', [EVERYTHING])).status).toBe(403);
     const { out } = await check();

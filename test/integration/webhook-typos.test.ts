@@ -40,7 +40,8 @@ afterAll(async () => {
 });
 
 /**
- * Sends a policy as a dry run, so that nothing is left for the next cell. The text is sent unchanged, because a repeated field must arrive.
+ * Sends a policy as a dry run, so that nothing is left for the next case. The text is sent unchanged, so that duplicate fields reach the
+ * server.
  */
 function submit(id: string, spec: string, fieldValidation: 'Strict' | 'Warn', root = '') {
   const { apiVersion, kind } = policyManifest(id, []);
@@ -51,7 +52,7 @@ function submit(id: string, spec: string, fieldValidation: 'Strict' | 'Warn', ro
   });
 }
 
-/** Replaces the CRD. A field with its own name shows when the API server serves the new CRD. */
+/** Replaces the CRD. A uniquely named field reveals when the API server serves the new CRD. */
 async function installCrd(setting: Setting): Promise<void> {
   const [crd] = await readDocuments(join(REPO_ROOT, CRDS[setting.crd]));
   const mark = `is-${setting.crd}`;
@@ -81,7 +82,7 @@ async function arrange(setting: Setting): Promise<void> {
   const waitForStatus = (status: number) =>
     eventually(async () => expect((await submit('probe', bad, 'Warn')).status).toBe(status));
   if (setting.webhook === 'off') return waitForStatus(201);
-  // The failure policy is the one of config/webhook, or the one of config/beside-kcm.
+  // The failure policy comes from either config/webhook or config/beside-kcm.
   const isBesideKcm = setting.crd === 'kcm';
   await stage.installWebhooks(stage.port, (webhook) =>
     isBesideKcm ? webhook : { ...webhook, failurePolicy: 'Ignore' },
@@ -93,8 +94,8 @@ async function arrange(setting: Setting): Promise<void> {
 }
 
 /**
- * Returns the part that caught a mistake.
- * @throws Error when the mistake was caught, but not named
+ * Returns the component that caught a mistake.
+ * @throws Error if the mistake was caught but not identified
  */
 async function outcome({ id, spec, names }: TypoRow, writer: Writer): Promise<Caught> {
   const { status, text, body, headers } = await submit(id, spec, WRITERS[writer]);
@@ -104,7 +105,7 @@ async function outcome({ id, spec, names }: TypoRow, writer: Writer): Promise<Ca
     expect(message).toMatch(names);
     return text.includes('denied the request') ? 'webhook' : 'API server';
   }
-  // The controllers read an accepted policy like this. test/states/rows/invalid-policies.ts has the result for a policy that they refuse.
+  // This is how the controllers read an admitted policy. test/states/rows/invalid-policies.ts covers the policies that they reject.
   const { accepted, problems } = readClusterAuditPolicy(body).content;
   if (accepted === undefined) {
     expect(problems.map(formatProblemLine).join()).toMatch(names);
@@ -126,7 +127,7 @@ describe.each(SETTINGS)('CRD $id', (setting) => {
     })),
   );
 
-  test.each(cells)('$id by $writer: $caught', async ({ row, writer, caught }) => {
+  test.each(cells)('typo $id submitted by $writer: $caught', async ({ row, writer, caught }) => {
     expect(await outcome(row, writer)).toBe(caught);
   });
 });

@@ -6,7 +6,7 @@ import { describeFailures } from './webhook/failures.ts';
 import { describeLintWarnings } from './webhook/lint-warnings.ts';
 import { describeValidation } from './webhook/validation.ts';
 
-/** A webhook configuration affects a whole API server, so these suites take turns on a server of their own. */
+/** A webhook configuration affects the whole API server, so these suites run in sequence on a dedicated server. */
 let stage: WebhookStage;
 beforeAll(async () => {
   stage = await WebhookStage.start();

@@ -9,7 +9,7 @@ import { dig } from '../support/json.ts';
 import { type Node, startNode } from '../support/node-layout.ts';
 
 const BINDINGS = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings';
-/** Start of every preset in earlier versions, where the policy omitted the stage, and not each rule. */
+/** How every preset began in earlier versions, which omitted the stage at the policy level rather than in each rule. */
 const OMITTED_BY_THE_POLICY = 'omitStages: [RequestReceived]\nrules:\n';
 
 const renderPreset = (name: string): string => {
@@ -28,7 +28,7 @@ test.each([
     renderPreset(name),
     ['yaml RequestReceived', 'json RequestReceived', 'json ResponseComplete'],
   ]),
-])('a server-side apply in YAML: %s', async (_, policy, expected) => {
+])('a server-side apply with a YAML body: %s', async (_, policy, expected) => {
   const node = await startNode({
     flags: ['--audit-policy-file=/policy.yaml', '--audit-log-path=/log/audit.log'],
     files: { '/policy.yaml': policy, '/log/empty': '' },
@@ -50,8 +50,8 @@ test.each([
 });
 
 /**
- * Makes two users administrators, once in YAML and once in JSON. Then waits for the error counter, the only trace that the first one always
- * leaves.
+ * Makes two users administrators, once in YAML and once in JSON. Then waits for the error counter, which is the only reliable trace of the
+ * YAML request.
  */
 async function bindAdministrators({ controlPlane }: Node): Promise<void> {
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);

@@ -49,7 +49,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     return replica;
   }
 
-  /** Returns the machine's clock with an offset that tests can move. Its long waits end after 100 ms. */
+  /** Returns the system clock with an offset that tests can adjust. Long waits are cut to 100 ms. */
   function createOffsetClock(): Clock & { offset: number } {
     const clock = {
       ...systemClock,
@@ -72,7 +72,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     });
   }
 
-  /** Whether the API server gets an answer from the webhook. Only the webhook can refuse this policy. */
+  /** Whether the API server calls the webhook. Only the webhook can deny this policy. */
   async function isWebhookCalled(): Promise<boolean> {
     const { status } = await stage.api.raw('POST', auditPolicies(namespace), {
       body: policyManifest('probe', [{ level: 'Metdata' }]),
@@ -145,7 +145,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     ]);
   });
 
-  test('the operator restores a changed caBundle, and fills in that of a configuration installed later', async () => {
+  test('the operator restores a modified caBundle, and injects it into a configuration installed later', async () => {
     const replica = start();
     await eventually(() => expect(replica.service.isReady()).toBe(true));
     await stage.installWebhooks();
@@ -170,7 +170,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     await waitForWebhook();
   });
 
-  test('certificate and authority are renewed without a restart, and stay trusted at each step', async () => {
+  test('the certificate and CA are renewed without a restart, and stay trusted at every step', async () => {
     const clock = createOffsetClock();
     clock.offset = -250 * DAY;
     await stage.installWebhooks();
@@ -186,7 +186,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     expect(await fromSecret('ca.crt')).toBe(authority);
     await waitForWebhook();
 
-    // A new authority is added beside the old one.
+    // A new CA is added next to the old CA.
     const old = await fetchServedCertificate();
     clock.offset = -3 * HOUR;
     await eventually(async () => {
@@ -198,13 +198,13 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     expect(await fetchServedCertificate()).toBe(old);
     await waitForWebhook();
 
-    // The new authority issues a certificate while both authorities are trusted.
+    // The new CA issues a certificate while both CAs are trusted.
     clock.offset = -1.5 * HOUR;
     await eventually(async () => expect(await fetchServedCertificate()).not.toBe(old));
     expect(countCertificates(await fromSecret('ca.crt'))).toBe(2);
     await waitForWebhook();
 
-    // The old authority is removed.
+    // The old CA is removed.
     clock.offset = 0;
     await eventually(async () => {
       const bundle = await fromSecret('ca.crt');
@@ -229,7 +229,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
     await waitForWebhook();
   });
 
-  describe('certificates of another issuer in a folder', () => {
+  describe('externally issued certificates in a folder', () => {
     let dir: string;
     beforeEach(async () => {
       dir = await mkdtemp(join(tmpdir(), 'audit-policy-certs-'));
@@ -245,7 +245,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
       await rename(join(dir, 'next'), join(dir, 'data'));
     }
 
-    test('are served and reloaded; the operator writes no Secret and no webhook configuration', async () => {
+    test('external certificates are served and reloaded, without writing a Secret or webhook configuration', async () => {
       const authority = createAuthority('cert-manager');
       const caBundle = Buffer.from(authority.ca).toString('base64');
       await stage.installWebhooks(stage.port, (webhook) => ({
@@ -259,7 +259,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
       await waitForWebhook();
       expect(replica.service.isReady()).toBe(true);
       expect(await fetchServedCertificate()).toBe(new X509Certificate(first.cert).toString());
-      // A certificate and a key that do not match are no reason to stop.
+      // A mismatched certificate and key must not stop the server.
       const second = authority.issue('webhook', [HOST]);
       await mount('2', { ...second, key: first.key });
       expect(await isWebhookCalled()).toBe(true);
@@ -301,7 +301,7 @@ export function describeCertificates(getStage: () => WebhookStage): void {
       expect(await manager.stop()).toEqual({ code: 0, signal: null });
     });
 
-    test('serves in a dry run, too, but writes neither the Secret nor a caBundle', async () => {
+    test('also serves in a dry run, but writes neither the Secret nor a caBundle', async () => {
       manager = run('--dry-run');
       await eventually(async () => expect(await fetchServedCertificate()).toContain('BEGIN CERTIFICATE'));
       const told = manager.log('dry run: not written').find(({ kind }) => kind === 'Secret');

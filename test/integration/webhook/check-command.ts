@@ -44,7 +44,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     );
   }
 
-  test('a running webhook passes the check, which creates no policy', async () => {
+  test('check passes with a running webhook, and creates no policy', async () => {
     const ended = await waitForOutput(
       '✔ webhook policies.auditpolicy.dev: denies an invalid policy and allows a valid one\n',
     );
@@ -52,7 +52,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     expect(await stage.api.list(auditPolicies('default'))).toEqual([]);
   });
 
-  test('the check fails for the namespace of the operator, where the webhook is not called', async () => {
+  test("check fails in the operator's namespace, where the webhook is not called", async () => {
     const ended = await waitForOutput(
       'but namespace "audit-policy-system" accepted a bad policy',
       '--webhook-namespace',
@@ -61,7 +61,7 @@ export function describeCheckCommand(getStage: () => WebhookStage): void {
     expect(ended.code).toBe(1);
   });
 
-  test('a stopped webhook fails the check with the reason; --wait succeeds once the webhook runs again', async () => {
+  test('check fails with the reason while the webhook is stopped, and --wait succeeds once it runs again', async () => {
     await replica.stop();
     const ended = await waitForOutput('✗ webhook policies.auditpolicy.dev: the API server cannot call it. ');
     expect(ended.code).toBe(1);

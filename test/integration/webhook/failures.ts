@@ -51,7 +51,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
   const patch = (path: string, body: object) =>
     stage.api.raw('PATCH', path, { body, contentType: 'application/merge-patch+json' });
 
-  /** Waits until the API server refuses a new policy because the webhook does not answer, and gives this reason. */
+  /** Waits until the API server denies a new policy with this reason because the webhook does not respond. */
   function waitUntilUnreachable(why: RegExp): Promise<void> {
     return eventually(async () => {
       const { status, text } = await createPolicy('new');
@@ -61,7 +61,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
     });
   }
 
-  /** Checks the writes that must succeed whatever the webhook does. */
+  /** Checks the writes that must succeed regardless of the webhook's state. */
   async function expectOtherWritesToSucceed(round: string): Promise<void> {
     const path = auditPolicies(namespace, 'there');
     expect((await patch(path, { metadata: { labels: { round } } })).status).toBe(200);
@@ -74,8 +74,8 @@ export function describeFailures(getStage: () => WebhookStage): void {
     expect(deletion.status).toBe(200);
   }
 
-  describe('new policies are refused, but other writes succeed, while the webhook', () => {
-    test('is down; a new policy is accepted once the webhook is up again', async () => {
+  describe('while the webhook is unavailable', () => {
+    test('only new policies are denied while the webhook is down, and they are admitted once it is back', async () => {
       await stage.installWebhooks(stage.port, withShortTimeout);
       let replica = stage.startReplica();
       await waitUntilTrusted(stage, replica);
@@ -88,7 +88,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
       await replica.stop();
     });
 
-    test('does not answer', async () => {
+    test('only new policies are denied while the webhook does not respond', async () => {
       const server = await listenWith(createTcpServer());
       try {
         await stage.installWebhooks(stage.port, withShortTimeout);
@@ -99,7 +99,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
       }
     });
 
-    test('has a certificate of another authority', async () => {
+    test("only new policies are denied while the webhook's certificate is from another CA", async () => {
       const { cert, key } = createAuthority('impostor').issue('impostor', [NAME]);
       const server = await listenWith(createTlsServer({ cert, key }));
       const caBundle = Buffer.from(createAuthority('right').ca).toString('base64');
@@ -115,7 +115,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
       }
     });
 
-    test('has an expired certificate; new policies are accepted after the renewal', async () => {
+    test("only new policies are denied while the webhook's certificate is expired, until it is renewed", async () => {
       let offset = -120 * DAY;
       const clock: Clock = {
         ...systemClock,
@@ -136,7 +136,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
     });
   });
 
-  test('an invalid policy got past the webhook: the operator validates again and delivers nothing', async () => {
+  test('the operator revalidates an invalid policy that bypassed the webhook, and delivers nothing', async () => {
     await stage.installWebhooks(stage.port, (webhook) => ({ ...webhook, failurePolicy: 'Ignore' }));
     const s = await Scenario.start(
       'unseen',
@@ -158,7 +158,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
 
   const STUCK = "require('node:worker_threads').parentPort.on('message', () => { for (;;); });";
 
-  test('a check that never ends: the webhook still answers, and recovers with a new thread', async () => {
+  test('the webhook still responds if a check never finishes, and recovers with a new thread', async () => {
     const threads: Worker[] = [];
     const startThread = (): Worker => {
       const thread = threads.length === 1 ? new Worker(STUCK, { eval: true }) : startValidator();

@@ -6,7 +6,7 @@ import { createNamespace } from '../../support/namespace.ts';
 import { waitUntilTrusted, type WebhookStage, type Replica } from '../../support/webhook.ts';
 
 export function describeLintWarnings(getStage: () => WebhookStage): void {
-  /** Tests the findings of lint that the API server returns as warnings to the writer of a policy. */
+  /** Tests the lint findings that the API server returns as warnings to the user who writes a policy. */
 
   /** Rules with two faults: the first one has an unknown verb, and the last one can never match. */
   const POOR = [
@@ -54,7 +54,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     );
   }
 
-  test('lint findings are warnings on create, dry run and edit, and the policy is accepted', async () => {
+  test('lint findings are returned as warnings on create, dry run and update, and the policy is admitted', async () => {
     const unreached = 'AP011 rule 2: rule 3 never matches, because this rule already matches every request';
     const dryRun = await create('poor', POOR, { query: { dryRun: 'All' } });
     expect(parseWarnings(dryRun)).toContain(unreached);
@@ -71,7 +71,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     );
   });
 
-  test('an edit after which nothing is recorded gets a warning, and is accepted', async () => {
+  test('an edit that disables all logging is admitted with a warning', async () => {
     await create('weakened', [{ level: 'Metadata' }]);
     const rules = [{ level: 'None' }];
     const edited = await patch(auditPolicies(namespace, 'weakened'), { spec: { policy: { rules } } });
@@ -95,7 +95,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     );
   });
 
-  test('no lint warnings when only labels, annotations or the status change', async () => {
+  test('the webhook sends no lint warnings when only labels, annotations or the status change', async () => {
     await create('touched', POOR);
     const path = auditPolicies(namespace, 'touched');
     const labelled = await patch(path, { metadata: { labels: { a: 'b' }, annotations: { c: 'd' } } });
@@ -104,7 +104,7 @@ export function describeLintWarnings(getStage: () => WebhookStage): void {
     expect([counted.status, parseWarnings(counted)]).toEqual([200, []]);
   });
 
-  test('no lint warnings when lint is switched off', async () => {
+  test('the webhook sends no lint warnings when lint is disabled', async () => {
     await replica.stop();
     await start(undefined);
     const response = await create('off', POOR);

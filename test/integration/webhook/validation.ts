@@ -25,7 +25,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   beforeAll(async () => {
     stage = getStage();
     namespace = await createNamespace(stage.api, 'policies');
-    // This policy is older than the webhook.
+    // This policy predates the webhook.
     await createPolicy('bad-already', BAD_RULES);
     // Without `matchConditions`, the API server sends the webhook every object. The webhook must not rely on this filter.
     await stage.installWebhooks(stage.port, (webhook) => ({
@@ -64,8 +64,8 @@ export function describeValidation(getStage: () => WebhookStage): void {
   const remove = (path: string) => stage.api.raw('DELETE', path);
 
   /**
-   * Waits until the webhook protects a policy, and returns its refusal. Uses dry runs, because a real deletion succeeds
-   * as long as the webhook's watch has not seen the clusters.
+   * Waits until the webhook protects a policy, and returns its denial. Uses dry runs, because a real deletion succeeds until the webhook's
+   * watch has seen the clusters.
    */
   function waitUntilProtected(path: string, clusters: string): Promise<RawResponse> {
     return eventually(async () => {
@@ -86,8 +86,8 @@ export function describeValidation(getStage: () => WebhookStage): void {
     );
   }
 
-  describe('a policy that every supported kube-apiserver refuses', () => {
-    test("is refused on creation, with k0rdent's wording and a suggestion", async () => {
+  describe('a policy that every supported kube-apiserver rejects', () => {
+    test("creating an invalid policy is denied, with k0rdent's wording and a suggestion", async () => {
       const response = await createPolicy('typo', BAD_RULES);
       expect(response.status).toBe(422);
       expect(readMessage(response)).toBe(
@@ -96,14 +96,14 @@ export function describeValidation(getStage: () => WebhookStage): void {
       expect(await stage.api.find(auditPolicies(namespace, 'typo'))).toBeUndefined();
     });
 
-    test('with a misspelt field is refused, and the message suggests the right field', async () => {
+    test('a policy with a misspelled field is denied, and the message suggests the correct field', async () => {
       const response = await createPolicy('field', [{ level: 'None', user: ['x'] }]);
       expect(readMessage(response)).toContain(
         `denied the request: rule 1: unknown field "user", did you mean "users"?`,
       );
     });
 
-    test('with Jinja syntax is denied, and the message gives the reason', async () => {
+    test('a policy with Jinja syntax is denied, and the message explains why', async () => {
       const response = await createPolicy('jinja', [{ level: 'None', users: ['team{#1'] }]);
       expect(response.status).toBe(422);
       expect(readMessage(response)).toContain(
@@ -111,7 +111,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       );
     });
 
-    test('is refused as an edit and as an apply, and the valid policy stays', async () => {
+    test('an invalid update or apply is denied, and the valid policy is kept', async () => {
       await createPolicy('edited', METADATA_RULES);
       expect((await setRules('edited', BAD_RULES)).status).toBe(422);
       const applied = await stage.api.raw('PATCH', auditPolicies(namespace, 'edited'), {
@@ -125,7 +125,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       });
     });
 
-    test('can be labelled, corrected and deleted if it is older than the webhook', async () => {
+    test('an invalid policy that predates the webhook can be labelled, fixed and deleted', async () => {
       const path = auditPolicies(namespace, 'bad-already');
       expect((await patch(path, { metadata: { labels: { a: 'b' } } })).status).toBe(200);
       expect((await setRules('bad-already', [{ level: 'Metdt' }])).status).toBe(422);
@@ -133,7 +133,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       expect((await remove(path)).status).toBe(200);
     });
 
-    test('may be written to an object that is being deleted', async () => {
+    test('an invalid policy may be written to an object that is being deleted', async () => {
       const path = auditPolicies(namespace, 'going');
       const manifest = { ...policyManifest('going', METADATA_RULES) };
       await stage.api.create(auditPolicies(namespace), {
@@ -160,14 +160,14 @@ export function describeValidation(getStage: () => WebhookStage): void {
     expect((await patch(path, { status: { rules: 1 } })).status).toBe(200);
   });
 
-  test('a policy of 40,000 rules is refused, and the message names the limit', async () => {
+  test('a policy with 40,000 rules is denied, and the message states the limit', async () => {
     const response = await createPolicy('huge', Array(40_000).fill({ level: 'None' }));
     expect(response.status).toBe(422);
     expect(readMessage(response)).toContain('more than 20000 fields and list entries');
   });
 
-  test('a policy with more mistakes than are reported is refused, and the message names the first', async () => {
-    // Thousands would need seconds, and the API server has a timeout. test/unit/operator/webhook/policy.test.ts sends them.
+  test('a policy with too many errors to report is denied, and the message lists the first ones', async () => {
+    // Thousands of errors would take seconds, and the API server has a timeout. test/unit/operator/webhook/policy.test.ts covers that case.
     const fields = Array.from({ length: MAX_PROBLEMS + 1 }, (_, i) => [`user-${i}`, 1]);
     const rules = [{ ...Object.fromEntries(fields), level: 'Metdata' }];
     const response = await createPolicy('mistaken', rules, { query: { dryRun: 'All' } });
@@ -177,7 +177,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     );
   });
 
-  test('a policy too large for a ConfigMap is refused, and the message names the limit', async () => {
+  test('a policy too large for a ConfigMap is denied, and the message states the limit', async () => {
     const response = await createPolicy('too-large', buildRulesWithSize(MIB + 1));
     expect(readMessage(response)).toContain(`has ${MIB + 1} bytes; a ConfigMap holds at most ${MIB}`);
     expect((await createPolicy('just-fits', buildRulesWithSize(MIB))).status).toBe(201);
@@ -185,7 +185,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
   });
 
   describe('clusters whose Kubernetes version does not support a policy', () => {
-    test('are named in a warning, and the policy is accepted', async () => {
+    test('clusters that are too old for a policy are listed in a warning, and the policy is admitted', async () => {
       await createCluster('too-old', { auditPolicy: 'newest' });
       await createCluster('new-enough', { auditPolicy: 'newest' }, namespace, {
         'auditpolicy.dev/kubernetes-version': 'v1.36',
@@ -203,8 +203,8 @@ export function describeValidation(getStage: () => WebhookStage): void {
     });
   });
 
-  describe('the deletion of a policy', () => {
-    test('is refused while clusters name the policy, and the message lists them', async () => {
+  describe('deleting a policy', () => {
+    test('deleting a policy is denied while clusters reference it, and the message lists them', async () => {
       await createPolicy('used', METADATA_RULES);
       await createCluster('user-b', { auditPolicy: 'used' });
       await createCluster('user-a', { auditPolicy: 'used' });
@@ -220,7 +220,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       expect(await stage.api.find(path)).toBeDefined();
     });
 
-    test('is accepted once each cluster is being deleted or no longer names the policy', async () => {
+    test('deleting a policy is allowed once every cluster is terminating or no longer references it', async () => {
       await createPolicy('released', METADATA_RULES);
       await createCluster('other', { auditPolicy: 'released' });
       await stage.api.create(clusterDeployments(namespace), {
@@ -256,8 +256,8 @@ export function describeValidation(getStage: () => WebhookStage): void {
     });
   });
 
-  describe('a ClusterDeployment is never refused', () => {
-    test('when its policy does not exist yet: a warning names the policy', async () => {
+  describe('a ClusterDeployment is never denied', () => {
+    test('a reference to a policy that does not exist yet is admitted with a warning', async () => {
       const response = await createCluster('early', { auditPolicy: 'late' });
       expect(response.status).toBe(201);
       expect(parseWarnings(response)).toEqual([
@@ -273,7 +273,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
       });
     });
 
-    test('with an unsupported policy and a single node: a warning names each problem', async () => {
+    test('a single-node cluster with an unsupported policy is admitted with a warning for each problem', async () => {
       await createPolicy('for-1-36', FROM_1_36);
       await eventually(async () => {
         const response = await stage.api.raw('POST', clusterDeployments(namespace), {
@@ -288,13 +288,13 @@ export function describeValidation(getStage: () => WebhookStage): void {
       });
     });
 
-    test('with a misspelled reference: the warning names the field', async () => {
+    test('a misspelled reference field is admitted with a warning that names the field', async () => {
       expect(parseWarnings(await createCluster('typo', { 'audit-policy': 'baseline' }))).toEqual([
         'ClusterDeployment "typo": spec has a field "audit-policy", which references no policy. Write spec.auditPolicy.',
       ]);
     });
 
-    test('and gets no warning while its reference stays the same', async () => {
+    test('an update that leaves the reference unchanged gets no warning', async () => {
       await createCluster('quiet', { auditPolicy: 'nowhere', config: { controlPlaneNumber: 1 } });
       const response = await patch(clusterDeployments(namespace, 'quiet'), {
         metadata: { labels: { a: 'b' } },
@@ -314,9 +314,9 @@ export function describeValidation(getStage: () => WebhookStage): void {
     });
 
     test.each([
-      ['of the largest size', buildRulesWithSize(MIB), buildRulesWithSize(MIB - 1)],
-      ['of very many entries', buildRules(4_000), buildRules(3_999)],
-    ])('a policy %s can be made and edited', async (size, rules, edited) => {
+      ['of the maximum size', buildRulesWithSize(MIB), buildRulesWithSize(MIB - 1)],
+      ['with very many entries', buildRules(4_000), buildRules(3_999)],
+    ])('a policy %s can be created and edited', async (size, rules, edited) => {
       const name = size.replaceAll(' ', '-');
       expect((await createPolicy(name, rules)).status).toBe(201);
       expect((await setRules(name, edited)).status).toBe(200);
@@ -324,7 +324,7 @@ export function describeValidation(getStage: () => WebhookStage): void {
     });
   });
 
-  test('the webhook check succeeds: the webhook denies an invalid policy and allows a valid one', async () => {
+  test('check succeeds because the webhook denies a bad policy and admits a good one', async () => {
     const own = createTestClient(stage.kubeconfig);
     try {
       expect(await checkWebhook(own.client, { namespace, requireWebhook: true })).toEqual([
