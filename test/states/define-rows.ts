@@ -2,10 +2,10 @@ import type { StateRow } from './row.ts';
 
 type Outcome = 'writes' | 'condition' | 'events' | 'requeue' | 'deployed';
 
-/** A row in its file. It has only what differs from the defaults; `rowsOf` adds what all rows share. */
+/** A row as written in its file, with only the fields that differ from the defaults. `defineRows` adds the shared fields. */
 type ShortRow = Omit<StateRow, Outcome | 'group'> & Partial<Pick<StateRow, Outcome | 'group'>>;
 
-/** Completes rows. By default, the operator changes nothing, and a new condition is one write. */
+/** Fills in the defaults: the operator changes nothing, and a new condition takes one write. */
 export function defineRows(
   shared: Pick<StateRow, 'group' | 'stage'>,
   rows: readonly ShortRow[],
@@ -39,7 +39,7 @@ export const UPDATED = {
   deployed: 'desired',
 } as const;
 
-/** An update to a revision that another cluster of the namespace has already. */
+/** An update to a revision that another cluster in the namespace already has. */
 export const FOLLOWED = { ...UPDATED, writes: ['patch ConfigMap', 'apply HelmRelease', 'status'] } as const;
 
 /** A repair: the operator writes the deployed revision again. */

@@ -6,7 +6,7 @@ import { STATES } from './table.ts';
 const withTitles = (rows: readonly StateRow[]) =>
   rows.map((row) => [`${row.id}: ${row.given}`, row] as const);
 
-/** Defines a test for each row of some groups. Each row gets its own operator and namespace on the shared API server. */
+/** Defines a test for each row in the given groups. Each row gets its own operator and namespace on the shared API server. */
 export function describeStates(groups: readonly Group[], options: StageOptions = {}): void {
   describe.each(groups)('%s', (group) => {
     const rows = STATES.filter((row) => row.group === group && row.stage === undefined);

@@ -28,7 +28,7 @@ export class Journal {
     this.#outcomesFrom = s.operator.outcomes.length;
   }
 
-  /** Returns every write that concerns the cluster, in the words of the states table. */
+  /** Returns every write that concerns the cluster, in the notation of the state table. */
   writes(): string[] {
     const { writes, exchanges } = this.#s.operator;
     const seen = this.#since(exchanges, this.#exchangesFrom);
@@ -60,7 +60,7 @@ export class Journal {
     return name.name === this.#cluster || name.name === `${this.#cluster}-audit-policy`;
   }
 
-  /** Finds the revisions of the row's policies by their text. Only the write that creates a revision has it. */
+  /** Finds the revisions of the row's policies by their content, which only the create request contains. */
   #revisions(): Set<string> {
     const kept = this.#s.operator.writes.filter(
       ({ resource, body }) =>
@@ -78,8 +78,7 @@ const METHODS = { create: 'POST', mergePatch: 'PATCH', jsonPatch: 'PATCH', apply
 function isResponseTo({ verb, resource, name, subresource }: WriteRequest, exchange: ExchangeInfo): boolean {
   if (exchange.method !== METHODS[verb]) return false;
   if (verb !== 'create') return exchange.path === objectPath(resource, name, subresource);
-  // Only the error message of a refusal names the object that was to be created. If all creations are refused, the
-  // object does not matter.
+  // For a rejected create, only the error message names the object. If all creates are rejected, the object does not matter.
   const { path, error } = exchange;
   const isRefused = [`"${name.name}"`, 'cannot create resource'].some((part) => String(error).includes(part));
   return path === collectionPath(resource, name.namespace) && isRefused;

@@ -6,7 +6,7 @@ import type { Stage } from './stage.ts';
 import { World, sha256Hex, type Deployed } from './world.ts';
 
 const MINUTE = 60_000;
-/** An interrupted watch comes back after at most half a minute, even if it was interrupted many times. */
+/** An interrupted watch reconnects within 30 seconds, even after many interruptions. */
 const PATIENCE_MS = 60_000;
 
 /** Checks the time at which the operator asked to requeue the cluster. */
@@ -26,8 +26,8 @@ function isJustBelow(ms: number, limitMs: number): boolean {
 }
 
 /**
- * Plays one row: prepares the state before, makes the change, and checks the operator's writes, condition and Events.
- * Then checks that a second reconcile of the same state changes nothing.
+ * Runs one row: sets up the initial state, makes the change, and checks the operator's writes, condition and Events. Then checks that a
+ * second reconcile changes nothing.
  */
 export async function play(row: StateRow, stage: Stage): Promise<void> {
   const world = new World(stage, row, await stage.createNamespace(row.id));
@@ -86,7 +86,7 @@ async function expectOutcome(row: StateRow, world: World, journal: Journal, befo
   await expectMessage(events.at(-1)?.message, row.eventMessage, world);
 }
 
-/** Compares a message with the text of a row, which has placeholders. */
+/** Compares a message with a row's template, which may contain placeholders. */
 async function expectMessage(found: unknown, expected: string | undefined, world: World): Promise<void> {
   if (expected === undefined) return;
   const { hash } = await world.readDeployed();
@@ -99,7 +99,7 @@ async function expectMessage(found: unknown, expected: string | undefined, world
   expect(message).toMatch(new RegExp(`^${pattern}$`));
 }
 
-/** Returns the operator's writes. With back-off, the operator repeats them, so each counts once. */
+/** Returns the operator's writes. Writes that are retried with back-off count only once. */
 function listWrites({ requeue }: StateRow, journal: Journal): string[] {
   const writes = journal.writes();
   return requeue === 'with back-off' ? [...new Set(writes)] : writes;

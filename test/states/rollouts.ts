@@ -2,7 +2,7 @@ import type { ControlPlaneKind } from '../support/control-planes.ts';
 import { UPDATED } from './define-rows.ts';
 import type { World } from './world.ts';
 
-/** The writes of a first delivery to a canary. The revision gets its name before the values are written. */
+/** The writes of a first delivery to a canary. The revision is annotated with the canary's name before the values are written. */
 export const CANARY = [
   'create ControllerRevision',
   'patch ControllerRevision',
@@ -25,7 +25,7 @@ export const CANARY_UPDATED = {
   requeue: 'after 1m',
 } as const;
 
-/** Creates a running cluster that references no policy yet. From then on, the row simulates Flux itself. */
+/** Creates a running cluster that does not reference a policy yet. From then on, the row simulates Flux itself. */
 export async function setUpRunning(
   w: World,
   kind: ControlPlaneKind = 'K0sControlPlane',
@@ -39,7 +39,7 @@ export async function setUpRunning(
   await w.createDeployment({ auditPolicy: null });
 }
 
-/** Lets a running cluster name its first policy. Flux has not tried the values yet. */
+/** Makes a running cluster reference its first policy. Flux has not attempted the values yet. */
 export async function setUpDelivering(w: World, kind?: ControlPlaneKind, nodes?: number): Promise<void> {
   await setUpRunning(w, kind, nodes);
   await w.setReference();

@@ -1,12 +1,12 @@
 import { type Clock, sleepOn, systemClock, type Timer } from '../../src/framework/runtime/clock.ts';
 
-/** The machine's clock, which a test can put forward instead of waiting for a deadline. */
+/** The system clock, which a test can move forward instead of waiting for a deadline. */
 export class ShiftedClock implements Clock {
   #shiftMs = 0;
-  /** Each function restarts one pending timer with the time that it has left. */
+  /** Each function restarts one pending timer with its remaining time. */
   readonly #restarts = new Set<() => void>();
 
-  /** Puts wall time and monotonic time forward. Timers that become due fire in the next turn of the event loop. */
+  /** Moves wall time and monotonic time forward. Timers that become due fire on the next turn of the event loop. */
   shift(byMs: number): void {
     this.#shiftMs += byMs;
     for (const restart of this.#restarts) restart();

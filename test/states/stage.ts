@@ -7,19 +7,18 @@ import { ShiftedClock } from './shifted-clock.ts';
 
 export interface StageOptions {
   operator?: Partial<OperatorOptions>;
-  /** The API server. By default, the shared one. */
+  /** Defaults to the shared API server. */
   api?: Api;
   /** Prepares the new namespace that each row then gets. The operator must watch all of them. */
   prepareNamespace?: (namespace: string) => Promise<void>;
-  /** Whether policies are of KCM's own kind, which has no status. */
+  /** Whether policies use KCM's CRD, which has no status. */
   isWithoutPolicyStatus?: boolean;
   /** Whether Flux is not simulated, because its kinds may not be served. */
   isWithoutFlux?: boolean;
 }
 
 /**
- * The place where rows are played: an operator, a clock and a simulated Flux. Flux skips the clusters whose rows
- * simulate it themselves.
+ * The environment in which rows run: an operator, a clock and a simulated Flux. Flux skips the clusters whose rows simulate it themselves.
  */
 export class Stage {
   readonly s: Scenario;
@@ -51,8 +50,7 @@ export class Stage {
       prefix,
       {
         clock,
-        // Only the row itself may cause or prevent writes. So the operator removes no old revisions, and no cluster
-        // waits for its turn.
+        // Only the row itself may cause or prevent writes, so the operator removes no old revisions, and no cluster waits for its turn.
         revisionHistoryLimit: 10_000,
         settings: { maxConcurrentChanges: 10_000, ...settings },
         ...(prepareNamespace ? { isEverywhere: true } : {}),

@@ -18,7 +18,7 @@ import { stoppedRows } from './rows/stopped.ts';
 import { tamperedRows } from './rows/tampered.ts';
 import { waveRows } from './rows/waves.ts';
 
-/** Every state that a cluster can be in. The tests play these rows. */
+/** Every state that a cluster can be in. Each row becomes a test. */
 export const STATES: readonly StateRow[] = [
   ...deliveryRows,
   ...missingRows,

@@ -19,7 +19,7 @@ import { Journal } from './journal.ts';
 import type { StateRow } from './row.ts';
 import type { Stage } from './stage.ts';
 
-/** Real time in which the operator ends its silent watches. If it needs more, the row only takes a little longer. */
+/** The real time that the operator gets to close its silent watches. If it needs longer, the row is only a little slower. */
 const SILENT_WATCH_MS = 20;
 const WATCH_BACKOFF_MS = 2_000;
 
@@ -39,13 +39,12 @@ export class World {
   readonly name: string;
   readonly policy: string;
   readonly otherPolicy: string;
-  /** Two policy revisions that no other row has. */
+  /** Two policy revisions that are unique to this row. */
   readonly first: Json[];
   readonly second: Json[];
   readonly #undo: (() => unknown)[] = [];
   readonly #stage: Stage;
 
-  /** @param stage where the row is played */
   constructor(stage: Stage, { id, cluster = id }: Pick<StateRow, 'id' | 'cluster'>, namespace: string) {
     this.s = stage.s;
     this.#stage = stage;
@@ -72,7 +71,7 @@ export class World {
     };
   }
 
-  /** Registers a step that cleans up when the row is over, even after a failure. The last one runs first. */
+  /** Registers a cleanup that runs when the row finishes, even after a failure. Cleanups run in reverse order. */
   addCleanup(undo: () => unknown): void {
     this.#undo.unshift(undo);
   }
@@ -90,7 +89,7 @@ export class World {
     return world;
   }
 
-  /** Returns another cluster that names the same policy. */
+  /** Returns another cluster that references the same policy. */
   createPartner(name = 'partner'): World {
     const { id, namespace } = this;
     const world = new World(this.#stage, { id, cluster: `${id}-${name}` }, namespace);
@@ -98,7 +97,7 @@ export class World {
     return world;
   }
 
-  /** Creates the cluster and its release for a policy that exists already. */
+  /** Creates the cluster and its release for an existing policy. */
   async join(): Promise<World> {
     await this.createRelease();
     await this.createDeployment();
@@ -107,12 +106,12 @@ export class World {
     return this;
   }
 
-  /** Simulates Cluster API and the providers of control planes. */
+  /** Simulates Cluster API and the control-plane providers. */
   get planes(): ControlPlanes {
     return new ControlPlanes(this.api, this.namespace);
   }
 
-  /** Lets Cluster API show that all nodes run the deployed policy. */
+  /** Makes Cluster API report that all nodes run the deployed policy. */
   async makeObservable(): Promise<void> {
     const hash = String((await this.readDeployed()).hash);
     await this.planes.create(this.name, 'K0sControlPlane', 3, hash);
@@ -132,20 +131,20 @@ export class World {
     await this.s.flux.settle(this.namespace, this.name);
   }
 
-  /** Lets the provider go on until all nodes are replaced, or until one with the hash `bad` does not start. */
+  /** Runs the provider until all nodes are replaced, or until a node with the hash `bad` fails to start. */
   async replaceNodes(bad?: string): Promise<void> {
     await this.planes.step(this.name, { isBad: (hash) => bad !== undefined && hash === bad });
   }
 
-  /** Lets Cluster API report for some minutes that it does not reach the API server. */
+  /** Makes Cluster API report for the given minutes that it cannot reach the API server. */
   async loseApiServer(minutes: number): Promise<void> {
     await this.planes.takeDown(this.name);
     await this.advanceMinutes(minutes);
   }
 
   /**
-   * Lets time pass for the operator, so that its timers fire. Only for a row on the shared server. The operator measures
-   * each duration from the moment when it saw a state, so it first gets to see the present state of this cluster.
+   * Advances the operator's clock so that its timers fire. Only for rows on the shared server. The operator measures durations from when it
+   * observed a state, so it first gets to observe this cluster's current state.
    */
   async advanceMinutes(minutes: number): Promise<void> {
     const journal = new Journal(this);
@@ -153,7 +152,7 @@ export class World {
     await eventually(() => expect(journal.outcomes()).not.toEqual([]));
     await this.waitUntilIdle();
     this.#stage.clock.shift(minutes * 60_000);
-    // The watches seem to have been silent all that time, so the operator opens them again after a back-off.
+    // The watches appear to have been silent for all that time, so the operator reopens them after a back-off.
     await sleep(SILENT_WATCH_MS);
     this.#stage.clock.shift(WATCH_BACKOFF_MS);
   }
@@ -181,7 +180,7 @@ export class World {
     return this.api.create(helmReleases(this.namespace), manifest);
   }
 
-  /** Creates a ClusterDeployment that names the row's policy. */
+  /** Creates a ClusterDeployment that references the row's policy. */
   createDeployment(spec: Json = {}, annotations: Json = {}): Promise<KubeObject> {
     const manifest = deploymentManifest(this.name, { auditPolicy: this.policy, ...spec }, annotations);
     return this.api.create(clusterDeployments(this.namespace), manifest);
@@ -196,7 +195,7 @@ export class World {
     await this.waitUntilSettled();
   }
 
-  /** Creates a policy, a settled release, and a cluster that references no policy yet. */
+  /** Creates a policy, a settled release, and a cluster that does not reference a policy yet. */
   async prepare(values: Json = {}, spec: Json = {}): Promise<void> {
     await this.createPolicy();
     await this.createRelease(values, spec);
@@ -253,14 +252,14 @@ export class World {
     });
   }
 
-  /** Stops the simulated Flux for the row's cluster until the row is over. The row then simulates it itself. */
+  /** Stops the simulated Flux for this cluster until the row finishes, so that the row can drive Flux itself. */
   pauseFlux(): void {
     const { skippedByFlux } = this.#stage;
     skippedByFlux.add(this.name);
     this.addCleanup(() => skippedByFlux.delete(this.name));
   }
 
-  /** Lets Flux fail with a message of Helm. */
+  /** Makes Flux fail with a Helm error message. */
   async failUpgrade(outcome: 'failed' | 'stalled', words: string): Promise<void> {
     const status = computeNextStatus(await this.release(), outcome, new Date());
     const conditions = asArray(status.conditions, 'conditions').map((each) => ({
@@ -278,7 +277,7 @@ export class World {
     return this.api.find(this.paths.configMap);
   }
 
-  /** Returns the path of the ControllerRevision that keeps a copy of the ConfigMap's current content. */
+  /** Returns the path of the ControllerRevision that stores the ConfigMap's current content. */
   async revisionPath(): Promise<string> {
     const sha256 = sha256Hex((await this.readDeployed()).content ?? '');
     return controllerRevisions(this.namespace, `audit-policy-${sha256}`);
@@ -293,8 +292,8 @@ export class World {
   }
 
   /**
-   * Returns the hash that the operator reports in a policy's status, by default of the policy that the cluster names.
-   * Returns undefined if policies have no status.
+   * Returns the hash in a policy's status, by default for the policy that the cluster references. Returns undefined if policies have no
+   * status.
    */
   async policyHash(policy?: string): Promise<string | undefined> {
     const name = policy ?? String(dig(await this.api.get(this.paths.deployment), 'spec', 'auditPolicy'));
@@ -337,7 +336,7 @@ export class World {
     return eventually(async () => expect(await this.condition()).toBeUndefined());
   }
 
-  /** Waits until the values name the current revision of the policy. */
+  /** Waits until the values reference the policy's current revision. */
   waitForDesiredHash(): Promise<void> {
     return eventually(async () => expect((await this.readDeployed()).hash).toBe(await this.policyHash()));
   }
@@ -365,7 +364,7 @@ export class World {
       }));
   }
 
-  /** Makes a change without effect, so that the operator reconciles the cluster again. Returns false when the cluster is gone. */
+  /** Makes a no-op change so that the operator reconciles the cluster again. Returns false if the cluster is gone. */
   async touch(): Promise<boolean> {
     if ((await this.api.find(this.paths.deployment)) === undefined) return false;
     const now = new Date().toISOString();
@@ -373,13 +372,13 @@ export class World {
       await this.annotateDeployment({ 'reconcile.fluxcd.io/requestedAt': now });
     else {
       const patch = { metadata: { annotations: { touched: now } } };
-      // Uses its own field manager, because the operator names the last writer of the values.
+      // Use a separate field manager, because the operator reports the last writer of the values.
       await this.api.mergePatch(this.paths.release, patch, { fieldManager: 'touch' });
     }
     return true;
   }
 
-  /** Resolves when the operator has nothing left to do about the cluster. */
+  /** Resolves when the operator has no more work for the cluster. */
   async waitUntilIdle(): Promise<void> {
     const journal = new Journal(this);
     await this.s.settledWrites(() => journal.writes().length + journal.outcomes().length);

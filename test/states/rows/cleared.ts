@@ -26,7 +26,7 @@ async function clearReference(w: World, values: Record<string, unknown> = { othe
 export const clearedRows = defineRows({ group }, [
   {
     id: 'cleared',
-    given: 'The values and the ConfigMap are ours.',
+    given: 'The reference is cleared while the operator owns the values and the ConfigMap.',
     arrange: (w) => w.deliver({ audit: { logPath: '-' }, other: 1 }),
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
@@ -44,19 +44,19 @@ export const clearedRows = defineRows({ group }, [
   {
     id: 'cleared-one-node',
     given:
-      'The same, but the control plane has one node or an even number of nodes. Clearing changes it, too.',
+      'The reference is cleared on a control plane with one node or an even number of nodes. Clearing also restarts it.',
     arrange: (w) => w.deliver({ controlPlaneNumber: 1 }),
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
     condition: 'none',
-    // The delivery has reported the same, so the operator only increases the Event's count.
+    // The delivery has already emitted this Event, so the operator only increments its count.
     events: ['Warning SingleControlPlane'],
     requeue: 'when the retention has passed',
     deployed: 'nothing',
   },
   {
     id: 'retention-passed',
-    given: 'Flux has finished without the reference, and the retention (1 hour) has passed.',
+    given: 'Flux has applied the values without the reference, and the retention period (1 hour) has passed.',
     arrange: (w) => clearReference(w),
     act: (w) => w.advanceMinutes(RETENTION_PASSED_MINUTES),
     writes: ['delete ConfigMap'],
@@ -69,7 +69,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'retention-passed-edited',
-    given: 'The same, but someone has changed the content of the ConfigMap during the retention.',
+    given: 'The retention period has passed, and someone changed the ConfigMap content during it.',
     arrange: async (w) => {
       await clearReference(w);
       await w.patchConfigMap({ data: { policy: 'x' } });
@@ -83,7 +83,8 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'retention-unsettled',
-    given: 'The retention has passed, but Flux has not finished, so a node may still mount the ConfigMap.',
+    given:
+      'The retention period has passed, but Flux has not finished, so a node may still mount the ConfigMap.',
     arrange: clearBeforeFluxSettles,
     act: (w) => w.advanceMinutes(RETENTION_PASSED_MINUTES),
     writes: ['patch ConfigMap', 'status'],
@@ -93,8 +94,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'removal-fails',
-    given:
-      'Flux cannot apply the values without the reference, because a webhook of the provider refuses them.',
+    given: 'Flux cannot apply the values without the reference, because a provider webhook denies them.',
     arrange: clearBeforeFluxSettles,
     act: (w) => w.failUpgrade('stalled', `${'cannot patch "control-plane": '.repeat(10)}${WEBHOOK_DENIAL}`),
     condition: { status: 'False', reason: 'RolloutFailed' },
@@ -106,7 +106,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'named-again',
-    given: 'The cluster references a policy again before the retention has passed.',
+    given: 'The cluster references a policy again before the retention period has passed.',
     arrange: (w) => clearReference(w),
     act: (w) => w.setReference(),
     ...CREATED,
@@ -118,7 +118,8 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'named-again-edited',
-    given: 'The same, but someone has changed the content of the ConfigMap meanwhile.',
+    given:
+      'The cluster references a policy again, but someone has changed the ConfigMap content in the meantime.',
     arrange: async (w) => {
       await clearReference(w);
       await w.patchConfigMap({ data: { policy: 'x' } });
@@ -141,7 +142,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'cleared-suspended',
-    given: 'The HelmRelease is suspended.',
+    given: 'The reference is cleared while the HelmRelease is suspended.',
     arrange: async (w) => {
       await w.deliver();
       await w.patchRelease({ spec: { suspend: true } });
@@ -155,7 +156,7 @@ export const clearedRows = defineRows({ group }, [
   {
     id: 'cleared-suspended-changed',
     given:
-      'The same, and someone changes the ConfigMap. The operator repairs it, because the values still name it.',
+      'Someone changes the ConfigMap while a suspension delays clearing. The operator repairs it, because the values still reference it.',
     arrange: async (w) => {
       await w.deliver();
       await w.patchRelease({ spec: { suspend: true } });
@@ -168,7 +169,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'cleared-rolling',
-    given: 'Flux is still rolling out the policy.',
+    given: 'The reference is cleared while Flux is still rolling out the policy.',
     arrange: async (w) => {
       await w.deliver();
       w.pauseFlux();
@@ -195,7 +196,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'cleared-owned-by-another',
-    given: 'Another manager owns a part of the reference.',
+    given: 'Another field manager owns part of the reference.',
     arrange: async (w) => {
       await w.deliver();
       const { hash } = await w.readDeployed();
@@ -217,7 +218,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'cleared-after-takeover',
-    given: 'KCM has left the reference, and it names exactly the deployed revision.',
+    given: 'KCM left the reference behind, and it matches the deployed revision exactly.',
     arrange: setUpAdopted,
     act: (w) => w.setReference(null),
     writes: ['patch ConfigMap', 'patch HelmRelease', 'status'],
@@ -229,7 +230,8 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'never-named',
-    given: 'The cluster never named a policy. Someone has written a reference of this form into the values.',
+    given:
+      'The cluster never referenced a policy, but someone has written a similar reference into the values.',
     arrange: async (w) => {
       await w.createRelease({
         audit: { policyRef: { name: `${w.name}-audit-policy`, key: 'policy', hash: '0badcafe' } },
@@ -240,7 +242,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'cleared-no-release',
-    given: 'There is no HelmRelease.',
+    given: 'The reference is cleared, and there is no HelmRelease.',
     arrange: async (w) => {
       await w.createPolicy();
       await w.createDeployment();
@@ -253,7 +255,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'cleared-release-deleting',
-    given: 'The HelmRelease is being deleted.',
+    given: 'The reference is cleared while the HelmRelease is being deleted.',
     arrange: async (w) => {
       await w.deliver();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
@@ -277,7 +279,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'cleared-dry-run',
-    given: '`spec.dryRun` becomes true at the same time.',
+    given: 'The reference is cleared, and `spec.dryRun` becomes true at the same time.',
     arrange: (w) => w.deliver(),
     act: (w) => w.patchDeployment({ spec: { auditPolicy: null, dryRun: true } }),
     writes: ['status'],
@@ -285,7 +287,7 @@ export const clearedRows = defineRows({ group }, [
   },
   {
     id: 'cleared-remote',
-    given: 'The release has got a remote target since the delivery.',
+    given: 'The HelmRelease has been given a remote target since the delivery.',
     arrange: async (w) => {
       await w.deliver();
       await w.api.patchStatus(w.paths.deployment, { region: 'eu' });

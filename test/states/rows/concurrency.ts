@@ -1,10 +1,10 @@
 import { CREATED, REPAIRED, UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
-const group = 'Limited changes';
+const group = 'The concurrency limit';
 const HOLD = { 'auditpolicy.dev/propagation': 'Hold' };
 
-/** Lets another cluster occupy the only slot for changes until the row is over. */
+/** Makes another cluster occupy the only rollout slot until the row finishes. */
 async function occupySlot(w: World): Promise<World> {
   const other = await w.createNeighbour('here');
   await other.deliver();
@@ -22,7 +22,7 @@ async function setUpQueued(w: World): Promise<World> {
   return other;
 }
 
-/** Rows about the limit of clusters that change at the same time. They are played with a limit of one. */
+/** Rows about the concurrency limit. They run with a limit of one. */
 export const concurrencyRows = defineRows({ group }, [
   {
     id: 'queued',
@@ -38,15 +38,14 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'turn-comes',
-    given: 'Then one of those clusters finishes.',
+    given: 'A changing cluster finishes and frees its slot.',
     arrange: setUpQueued,
     act: (w) => w.s.flux.settle(w.namespace, `${w.id}-neighbour`),
     ...UPDATED,
   },
   {
     id: 'slot-of-a-failed-one',
-    given:
-      'Or Flux gives up on one of those clusters. Before the roll deadline, that cluster keeps its slot.',
+    given: 'Flux gives up on a changing cluster, which keeps its slot until the rollout deadline.',
     arrange: setUpQueued,
     act: async (w) => {
       await w.s.flux.stall(w.namespace, `${w.id}-neighbour`);
@@ -55,7 +54,7 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'slot-of-a-failed-one-later',
-    given: 'Then the roll deadline (30 minutes) passes.',
+    given: 'The rollout deadline (30 minutes) passes after Flux has given up on a changing cluster.',
     arrange: async (w) => {
       const slow = await setUpQueued(w);
       await w.s.flux.stall(w.namespace, slow.name);
@@ -67,7 +66,7 @@ export const concurrencyRows = defineRows({ group }, [
   {
     id: 'slot-of-a-hung-one',
     given:
-      'Or Flux hangs in the upgrade of one of those clusters until the roll deadline has passed. It keeps its slot, because its nodes may be changing.',
+      'Flux hangs in an upgrade past the rollout deadline. The cluster keeps its slot, because its nodes may be changing.',
     arrange: async (w) => {
       const slow = await setUpQueued(w);
       await w.s.flux.begin(w.namespace, slow.name);
@@ -81,7 +80,7 @@ export const concurrencyRows = defineRows({ group }, [
   {
     id: 'slot-of-a-suspended-one',
     given:
-      'Or someone has suspended one of those clusters before Flux began. At the roll deadline, the operator reverts that change.',
+      'Someone suspends a changing cluster before Flux starts. The operator reverts the change at the rollout deadline.',
     arrange: async (w) => {
       const slow = await setUpQueued(w);
       await slow.patchRelease({ spec: { suspend: true } });
@@ -96,14 +95,14 @@ export const concurrencyRows = defineRows({ group }, [
   {
     id: 'not-queued-immediate',
     given:
-      'Someone edits a policy with annotation `auditpolicy.dev/propagation: Immediate`. The edit does not wait.',
+      'Someone edits a policy annotated with `auditpolicy.dev/propagation: Immediate`. The edit does not wait.',
     arrange: setUpQueued,
     act: (w) => w.annotatePolicy({ 'auditpolicy.dev/propagation': 'Immediate' }),
     ...UPDATED,
   },
   {
     id: 'queued-reference',
-    given: 'The cluster names another policy while no slot is free.',
+    given: 'The cluster switches to another policy while no slot is free.',
     arrange: async (w) => {
       await setUpQueued(w);
       await w.createOtherPolicy([{ level: 'None', users: [w.id] }, ...w.first]);
@@ -115,7 +114,7 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'queued-first',
-    given: 'A running cluster names its first policy while no slot is free.',
+    given: 'A running cluster references its first policy while no slot is free.',
     arrange: async (w) => {
       await w.prepare();
       await occupySlot(w);
@@ -127,7 +126,7 @@ export const concurrencyRows = defineRows({ group }, [
   {
     id: 'not-queued-new',
     given:
-      'A cluster that Flux has not installed yet names a policy. It does not wait, because it has no control plane to change.',
+      'A cluster that Flux has not installed yet references a policy. It does not wait, because it has no control plane to change.',
     arrange: async (w) => {
       w.pauseFlux();
       await w.createPolicy(w.first);
@@ -140,7 +139,7 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'change-now',
-    given: 'The ClusterDeployment gets annotation `auditpolicy.dev/change-now` with the hash that waits.',
+    given: 'The ClusterDeployment is annotated with `auditpolicy.dev/change-now` and the pending hash.',
     arrange: setUpQueued,
     act: async (w) => {
       const hash = await w.policyHash();
@@ -151,7 +150,7 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'queued-cleared',
-    given: 'Someone clears the reference while no slot is free. This changes the control plane, too.',
+    given: 'Someone clears the reference while no slot is free. Clearing also changes the control plane.',
     arrange: async (w) => {
       await w.deliver();
       await occupySlot(w);
@@ -170,7 +169,7 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'held',
-    given: 'Someone edits a policy with annotation `auditpolicy.dev/propagation: Hold`.',
+    given: 'Someone edits a policy annotated with `auditpolicy.dev/propagation: Hold`.',
     arrange: async (w) => {
       await w.deliver();
       await w.annotatePolicy(HOLD);
@@ -182,7 +181,7 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'held-unreadable',
-    given: 'The same, but the annotation has an unknown value. It counts as `Hold`.',
+    given: 'The propagation annotation has an unknown value, which counts as `Hold`.',
     arrange: async (w) => {
       await w.deliver();
       await w.annotatePolicy({ 'auditpolicy.dev/propagation': 'Later' });
@@ -194,7 +193,7 @@ export const concurrencyRows = defineRows({ group }, [
   },
   {
     id: 'hold-ends',
-    given: 'Then someone removes the annotation.',
+    given: 'Someone removes the `Hold` annotation.',
     arrange: async (w) => {
       await w.deliver();
       await w.annotatePolicy(HOLD);

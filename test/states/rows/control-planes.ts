@@ -16,10 +16,10 @@ import type { World } from '../world.ts';
 
 const group = 'The control plane';
 const K0S = 'K0sControlPlane';
-/** The operator records the end of the rollout, removes the name of the canary, and reports the result. */
+/** The operator records the end of the rollout, removes the canary annotation, and reports the result. */
 const ENDED = ['patch ConfigMap', 'patch ControllerRevision', 'status'] as const;
 
-/** Simulates a chart that sets no audit log. */
+/** Simulates a chart that configures no audit log. */
 async function renderWithoutLog(w: World): Promise<void> {
   const [version] = getControlPlaneVersions(K0S);
   const api = { extraArgs: { 'audit-log-path': null } };
@@ -76,7 +76,7 @@ export const controlPlaneRows = defineRows({ group }, [
   {
     id: 'rolling-out',
     given:
-      'The policy is delivered, and the control-plane nodes are being replaced. The cluster is the canary of this revision.',
+      'The policy is delivered, and the control-plane nodes are being replaced. The cluster is the canary for this revision.',
     arrange: setUpRunning,
     act: async (w) => {
       await w.setReference();
@@ -91,7 +91,7 @@ export const controlPlaneRows = defineRows({ group }, [
   },
   {
     id: 'rolled-out',
-    given: 'Then the provider reports that all nodes run it.',
+    given: 'The provider reports that all nodes run the new policy.',
     arrange: setUpRollingOut,
     act: (w) => w.replaceNodes(),
     writes: ENDED,
@@ -119,7 +119,7 @@ export const controlPlaneRows = defineRows({ group }, [
   },
   {
     id: 'not-consumed',
-    given: 'The chart of the cluster ignores `audit.policyRef`, and Flux has finished a minute ago.',
+    given: "The cluster's chart ignores `audit.policyRef`, and Flux finished a minute ago.",
     arrange: setUpIgnoredValues,
     act: (w) => w.advanceMinutes(1),
     writes: ENDED,
@@ -132,7 +132,8 @@ export const controlPlaneRows = defineRows({ group }, [
   },
   {
     id: 'not-consumed-edited',
-    given: 'Then someone edits the policy. It is not delivered, because the new nodes would ignore it, too.',
+    given:
+      'Someone edits a policy that the chart ignores. The edit is not delivered, because new nodes would also ignore it.',
     arrange: setUpNotConsumed,
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'NotConsumed' },
@@ -152,7 +153,7 @@ export const controlPlaneRows = defineRows({ group }, [
   },
   {
     id: 'unknown-control-plane',
-    given: 'The operator does not know the kind of the control plane, and sees only its nodes.',
+    given: 'The operator does not know the control-plane kind, and can observe only its nodes.',
     arrange: (w) => setUpIgnoredValues(w, 'OtherControlPlane'),
     act: (w) => w.advanceMinutes(1),
     writes: ENDED,
@@ -188,7 +189,7 @@ export const controlPlaneRows = defineRows({ group }, [
   {
     id: 'unhealthy-cleared',
     given:
-      'Someone clears the reference while the control plane is unhealthy. This changes the control plane, too.',
+      'Someone clears the reference while the control plane is unhealthy. Clearing also changes the control plane.',
     arrange: setUpUnhealthy,
     act: (w) => w.setReference(null),
     condition: { status: 'False', reason: 'ControlPlaneUnwell' },
@@ -198,7 +199,7 @@ export const controlPlaneRows = defineRows({ group }, [
   },
   {
     id: 'healthy-again',
-    given: 'Then the control plane is healthy again.',
+    given: 'The unhealthy control plane recovers.',
     arrange: async (w) => {
       await setUpUnhealthy(w);
       await w.editPolicy();
@@ -219,7 +220,7 @@ export const controlPlaneRows = defineRows({ group }, [
   },
   {
     id: 'control-plane-resumed',
-    given: 'Then the pause ends.',
+    given: 'The Cluster is unpaused in Cluster API.',
     arrange: async (w) => {
       await setUpPaused(w);
       await w.editPolicy();
@@ -276,7 +277,7 @@ export const controlPlaneRows = defineRows({ group }, [
   {
     id: 'consent-given',
     given:
-      'Then the ClusterDeployment gets annotation `auditpolicy.dev/change-now` with the hash that waits.',
+      'The ClusterDeployment of a fragile K0sControlPlane is annotated with `auditpolicy.dev/change-now` and the pending hash.',
     arrange: async (w) => {
       await setUpSingleNode(w);
       await w.setReference();

@@ -53,14 +53,11 @@ async function install({ api }: World, name: string): Promise<void> {
   await installCrdFiles(api, wanted);
 }
 
-/**
- * Rows about missing CRDs. The operator starts without them, and watches each kind once it is served. The rows are
- * played in this order.
- */
+/** Rows about missing CRDs. The operator starts without them, and watches each kind once it is served. The rows run in this order. */
 export const crdRows = defineRows({ group, stage }, [
   {
     id: 'no-release-kind',
-    given: "Flux' HelmRelease is not installed when the operator starts.",
+    given: 'The Flux HelmRelease CRD is not installed when the operator starts.',
     arrange: (w) => w.createPolicy(),
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
@@ -68,7 +65,7 @@ export const crdRows = defineRows({ group, stage }, [
   },
   {
     id: 'release-kind-comes',
-    given: 'Then it is installed, and the cluster gets its HelmRelease.',
+    given: 'The HelmRelease CRD is installed later, and the cluster gets its HelmRelease.',
     arrange: async (w) => {
       await w.createPolicy();
       await w.createDeployment();
@@ -84,7 +81,7 @@ export const crdRows = defineRows({ group, stage }, [
   {
     id: 'cluster-kind-comes',
     given:
-      'Cluster API is installed after the delivery. The Cluster of the release becomes the owner of the ConfigMap.',
+      "Cluster API is installed after the delivery. The release's Cluster becomes the owner of the ConfigMap.",
     arrange: setUpDelivered,
     act: async (w) => {
       await install(w, CLUSTERS);
@@ -104,7 +101,7 @@ export const crdRows = defineRows({ group, stage }, [
   },
   {
     id: 'policy-kind-removed',
-    given: 'The CRD of ClusterAuditPolicy is deleted, with every policy.',
+    given: 'The ClusterAuditPolicy CRD is deleted, along with every policy.',
     arrange: setUpDelivered,
     act: remove(POLICIES),
     condition: { status: 'False', reason: 'PolicyNotFound' },
@@ -115,7 +112,7 @@ export const crdRows = defineRows({ group, stage }, [
   },
   {
     id: 'policy-kind-back',
-    given: 'Then the CRD and the same policy are created again. Nothing is rolled out.',
+    given: 'The ClusterAuditPolicy CRD and the same policy are recreated. Nothing is rolled out.',
     arrange: async (w) => {
       await install(w, POLICIES);
       await setUpDelivered(w);
@@ -131,7 +128,7 @@ export const crdRows = defineRows({ group, stage }, [
   },
   {
     id: 'release-kind-removed',
-    given: 'The CRD of HelmRelease is deleted, with every HelmRelease.',
+    given: 'The HelmRelease CRD is deleted, along with every HelmRelease.',
     arrange: setUpDelivered,
     act: remove(RELEASES),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
@@ -140,7 +137,7 @@ export const crdRows = defineRows({ group, stage }, [
   },
   {
     id: 'deployment-kind-removed',
-    given: 'The CRD of ClusterDeployment is deleted, with every ClusterDeployment.',
+    given: 'The ClusterDeployment CRD is deleted, along with every ClusterDeployment.',
     arrange: async (w) => {
       await install(w, RELEASES);
       await setUpDelivered(w);
@@ -150,7 +147,7 @@ export const crdRows = defineRows({ group, stage }, [
   },
   {
     id: 'deployment-kind-back',
-    given: 'Then the CRD and the same ClusterDeployment are created again. Nothing is rolled out.',
+    given: 'The ClusterDeployment CRD and the same ClusterDeployment are recreated. Nothing is rolled out.',
     arrange: async (w) => {
       await install(w, DEPLOYMENTS);
       await setUpDelivered(w);

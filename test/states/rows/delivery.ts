@@ -6,7 +6,7 @@ const group = 'Delivery';
 export const deliveryRows = defineRows({ group }, [
   {
     id: 'first-delivery',
-    given: 'A cluster with a HelmRelease names a policy for the first time.',
+    given: 'A cluster with a HelmRelease references a policy for the first time.',
     arrange: (w) => w.prepare({ audit: { logPath: '-' }, other: 1 }),
     act: (w) => w.setReference(),
     ...CREATED,
@@ -38,7 +38,7 @@ export const deliveryRows = defineRows({ group }, [
   },
   {
     id: 'revision-known',
-    given: 'The same, but another cluster of the namespace already has the same revision.',
+    given: 'A cluster references a revision that another cluster in the namespace already has.',
     arrange: async (w) => {
       await w.deliver();
       await w.deleteDeployment();
@@ -52,7 +52,7 @@ export const deliveryRows = defineRows({ group }, [
   },
   {
     id: 'one-node',
-    given: 'The same, but the control plane has one node or an even number of nodes.',
+    given: 'A cluster with one control-plane node, or an even number of them, references its first policy.',
     arrange: (w) => w.prepare({ controlPlaneNumber: 2 }),
     act: (w) => w.setReference(),
     writes: ['create ControllerRevision', 'create ConfigMap', 'apply HelmRelease', 'status'],
@@ -66,7 +66,8 @@ export const deliveryRows = defineRows({ group }, [
   },
   {
     id: 'version-unreadable',
-    given: 'The same, but annotation `auditpolicy.dev/kubernetes-version` is not a version.',
+    given:
+      'A cluster references its first policy, but its `auditpolicy.dev/kubernetes-version` annotation is not a version.',
     arrange: async (w) => {
       await w.prepare();
       await w.annotateDeployment({ 'auditpolicy.dev/kubernetes-version': 'newest' });
@@ -80,21 +81,20 @@ export const deliveryRows = defineRows({ group }, [
   {
     id: 'name-at-the-limit',
     cluster: 'n'.repeat(240),
-    given:
-      'The name of the cluster has 240 characters. A longer one leaves no room for the name of the ConfigMap.',
+    given: 'The cluster name has 240 characters, the most that leaves room for the ConfigMap suffix.',
     arrange: (w) => w.prepare(),
     act: (w) => w.setReference(),
     ...CREATED,
   },
   {
     id: 'nothing-changed',
-    given: 'Someone changes the HelmRelease, but nothing that matters here.',
+    given: 'Someone makes an unrelated change to the HelmRelease.',
     arrange: (w) => w.deliver(),
     act: (w) => w.patchRelease({ metadata: { annotations: { touched: 'yes' } } }),
   },
   {
     id: 'requested',
-    given: 'Someone sets annotation `reconcile.fluxcd.io/requestedAt` on the ClusterDeployment.',
+    given: 'Someone sets the `reconcile.fluxcd.io/requestedAt` annotation on the ClusterDeployment.',
     arrange: (w) => w.deliver(),
     act: (w) => w.annotateDeployment({ 'reconcile.fluxcd.io/requestedAt': '2026-11-21T10:00:00Z' }),
   },
@@ -115,13 +115,13 @@ export const deliveryRows = defineRows({ group }, [
   },
   {
     id: 'same-bytes',
-    given: 'Someone edits the policy, but only its spelling.',
+    given: 'Someone edits the policy without changing its rendered content.',
     arrange: (w) => w.deliver(),
     act: (w) => w.editPolicy([{ ...w.first[0], verbs: [] }]),
   },
   {
     id: 'another-policy-named',
-    given: 'The cluster names another policy.',
+    given: 'The cluster switches to another policy.',
     arrange: async (w) => {
       await w.deliver();
       await w.createOtherPolicy();

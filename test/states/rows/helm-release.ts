@@ -4,18 +4,18 @@ import type { World } from '../world.ts';
 
 const group = 'The HelmRelease is suspended or busy';
 
-/** The message of the real Helm's schema check. */
+/** The error message from the real Helm's schema validation. */
 const SCHEMA_ERROR =
   "with chart strict@1.0.0: values don't meet the specifications of the schema(s) in the following chart(s):\nstrict:\n- at '/audit': additional properties 'policyRef' not allowed";
 
-/** Delivers a policy. Then another writer changes the values, and Flux does not get to them. */
+/** Delivers a policy. Another writer then changes the values, which Flux does not reconcile. */
 async function setUpPending(w: World): Promise<void> {
   await w.deliver();
   w.pauseFlux();
   await w.patchRelease({ spec: { values: { other: 1 } } });
 }
 
-/** Delivers a policy and edits it. The values name the second revision, and Flux has not rolled it out. */
+/** Delivers a policy and edits it. The values reference the second revision, which Flux has not rolled out. */
 async function setUpRolling(w: World): Promise<void> {
   await w.deliver();
   await w.createOtherPolicy([{ level: 'None', users: [w.name] }, ...w.first]);
@@ -44,7 +44,7 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'resumed',
-    given: 'Then someone resumes the HelmRelease.',
+    given: 'Someone resumes the suspended HelmRelease.',
     arrange: async (w) => {
       await w.prepare({}, { suspend: true });
       await w.setReference();
@@ -89,7 +89,7 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'release-deleting-edited',
-    given: 'Then someone edits the policy and changes the ConfigMap.',
+    given: 'Someone edits the policy and changes the ConfigMap while the HelmRelease is being deleted.',
     arrange: async (w) => {
       await w.deliver();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
@@ -106,7 +106,7 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'release-deleting-no-policy',
-    given: 'Then someone deletes the policy and changes the ConfigMap.',
+    given: 'Someone deletes the policy and changes the ConfigMap while the HelmRelease is being deleted.',
     arrange: async (w) => {
       await w.deliver();
       await w.patchRelease({ metadata: { finalizers: ['finalizers.fluxcd.io'] } });
@@ -135,7 +135,7 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'rolled',
-    given: 'Then Flux finishes.',
+    given: 'Flux finishes rolling out the earlier edit.',
     arrange: async (w) => {
       await setUpRolling(w);
       await w.setReference(w.otherPolicy);
@@ -148,7 +148,7 @@ export const helmReleaseRows = defineRows({ group }, [
   {
     id: 'never-rolled',
     given:
-      'Flux has not tried an edit at the roll deadline (30 minutes). The operator reverts it, or it would start at a time that nobody chose.',
+      'Flux has not attempted an edit by the rollout deadline (30 minutes). The operator reverts it, so that it cannot start at an arbitrary time.',
     arrange: setUpRolling,
     act: (w) => w.advanceMinutes(31),
     writes: ['patch ConfigMap', 'apply HelmRelease', 'status'],
@@ -158,7 +158,8 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'never-finished',
-    given: 'Or Flux has begun, and does not finish. Nodes may be changing, so the operator reverts nothing.',
+    given:
+      'Flux has started an upgrade but misses the deadline. Nodes may be changing, so the operator reverts nothing.',
     arrange: async (w) => {
       await setUpRolling(w);
       await w.s.flux.begin(w.namespace, w.name);
@@ -171,7 +172,7 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'release-pending',
-    given: 'Someone edits the policy while Flux has not tried the current values of the HelmRelease.',
+    given: 'Someone edits the policy while Flux has not attempted the current HelmRelease values.',
     arrange: setUpPending,
     act: (w) => w.editPolicy(),
     condition: { status: 'False', reason: 'HelmReleasePending' },
@@ -180,7 +181,7 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'release-tried',
-    given: 'Then Flux applies them.',
+    given: 'Flux applies the pending values.',
     arrange: async (w) => {
       await setUpPending(w);
       await w.editPolicy();
@@ -192,7 +193,7 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'upgrade-failed',
-    given: 'The upgrade to the desired policy fails, and Flux will try again.',
+    given: 'The upgrade to the desired policy fails, and Flux will retry.',
     arrange: setUpRolling,
     act: (w) => w.s.flux.fail(w.namespace, w.name),
     condition: { status: 'False', reason: 'RolloutFailed' },
@@ -231,8 +232,7 @@ export const helmReleaseRows = defineRows({ group }, [
   },
   {
     id: 'values-refused',
-    given:
-      'The values schema of the chart rejects `audit.policyRef`, so every later upgrade would fail, too.',
+    given: "The chart's values schema rejects `audit.policyRef`, so every later upgrade would also fail.",
     arrange: async (w) => {
       await w.prepare();
       w.pauseFlux();

@@ -2,16 +2,16 @@ import { CREATED, UPDATED, defineRows } from '../define-rows.ts';
 import { sha256Hex } from '../world.ts';
 import { controllerRevisions } from '../../support/kinds.ts';
 
-const group = 'The policy is refused';
+const group = 'The policy is invalid';
 const TYPO = [{ level: 'None', user: ['system:kube-proxy'] }, { level: 'Metadata' }];
-/** kube-apiserver accepts a group `*` from 1.36 on. */
+/** kube-apiserver accepts the group `*` since 1.36. */
 const ANY_GROUP = [{ level: 'Metadata', resources: [{ group: '*' }] }];
 
 /** Rows about policies and references that must not reach a control plane. */
 export const invalidPolicyRows = defineRows({ group }, [
   {
     id: 'has-errors',
-    given: 'A cluster without a policy names one with errors.',
+    given: 'A cluster without a policy references an invalid policy.',
     arrange: async (w) => {
       await w.createPolicy(TYPO);
       await w.createRelease();
@@ -35,7 +35,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   },
   {
     id: 'corrected',
-    given: 'Then someone corrects the error.',
+    given: 'Someone fixes the invalid policy.',
     arrange: async (w) => {
       await w.deliver();
       await w.editPolicy(TYPO);
@@ -76,7 +76,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   },
   {
     id: 'too-new',
-    given: 'The Kubernetes version of the cluster is too old for the policy.',
+    given: "The cluster's Kubernetes version is too old for the policy.",
     arrange: async (w) => {
       await w.createPolicy(ANY_GROUP);
       await w.createRelease();
@@ -91,7 +91,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   },
   {
     id: 'new-enough',
-    given: 'Then the cluster is upgraded to a version that accepts the policy.',
+    given: 'The cluster is upgraded to a version that accepts the policy.',
     arrange: async (w) => {
       await w.createPolicy([...ANY_GROUP, ...w.first]);
       await w.createRelease();
@@ -108,7 +108,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   {
     id: 'too-old-for-what-it-runs',
     given:
-      'Annotation `auditpolicy.dev/kubernetes-version` now has a version that is too old for the deployed policy.',
+      'The `auditpolicy.dev/kubernetes-version` annotation changes to a version that is too old for the deployed policy.',
     arrange: async (w) => {
       await w.createPolicy([...ANY_GROUP, ...w.first]);
       await w.createRelease();
@@ -125,7 +125,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   {
     id: 'version-unknown-again',
     given:
-      'The annotation is removed, and the assumed version is too old. An assumption does not refuse a deployed policy.',
+      'The version annotation is removed, and the assumed version is too old. An assumed version never invalidates a deployed policy.',
     arrange: async (w) => {
       await w.createPolicy([...ANY_GROUP, ...w.first]);
       await w.createRelease();
@@ -140,7 +140,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   },
   {
     id: 'no-name',
-    given: '`spec.auditPolicy` is not the name of an object, such as `other-namespace/policy`.',
+    given: '`spec.auditPolicy` is not a valid object name, for example `other-namespace/policy`.',
     arrange: (w) => w.createRelease(),
     act: (w) => w.createDeployment({ auditPolicy: 'other-namespace/policy' }),
     condition: { status: 'False', reason: 'InvalidReference' },
@@ -152,8 +152,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   {
     id: 'name-too-long',
     cluster: 'x'.repeat(241),
-    given:
-      'The name of the cluster has more than 240 characters, so the name of the ConfigMap would be too long.',
+    given: 'The cluster name has more than 240 characters, so the ConfigMap name would be too long.',
     arrange: async (w) => {
       await w.createPolicy();
       await w.createRelease();
@@ -167,7 +166,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   },
   {
     id: 'hash-collision',
-    given: 'The namespace has a kept copy of another revision with the same short hash.',
+    given: 'The namespace has a different stored revision with the same short hash.',
     arrange: async (w) => {
       await w.deliver();
       await w.createOtherPolicy();
@@ -192,10 +191,7 @@ export const invalidPolicyRows = defineRows({ group }, [
   },
 ]);
 
-/**
- * Returns 15,000 names, each on a line of 77 bytes. More names would meet another limit first: a policy may have 20,000
- * values.
- */
+/** Returns 15,000 names, each on a 77-byte line. More names would hit the limit of 20,000 values per policy first. */
 function buildManyUsers(): string[] {
   return Array.from({ length: 15_000 }, (_, index) => `user-${String(index).padStart(67, '0')}`);
 }

@@ -7,11 +7,11 @@ import { clusterDeployments, crds } from '../../support/kinds.ts';
 import { CREATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
-const group = 'KCM runs here';
+const group = 'Alongside KCM';
 const stage = 'kcm';
 const MANAGED = { 'k0rdent.mirantis.com/managed': 'true' };
 
-/** Creates the objects that KCM makes for a cluster that names the row's policy. */
+/** Creates the objects that KCM creates for a cluster that references the row's policy. */
 async function deliverAsKcm(w: World): Promise<void> {
   await w.createPolicy();
   const { hash, content } = await w.readRendered();
@@ -29,7 +29,7 @@ async function deliverAsOperator(w: World): Promise<void> {
   await w.waitUntilSettled();
 }
 
-/** Installs the CRDs of KCM before 1.10 until the row is over. */
+/** Installs the CRDs of KCM before 1.10 until the row finishes. */
 async function installOlderKcm(w: World): Promise<void> {
   w.addCleanup(async () => {
     await install(w, 'kcm');
@@ -39,7 +39,7 @@ async function installOlderKcm(w: World): Promise<void> {
   await w.touch();
 }
 
-/** Installs a CRD, and resolves when the API server uses it. For a moment, the API server still uses the previous one. */
+/** Installs a CRD, and resolves once the API server uses it. The previous CRD stays in effect for a moment. */
 async function install({ api, namespace }: World, set: 'kcm' | 'kcm-1.9'): Promise<void> {
   await installCrdFiles(api, [join(REPO_ROOT, 'test/crds', set, 'clusterdeployments.yaml')]);
   await eventually(async () => {
@@ -50,9 +50,9 @@ async function install({ api, namespace }: World, set: 'kcm' | 'kcm-1.9'): Promi
 }
 
 /**
- * Resolves when the operator sees references again. A new CRD ends the operator's watch of the clusters, and the watch
- * comes back later each time. For a moment, the API server may also serve the old CRD, which drops the reference. The
- * operator does not read such a cluster again until it changes.
+ * Resolves when the operator sees references again. A new CRD closes the operator's cluster watch, which reconnects with a growing
+ * back-off. The API server may also briefly serve the old CRD, which prunes the reference. The operator does not re-read such a cluster
+ * until it changes.
  */
 async function waitUntilReferencesWork(w: World): Promise<void> {
   const probe = await w.createNeighbour('here');
@@ -67,7 +67,7 @@ async function waitUntilReferencesWork(w: World): Promise<void> {
   await probe.deleteDeployment();
 }
 
-/** Rows on a management cluster of KCM. They are played in this order, because the last one uninstalls KCM. */
+/** Rows for a management cluster that runs KCM. They run in this order, because the last row uninstalls KCM. */
 export const kcmRows = defineRows({ group, stage }, [
   {
     id: 'managed',
@@ -90,7 +90,7 @@ export const kcmRows = defineRows({ group, stage }, [
   },
   {
     id: 'managed-changed',
-    given: 'Someone changes the ConfigMap of KCM. The operator does not repair it, because KCM does.',
+    given: "Someone changes KCM's ConfigMap. The operator leaves the repair to KCM.",
     arrange: deliverAsKcm,
     act: async (w) => {
       await w.patchConfigMap({ data: { policy: 'x' } });
@@ -102,14 +102,14 @@ export const kcmRows = defineRows({ group, stage }, [
   },
   {
     id: 'managed-cleared',
-    given: 'Someone clears the reference.',
+    given: 'Someone clears the reference of a cluster that KCM manages.',
     arrange: deliverAsKcm,
     act: (w) => w.setReference(null),
     condition: 'none',
   },
   {
     id: 'not-managed',
-    given: 'Someone else has created the HelmRelease, so it has no label of KCM.',
+    given: "Someone other than KCM created the HelmRelease, so it does not have KCM's label.",
     arrange: (w) => w.prepare({ other: 1 }),
     act: (w) => w.setReference(),
     ...CREATED,
@@ -117,13 +117,13 @@ export const kcmRows = defineRows({ group, stage }, [
   {
     id: 'older-kcm',
     given:
-      'KCM is downgraded to a version before 1.10, whose ClusterDeployment drops `spec.auditPolicy`. Nobody knows any more which cluster references a policy.',
+      'KCM is downgraded to a version before 1.10, whose CRD prunes `spec.auditPolicy`, so all policy references are lost.',
     arrange: deliverAsOperator,
     act: installOlderKcm,
   },
   {
     id: 'older-kcm-restarted',
-    given: 'Then the operator restarts, and sees clusters that name no policy.',
+    given: 'The operator restarts after the KCM downgrade, and sees clusters that reference no policy.',
     arrange: async (w) => {
       await deliverAsOperator(w);
       await installOlderKcm(w);
@@ -137,7 +137,7 @@ export const kcmRows = defineRows({ group, stage }, [
   },
   {
     id: 'older-kcm-managed',
-    given: 'The same for a cluster that KCM manages.',
+    given: 'KCM is downgraded to a version before 1.10 while it manages the cluster.',
     arrange: deliverAsKcm,
     act: installOlderKcm,
     condition: 'none',
@@ -145,7 +145,7 @@ export const kcmRows = defineRows({ group, stage }, [
   {
     id: 'kcm-gone',
     given:
-      'KCM is uninstalled, so its kind Management is gone. The operator adopts its ConfigMap without a rollout.',
+      "KCM is uninstalled, so its Management kind is gone. The operator adopts KCM's ConfigMap without a rollout.",
     arrange: deliverAsKcm,
     act: (w) => w.api.delete(crds('managements.k0rdent.mirantis.com')),
     writes: ['create ControllerRevision', 'patch ConfigMap', 'status'],

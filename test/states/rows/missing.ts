@@ -1,6 +1,6 @@
 import { CREATED, defineRows } from '../define-rows.ts';
 
-const group = 'Something is missing';
+const group = 'A required object is missing';
 
 /** Rows about missing objects that a delivery needs. They are created in different orders. */
 export const missingRows = defineRows({ group }, [
@@ -17,7 +17,7 @@ export const missingRows = defineRows({ group }, [
   },
   {
     id: 'policy-comes',
-    given: 'Then someone creates the policy.',
+    given: 'Someone creates the missing policy.',
     arrange: async (w) => {
       await w.createRelease();
       await w.createDeployment();
@@ -28,7 +28,7 @@ export const missingRows = defineRows({ group }, [
   },
   {
     id: 'policy-deleted',
-    given: 'Someone deletes the policy of a cluster.',
+    given: 'Someone deletes the policy that a cluster references.',
     arrange: (w) => w.deliver(),
     act: (w) => w.api.delete(w.paths.policy),
     condition: { status: 'False', reason: 'PolicyNotFound' },
@@ -63,7 +63,7 @@ export const missingRows = defineRows({ group }, [
   },
   {
     id: 'release-comes',
-    given: 'Then the HelmRelease is created.',
+    given: 'The missing HelmRelease is created.',
     arrange: async (w) => {
       await w.createPolicy();
       await w.createDeployment();
@@ -74,7 +74,7 @@ export const missingRows = defineRows({ group }, [
   },
   {
     id: 'release-gone',
-    given: 'The HelmRelease of a delivered cluster is deleted.',
+    given: 'The HelmRelease is deleted after the policy was delivered.',
     arrange: (w) => w.deliver(),
     act: (w) => w.api.delete(w.paths.release),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
@@ -83,7 +83,7 @@ export const missingRows = defineRows({ group }, [
   },
   {
     id: 'release-made-again',
-    given: 'The HelmRelease is created again with another uid, while the ConfigMap still exists.',
+    given: 'The HelmRelease is recreated with a new UID while the ConfigMap still exists.',
     arrange: async (w) => {
       await w.deliver();
       await w.api.delete(w.paths.release);

@@ -18,13 +18,13 @@ const FAILED = {
   requeue: 'after 5m',
 } as const;
 
-/** Rolls out a policy with which the first new node does not start. */
+/** Rolls out a policy that keeps the first new node from starting. */
 async function setUpBroken(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
   await setUpRollingOut(w, kind);
   await w.replaceNodes(w.firstRevision.hash);
 }
 
-/** Corrects that policy. The provider has the correction, and still waits for the broken node. */
+/** Fixes the broken policy. The provider has the fix, but still waits for the broken node. */
 async function setUpFixed(w: World, kind: ControlPlaneKind = KUBEADM): Promise<void> {
   await setUpBroken(w, kind);
   await w.waitUntilIdle();
@@ -33,7 +33,7 @@ async function setUpFixed(w: World, kind: ControlPlaneKind = KUBEADM): Promise<v
   await w.beginRollout(kind);
 }
 
-/** Creates a new cluster with its policy. Helm has made the objects of Cluster API, and no provider has written a status. */
+/** Creates a new cluster with its policy. Helm has created the Cluster API objects, but no provider has written a status. */
 async function setUpInstalled(w: World): Promise<void> {
   const { api, name, namespace } = w;
   w.pauseFlux();
@@ -57,12 +57,12 @@ async function setUpInstalled(w: World): Promise<void> {
   await w.s.flux.settle(namespace, name);
 }
 
-/** Rows about rollouts that Flux has applied, and that the provider does not finish. */
+/** Rows about rollouts that Flux has applied but the provider does not finish. */
 export const nodeRows = defineRows({ group }, [
   {
     id: 'new-node',
     given:
-      'The first new Machine does not start, and the old ones keep serving. After a minute, the condition names it.',
+      'The first new Machine does not start, and the old ones keep serving. After a minute, the condition names the Machine.',
     arrange: setUpBroken,
     act: (w) => w.advanceMinutes(1),
     condition: { status: 'Unknown', reason: 'RollingOut' },
@@ -72,7 +72,7 @@ export const nodeRows = defineRows({ group }, [
   },
   {
     id: 'deadline-exceeded',
-    given: 'Then the roll deadline passes, which is 30 minutes for each node.',
+    given: 'The rollout deadline (30 minutes per node) passes while a new Machine does not start.',
     arrange: setUpBroken,
     act: (w) => w.advanceMinutes(31),
     ...FAILED,
@@ -82,7 +82,7 @@ export const nodeRows = defineRows({ group }, [
   },
   {
     id: 'superseded',
-    given: 'Or someone corrects the policy. The correction does not wait for the deadline.',
+    given: 'Someone fixes a policy that broke a Machine. The fix does not wait for the deadline.',
     arrange: setUpBroken,
     act: (w) => w.editPolicy(),
     ...CANARY_UPDATED,
@@ -90,7 +90,7 @@ export const nodeRows = defineRows({ group }, [
   {
     id: 'old-node',
     given:
-      'Then the provider has the correction, but still waits for that Machine. The condition has the command that deletes it.',
+      'The provider has the fix, but still waits for the broken Machine. The condition shows the command that deletes it.',
     arrange: setUpFixed,
     act: (w) => w.advanceMinutes(1),
     condition: { status: 'Unknown', reason: 'RollingOut' },
@@ -100,7 +100,7 @@ export const nodeRows = defineRows({ group }, [
   },
   {
     id: 'old-pod',
-    given: 'The same with a pod of a hosted control plane.',
+    given: 'A hosted control plane has the fix, but still waits for the broken pod.',
     arrange: (w) => setUpFixed(w, HOSTED),
     act: (w) => w.advanceMinutes(1),
     condition: { status: 'Unknown', reason: 'RollingOut' },
@@ -110,7 +110,7 @@ export const nodeRows = defineRows({ group }, [
   },
   {
     id: 'healed',
-    given: 'Then someone deletes the Machine, and the provider replaces all nodes.',
+    given: 'Someone deletes the broken Machine, and the provider replaces all nodes.',
     arrange: async (w) => {
       await setUpFixed(w);
       await w.planes.deleteNode(w.name, 'healed-m3');
@@ -122,7 +122,7 @@ export const nodeRows = defineRows({ group }, [
   },
   {
     id: 'api-server-lost',
-    given: 'The API server stops answering during a rollout, for 4 minutes.',
+    given: 'The API server stops responding for 4 minutes during a rollout.',
     arrange: setUpRollingOut,
     act: (w) => w.loseApiServer(4),
     ...FAILED,
@@ -132,7 +132,8 @@ export const nodeRows = defineRows({ group }, [
   },
   {
     id: 'only-api-server-lost',
-    given: 'The same, but the control plane has only one node, whose replacement takes longer.',
+    given:
+      'The API server of a single-node control plane, whose replacement takes longer, stops responding during a rollout.',
     arrange: (w) => setUpRollingOut(w, 'RKE2ControlPlane', 1),
     act: (w) => w.loseApiServer(5),
     condition: { status: 'Unknown', reason: 'RollingOut' },
@@ -143,7 +144,7 @@ export const nodeRows = defineRows({ group }, [
   {
     id: 'provider-idle',
     given:
-      'Flux is Ready and all conditions are True, but the provider does not run, so no node has changed.',
+      'Flux is Ready and all conditions are True, but the provider is not running, so no node has changed.',
     arrange: async (w) => {
       await setUpDelivering(w);
       await w.planes.setIdle(w.name);

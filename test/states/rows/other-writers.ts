@@ -4,10 +4,7 @@ import type { World } from '../world.ts';
 
 const group = 'Other writers of the values';
 
-/**
- * Lets another writer replace all values `times` times, without the operator's keys. Waits each time until the operator
- * has restored them.
- */
+/** Has another writer replace all values `times` times, dropping the operator's keys. Waits for the operator to restore them each time. */
 async function revertValues(w: World, times: number): Promise<void> {
   for (let turn = 0; turn < times; turn += 1) {
     await w.putValues({});
@@ -24,7 +21,7 @@ async function revertBeforeFlux(w: World, times = 0): Promise<void> {
   w.pauseFlux();
 }
 
-/** Lets another writer remove the reference until the operator stops, and Flux apply the values without it. */
+/** Has another writer remove the reference until the operator gives up. Flux then applies the values without it. */
 export async function setUpGivenUp(w: World): Promise<void> {
   await w.deliver();
   await revertValues(w, 2);
@@ -47,14 +44,11 @@ function applyValues(w: World, values: object, force = false) {
   );
 }
 
-/**
- * Rows about other writers of the values. The operator does not compete with them for long, and never overwrites their
- * values.
- */
+/** Rows about other writers of the values. The operator does not fight them for long, and never overwrites their values. */
 export const otherWriterRows = defineRows({ group }, [
   {
     id: 'owned-by-another',
-    given: 'Another manager applies `spec.values.audit.policyRef` itself.',
+    given: 'Another field manager applies `spec.values.audit.policyRef` itself.',
     arrange: async (w) => {
       await w.createPolicy();
       await applyValues(w, { audit: { policyRef: { name: 'theirs', key: 'k', hash: 'h' } } });
@@ -67,7 +61,7 @@ export const otherWriterRows = defineRows({ group }, [
   },
   {
     id: 'taken-by-force',
-    given: 'Another manager forces its own reference over ours.',
+    given: "Another field manager force-applies its own reference over the operator's.",
     arrange: revertBeforeFlux,
     act: (w) => applyValues(w, { audit: { policyRef: { hash: 'deadbeef' } } }, true),
     condition: { status: 'False', reason: 'FieldConflict' },
@@ -80,7 +74,8 @@ export const otherWriterRows = defineRows({ group }, [
   },
   {
     id: 'forced-without-key',
-    given: 'Another manager forces its values, but without the reference. Ours stays.',
+    given:
+      "Another field manager force-applies values without the reference. The operator's reference is preserved.",
     arrange: (w) => w.deliver(),
     act: (w) => applyValues(w, { theirs: 1 }, true),
   },
@@ -109,7 +104,8 @@ export const otherWriterRows = defineRows({ group }, [
   },
   {
     id: 'reverted-again',
-    given: 'The same for the third time. The operator stops and names the writer.',
+    given:
+      'Another writer removes the reference for the third time. The operator stops and names the writer.',
     arrange: (w) => revertBeforeFlux(w, 2),
     act: (w) => w.putValues({ theirs: 1 }),
     condition: { status: 'False', reason: 'Reverted' },
@@ -121,8 +117,7 @@ export const otherWriterRows = defineRows({ group }, [
   },
   {
     id: 'reverted-applied',
-    given:
-      'Then Flux applies the values of that writer. The operator records that the cluster has no policy.',
+    given: "Flux applies the other writer's values. The operator records that the cluster has no policy.",
     arrange: async (w) => {
       await revertBeforeFlux(w, 2);
       await w.putValues({ theirs: 1 });
@@ -136,14 +131,14 @@ export const otherWriterRows = defineRows({ group }, [
   },
   {
     id: 'reverted-fail-over',
-    given: 'Then another replica takes over. The count survives.',
+    given: 'Another replica takes over after the operator has given up. The revert count survives.',
     arrange: setUpGivenUp,
     act: (w) => w.s.restartOperator(),
     deployed: 'nothing',
   },
   {
     id: 'reverted-once-then-fail-over',
-    given: 'Another replica takes over after the first rewrite. It has one left.',
+    given: 'Another replica takes over after the first rewrite, and has one rewrite left.',
     arrange: async (w) => {
       await w.deliver();
       await revertValues(w, 1);
@@ -162,7 +157,7 @@ export const otherWriterRows = defineRows({ group }, [
   },
   {
     id: 'reverted-edited',
-    given: 'The operator has stopped, and then someone edits the policy. The count begins again.',
+    given: 'Someone edits the policy after the operator has given up. The revert count is reset.',
     arrange: setUpGivenUp,
     act: (w) => w.editPolicy(),
     ...UPDATED,
@@ -171,7 +166,7 @@ export const otherWriterRows = defineRows({ group }, [
   {
     id: 'reverted-annotation-removed',
     given:
-      'The operator has stopped, and then someone removes annotation `auditpolicy.dev/reverted` from the ConfigMap.',
+      'Someone removes the `auditpolicy.dev/reverted` annotation from the ConfigMap after the operator has given up.',
     arrange: setUpGivenUp,
     act: (w) => w.patchConfigMap({ metadata: { annotations: { 'auditpolicy.dev/reverted': null } } }),
     ...CREATED,
@@ -179,7 +174,7 @@ export const otherWriterRows = defineRows({ group }, [
   },
   {
     id: 'other-hash-by-update',
-    given: 'Another writer replaces our hash by an update.',
+    given: "Another writer replaces the operator's hash with an update request.",
     arrange: revertBeforeFlux,
     act: (w) =>
       w.api.mergePatch(

@@ -1,12 +1,11 @@
 import { CREATED, REPAIRED, UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
-const group = 'Whose ConfigMap it is';
+const group = 'ConfigMap ownership';
 const OUR_LABEL = { labels: { 'app.kubernetes.io/managed-by': 'audit-policy-operator' } };
 
 /**
- * Creates the objects that an uninstalled KCM leaves: the ConfigMap and the values for the row's first revision, written
- * by updates.
+ * Creates what an uninstalled KCM leaves behind: the ConfigMap and the values for the row's first revision, written with update requests.
  */
 export async function createKcmLeftovers(w: World, values: Record<string, unknown> = {}): Promise<void> {
   await w.createPolicy();
@@ -25,11 +24,11 @@ export async function setUpAdopted(w: World): Promise<void> {
   await w.waitForCondition('True', 'Succeeded');
 }
 
-/** Rows in which a ConfigMap with the cluster's name exists already. */
+/** Rows in which the cluster's ConfigMap name is already taken. */
 export const ownershipRows = defineRows({ group }, [
   {
     id: 'foreign',
-    given: 'Someone else has created a ConfigMap with the name that ours needs.',
+    given: 'Someone else has created a ConfigMap with the name that the operator needs.',
     arrange: async (w) => {
       await w.prepare();
       await w.createForeignConfigMap({ policy: 'theirs' });
@@ -44,7 +43,7 @@ export const ownershipRows = defineRows({ group }, [
   },
   {
     id: 'forged',
-    given: 'The same, but with the label of the operator.',
+    given: "A foreign ConfigMap has the name that the operator needs, and also the operator's label.",
     arrange: async (w) => {
       await w.prepare();
       await w.createForeignConfigMap({ policy: 'theirs' }, OUR_LABEL);
@@ -56,7 +55,7 @@ export const ownershipRows = defineRows({ group }, [
   },
   {
     id: 'foreign-cleared',
-    given: 'Then someone clears the reference.',
+    given: 'Someone clears the reference during a name conflict.',
     arrange: async (w) => {
       await w.prepare();
       await w.createForeignConfigMap({ policy: 'theirs' });
@@ -69,12 +68,12 @@ export const ownershipRows = defineRows({ group }, [
   },
   {
     id: 'forged-removed',
-    given: 'Then someone deletes the foreign ConfigMap.',
+    given: 'Someone deletes the foreign ConfigMap.',
     arrange: async (w) => {
       await w.prepare();
       await w.createForeignConfigMap({ policy: 'theirs' }, OUR_LABEL);
-      // Waits until the operator's watch has seen the ConfigMap. Otherwise the operator would try to create it, and
-      // would already have kept its revision.
+      // Wait until the operator's watch has seen the ConfigMap. Otherwise the operator would store its revision and try to create the
+      // ConfigMap.
       await w.waitUntilIdle();
       await w.setReference();
       await w.waitForCondition('False', 'NameConflict');
@@ -96,7 +95,7 @@ export const ownershipRows = defineRows({ group }, [
   },
   {
     id: 'not-taken-over',
-    given: 'KCM is uninstalled, but its ConfigMap has other content.',
+    given: 'KCM is uninstalled, but its ConfigMap has different content.',
     arrange: async (w) => {
       await createKcmLeftovers(w);
       await w.editPolicy();
@@ -111,14 +110,14 @@ export const ownershipRows = defineRows({ group }, [
   {
     id: 'taken-over-edited',
     given:
-      'Someone edits the policy after the takeover. The operator replaces the keys that KCM left in the values.',
+      'Someone edits the policy after the adoption. The operator replaces the keys that KCM left in the values.',
     arrange: setUpAdopted,
     act: (w) => w.editPolicy(),
     ...UPDATED,
   },
   {
     id: 'taken-over-changed',
-    given: 'Someone changes the content after the takeover, while the values are still those of KCM.',
+    given: "Someone changes the ConfigMap content after the adoption, while the values are still KCM's.",
     arrange: setUpAdopted,
     act: (w) => w.patchConfigMap({ data: { policy: 'rules: [{level: None}]' } }),
     ...REPAIRED,

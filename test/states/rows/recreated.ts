@@ -1,9 +1,9 @@
 import { UPDATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
-const group = 'Deleted and created again';
+const group = 'Deleted and recreated';
 
-/** Edits the policy, and begins its rollout: the values name the second revision, and Flux has begun to roll it out. */
+/** Edits the policy and starts its rollout: the values reference the second revision, and Flux has begun to apply it. */
 async function setUpOpenRollout(w: World): Promise<void> {
   await w.deliver();
   w.pauseFlux();
@@ -19,7 +19,7 @@ async function expectNewUid(w: World): Promise<void> {
   expect(annotations).toMatchObject({ 'auditpolicy.dev/cluster-deployment-uid': uid });
 }
 
-/** Rows about ClusterDeployments that are deleted and created again. */
+/** Rows about ClusterDeployments that are deleted and recreated. */
 export const recreatedRows = defineRows({ group }, [
   {
     id: 'deployment-deleted',
@@ -31,7 +31,7 @@ export const recreatedRows = defineRows({ group }, [
   {
     id: 'deployment-deleted-changed',
     given:
-      'Then someone changes the ConfigMap. The operator does not repair it, because nobody manages the cluster.',
+      'Someone changes the ConfigMap of a deleted ClusterDeployment. The operator does not repair it, because the cluster is unmanaged.',
     arrange: async (w) => {
       await w.deliver();
       await w.deleteDeployment();
@@ -55,8 +55,7 @@ export const recreatedRows = defineRows({ group }, [
   },
   {
     id: 'deployment-made-again',
-    given:
-      'The ClusterDeployment is deleted during a rollout, and created again with the same name and policy.',
+    given: 'The ClusterDeployment is deleted during a rollout, and recreated with the same name and policy.',
     arrange: async (w) => {
       await setUpOpenRollout(w);
       await w.deleteDeployment();
@@ -70,7 +69,8 @@ export const recreatedRows = defineRows({ group }, [
   },
   {
     id: 'deployment-made-again-otherwise',
-    given: 'The same, but with another policy. It waits for the rollout.',
+    given:
+      'The ClusterDeployment is recreated with another policy during a rollout. The new policy waits for the rollout.',
     arrange: async (w) => {
       await setUpOpenRollout(w);
       await w.createOtherPolicy([{ level: 'None', users: [w.name] }, ...w.first]);
@@ -84,7 +84,7 @@ export const recreatedRows = defineRows({ group }, [
   {
     id: 'deployment-made-again-bare',
     given:
-      'The ClusterDeployment is created again without a policy, after the rollout. The operator clears the old values.',
+      'The ClusterDeployment is recreated without a policy after the rollout. The operator clears the old values.',
     arrange: async (w) => {
       await w.deliver();
       await w.deleteDeployment();
@@ -100,7 +100,7 @@ export const recreatedRows = defineRows({ group }, [
   {
     id: 'deployment-made-again-in-retention',
     given:
-      'The ClusterDeployment is created again with another policy, during the retention of the old ConfigMap.',
+      "The ClusterDeployment is recreated with another policy during the old ConfigMap's retention period.",
     arrange: async (w) => {
       await w.deliver({ other: 1 });
       await w.setReference(null);
@@ -117,7 +117,7 @@ export const recreatedRows = defineRows({ group }, [
   {
     id: 'all-made-again',
     given:
-      'ClusterDeployment and HelmRelease are created again with another policy, while the old ConfigMap still exists.',
+      'The ClusterDeployment and HelmRelease are recreated with another policy while the old ConfigMap still exists.',
     arrange: async (w) => {
       await w.deliver();
       await w.deleteDeployment();

@@ -3,7 +3,7 @@ import { namespaces, roleBindings } from '../../support/kinds.ts';
 import { CREATED, defineRows } from '../define-rows.ts';
 import type { World } from '../world.ts';
 
-const group = 'The API server refuses a write';
+const group = 'The API server rejects a write';
 const stage = 'whole';
 
 const quotaPath = (w: World): string => `/api/v1/namespaces/${w.namespace}/resourcequotas`;
@@ -37,7 +37,7 @@ async function expectOthersToProceed(w: World): Promise<void> {
   expect((await other.readDeployed()).hash).toBe(await other.policyHash());
 }
 
-/** Rows about refusals by quotas, permissions, admission and a namespace that is being deleted. */
+/** Rows about writes that are rejected by quotas, RBAC, admission or a terminating namespace. */
 export const rejectedWriteRows = defineRows({ group, stage }, [
   {
     id: 'quota',
@@ -56,7 +56,7 @@ export const rejectedWriteRows = defineRows({ group, stage }, [
   },
   {
     id: 'quota-raised',
-    given: 'Then someone raises the quota, and the operator tries again.',
+    given: 'Someone raises the quota, and the operator retries.',
     arrange: async (w) => {
       await exhaustQuota(w);
       await w.setReference();
@@ -97,7 +97,7 @@ export const rejectedWriteRows = defineRows({ group, stage }, [
     condition: { status: 'False', reason: 'Forbidden' },
     message:
       'ControllerRevision "audit-policy-<sha256>": the operator is not allowed to write it. …because it is being terminated',
-    // The API server refuses new Events in that namespace, too.
+    // The API server also rejects new Events in that namespace.
     events: [],
     requeue: 'after 5m',
     deployed: 'nothing',
@@ -106,8 +106,7 @@ export const rejectedWriteRows = defineRows({ group, stage }, [
   },
   {
     id: 'change-freeze',
-    given:
-      'An admission policy refuses the new values. The operator restores the old content of the ConfigMap.',
+    given: 'An admission policy denies the new values. The operator restores the old ConfigMap content.',
     arrange: async (w) => {
       await w.deliver();
       const allow = await deny(w.api, w.namespace, 'freeze', {
@@ -151,7 +150,8 @@ export const rejectedWriteRows = defineRows({ group, stage }, [
   },
   {
     id: 'status-refused',
-    given: 'An admission policy refuses the condition. The operator delivers the policy and sends its Event.',
+    given:
+      'An admission policy denies the condition update. The operator delivers the policy and emits its Event.',
     arrange: async (w) => {
       await w.prepare({ other: 1 });
       const allow = await deny(w.api, w.namespace, 'mute', {
@@ -174,8 +174,8 @@ export const rejectedWriteRows = defineRows({ group, stage }, [
   },
   {
     id: 'release-in-another-namespace',
-    group: 'Something is missing',
-    given: 'Only another namespace has a HelmRelease of this name.',
+    group: 'A required object is missing',
+    given: 'A HelmRelease with this name exists only in another namespace.',
     arrange: async (w) => {
       await w.createPolicy();
       const elsewhere = await w.createNeighbour('elsewhere');

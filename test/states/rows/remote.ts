@@ -28,7 +28,7 @@ export const remoteRows = defineRows({ group }, [
   },
   {
     id: 'region',
-    given: 'A delivered cluster is in a region (`status.region`).',
+    given: 'A cluster with a delivered policy is in a region (`status.region`).',
     arrange: (w) => w.deliver(),
     act: (w) => w.api.patchStatus(w.paths.deployment, { region: 'eu' }),
     condition: { status: 'False', reason: 'RemoteTargetUnsupported' },

@@ -29,7 +29,7 @@ export const stoppedRows = defineRows({ group }, [
   },
   {
     id: 'pause-ends',
-    given: 'Then the pause ends.',
+    given: 'Someone unpauses the edited policy.',
     arrange: async (w) => {
       await w.deliver();
       await w.annotateDeployment(PAUSED);
@@ -80,7 +80,7 @@ export const stoppedRows = defineRows({ group }, [
   },
   {
     id: 'paused-nothing',
-    given: 'A paused cluster references no policy and has none.',
+    given: 'A paused cluster references no policy and has none deployed.',
     arrange: (w) => w.prepare(),
     act: (w) => w.annotateDeployment(PAUSED),
     condition: 'none',

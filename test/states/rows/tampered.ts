@@ -33,7 +33,7 @@ async function expectMetadata(w: World): Promise<void> {
   await expectOwner(w, 'HelmRelease', (await w.release()).metadata.uid);
 }
 
-/** Edits the policy, and names another policy during the rollout, so that the other one waits. */
+/** Edits the policy, and switches to another policy during the rollout, so that the switch has to wait. */
 async function setUpWaiting(w: World): Promise<void> {
   await w.deliver();
   await w.createOtherPolicy();
@@ -45,13 +45,13 @@ async function setUpWaiting(w: World): Promise<void> {
 }
 
 /**
- * Rows about a changed, deleted or stripped ConfigMap. The operator restores the revision that the values name, even if
- * another one is desired by now.
+ * Rows about a changed, deleted or stripped ConfigMap. The operator restores the revision that the values reference, even if another
+ * revision is now desired.
  */
 export const tamperedRows = defineRows({ group }, [
   {
     id: 'changed',
-    given: 'Someone changes the content.',
+    given: 'Someone changes the ConfigMap content.',
     arrange: (w) => w.deliver(),
     act: (w) => w.patchConfigMap({ data: { policy: 'rules: [{level: None}]', extra: 'x' } }),
     ...REPAIRED,
@@ -61,7 +61,7 @@ export const tamperedRows = defineRows({ group }, [
   },
   {
     id: 'changed-many-keys',
-    given: 'The same, with more keys and owners than the operator keeps in memory.',
+    given: 'Someone changes the content, and adds more keys and owners than the operator caches.',
     arrange: (w) => w.deliver(),
     act: (w) => {
       const keys = Array.from({ length: 200 }, (_, i) => `key-${i}`);
@@ -102,7 +102,7 @@ export const tamperedRows = defineRows({ group }, [
   {
     id: 'replaced',
     given:
-      'Someone deletes the ConfigMap and creates another one, with other content and without our labels and annotations.',
+      "Someone replaces the ConfigMap with one that has different content and none of the operator's labels or annotations.",
     arrange: (w) => w.deliver(),
     act: async (w) => {
       const made = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `${w.name}-audit-policy` } };
@@ -129,7 +129,7 @@ export const tamperedRows = defineRows({ group }, [
   },
   {
     id: 'changed-policy-refused',
-    given: 'Someone changes the content while the policy is refused.',
+    given: 'Someone changes the content while the policy is invalid.',
     arrange: async (w) => {
       await w.deliver();
       await w.editPolicy(TYPO);
@@ -140,7 +140,7 @@ export const tamperedRows = defineRows({ group }, [
   },
   {
     id: 'immutable-policy-refused',
-    given: 'The same, and the ConfigMap is made immutable.',
+    given: 'Someone changes the content and makes the ConfigMap immutable while the policy is invalid.',
     arrange: async (w) => {
       await w.deliver();
       await w.editPolicy(TYPO);
@@ -152,7 +152,8 @@ export const tamperedRows = defineRows({ group }, [
   },
   {
     id: 'immutable-more-keys',
-    given: 'The same, but the policy in the ConfigMap is right, and only another key is added.',
+    given:
+      'Someone adds a key and makes the ConfigMap immutable while the policy is invalid. The deployed content is intact.',
     arrange: async (w) => {
       await w.deliver();
       await w.editPolicy(TYPO);
@@ -210,7 +211,7 @@ export const tamperedRows = defineRows({ group }, [
   },
   {
     id: 'kept-copy-deleted',
-    given: 'Someone deletes the kept copy of the deployed revision (ControllerRevision).',
+    given: 'Someone deletes the ControllerRevision that stores the deployed revision.',
     arrange: (w) => w.deliver(),
     act: async (w) => w.api.delete(await w.revisionPath()),
     writes: ['create ControllerRevision'],
@@ -218,7 +219,7 @@ export const tamperedRows = defineRows({ group }, [
   {
     id: 'both-copies-lost',
     given:
-      'Someone deletes the policy, the kept copy and the ConfigMap. The condition says that nothing can be restored.',
+      'Someone deletes the policy, the stored revision and the ConfigMap. The condition reports that nothing can be restored.',
     arrange: async (w) => {
       await w.deliver();
       await w.api.delete(w.paths.policy);
@@ -235,7 +236,7 @@ export const tamperedRows = defineRows({ group }, [
   },
   {
     id: 'kept-copy-damaged',
-    given: 'Someone changes the kept copy, and deletes the policy and the ConfigMap.',
+    given: 'Someone changes the stored revision, and deletes the policy and the ConfigMap.',
     arrange: async (w) => {
       await w.deliver();
       const path = await w.revisionPath();
@@ -263,7 +264,7 @@ export const tamperedRows = defineRows({ group }, [
   },
   {
     id: 'cluster-appears',
-    given: 'The Cluster of Cluster API is created, and becomes the owner of the ConfigMap.',
+    given: 'The Cluster API Cluster is created, and becomes the owner of the ConfigMap.',
     arrange: (w) => w.deliver(),
     act: createCluster,
     writes: ['patch ConfigMap'],
@@ -287,7 +288,7 @@ export const tamperedRows = defineRows({ group }, [
   },
   {
     id: 'restored-from-backup',
-    given: 'After a restore from a backup, the owner and the ClusterDeployment have new uids.',
+    given: 'After a restore from a backup, the owner and the ClusterDeployment have new UIDs.',
     arrange: (w) => w.deliver(),
     act: async (w) => {
       const [owner] = (await w.configMap())?.metadata.ownerReferences ?? [];

@@ -8,7 +8,7 @@ const K0S = 'K0sControlPlane';
 const PAUSED = { 'auditpolicy.dev/paused': 'true' };
 const RELEASED = { 'auditpolicy.dev/paused': null };
 
-/** The other cluster ends the halt, records its success and stops being the canary. The first write wakes the row's cluster. */
+/** The other cluster lifts the halt, records its success and stops being the canary. The first write requeues the row's cluster. */
 const HALT_ENDED = {
   ...FOLLOWED,
   writes: ['patch ControllerRevision', ...FOLLOWED.writes],
@@ -19,7 +19,7 @@ const HALT_ENDED = {
   },
 } as const;
 
-/** Puts the row's cluster into wave 1, and another cluster with the same policy into wave 0. Returns the other one. */
+/** Puts the row's cluster in wave 1, and another cluster with the same policy in wave 0. Returns the other cluster. */
 async function setUpTwoWaves(w: World, policy: Record<string, string> = {}): Promise<World> {
   await w.deliver();
   await w.annotateDeployment({ 'auditpolicy.dev/wave': '1' });
@@ -40,7 +40,7 @@ async function setUpSecondWave(w: World, policy: Record<string, string> = {}): P
 
 const settleFirst = (w: World) => w.s.flux.settle(w.namespace, `${w.id}-partner`);
 
-/** Does the same as `secondWave`, but Cluster API also shows the nodes of the first wave. */
+/** Like `setUpSecondWave`, but the nodes of the first wave are also observable through Cluster API. */
 async function setUpObservedFirstWave(w: World): Promise<World> {
   const first = await setUpTwoWaves(w);
   await first.makeObservable();
@@ -65,7 +65,7 @@ async function setUpHalted(w: World): Promise<void> {
   await w.waitForCondition('False', 'ChangeHalted');
 }
 
-/** Lets another cluster of the same wave begin to change, as the canary of a new revision. */
+/** Starts a change on another cluster in the same wave, as the canary for a new revision. */
 async function setUpCanary(w: World): Promise<World> {
   await w.deliver();
   const first = await w.createPartner().join();
@@ -83,15 +83,12 @@ async function setUpWaitingForCanary(w: World): Promise<void> {
   await w.waitForCondition('False', 'ChangeQueued');
 }
 
-/**
- * Rows about changes in waves. A new revision goes to the canary first, and is halted when it breaks a cluster.
- * The number of concurrent changes has no limit here.
- */
+/** Rows about waves. A new revision goes to the canary first, and is halted if it breaks a cluster. There is no concurrency limit here. */
 export const waveRows = defineRows({ group }, [
   {
     id: 'wave',
     given:
-      'The ClusterDeployment has annotation `auditpolicy.dev/wave: "1"`, and a cluster of a lower wave is changing to the same revision.',
+      'The ClusterDeployment is annotated with `auditpolicy.dev/wave: "1"`, and a cluster in an earlier wave is changing to the same revision.',
     arrange: async (w) => {
       const first = await setUpTwoWaves(w);
       await w.annotateDeployment(PAUSED);
@@ -106,14 +103,14 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'wave-comes',
-    given: 'Then the lower wave finishes.',
+    given: 'The earlier wave finishes.',
     arrange: setUpSecondWave,
     act: settleFirst,
     ...FOLLOWED,
   },
   {
     id: 'wave-soaks',
-    given: 'The lower wave finishes, and the policy has annotation `auditpolicy.dev/soak: 30m`.',
+    given: 'The earlier wave finishes, and the policy is annotated with `auditpolicy.dev/soak: 30m`.',
     arrange: (w) => setUpSecondWave(w, { 'auditpolicy.dev/soak': '30m' }),
     act: async (w) => {
       await settleFirst(w);
@@ -126,7 +123,7 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'halted',
-    given: 'The canary was healthy, and its API server does not answer for 4 minutes after the change.',
+    given: 'The canary was healthy, but its API server does not respond for 4 minutes after the change.',
     arrange: setUpObservedFirstWave,
     act: breakFirst,
     writes: ['patch ControllerRevision', 'status'],
@@ -137,7 +134,7 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'halted-record-deleted',
-    given: 'The same, but someone has deleted the ConfigMap of the canary during the change.',
+    given: 'The canary stops responding, and someone deleted its ConfigMap during the change.',
     arrange: async (w) => {
       const first = await setUpObservedFirstWave(w);
       await w.api.delete(first.paths.configMap);
@@ -151,17 +148,17 @@ export const waveRows = defineRows({ group }, [
   {
     id: 'halted-immediate',
     given:
-      'Then the policy gets annotation `auditpolicy.dev/propagation: Immediate`, which does not end a halt.',
+      'A halted policy is annotated with `auditpolicy.dev/propagation: Immediate`, which does not lift the halt.',
     arrange: setUpHalted,
     act: (w) => w.annotatePolicy({ 'auditpolicy.dev/propagation': 'Immediate' }),
   },
   {
     id: 'halted-change-now',
     given:
-      'Or the ClusterDeployment gets annotation `auditpolicy.dev/change-now` with the hash, which starts the change. Its success ends the halt.',
+      'A halted cluster is annotated with `auditpolicy.dev/change-now` and the hash, which starts the change. Its success lifts the halt.',
     arrange: async (w) => {
       await setUpHalted(w);
-      // The record has whole seconds, and only a change that began after the halt ends it.
+      // The record has one-second resolution, and only a change that started after the halt lifts it.
       await sleep(1000);
     },
     act: async (w) => w.annotateDeployment({ 'auditpolicy.dev/change-now': await w.policyHash() }),
@@ -171,7 +168,7 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'halted-new',
-    given: 'Or someone creates another cluster, which Flux has not installed yet.',
+    given: 'During a halt, someone creates another cluster that Flux has not installed yet.',
     arrange: async (w) => {
       await w.createPolicy(w.first);
       const first = await w.createPartner().join();
@@ -192,14 +189,15 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'halt-ends',
-    given: 'Or someone repairs the broken cluster.',
+    given: 'Someone repairs the broken cluster that caused the halt.',
     arrange: setUpHalted,
     act: (w) => w.planes.setRolledOut(`${w.id}-partner`, K0S, true),
     ...HALT_ENDED,
   },
   {
     id: 'halt-ends-elsewhere',
-    given: 'Or another cluster gets the revision by `auditpolicy.dev/change-now`, and all its nodes run it.',
+    given:
+      'During a halt, another cluster gets the revision through `auditpolicy.dev/change-now`, and all its nodes run it.',
     arrange: async (w) => {
       await setUpHalted(w);
       const other = w.createPartner('other');
@@ -229,7 +227,7 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'canary',
-    given: 'Another cluster of the same wave is the canary of a revision that is not promoted yet.',
+    given: 'Another cluster in the same wave is the canary for a revision that is not promoted yet.',
     arrange: setUpCanary,
     act: (w) => w.annotateDeployment(RELEASED),
     condition: { status: 'False', reason: 'ChangeQueued' },
@@ -238,14 +236,14 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'canary-finishes',
-    given: 'Then that cluster finishes.',
+    given: 'The canary in the same wave finishes.',
     arrange: setUpWaitingForCanary,
     act: settleFirst,
     ...FOLLOWED,
   },
   {
     id: 'canary-fails-in-flux',
-    given: 'Or Flux fails there. That neither promotes nor halts the revision.',
+    given: 'Flux fails on the canary, which neither promotes nor halts the revision.',
     arrange: setUpWaitingForCanary,
     act: async (w) => {
       await w.s.flux.stall(w.namespace, `${w.id}-partner`);
@@ -256,7 +254,7 @@ export const waveRows = defineRows({ group }, [
   {
     id: 'canary-is-stuck',
     given:
-      'Or Flux has not tried it there at the roll deadline. The operator reverts that change, and this cluster becomes the canary.',
+      'Flux has not attempted the change on the canary by the rollout deadline. The operator reverts it, and this cluster becomes the canary.',
     arrange: setUpWaitingForCanary,
     act: (w) => w.createPartner().advanceMinutes(31),
     ...FOLLOWED,
@@ -264,7 +262,7 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'canary-deleted',
-    given: 'Someone deletes the canary while its nodes are replaced. The revision may have broken it.',
+    given: 'Someone deletes the canary while its nodes are being replaced. The revision may have broken it.',
     arrange: setUpObservedFirstWave,
     act: deleteFirst,
     condition: { status: 'False', reason: 'CanaryDeleted' },
@@ -273,7 +271,7 @@ export const waveRows = defineRows({ group }, [
   },
   {
     id: 'canary-chosen',
-    given: 'Then someone chooses this cluster as the new canary, by annotation `auditpolicy.dev/change-now`.',
+    given: 'Someone picks this cluster as the new canary with the `auditpolicy.dev/change-now` annotation.',
     arrange: async (w) => {
       await setUpObservedFirstWave(w);
       await deleteFirst(w);
@@ -285,7 +283,7 @@ export const waveRows = defineRows({ group }, [
   {
     id: 'halted-elsewhere',
     given:
-      'The same revision has failed on a cluster in another namespace. The operator copies the halt, but no name or text.',
+      'The same revision has failed on a cluster in another namespace. The operator copies the halt, but not the cluster name or message.',
     stage: 'whole',
     arrange: async (w) => {
       await w.deliver();
