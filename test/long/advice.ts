@@ -4,7 +4,7 @@ import { type Profile, PROFILES } from '../../src/analysis/lint/rule.ts';
 import { checkAdvice, verifyAutomaticFixes, generatedSample, loadSamples } from '../support/advice.ts';
 
 /**
- * Follows all advice of lint, and checks what `--fix` writes: for the rule examples and the corpus under every profile, and for generated
+ * Applies all lint advice and checks what `--fix` writes, for the rule examples and the corpus under every profile, and for generated
  * policies. `node test/long/advice.ts [--seed N]... [--count N]`
  */
 const { values } = parseArgs({

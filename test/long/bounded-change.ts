@@ -20,10 +20,9 @@ import { buildProgram, OperatorProcess } from '../support/operator-process.ts';
 import { ChangeTracker } from './bounded-change/change-tracker.ts';
 
 /**
- * Tests the limit of concurrent changes with the built program and its default of `--max-concurrent-changes`. One policy of 1,000 clusters is edited. During a
- * second edit, the program is killed and started again several times. A watch sees every state of the API server in order. The exit status
- * is 1 if more clusters than allowed change in any of these states.
- * `node test/long/bounded-change.ts [--clusters N]`
+ * Tests the concurrency limit with the built program and its default `--max-concurrent-changes`. A policy used by 1,000 clusters is edited.
+ * During a second edit, the program is killed and restarted several times. A watch sees every state of the API server in order. Exits with
+ * 1 if too many clusters are changing in any state. `node test/long/bounded-change.ts [--clusters N]`
  */
 const { values } = parseArgs({ options: { clusters: { type: 'string', default: '1000' } } });
 const CLUSTERS = Number(values.clusters);
@@ -33,7 +32,7 @@ const KILLS = 5;
 const MEMORY_TARGET_MIB = 200;
 const PATIENCE = { timeoutMs: 1_200_000, intervalMs: 500 };
 
-/** Returns the peak of a process's resident memory in MiB, or undefined where the kernel does not report it. */
+/** Returns a process's peak resident memory in MiB, or undefined if the kernel does not report it. */
 async function readPeakMemory(pid: number | undefined): Promise<number | undefined> {
   const status = await readFile(`/proc/${String(pid)}/status`, 'utf8').catch(() => '');
   const kilobytes = /^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1];
@@ -79,7 +78,7 @@ const flux = createFluxStandIn(api).run({ namespace, intervalMs: 100, upgradeMs:
 const start = () => new OperatorProcess(program, kubeconfig, namespace);
 let operator = start();
 
-/** Writes the policy, and waits until Flux has rolled it out everywhere. Returns the most clusters that changed at one time. */
+/** Writes the policy, and waits until Flux has rolled it out everywhere. Returns the peak number of concurrent changes. */
 async function rollOutToFleet(rules: unknown, isFirst = false): Promise<{ most: number }> {
   seen.begin();
   const edited = isFirst ? await clusters.createPolicy('p', rules) : await clusters.editPolicy('p', rules);

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 
 /**
- * Runs Node.js with these arguments from the root of the repository, with the output of this process. Ends it when this process ends.
- * @returns the exit status, or the signal that ended it
+ * Runs Node.js from the repository root with inherited output, and stops it when this process exits.
+ * @returns the exit status, or the signal that terminated it
  */
 export async function runNode(
   args: readonly string[],

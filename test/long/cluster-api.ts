@@ -21,7 +21,7 @@ import { type Scenario, SCENARIOS } from './cluster-api/scenarios.ts';
 /** More than about ten clusters overload two cores. */
 const MAX_CONCURRENT_SCENARIOS = 5;
 
-/** Runs a scenario in a namespace of its own, prints its record, and returns whether it passed. */
+/** Runs a scenario in its own namespace, prints its log, and returns whether it passed. */
 async function run(
   management: ManagementCluster,
   scenario: Scenario,

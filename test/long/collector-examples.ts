@@ -7,8 +7,8 @@ import { buildOtel } from '../collectors/ask.ts';
 import { EVERY_CONDITION } from '../collectors/policy.ts';
 
 /**
- * Lets a real OpenTelemetry Collector validate the examples, together with a filter: `node test/long/collector-examples.ts`. Our
- * collector lacks the receivers of AWS and Azure, so `file_log` stands in for them.
+ * Has a real OpenTelemetry Collector validate the examples together with a filter: `node test/long/collector-examples.ts`. The test
+ * collector has no AWS or Azure receivers, so `file_log` stands in for them.
  */
 interface Configuration {
   extensions: { file_storage: { directory: string } };

@@ -67,7 +67,7 @@ async function killRepeatedly(
 
 async function check(labs: readonly Lab[], scenario: CrashScenario): Promise<string> {
   if (scenario.whileDown) {
-    // The kills follow the revision, and two of the three writes of each cluster. So there is always something left to do.
+    // The kill points cover the revision write and two of each cluster's three writes, so there is always work left to do.
     const ks = Array.from({ length: 1 + 2 * clusters }, (_, index) => index + 1);
     const runs = await killAfterEach(labs, scenario, clusters, ks);
     return `killed after each of ${runs.flatMap(({ killedAfter }) => killedAfter).length}`;

@@ -33,8 +33,9 @@ interface Comparison {
   difference: (question: object, expect: unknown) => string | undefined;
   oracle?: 'v0.35';
   /**
-   * The share of cases in which our reader may refuse a text that upstream reads. No user writes such texts, for example with a byte order
-   * mark inside. There is no tolerance for the opposite: upstream must read everything that our reader accepts in the same way.
+   * The fraction of cases in which our parser may reject a text that upstream accepts. No user writes such texts, for example with an
+   * embedded byte order mark. The opposite is never tolerated: upstream must parse everything that our parser accepts, with the same
+   * result.
    */
   mayRefuse?: number;
 }
@@ -78,7 +79,7 @@ const badPolicy = arbitraryPolicy({
   group,
 });
 
-/** Strings without the marks of a template, which our reader refuses. */
+/** Strings without template syntax, which our parser rejects. */
 const readableString = nastyString.map((text) => text.replaceAll(/\$\{|\{\{/g, ' '));
 
 const comparisons: Comparison[] = [
@@ -195,7 +196,7 @@ function compareScalar(question: object, expect: unknown): string | undefined {
     : `  expected ${JSON.stringify(expect)}\n  actual   ${ours.kind} ${String(value)}`;
 }
 
-/** Whether our reader refuses a document. Then a difference does no harm. */
+/** Whether our parser rejects a document, in which case a difference is harmless. */
 function isRejection(question: object): boolean {
   return decodePolicyText(String(object(question).document)).policy === undefined;
 }

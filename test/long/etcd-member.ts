@@ -51,7 +51,7 @@ class EtcdCluster {
     }
   }
 
-  /** Runs a command in a shell that is set up as the guide says, on the first node. */
+  /** Runs a command on the first node, in a shell that is set up as the guide describes. */
   run(command: string, env = {}): { isOk: boolean; output: string } {
     const exports = setUp.replace('https://127.0.0.1:2379', this.#members[0]?.clientUrl ?? '');
     const { status, stdout, stderr } = spawnSync('bash', ['-c', `${exports}\n${command}`], {

@@ -5,13 +5,13 @@ import { buildProgram } from '../support/operator-process.ts';
 import { parseLogTime, Replicas } from '../support/replicas.ts';
 
 /**
- * Measures how long there is no leader, with the default lease times of `manager`: `node test/long/fail-over.ts`. The leader of two
- * replicas is stopped (SIGTERM) and killed (SIGKILL), three times each. The exit status is 1 when one failover takes too long.
+ * Measures the time without a leader, using the default lease timings of `manager`: `node test/long/fail-over.ts`. The leader of two
+ * replicas is stopped (SIGTERM) and killed (SIGKILL), three times each. Exits with 1 if a failover takes too long.
  */
 const TIMES = 3;
 const LIMITS_MS = {
   SIGTERM: 1_000,
-  // The lease ends 15 seconds after its last renewal. Then the standby needs one try.
+  // The lease expires 15 seconds after its last renewal. The standby then needs one attempt.
   SIGKILL: 15_000 + 2_500,
 };
 

@@ -9,7 +9,10 @@ import { compareFilter } from './filter/compare.ts';
  */
 const FUZZED = 5000;
 
-/** Any JSON survives in an event that is shortened, a user matches in any escaping, and a damaged line passes unchanged. */
+/**
+ * Checks that any JSON survives in a shortened event, that a user name matches however it is escaped, and that a damaged line passes
+ * through unchanged.
+ */
 async function fuzz(): Promise<number> {
   const user = 'jö😀\n"€';
   const escaped = user.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);

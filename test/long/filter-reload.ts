@@ -8,8 +8,8 @@ import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.
 import { buildOtel } from '../collectors/ask.ts';
 
 /**
- * Gives a real collector another filter by SIGHUP while lines arrive: `node test/long/filter-reload.ts`. Each event must arrive exactly
- * once. The exit status is 1 when one is lost or doubled.
+ * Reloads a real collector's filter with SIGHUP while lines arrive: `node test/long/filter-reload.ts`. Exits with 1 if an event is lost or
+ * duplicated.
  */
 const RELOADS = 10;
 
@@ -42,7 +42,7 @@ const configs = ['collector.yaml', 'filter.yaml'].map((name) => `--config=${join
 const program = await buildOtel();
 
 /**
- * Writes the filter for a policy with this level. Every policy keeps each event, so a missing one was lost. The level shows which policy
+ * Writes the filter for a policy with this level. Every policy keeps all events, so a missing event was lost. The level shows which policy
  * was active.
  */
 const write = (level: string): Promise<void> =>
@@ -98,7 +98,7 @@ console.log(
   `${written} events, ${RELOADS} reloads: ${written - distinct} lost, ${found.length - distinct} doubled`,
 );
 
-// A broken filter ends the collector. docs/shipping.md warns of this, and names the command that finds the fault before.
+// A broken filter stops the collector. docs/shipping.md warns about this, and gives the command that detects the fault in advance.
 await writeFile(filter, 'processors: { transform/audit-policy: { log_statements: [nonsense] } }');
 const [refused] = (await once(spawn(program, ['validate', ...configs], { stdio: 'ignore' }), 'close')) as [
   number,

@@ -1,4 +1,4 @@
 import { runJest } from './child.ts';
 
-/** Runs the tests of test/long/large-inputs, one file after the other: some measure time, some memory. */
+/** Runs the tests in test/long/large-inputs one file at a time, because they measure time and memory. */
 process.exitCode = await runJest(['--selectProjects', 'large-inputs']);

@@ -23,10 +23,10 @@ import { ROWS, type Row } from './policy-files/rows.ts';
 
 /**
  * Starts real API servers with policy files: `node test/long/policy-files.ts [VERSION...]`. They must accept the rendered bytes of every
- * policy that this program accepts, and audit requests at the predicted levels and stages. A file that this program refuses must be
- * refused, too, or be read otherwise than it is written.
+ * policy that this program accepts, and audit requests at the predicted levels and stages. A file that this program rejects must also be
+ * rejected, or be interpreted differently from how it is written.
  */
-/** Message of kube-apiserver when its strict reader refuses a file and its lenient reader accepts it. */
+/** What kube-apiserver logs when its strict decoder rejects a file and its lenient decoder accepts it. */
 const COMPLAINT = 'falling back to lenient decoding';
 
 interface Accepted {
@@ -98,7 +98,7 @@ class Server {
       for (const sample of SAMPLES) ids.push(await send(api, this.#tokens.get(caller) ?? '', sample));
     }
     api.close();
-    // The last event of a request is written after its answer.
+    // A request's last event is written after its response.
     await sleep(500);
     const log = await readAuditLog(this.#controlPlane.logs.audit);
     return ids.map((id) => log.get(id));
@@ -133,7 +133,7 @@ async function send(
   return id;
 }
 
-/** Returns the events that `sendAll` must find for each request with an accepted policy, by the evaluation in src/policy. */
+/** Returns the events that `sendAll` must find for each request, as predicted by src/policy. */
 function predictAudit({ policy }: AcceptedPolicy): (Audited | undefined)[] {
   const evaluator = compilePolicy(policy);
   return CALLERS.flatMap(({ user, groups }) =>
@@ -174,7 +174,6 @@ function loadPresets(): Accepted[] {
   });
 }
 
-/** Returns the faults, or an empty list if there are none. */
 async function checkAccepted(server: Server, { content }: Accepted): Promise<string[]> {
   const refusals = content.checkVersion(server.version);
   const { isUp, said } = await server.restart(content.yaml);
@@ -185,17 +184,17 @@ async function checkAccepted(server: Server, { content }: Accepted): Promise<str
   if (!isUp) return [`it ends: ${lastLine(said)}`];
   if (said.includes(COMPLAINT)) return ['it falls back to its lenient reader'];
   const [expected, actual] = [predictAudit(content), await server.sendAll()];
-  return expected.flatMap((wanted, i) => {
-    if (isSameAudit(wanted, actual[i])) return [];
+  return expected.flatMap((predicted, i) => {
+    if (isSameAudit(predicted, actual[i])) return [];
     const caller = CALLERS[Math.trunc(i / SAMPLES.length)]!.name;
     const { method, path } = SAMPLES[i % SAMPLES.length]!;
     return [
-      `${caller} ${method} ${path}: expected ${JSON.stringify(wanted)}, found ${JSON.stringify(actual[i])}`,
+      `${caller} ${method} ${path}: expected ${JSON.stringify(predicted)}, found ${JSON.stringify(actual[i])}`,
     ];
   });
 }
 
-/** Whether the audited events are the expected ones. With every stage omitted nothing is written, whatever the level. */
+/** Whether the audited events are as expected. If every stage is omitted, nothing is written, regardless of the level. */
 function isSameAudit(expected: Audited | undefined, found: Audited | undefined): boolean {
   return isDeepStrictEqual(expected?.stages.length === 0 ? undefined : expected, found);
 }

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { runJest } from './child.ts';
 
-/** Runs the unit tests with other generated cases than CI. `node test/long/properties.ts [--seed N] [--rounds N]` */
+/** Runs the unit tests with different generated cases from CI. `node test/long/properties.ts [--seed N] [--rounds N]` */
 const { values } = parseArgs({
   options: { seed: { type: 'string', default: '2' }, rounds: { type: 'string', default: '5' } },
 });

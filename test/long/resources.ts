@@ -5,8 +5,8 @@ import { go } from '../control-plane/go.ts';
 import { RELEASES } from '../control-plane/releases.ts';
 
 /**
- * Compares the table in src/policy/kubernetes-api.ts with the discovery that Kubernetes keeps beside its code, and names what the table
- * lacks. `node test/long/resources.ts [VERSION]`; exit status 1 if it lacks anything.
+ * Compares the table in src/policy/kubernetes-api.ts with the discovery documents in the Kubernetes repository, and lists what is missing.
+ * `node test/long/resources.ts [VERSION]` exits with 1 if anything is missing.
  */
 const version = process.argv[2] ?? RELEASES.at(-1) ?? '';
 

@@ -3,9 +3,9 @@ import { playHistory } from '../unit/operator/controllers/rollout-model/history.
 import { isException } from '../unit/operator/controllers/rollout-model/invariants.ts';
 
 /**
- * Plays random histories of a fleet, and counts the broken promises and the exceptions that the docs name.
- * `--seed` is the first history, and `--count` their number. `--count 1` prints the whole history.
- * `--without-everyday-events` leaves out those of everyday.ts.
+ * Simulates random histories of a fleet, and counts the violated invariants and the documented exceptions. `--seed` selects the first
+ * history, and `--count` the number of histories. `--count 1` prints the whole history. `--without-everyday-events` omits the events in
+ * everyday.ts.
  */
 const { values } = parseArgs({
   options: {

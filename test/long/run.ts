@@ -7,7 +7,7 @@ import { runNode } from './child.ts';
 
 interface Outcome {
   check: Check;
-  /** Exit status, or the signal that ended it. */
+  /** The exit status, or the signal that terminated the check. */
   status: number | string;
   seconds: number;
 }

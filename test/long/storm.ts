@@ -26,11 +26,10 @@ import { waitUntilQuiet } from '../support/quiet.ts';
 import { ChangeLog, KINDS, findPeakConcurrency } from './storm/changes.ts';
 
 /**
- * Disturbs a fleet in many ways at once. Users edit, rename and delete, vandals tamper, and two replicas of the built program are killed,
- * frozen and cut off. After each round, the fleet must match a model that knows only the changes of the users. At no time may more
- * clusters change than the concurrency limit allows.
- * `node test/long/storm.ts [--seed N] [--clusters N] [--rounds N] [--calm]`; `--calm` spares the processes, so that their memory shows a
- * whole life.
+ * Disrupts a fleet in many ways at the same time. Users edit, rename and delete objects, attackers tamper with them, and two replicas of
+ * the built program are killed, frozen and cut off. After each round, the fleet must match a model that knows only the users' changes, and
+ * the concurrency limit must never be exceeded. `node test/long/storm.ts [--seed N] [--clusters N] [--rounds N] [--calm]`. `--calm` leaves
+ * the processes running, so that their memory use covers the whole run.
  */
 const { values: args } = parseArgs({
   options: {
@@ -48,13 +47,13 @@ const LIMIT = Math.max(10, Math.floor(CLUSTERS / 100));
 const POLICIES = 12;
 const LANES = 8;
 const IDLE_MS = 30_000;
-/** Longest time until the operator writes new counts to the status of a policy. */
+/** The maximum delay before the operator writes new counts to a policy's status. */
 const COUNTS_MS = 35_000;
 const MEMORY_EVERY_MS = 10_000;
 /** The timeout is longer than the longest back-off. */
 const PATIENCE = { timeoutMs: 420_000, intervalMs: 1_000 };
 
-/** Policies as upstream renders them, written by hand, so that a fault of src/policy cannot hide itself. */
+/** Policies as upstream renders them, written out literally so that a bug in src/policy cannot hide itself. */
 const HEAD = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nmetadata: {}\nrules:\n';
 const CONTENTS = {
   metadata: { rules: METADATA_RULES, text: `${HEAD}- level: Metadata\n` },
@@ -77,7 +76,7 @@ const clusterStep = fc.record({
     ...(['deleteMap', 'emptyMap', 'stripMap', 'dropReference', 'editRelease'] as const),
   ),
   cluster: fc.nat(CLUSTERS - 1),
-  /** Number of a policy. The last one never exists. */
+  /** The index of a policy. The last policy never exists. */
   policy: fc.nat(POLICIES),
   pauseMs: fc.nat(1_500),
 });
@@ -101,13 +100,13 @@ const fault = fc.record({
   pauseMs: fc.nat(8_000),
 });
 
-/** A cluster in the model, which knows only the changes of the users. */
+/** A cluster in the model, which tracks only the users' changes. */
 interface Cluster {
   name: string;
   policy: string | null;
   /** Whether the cluster had a policy at the end of the last round, and no user has removed it since. */
   mustKeep: boolean;
-  /** Whether a vandal has removed the reference from the present HelmRelease. The operator restores it only a few times. */
+  /** Whether an attacker has removed the reference from the current HelmRelease. The operator restores it only a few times. */
   hasLostReference: boolean;
 }
 
@@ -127,7 +126,7 @@ const namespace = await createNamespace(api, 'storm');
 const users = fleet(api, namespace);
 const flux = createFluxStandIn(api).run({ namespace, intervalMs: 500, upgradeMs: 100 });
 
-/** Whether Cluster API knows a cluster, also while its HelmRelease has no status. It knows every second one of the first fleet. */
+/** Whether a Cluster API Cluster exists, even while the HelmRelease has no status. Every second cluster of the initial fleet has one. */
 const hasCluster = (name: string) => /[02468]$/.test(name);
 const changeLog = new ChangeLog(hasCluster);
 const direct = createTestClient(controlPlane.kubeconfig, 'witness');
@@ -155,7 +154,7 @@ const clusters: Cluster[] = [];
 let before = new Map<string, Deployed>();
 let least = 0;
 
-/** Returns the operators' writes, except those of Events and the Lease. */
+/** Returns the operators' writes, except for Events and the Lease. */
 const listWrites = () => proxy.writes.filter(({ kind }) => kind !== 'events' && kind !== 'leases');
 
 async function create({ name, policy }: Cluster): Promise<void> {
@@ -189,8 +188,8 @@ async function setPolicy(name: string, content: Content | 'deleted'): Promise<vo
 }
 
 /**
- * Tampers with the ConfigMap of a delivered cluster, and waits until the operator has repaired it. If no values named the ConfigMap, the
- * operator would treat the changed bytes as foreign.
+ * Tampers with a delivered cluster's ConfigMap, and waits until the operator has repaired it. If the values did not reference the
+ * ConfigMap, the operator would treat the changed content as foreign.
  */
 async function tamper({ name, policy }: Cluster, patch: object | undefined): Promise<void> {
   const conditions = dig(await users.deployment(name), 'status', 'conditions');
@@ -241,7 +240,7 @@ async function change(
       return tamper(cluster, { metadata: { labels: null, ownerReferences: null } });
     case 'dropReference':
       if (cluster.hasLostReference) return;
-      // While the policy is refused or missing, the operator does not restore the reference.
+      // While the policy is invalid or missing, the operator does not restore the reference.
       Object.assign(cluster, { hasLostReference: true, mustKeep: false });
       changeLog.recordForeignWrite(await api.mergePatch(release, { spec: { values: { audit: null } } }));
       return;
@@ -250,7 +249,7 @@ async function change(
   }
 }
 
-/** Matches every write except those of the Lease. With 20 refused Lease writes, there would be no leader for 20 seconds. */
+/** Matches every write except Lease writes. With 20 rejected Lease writes, there would be no leader for 20 seconds. */
 const match = { isWrite: true, also: ({ kind }: { kind: string }) => kind !== 'leases' };
 
 async function injectFault({
@@ -307,7 +306,7 @@ async function compare(): Promise<Map<string, Deployed>> {
     const map = maps?.get(`${name}-audit-policy`);
     maps?.delete(`${name}-audit-policy`);
     found.set(name, { uid: releases?.get(name)?.metadata.uid, hash });
-    /** Whether a refused or missing policy keeps the last good one deployed. */
+    /** Whether the last good policy stays deployed because the referenced policy is invalid or missing. */
     const isHeld = policy !== null && good === undefined;
     const isRight =
       (hash === undefined
@@ -345,7 +344,7 @@ async function settle(): Promise<void> {
   before = now;
 }
 
-/** Prints how many clusters were changing at one time, and checks those that the limit applies to. */
+/** Prints the peak number of concurrent changes, and checks the changes that are subject to the limit. */
 function checkLimit(): void {
   const changes = changeLog.listChanges();
   const filterByKind = (kind: string) => changes.filter((change) => change.kind === kind);
@@ -422,7 +421,7 @@ try {
   console.log(`ok     all ${ROUNDS} rounds end as wished, and ${IDLE_MS / 1000} idle seconds have no write`);
 } catch (error) {
   console.log(`FAILED seed ${SEED}: ${error instanceof Error ? error.message : String(error)}`);
-  // Prints the log lines of each process about the first cluster that is wrong.
+  // Prints each process's log lines about the first incorrect cluster.
   const name = /^c\w+/m.exec(String(error instanceof Error && error.message))?.[0];
   for (const { out, err } of replicas)
     console.log(

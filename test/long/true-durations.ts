@@ -26,11 +26,11 @@ const CHECKS = 3;
 const CLUSTERS = 20;
 const IDLE_MS = 300_000;
 /**
- * Latest time. The operator gives up a silent watch after 150 s, since bookmarks come every 60 s. Then it needs new connections, and the
- * time-out of one request.
+ * The upper bound. The operator abandons a silent watch after 150 s, since bookmarks arrive every 60 s. It then needs new connections, and
+ * one request may time out.
  */
 const SILENCE_NOTICED_BY_MS = 150_000 + 60_000;
-/** Earliest time. The last bookmark of every stream came at most 90 s before the freeze. */
+/** The lower bound. Every stream's last bookmark arrived at most 90 s before the freeze. */
 const SILENCE_NOTICED_AFTER_MS = 150_000 - 90_000;
 const OPERATOR = 'system:serviceaccount:audit-policy-system:audit-policy-operator';
 const METADATA_HASH = 'da099788';

@@ -25,9 +25,8 @@ import { Providers } from '../support/providers.ts';
 import { waitUntilQuiet } from '../support/quiet.ts';
 
 /**
- * Gives a fleet with simulated control planes in three waves a policy that breaks some of them, and then a good one. Meanwhile the operator
- * is killed again and again. The exit status is 1 when a rule of ADR 7 is broken.
- * `node test/long/waves.ts [--seed N] [--clusters N] [--kills N]`
+ * Rolls out a policy that breaks some control planes, followed by a good policy, to a simulated fleet in three waves. The operator is
+ * killed repeatedly. Exits with 1 if a rule of ADR 7 is violated. `node test/long/waves.ts [--seed N] [--clusters N] [--kills N]`
  */
 const LIMIT = 10;
 const PATIENCE = { timeoutMs: 1_800_000, intervalMs: 1000 };
@@ -42,7 +41,7 @@ const { values } = parseArgs({
 const seed = Number(values.seed);
 const count = Number(values.clusters);
 const names = Array.from({ length: count }, (_, index) => `c-${String(index).padStart(3, '0')}`);
-/** A tenth of the clusters is in wave 0, three tenths are in wave 1. */
+/** 10% of the clusters are in wave 0, and 30% are in wave 1. */
 const getWave = (name: string): number => [0, 1, 1, 1][Number(name.slice(-1))] ?? 2;
 const KINDS: readonly ControlPlaneKind[] = ['K0sControlPlane', 'KubeadmControlPlane', 'RKE2ControlPlane'];
 const getShape = (name: string) => ({
@@ -100,7 +99,7 @@ function beginKilling(): void {
     writes += 1;
     if (writes !== kills[killed]) return undefined;
     killed += 1;
-    // Writes of the dying process that are still on their way do not count.
+    // Writes from the dying process that are still in flight do not count.
     writes = -Infinity;
     await operator.kill();
     operator = start();
@@ -135,7 +134,7 @@ const waitForHash = (hash: string) =>
     assert.deepEqual([...(await countReasons())], [['Succeeded', count]]);
   }, PATIENCE);
 
-/** Returns the most clusters that were changing at one time, by the order of the API server's own history. */
+/** Returns the peak number of concurrent changes, according to the API server's own history. */
 function findPeakConcurrency(): number {
   const steps = providers.listChanges().flatMap(({ begin, end }) => [
     { version: begin, change: 1 },
@@ -145,7 +144,7 @@ function findPeakConcurrency(): number {
   return Math.max(...steps.toSorted((a, b) => a.version - b.version).map(({ change }) => (now += change)));
 }
 
-/** Checks that no cluster began with a revision before all lower waves were done with it. */
+/** Checks that no cluster started a revision before all earlier waves had finished it. */
 function checkWaves(hash: string): void {
   const changes = providers.listChanges().filter((change) => change.hash === hash);
   for (const { name, begin } of changes) {
@@ -162,7 +161,7 @@ try {
     const wave = { 'auditpolicy.dev/wave': String(getWave(name)) };
     await api.create(clusterDeployments(namespace), deploymentManifest(name, { auditPolicy: 'p' }, wave));
     await clusters.createRelease(name);
-    // Cluster API knows the cluster, so its first policy waits until Flux has tried the values.
+    // The cluster has a Cluster API Cluster, so its first policy waits until Flux has attempted the values.
     await createFluxStandIn(api).settle(namespace, name);
   });
   await waitForHash('da099788');

@@ -13,17 +13,17 @@ export class ChangeTracker {
   #before = new Map<string, Seen>();
   #rolling = new Set<string>();
   readonly #changed = new Set<string>();
-  /** The most HelmReleases that were changing at one time since `begin`. */
+  /** The peak number of concurrently changing HelmReleases since `begin`. */
   most = 0;
 
-  /** Starts the counts of `most`, `changed` and `generationsEach` again. */
+  /** Resets all counts. */
   begin(): void {
     this.#before = new Map(this.#now);
     this.#changed.clear();
     this.most = 0;
   }
 
-  /** Number of HelmReleases that have had another generation since `begin`. */
+  /** The number of HelmReleases whose generation has changed since `begin`. */
   get changed(): number {
     return this.#changed.size;
   }

@@ -18,13 +18,13 @@ export interface ClusterOptions {
   chart?: Chart;
   /** The number of control-plane Machines. Default 1. */
   replicas?: number;
-  /** Whether the cluster names the fleet's policy from the start. */
+  /** Whether the cluster references the fleet's policy from the start. */
   hasPolicy?: boolean;
-  /** Further values of the chart. */
+  /** Extra chart values. */
   values?: Record<string, unknown>;
-  /** Further fields of the HelmRelease's spec. */
+  /** Extra fields for the HelmRelease spec. */
   release?: Record<string, unknown>;
-  /** The flags and files that every Machine must have besides those for auditing. */
+  /** The flags and files that every Machine must have in addition to the audit settings. */
   own?: Pick<Node, 'flags' | 'files'>;
 }
 
@@ -67,7 +67,7 @@ export class Cluster {
     const { chart, hasPolicy, release } = cluster.#options;
     cluster.#record(`install the chart ${chart} ${hasPolicy ? 'with the' : 'without a'} policy`);
     if (chart !== 'clusterclass') await fleet.apply('DevCluster', name, { backend: { inMemory: {} } });
-    // The chart is named once the operator has written its values, or the first Machine could start without them.
+    // Set the chart only after the operator has written its values, or the first Machine could start without them.
     const spec = { chartRef: { kind: 'HelmChart', name: 'missing' }, ...release };
     await api.create(helmReleases(namespace), releaseManifest(name, cluster.#values(), spec));
     const reference = hasPolicy ? { auditPolicy: POLICY } : {};
@@ -118,7 +118,7 @@ export class Cluster {
     });
   }
 
-  /** Merge-patches an object of Cluster API, for example to pause it. */
+  /** Merge-patches a Cluster API object, for example to pause it. */
   async patch(kind: 'Cluster' | 'KubeadmControlPlane', patch: object): Promise<void> {
     const { api, namespace } = this.#fleet;
     const name = kind === 'Cluster' ? this.name : (await this.#controlPlane()).metadata.name;
@@ -131,7 +131,7 @@ export class Cluster {
     return dig(await this.#release(), 'spec', 'values', 'audit', 'policyRef', 'hash');
   }
 
-  /** Returns the generation of the HelmRelease, which every write of the values raises. */
+  /** Returns the HelmRelease's generation, which every write to the values increments. */
   async readGeneration(): Promise<number | undefined> {
     return (await this.#release()).metadata.generation;
   }
@@ -145,7 +145,7 @@ export class Cluster {
     await until(async () => assertTrue(await this.#release(), 'Ready'));
   }
 
-  /** Checks that the Cluster's conditions on its control plane are True, however old they are. */
+  /** Checks that the Cluster's control-plane conditions are True, even if they are stale. */
   async assertLooksHealthy(): Promise<void> {
     const cluster = await this.#fleet.api.get(resourcePath('Cluster', this.#fleet.namespace, this.name));
     for (const type of NODE_CONDITIONS.map((each) => `ControlPlane${each}`))
@@ -184,7 +184,7 @@ export class Cluster {
     });
   }
 
-  /** Records the fields from which the operator learns the state of a rollout. */
+  /** Records the fields that the operator reads to determine the rollout state. */
   async recordProviderStatus(): Promise<void> {
     const { status: { version, replicas, readyReplicas, upToDateReplicas } = {} } =
       await this.#controlPlane();

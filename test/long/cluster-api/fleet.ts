@@ -26,7 +26,6 @@ const CHARTS = {
 
 export type Chart = keyof typeof CHARTS;
 
-/** A revision of the fleet's policy. */
 export interface Revision {
   name: string;
   hash: string;
@@ -38,7 +37,7 @@ export class Fleet {
   readonly management: ManagementCluster;
   readonly api: Api;
   readonly namespace: string;
-  /** Adds a text to the record that the scenario prints. */
+  /** Appends a line to the log that the scenario prints. */
   readonly record: (text: string) => void;
   readonly kubeadm: KubeadmStandIn;
   readonly #chartServers: ChartServer[] = [];
@@ -64,7 +63,7 @@ export class Fleet {
     this.#operator = await startOperator(this.management, namespace, options);
   }
 
-  /** Stops its processes, and pauses its Clusters so that they take no CPU from other scenarios. */
+  /** Stops the fleet's processes, and pauses its Clusters so that they take no CPU from other scenarios. */
   async stop(): Promise<void> {
     const closing = this.#chartServers.map((server) => server.close());
     await Promise.all([this.kubeadm.stop(), this.#operator?.stop(), ...closing]);
@@ -75,7 +74,7 @@ export class Fleet {
     }
   }
 
-  /** Creates or changes an object of Cluster API. */
+  /** Creates or updates a Cluster API object. */
   async apply(kind: Kind, name: string, spec: object): Promise<void> {
     const { apiVersion } = buildReference(kind, name);
     // The in-memory provider panics on a DevCluster without annotations.
@@ -110,8 +109,8 @@ export class Fleet {
   }
 
   /**
-   * Records the output of `status`, and returns the commands in it that repair something. The plugin's own commands only show
-   * information, and `change-now` would skip the rules under test.
+   * Records the output of `status`, and returns the repair commands that it suggests. The plugin's own commands only show information, and
+   * `change-now` would bypass the rules under test.
    */
   async readAdvice(): Promise<string[]> {
     const { output } = await this.command('status');
@@ -120,7 +119,7 @@ export class Fleet {
     return commands.filter((command) => !command.includes(ANNOTATION_CHANGE_NOW));
   }
 
-  /** Pastes each command of `advice` into a shell. */
+  /** Runs each command from `readAdvice` in a shell. */
   async followAdvice(): Promise<void> {
     const { dir, kubeconfig } = this.management.controlPlane;
     const env = { HOME: dir, KUBECONFIG: kubeconfig, PATH: dirname((await ensureTools()).kubectl) };
@@ -133,7 +132,7 @@ export class Fleet {
     }
   }
 
-  /** Waits as a user's pipeline does, until `status --watch` ends with exit code 0. */
+  /** Waits, as a user's pipeline would, until `status --watch` exits with code 0. */
   async waitForSuccess(...clusters: string[]): Promise<void> {
     const watch = ['--watch', '--timeout', `${STEP_TIMEOUT_SECONDS}s`];
     const { code, output } = await this.command('status', ...clusters, ...watch);

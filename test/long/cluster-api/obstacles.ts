@@ -5,7 +5,7 @@ import { pods } from '../../support/kinds.ts';
 import type { Cluster, Machine } from './cluster.ts';
 import type { Fleet } from './fleet.ts';
 
-/** Problems of a cluster that keep Cluster API from finishing a rollout. */
+/** Cluster problems that keep Cluster API from finishing a rollout. */
 
 /**
  * Puts a pod on a Machine's Node that blocks its drain, and returns a function that deletes the pod. The in-memory API server answers

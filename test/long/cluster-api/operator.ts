@@ -9,11 +9,11 @@ import { buildProgram, type BuiltProgram, Program } from '../../support/operator
 export interface OperatorOptions {
   /** The length of a minute in the operator's deadlines and intervals. Default 60. */
   minuteSeconds?: number;
-  /** Further options of `manager`. */
+  /** Extra flags for `manager`. */
   args?: readonly string[];
 }
 
-/** The bundled program: the operator with the RBAC of config/, and the commands with an administrator's permissions. */
+/** The bundled program. The operator runs with the RBAC from config/, and the commands run with admin permissions. */
 export interface Operator {
   /** Runs a command in the operator's namespace. `output` has stdout and stderr. */
   command(...args: string[]): Promise<{ code: number | null; output: string }>;

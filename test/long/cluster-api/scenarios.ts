@@ -10,30 +10,33 @@ import { testStuckDrain } from './stuck-drain.ts';
 import { QUIET_MS } from './until.ts';
 
 export interface Scenario {
-  /** The name for `--scenario`, and of its namespace. */
+  /** The name for `--scenario`, which is also the scenario's namespace. */
   name: string;
   what: string;
   operator?: OperatorOptions;
-  /** @param untilAlone resolves when all other scenarios have ended, so that a manager may be stopped. Only one scenario may call it. */
-  run(fleet: Fleet, untilAlone: () => Promise<void>): Promise<void>;
+  /**
+   * @param waitForOtherWorkers resolves when all other scenarios have finished, so that a manager may be stopped. Only one scenario may
+   * call it.
+   */
+  run(fleet: Fleet, waitForOtherWorkers: () => Promise<void>): Promise<void>;
 }
 
 export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'silence',
-    what: 'a bad edit stays with a canary that is paused, or whose controller is idle or down, and a correction heals it',
-    // With such a minute, an operator that took silence for health would promote the revision within QUIET_MS.
+    what: 'a bad edit does not spread from a canary that is paused or whose controller is idle or down, and a fix repairs it',
+    // With a minute this short, an operator that mistook silence for health would promote the revision within QUIET_MS.
     operator: { minuteSeconds: 20, args: ['--roll-deadline', '24h'] },
     run: testSilentCanary,
   },
   {
     name: 'kubeadm',
-    what: 'the life of a cluster of the kubeadm chart',
+    what: 'the lifecycle of a cluster with the kubeadm chart',
     run: (fleet) => testLifecycle(fleet, 'kubeadm'),
   },
   {
     name: 'clusterclass',
-    what: 'the life of a cluster of the clusterclass chart, whose template has no files and no extraArgs',
+    what: 'the lifecycle of a cluster with the clusterclass chart, whose template has no files or extraArgs',
     async run(fleet) {
       await applyClass(fleet, { rollout: { strategy: { type: 'RollingUpdate' } } });
       await testLifecycle(fleet, 'clusterclass');
@@ -41,29 +44,29 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'long-pause',
-    what: 'a canary that stays paused loses the bad edit to another cluster, and only that one breaks',
+    what: 'a bad edit moves from a canary that stays paused to another cluster, and only that cluster breaks',
     operator: { minuteSeconds: 20, args: ['--roll-deadline', '1m'] },
     run: testPauseBeyondDeadline,
   },
   {
     name: 'existing-class',
-    what: 'the patches alone replace no Machine, and keep the files and extraArgs of the template',
+    what: "the patches alone replace no Machine, and preserve the template's files and extraArgs",
     run: testExistingClass,
   },
   {
     name: 'health-check',
-    what: "the kubeadm chart's MachineHealthCheck lets a correction heal a cluster",
+    what: "the kubeadm chart's MachineHealthCheck lets a fix repair a cluster",
     run: testHealthCheck,
   },
   {
     name: 'chart-upgrade',
-    what: 'the move from the kubeadm chart of 0.2.0 replaces no Machine',
+    what: 'upgrading from the 0.2.0 kubeadm chart replaces no Machine',
     run: testChartUpgrade,
   },
   {
     name: 'stuck-drain',
     what: 'a node that cannot be drained and a Machine that gets no host do not halt a good edit',
-    // A healthy Machine must start within this deadline, also while other scenarios run.
+    // A healthy Machine must start within this deadline, even while other scenarios are running.
     operator: { minuteSeconds: 20, args: ['--roll-deadline', '2m'] },
     run: testStuckDrain,
   },
@@ -75,7 +78,7 @@ async function testLifecycle(fleet: Fleet, chart: Chart): Promise<void> {
     await cluster.waitUntilRunning(revision);
     await cluster.waitForStatus(state);
   };
-  /** Also checks that `status` reports success no earlier than the last Machine has the revision. */
+  /** Also checks that `status` does not report success before the last Machine has the revision. */
   const expectRollout = async (revision: Revision | undefined, state: string): Promise<void> => {
     await fleet.waitForSuccess();
     await cluster.assertMachinesHave(revision);
@@ -133,7 +136,7 @@ async function testHealthCheck(fleet: Fleet): Promise<void> {
   await cluster.waitUntilBroken();
   await cluster.waitForStatus('RollingOut', 1);
 
-  // The revision is a new one, because Cluster API needs no health check for a return to the first.
+  // Use a new revision, because Cluster API needs no health check to return to the first revision.
   const corrected = await fleet.writePolicy('corrected');
   const machines = await cluster.waitUntilRunning(corrected);
   const remediations = machines.flatMap(
@@ -154,7 +157,7 @@ async function testChartUpgrade(fleet: Fleet): Promise<void> {
   await assertKeepsMachines(audited, first, () => audited.moveTo('kubeadm'));
   await audited.waitForStatus('InPlace');
 
-  // With the chart of 0.2.0, the provider's webhook refused the clearing and every later change.
+  // With the 0.2.0 chart, the provider's webhook denied clearing the policy, and every later change.
   await audited.clearPolicy();
   const label = { cluster: { metadata: { labels: { team: 'a' } } } };
   await assertKeepsMachines(audited, undefined, () => audited.setValues(label));

@@ -2,14 +2,14 @@ import { ANNOTATION_CAPI_PAUSED } from '../../../src/api/names.ts';
 import type { ManagementCluster } from '../../cluster-api/management-cluster.ts';
 import type { Cluster } from './cluster.ts';
 
-/** A situation in which the conditions of a Cluster stay True, whatever its spec says. */
+/** A situation in which a Cluster's conditions stay True regardless of its spec. */
 export interface Silence {
   what: string;
   begin(cluster: Cluster, managers: ManagementCluster['managers']): Promise<void>;
   end(cluster: Cluster, managers: ManagementCluster['managers']): Promise<void>;
   /** The operator's message about the silent cluster. */
   message: RegExp;
-  /** Flux fails and gives up, because a webhook does not answer. */
+  /** Flux fails and gives up, because a webhook does not respond. */
   failsFlux?: true;
 }
 

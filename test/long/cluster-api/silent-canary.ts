@@ -22,13 +22,13 @@ interface Pair {
   other: Cluster;
 }
 
-/** Takes one fleet through every silence. No deadline ends meanwhile, so each correction supersedes an open rollout. */
+/** Runs one fleet through every kind of silence. No deadline expires in the meantime, so each fix supersedes an open rollout. */
 export async function testSilentCanary(
   fleet: Fleet,
   waitForOtherWorkers: () => Promise<void>,
 ): Promise<void> {
   const first = await fleet.writePolicy('first');
-  // The canary has three nodes, because a correction supersedes no rollout on a single one.
+  // The canary has three nodes, because a fix never supersedes a rollout on a single-node control plane.
   const pair = await install(fleet, first, 3);
   const { canary, other } = pair;
 
@@ -86,7 +86,7 @@ async function editSilently({ fleet, canary, other }: Pair, silence: Silence, na
   const { management } = fleet;
   await until(() => canary.assertLooksHealthy());
   fleet.record(`SILENCE: ${silence.what}`);
-  // The operator skips the other cluster for a moment, or either one could become the canary.
+  // Pause the other cluster briefly, or either cluster could become the canary.
   await other.annotate(ANNOTATION_PAUSED, 'true');
   await other.waitForCondition('Paused');
   await management.whileFluxIsFrozen(async () => {
@@ -123,7 +123,7 @@ async function breakSilently(pair: Pair, silence: Silence, name: string): Promis
   await assertOtherWaits();
 }
 
-/** Returns to the last good revision, which needs no further help. */
+/** Reverts to the last good revision, which needs no manual action. */
 async function undo({ fleet, canary, other }: Pair, good: Revision): Promise<void> {
   const generation = await other.readGeneration();
   await fleet.writePolicy(good.name);
@@ -132,10 +132,10 @@ async function undo({ fleet, canary, other }: Pair, good: Revision): Promise<voi
   assert.equal(await other.readGeneration(), generation, `the values of ${other.name} have changed`);
 }
 
-/** Writes a new, good revision, heals the broken cluster as `status` says, and checks that the revision reaches both. */
+/** Writes a new, good revision, repairs the broken cluster as `status` advises, and checks that the revision reaches both clusters. */
 async function fixPolicy(fleet: Fleet, broken: Cluster, healthy: Cluster): Promise<Revision> {
   const machine = await broken.waitUntilBroken();
-  // Until the correction, a replacement of the Machine would break, too.
+  // Until the policy is fixed, a replacement Machine would also break.
   assert.deepEqual(await fleet.readAdvice(), []);
 
   const corrected = await fleet.writePolicy('corrected');

@@ -8,7 +8,7 @@ import { Cluster, findCondition, type Machine } from './cluster.ts';
 import type { Fleet } from './fleet.ts';
 import { blockDrain, setStartup, withholdHosts } from './obstacles.ts';
 
-/** A good edit passes the canary. Both clusters of wave 1 then miss the deadline for reasons of their own, and wave 2 still gets it. */
+/** A good edit passes the canary. Both clusters in wave 1 then miss the deadline for unrelated reasons, and wave 2 still gets the edit. */
 export async function testStuckDrain(fleet: Fleet): Promise<void> {
   const first = await fleet.writePolicy('first');
   const install = async (name: string, wave: number, values = {}): Promise<Cluster> => {

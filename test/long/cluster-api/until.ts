@@ -1,9 +1,9 @@
 import { eventually } from '../../support/eventually.ts';
 
-/** The limit of each step. A rollout of three Machines takes about a minute on an idle machine. */
+/** The timeout for each step. Rolling out three Machines takes about a minute on an idle host. */
 export const STEP_TIMEOUT_SECONDS = 600;
 
-/** Time for a rollout to start that must not happen. A slower machine can hide one, but not fail the test. */
+/** How long to wait for a rollout that must not start. A slow host can hide such a rollout, but cannot fail the test. */
 export const QUIET_MS = 30_000;
 
 /** Calls `check` every second until it no longer throws, and returns its value. */

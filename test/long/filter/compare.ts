@@ -21,7 +21,7 @@ interface Case {
   events: readonly RequestEvent[];
 }
 
-/** Lines that are no events, or no whole ones. They must pass unchanged. */
+/** Lines that are not events, or are truncated events. They must pass through unchanged. */
 const OTHER_LINES = [
   '',
   'auditID',
@@ -30,9 +30,9 @@ const OTHER_LINES = [
 ];
 
 /**
- * Compares `collectorText` in a real collector with `compilePolicy`: each test vector with events of its own request,
- * and every example, preset and odd name with the events of all requests. Returns the number of differences. If there
- * are none, it writes the proved text for the unit test.
+ * Compares the filter in a real collector with `compilePolicy`: each test vector against events for its own request, and every example,
+ * preset and unusual name against the events of all requests. Returns the number of differences. If there are none, writes the verified
+ * text for the unit test.
  */
 export async function compareFilter(collector: Collector, share: number): Promise<number> {
   const cases = await loadCases(share);
@@ -81,7 +81,7 @@ async function compareForm(collector: Collector, cases: readonly Case[], form: F
   return counts.different;
 }
 
-/** Whether the collector's answer is the expected one. A line that does not change must keep its bytes. */
+/** Whether the collector's output is as expected. An unchanged line must be preserved byte for byte. */
 function isSame(answer: string | null, expected: string | null, original: string | null): boolean {
   if (answer === expected) return true;
   if (answer === null || expected === null || expected === original) return false;

@@ -27,11 +27,11 @@ beforeAll(() => {
 
 test.each<[string, string, string, number]>([
   ['an alias bomb', bomb, 'AliasNotAllowed', 5],
-  ['deep brackets', fill('['), 'TooDeep', 1],
-  ['deep braces', fill('{'), 'TooDeep', 1],
-  ['deep JSON', `{"a":${fill('[')}`, 'TooDeep', 1],
-  ['deep dashes', fill('- '), 'TooDeep', 1],
-  ['deep question marks', fill('? '), 'TooDeep', 1],
+  ['deep bracket nesting', fill('['), 'TooDeep', 1],
+  ['deep brace nesting', fill('{'), 'TooDeep', 1],
+  ['deep JSON nesting', `{"a":${fill('[')}`, 'TooDeep', 1],
+  ['deep dash nesting', fill('- '), 'TooDeep', 1],
+  ['deep question-mark nesting', fill('? '), 'TooDeep', 1],
   [
     'deep indentation',
     Array.from({ length: 1400 }, (_, i) => `${' '.repeat(i)}a:\n`).join(''),
@@ -40,10 +40,10 @@ test.each<[string, string, string, number]>([
   ],
   ['an unclosed quote', `${HEAD}rules: "${fill('x\\" ')}`, 'SyntaxError', 3],
   ['a long key', `${fill('k')}: 1\n`, 'SyntaxError', 1],
-  ['too much of it', HEAD + fill('rules: []\n', 4 * MEGABYTE), 'TooLarge', 1],
-  ['control characters', HEAD + fill('\0'), 'SyntaxError', 3],
+  ['an oversized file', HEAD + fill('rules: []\n', 4 * MEGABYTE), 'TooLarge', 1],
+  ['a run of control characters', HEAD + fill('\0'), 'SyntaxError', 3],
   ['a template', fill('{{'), 'TooDeep', 1],
-])('%s: refused in under 500 ms, with the line', (_, text, code, line) => {
+])('%s is rejected in under 500 ms, with a line number', (_, text, code, line) => {
   const outcome = timeDecode(text);
   expect(outcome).toMatchObject({ codes: [code], line });
   expect(outcome.ms).toBeLessThan(500);
@@ -64,11 +64,11 @@ test.each<[string, string, string]>([
   ['anchors', `${HEAD}rules: [${fill('&a x,', 80_000)}]`, 'WrongType'],
   ['repeated keys', HEAD + fill('rules: 1\n', 100_000), 'DuplicateField'],
   ['numbers', `${HEAD}rules: [${fill('1,', 50_000)}]`, 'TooLarge'],
-  ['spaces before a break', `${HEAD}rules: "${fill(' ')}\n "`, 'WrongType'],
+  ['spaces before a line break', `${HEAD}rules: "${fill(' ')}\n "`, 'WrongType'],
   ['digits', `${HEAD}rules: ${fill('9')}`, 'WrongType'],
   ['dollar signs', `${HEAD}rules: "${fill('${')}"`, 'WrongType'],
   ['escapes', `${HEAD}rules: "${fill('\\n', 300_000)}"`, 'WrongType'],
-])('a mass of %s is reported as a problem in under 8 seconds', (_, text, code) => {
+])('a huge number of %s is reported as a problem in under 8 seconds', (_, text, code) => {
   const outcome = timeDecode(text);
   expect(outcome.codes).toContain(code);
   expect(outcome.ms).toBeLessThan(8_000);

@@ -1,6 +1,6 @@
 import { SeenEvents } from '../../../src/logs/simulate/count/duplicates.ts';
 
-test('the search for duplicates remembers the last two million events and forgets the first', () => {
+test('duplicate detection remembers the last two million events and forgets older ones', () => {
   const seen = new SeenEvents();
   const at = (index: number) => ({ high: Math.imul(index, 0x9e3779b1), low: index + 1 });
   const events = 4_500_000;

@@ -15,7 +15,7 @@ test('lint finishes on a rule with thousands of verbs, users and resources', () 
   const { findings } = lint([
     { level: 'Request', verbs: names, users: names, resources: [{ resources: names }] },
   ]);
-  // The rule matches nothing, so it gets a few findings that say why, not one for each word.
+  // The rule matches nothing, so it gets a few findings that explain why, rather than one per word.
   expect(findings.map(({ id }) => id)).toContain('AP009');
   expect(findings).toHaveLength(6);
 });
@@ -23,11 +23,11 @@ test('lint finishes on a rule with thousands of verbs, users and resources', () 
 // Each of these policies took five seconds or more before the work was bounded. Now each takes some hundredths of a second.
 test.each<[string, object[]]>([
   [
-    'five hundred parents with as many subresources',
+    'five hundred resources with five hundred subresources',
     times(500, (i) => ({ level: 'Metadata', resources: [{ resources: [`r${i}/*`, `*/s${i}`] }] })),
   ],
   [
-    'one name thousands of times, above as many others',
+    'one name repeated thousands of times, above thousands of other names',
     [
       ...times(250, () => ({ level: 'Request', resources: [{ resources: Array(35).fill('pods') }] })),
       ...times(249, (i) => ({
@@ -42,7 +42,7 @@ test.each<[string, object[]]>([
   expect(processorMs() - before).toBeLessThan(3_000);
 });
 
-test('the webhook lints each of six hard policies in under 500 ms', () => {
+test('the webhook lints each of six pathological policies in under 500 ms', () => {
   const hard: object[][] = [
     times(800, (i) => ({ level: i % 2 ? 'None' : 'Metadata', users: [`u${i}`], verbs: ['get'] })),
     times(900, (i) => ({ level: 'Metadata', resources: [{ resources: [i % 2 ? `r${i}/*` : `*/s${i}`] }] })),
@@ -63,7 +63,7 @@ test('the webhook lints each of six hard policies in under 500 ms', () => {
     buildLintWarnings(content);
     const before = processorMs();
     buildLintWarnings(content);
-    // It needs less than a tenth of a second.
+    // This normally takes less than a tenth of a second.
     expect(processorMs() - before).toBeLessThan(500);
   }
 });

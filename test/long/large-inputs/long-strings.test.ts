@@ -55,7 +55,7 @@ const FIELDS: Record<string, (text: string) => object> = {
   'a field': (text) => ({ level: 'None', [text]: text }),
 };
 
-/** Returns the texts that took too long twice in a row. Once may be due to a garbage collection. */
+/** Returns the inputs that were too slow twice in a row. A single slow run may be due to garbage collection. */
 function findSlowInputs(read: (text: string) => unknown): string[] {
   const time = (text: string): number => {
     const started = processorMs();
@@ -67,12 +67,15 @@ function findSlowInputs(read: (text: string) => unknown): string[] {
   );
 }
 
-test.each(Object.keys(FIELDS))('100 KB in %s of a policy are read, validated and rendered soon', (field) => {
-  const rule = FIELDS[field];
-  expect(findSlowInputs((text) => readPolicySpec({ policy: { rules: [rule?.(text)] } }))).toEqual([]);
-});
+test.each(Object.keys(FIELDS))(
+  'a 100 KB string in %s of a policy is parsed, validated and rendered quickly',
+  (field) => {
+    const rule = FIELDS[field];
+    expect(findSlowInputs((text) => readPolicySpec({ policy: { rules: [rule?.(text)] } }))).toEqual([]);
+  },
+);
 
-test('100 KB as a user name in a policy file are read in under 1.5 seconds', () => {
+test('a 100 KB user name in a policy file is parsed in under 1.5 seconds', () => {
   const file = (text: string) =>
     `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: None\n  users: [${text}]\n`;
   expect(findSlowInputs((text) => readPolicyFile(file(JSON.stringify(text))))).toEqual([]);
@@ -112,6 +115,6 @@ test.each<[string, (text: string) => unknown]>([
         isResourceRequest: false,
       }),
   ],
-])('100 KB in %s take under 1.5 seconds', (_, read) => {
+])('a 100 KB string in %s is handled in under 1.5 seconds', (_, read) => {
   expect(findSlowInputs(read)).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { simulation } from '../../support/simulation.ts';
 const ABOUT = { program: 'audit-policy-operator 0.1.0', atMs: Date.UTC(2026, 10, 24, 9, 12) };
 const NO_TEXT: PolicyText = { text: '', ruleLines: [], findings: [] };
 
-/** Returns a simulation of a policy with many rules, with as many and as long names as a simulation keeps. */
+/** Returns a simulation of a policy with many rules, with the maximum number and length of names. */
 function buildHugeSimulation(rules: number, name: string): Simulation {
   const { log, policies, comparisons } = simulation();
   const [policy] = policies;
@@ -68,7 +68,7 @@ function failOnChange(): never {
   throw new Error('the simulation has changed');
 }
 
-test('the report on twenty policies of ten thousand rules stays below 10 million characters', () => {
+test('the report for twenty policies with ten thousand rules each stays below 10 million characters', () => {
   const quote = '"'.repeat(200);
   const text: PolicyText = {
     text: Array.from({ length: 10_000 }, () => `- level: None # ${quote}`).join('\n'),
@@ -81,7 +81,7 @@ test('the report on twenty policies of ten thousand rules stays below 10 million
   expect(page).toContain('and 14 more policies');
 });
 
-test('the report on one policy of ten thousand rules stays below 2 million characters', () => {
+test('the report for one policy with ten thousand rules stays below 2 million characters', () => {
   const { policies, ...rest } = buildHugeSimulation(
     10_000,
     'system:serviceaccount:kube-system:generic-garbage-collector',

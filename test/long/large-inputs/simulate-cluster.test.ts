@@ -7,7 +7,7 @@ beforeAll(() => {
 });
 afterAll(() => program.remove());
 
-/** Adds up the numbers that the first group of a pattern finds. */
+/** Sums the numbers that the pattern's first group captures. */
 function sumMatches(text: string, pattern: RegExp): number {
   return [...text.matchAll(pattern)].reduce(
     (sum, [, found = '']) => sum + Number(found.replaceAll(',', '')),
@@ -16,7 +16,7 @@ function sumMatches(text: string, pattern: RegExp): number {
 }
 
 test.each([10, 1000, 15_000])(
-  'with %d namespaces, the tables of the output add up to the log, within the memory limit',
+  "with %d namespaces, the output tables add up to the log's totals, within the memory limit",
   async (namespaces) => {
     const { events, output, peakMegabytes } = await simulateLargeCluster(program.path, namespaces);
     const extractTable = (header: string): string => output.split(header)[1]?.split('\n\n')[0] ?? '';

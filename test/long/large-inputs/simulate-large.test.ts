@@ -62,7 +62,7 @@ async function simulate(
     text(child.stdout),
     text(child.stderr),
     once(child, 'exit') as Promise<[number]>,
-    // The program may end before it has read everything.
+    // The program may exit before it has read everything.
     pipeline(Readable.from(stdin), child.stdin).catch(() => undefined),
   ]);
   const [told = '', rss = 'NaN'] = err.split('\nmaxRSS ');
@@ -80,9 +80,9 @@ test.each([
   ['of spaces', ' '],
   ['of braces', '{'],
   ['of brackets', '['],
-  ['within a string', 'x'],
+  ['inside a string', 'x'],
 ])(
-  'a line of 1 GiB, %s, is skipped and reported within the memory limit',
+  'a 1 GiB line %s is skipped and reported within the memory limit',
   async (_, fill) => {
     const start = fill === 'x' ? '{"kind":"Event","requestObject":{"a":"' : '';
     const stdin = repeatChunk(Buffer.alloc(MIB, fill), 1024, `\n${good()}`);
@@ -105,7 +105,7 @@ function* prepend(before: string, rest: Iterable<Buffer>): Generator<Buffer> {
   yield* rest;
 }
 
-test('an unclosed list of 256 MiB is refused within the memory limit', async () => {
+test('an unclosed 256 MiB list is rejected within the memory limit', async () => {
   const { code, err, rssMib } = await simulate(
     ['-'],
     prepend('[\n', repeatChunk(Buffer.alloc(MIB, `  {"auditID": "${'x'.repeat(100)}",\n`), 256)),
@@ -119,7 +119,7 @@ test.each([
   ['spaces', ' '],
   ['braces', '{'],
 ])(
-  'gzip that unpacks to 1 GiB of %s: the long line is skipped within the memory limit',
+  'a gzip file that expands to a 1 GiB line of %s is skipped within the memory limit',
   async (_, fill) => {
     const member = gzipSync(Buffer.alloc(64 * MIB, fill));
     const bomb = Buffer.concat([
@@ -139,7 +139,7 @@ test.each([
   120_000,
 );
 
-test('eighty events with names of 1 MiB: output and memory stay bounded', async () => {
+test('output and memory stay bounded for eighty events with 1 MiB names', async () => {
   const long = 'x'.repeat(MIB);
   const lines = Array.from({ length: 80 }, (_, i) =>
     Buffer.from(toJsonLines([urlEvent(`/${i}${long}`, { verb: i % 2 ? 'get' : `${i}${long}` })])),
@@ -151,7 +151,7 @@ test('eighty events with names of 1 MiB: output and memory stay bounded', async 
   expect(rssMib).toBeLessThan(MAX_RSS_MIB);
 }, 120_000);
 
-test('a log of 130 MiB: every event counts, and damaged lines have their numbers', async () => {
+test('every event in a 130 MiB log is counted, and damaged lines are reported by number', async () => {
   const verbs = ['get', 'create', 'list', 'watch', 'update'];
   const body = { data: 'x'.repeat(6000) };
   let size = 0;

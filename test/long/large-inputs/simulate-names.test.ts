@@ -32,7 +32,7 @@ function buildHostileEvent(index: number): Json {
   });
 }
 
-test('a log with 100,000 users: the result stays bounded, and the totals are exact', () => {
+test('the result stays bounded and the totals exact for a log with 100,000 users', () => {
   const log = readTestLog(
     Array.from({ length: DISTINCT }, (_, index) => buildHostileEvent(index)),
     PLAN,
@@ -45,7 +45,7 @@ test('a log with 100,000 users: the result stays bounded, and the totals are exa
   expect(result.policies[0]?.timeline.bytes.length).toBeLessThanOrEqual(240);
 }, 60_000);
 
-test('names of 300 KB are cut in the table and in the result', () => {
+test('300 KB names are truncated in the table and in the result', () => {
   const lines = Array.from({ length: 6 }, (_, index) => {
     const name = `${index}${LONG}`;
     const user = { username: name, groups: [name, ...Array.from({ length: 30 }, () => 'group')] };
@@ -68,7 +68,7 @@ test('names of 300 KB are cut in the table and in the result', () => {
   expect(JSON.stringify(limitSimulation(result)).length).toBeLessThan(2 * MB);
 });
 
-test('a policy of ten thousand rules: table and result stay bounded', () => {
+test('the table and the result stay bounded for a policy with ten thousand rules', () => {
   const rules = Array.from(
     { length: 10_000 },
     (_, index) => ({ level: 'Request' as const, users: [`user-${index}`] }) satisfies PolicyRule,

@@ -10,7 +10,7 @@ function request(account: string, code: number, fields: Json = {}): Json {
   return event({ user, requestURI, objectRef: undefined, responseStatus: { code }, ...fields });
 }
 
-/** More accounts than the table has rows. The refused request of the poller is among the small rows, which lose their names. */
+/** More accounts than the table has rows. The poller's denied request is among the small rows, whose names are folded. */
 const LOG = toJsonLines([
   request('poller', 403),
   ...Array.from({ length: 6000 }, (_, n) =>
@@ -20,12 +20,12 @@ const LOG = toJsonLines([
   ...Array.from({ length: 1000 }, () => request('poller', 200)),
 ]);
 
-test('--suggest reads a file again if a rule has a folded name, and counts all that the rule drops', async () => {
+test('--suggest rereads the file if a rule has a folded name, and counts everything that the rule drops', async () => {
   const { out } = await run(['simulate', '--suggest', folder.write('accounts.log', LOG)]);
   expect(out).toMatch(/ops:poller get pods: saves .* It also drops 1 denied request of this log/);
 });
 
-test('--suggest says that the rules can drop more if it cannot read the log again', async () => {
+test('--suggest notes that the rules may drop more if it cannot reread the log', async () => {
   const { out } = await run(['simulate', '--suggest', '-'], { stdin: LOG });
   expect(out).toContain('ops:poller get pods: saves');
   expect(out).not.toContain('It also drops');

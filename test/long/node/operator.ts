@@ -12,7 +12,7 @@ import type { Node } from './node.ts';
 import { until } from './processes.ts';
 import { OPERATOR_REPOSITORY } from './workspace.ts';
 
-/** The node is both the management cluster and the cluster `edge-1`. */
+/** The node serves as both the management cluster and the cluster `edge-1`. */
 export async function deliverPolicies(node: Node): Promise<void> {
   await createAuditedCluster(node);
   await installOperator(node);
@@ -107,7 +107,7 @@ function waitForDelivery(node: Node, hash: string): Promise<void> {
   });
 }
 
-/** Replaces Flux and Cluster API: renders the kubeadm chart with the delivered values, and gives its file and flags to kubeadm. */
+/** Stands in for Flux and Cluster API: renders the kubeadm chart with the delivered values, and passes its file and flags to kubeadm. */
 async function rollOut(node: Node, hash: string): Promise<void> {
   console.log(`hand revision ${hash} to the static pod`);
   const values = await readValues(node);
@@ -129,7 +129,7 @@ async function rollOut(node: Node, hash: string): Promise<void> {
   await waitUntilEnforced(node);
 }
 
-/** Repeats `verify`, because the mirror pod reports the new container late. Prints each different answer. */
+/** Repeats `verify`, because the mirror pod reports the new container with a delay. Prints each distinct result. */
 async function waitUntilEnforced(node: Node): Promise<void> {
   const answers = new Set<string>();
   await until(async () => {

@@ -10,7 +10,7 @@ export const EXAMPLE = 'examples/hosts/kubeadm';
 export function readCommands(heading: string): ShownCommand[] {
   const sections = readFileSync(join(REPO_ROOT, EXAMPLE, 'README.md'), 'utf8').split(/^##+ /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? '';
-  // The README shows the prompt of root.
+  // The README shows a root prompt.
   const commands = parseShownCommands(section.replaceAll(/^# /gm, '$ '));
   assert.ok(commands.length > 0, `${EXAMPLE}/README.md has no commands below "${heading}"`);
   return commands;

@@ -23,13 +23,12 @@ const SYSTEM_PROGRAMS = [
 /** The kubelet does not start without these controllers. */
 const CONTROLLERS = ['cpu', 'cpuacct', 'cpuset', 'devices', 'freezer', 'memory', 'pids'];
 
-/** Returns the path of a program on the PATH. */
 export function findProgram(name: string): string | undefined {
   const paths = (process.env.PATH ?? '').split(delimiter).map((dir) => resolve(dir, name));
   return paths.find((path) => hasAccess(path, constants.X_OK));
 }
 
-/** Returns why this machine cannot run a node, or undefined if it can. */
+/** Returns the reason why this machine cannot run a node, or undefined if it can. */
 export function findSkipReason(): string | undefined {
   const { platform, arch } = process;
   if (platform !== 'linux' || arch !== 'x64')

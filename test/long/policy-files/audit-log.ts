@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { asString, dig } from '../../support/json.ts';
 
-/** The audit events of one request: its level, and the stages that were written, in their order. */
+/** The audit events of one request: its level, and the stages that were written, in order. */
 export interface Audited {
   level: string;
   stages: readonly string[];

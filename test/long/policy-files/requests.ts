@@ -25,12 +25,12 @@ export const SERVICE_ACCOUNT: Caller = {
 };
 export const CALLERS: readonly Caller[] = [ADMIN, ANONYMOUS, SERVICE_ACCOUNT];
 
-/** A request, and the attributes that an audit rule sees of it, by the API conventions. */
+/** A request, and the attributes that an audit rule sees according to the API conventions. */
 export interface Sample {
   method: string;
   path: string;
   body?: object;
-  /** Whether the API server answers in a stream, as for a watch and some subresources of pods. Then there is one more stage. */
+  /** Whether the API server streams the response, as for watches and some Pod subresources. Such requests have an extra stage. */
   isLongRunning?: true;
   attributes: Omit<RequestAttributes, 'user' | 'groups' | 'path'>;
 }

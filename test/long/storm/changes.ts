@@ -11,7 +11,7 @@ import { dig } from '../../support/json.ts';
 export const KINDS = ['limited', 'installation', 'restoration', 'orphaned'] as const;
 export type Kind = (typeof KINDS)[number];
 
-/** The time from the operator's write until Flux has applied it, in resource versions. All kinds share their order. */
+/** The interval from the operator's write until Flux has applied it, in resource versions, which are ordered across all kinds. */
 export interface Change {
   name: string;
   hash: unknown;
@@ -38,12 +38,12 @@ export class ChangeLog {
   readonly #hasCluster: (name: string) => boolean;
   #version = 0;
 
-  /** @param hasCluster whether Cluster API knows a cluster */
+  /** @param hasCluster whether a Cluster API Cluster exists for the name */
   constructor(hasCluster: (name: string) => boolean) {
     this.#hasCluster = hasCluster;
   }
 
-  /** Adds a state of a HelmRelease. Must be called for every state, in their order. */
+  /** Records a HelmRelease state. Must be called for every state, in order. */
   record(release: KubeObject): void {
     const { generation = 0, name, uid } = release.metadata;
     this.#version = getResourceVersion(release);
@@ -77,10 +77,10 @@ export class ChangeLog {
   }
 
   listChanges(): Change[] {
-    return [...this.#states.values()].flatMap((states) => this.#changesOf(states));
+    return [...this.#states.values()].flatMap((states) => this.#findChanges(states));
   }
 
-  #changesOf(states: readonly ReleaseState[]): Change[] {
+  #findChanges(states: readonly ReleaseState[]): Change[] {
     const changes: Change[] = [];
     const written = new Set<string>();
     for (const [index, { generation, hash, name, uid, version: begin }] of states.entries()) {
@@ -102,7 +102,7 @@ export class ChangeLog {
   }
 }
 
-/** Returns the largest group of changes that were in progress at one time. */
+/** Returns the largest group of changes that were in progress at the same time. */
 export function findPeakConcurrency(changes: readonly Change[]): Change[] {
   let most: Change[] = [];
   let open: Change[] = [];

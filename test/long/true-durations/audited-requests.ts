@@ -4,7 +4,7 @@ import { asString, dig } from '../../support/json.ts';
 /** A request in the API server's audit log. */
 export interface AuditedRequest {
   verb: string;
-  /** Without the query. */
+  /** The request path, without the query string. */
   path: string;
   isWrite: boolean;
   /** Whether the request is a watch that continues an earlier one, without reading the collection again. */

@@ -18,7 +18,7 @@ export class FreezingProxy {
         [upstream, client],
       ] as const) {
         this.#sockets.add(socket);
-        // A reset is a close that came with an error.
+        // A reset is just a close with an error, so ignore it.
         socket.on('error', () => undefined);
         socket.on('close', () => {
           this.#sockets.delete(socket);
@@ -28,7 +28,7 @@ export class FreezingProxy {
     });
   }
 
-  /** @param target its host and port count */
+  /** @param target only its host and port are used */
   static async start(target: URL): Promise<FreezingProxy> {
     const proxy = new FreezingProxy(target);
     proxy.#server.listen(0, '127.0.0.1');
