@@ -19,8 +19,8 @@ import { renderLintRulesPage } from './generate/lint-rules.ts';
 import { renderReportsPage } from './generate/reports.ts';
 
 /**
- * Generates the files below. `npm run generate` writes them. `npm run generate -- --check` only compares them, and
- * names those that are out of date. Exit status: 0 up to date or written, 1 out of date, 2 usage.
+ * Generates the files below. `npm run generate` writes them. `npm run generate -- --check` only compares them, and lists the outdated
+ * files. Exit status: 0 up to date or written, 1 out of date, 2 usage error.
  */
 const GENERATORS: Readonly<Record<string, () => string>> = {
   ...chartCrds,

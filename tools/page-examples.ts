@@ -17,7 +17,7 @@ function readPolicyFile(path: string): string {
   return `${/^#.*\n/.exec(manifest)?.[0] ?? ''}${accepted.yaml}`;
 }
 
-/** Returns the examples of the page by their names. kube-apiserver starts with each of them. */
+/** Returns the page's examples by name. kube-apiserver starts with each of them. */
 export function loadPageExamples(): Record<string, string> {
   const presets = PRESETS.filter(({ name }) => SHOWN_PRESETS.includes(name)).map(
     (preset): [string, string] => {

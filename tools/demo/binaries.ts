@@ -6,24 +6,24 @@ import { cacheRoot } from '../../test/control-plane/paths.ts';
 import type { Report } from './prepare-binaries.ts';
 
 /**
- * Puts kube-apiserver and etcd into the cache, and reports its progress to the demo that has started it.
+ * Puts kube-apiserver and etcd into the cache, and reports progress to the demo that started this process.
  *
- * It leads a process group of its own, and ends with the demo, however that ends. Then it stops compilers and downloads, and
- * removes the files that Go and test/control-plane/cache.ts leave when they are interrupted.
+ * This process leads its own process group, and exits when the demo does, for whatever reason. It then stops compilers and downloads, and
+ * removes the files that Go and test/control-plane/cache.ts leave behind when interrupted.
  */
 
 const temporary = mkdtempSync(join(tmpdir(), 'audit-policy-build-'));
 process.env.TMPDIR = temporary;
 process.on('disconnect', () => process.exit());
 process.on('exit', () => {
-  // After SIGINT, micromamba would go on writing for seconds. The listener lets this process survive its own signal.
+  // After SIGINT, micromamba would keep writing for seconds. The listener lets this process survive its own signal.
   process.on('SIGTERM', () => undefined);
   process.kill(0, 'SIGTERM');
   remove(temporary);
   removeHalfFilled(join(cacheRoot(), 'bin'));
 });
 
-/** Removes the folders that this process was filling. Their lock files contain its id. */
+/** Removes the folders that this process was filling. Their lock files contain its PID. */
 function removeHalfFilled(cwd: string): void {
   for (const lock of globSync('*.lock', { cwd })) {
     if (readFileSync(join(cwd, lock), 'utf8').trim() !== String(process.pid)) continue;

@@ -8,8 +8,8 @@ import { REPO_ROOT } from '../../test/control-plane/paths.ts';
 export const PROGRAM = join(REPO_ROOT, 'bin', 'audit-policy-operator.mjs');
 
 /**
- * Bundles the program if its sources are newer than the bundle. After `npm ci` they are not. Then the bundle stays
- * unchanged, because another process may be starting it.
+ * Bundles the program if its sources are newer than the bundle, which is not the case after `npm ci`. An up-to-date bundle is left alone,
+ * because another process may be starting it.
  * @returns whether it was built
  */
 export async function ensureBundle(): Promise<boolean> {

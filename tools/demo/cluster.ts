@@ -32,7 +32,7 @@ export class Cluster {
 
   /**
    * Starts the API server on a free port, and writes Alice's kubeconfig for that port.
-   * @throws Error with the end of the server's log if the server does not become ready
+   * @throws Error with the tail of the server's log if the server does not become ready
    */
   async start(policy?: { hash: string; text: string }, extraArgs: readonly string[] = []): Promise<void> {
     await mkdir(this.#dir, { recursive: true });
@@ -71,7 +71,7 @@ export class Cluster {
     await this.#daemon?.stop('SIGKILL');
   }
 
-  /** Stops the API server for good, even if it is about to start. */
+  /** Stops the API server permanently, even if it is about to start. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#spawned;

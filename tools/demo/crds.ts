@@ -9,7 +9,7 @@ const K0SMOTRON_CRDS = [
   'k0smotron.io_clusters.yaml',
 ].map((file) => join(REPO_ROOT, 'test/crds/control-planes', file));
 
-/** Returns the CRD files of a fleet without KCM. Go downloads those of Flux and Cluster API; without Go, stand-ins replace them. */
+/** Returns the CRD files for a fleet without KCM. Go downloads the Flux and Cluster API CRDs; without Go, stand-ins replace them. */
 export async function listCrdFiles(log: (line: string) => void): Promise<string[]> {
   const upstream = await fetchUpstreamCrds().catch((error: unknown) => {
     if (!(error instanceof GoMissingError)) throw error;

@@ -41,7 +41,7 @@ async function main({ keep, color }: Options): Promise<number> {
     terminal.heading('audit-policy-operator: one audit policy for a fleet of clusters');
     await ensureBundle();
     const hasShownNoise = await prepareBinaries(terminal, stop.signal);
-    // The started processes end with this one, so an interrupted start need not be awaited.
+    // Child processes exit with this process, so an interrupted start need not be awaited.
     const prepare = <T>(what: string, work: Promise<T>) =>
       terminal.showProgress(
         () => what,
@@ -93,7 +93,7 @@ async function introduce(stage: Stage, terminal: Terminal): Promise<void> {
   );
 }
 
-/** Keeps everything running until Ctrl-C. If the operator ends meanwhile, the demo ends, too. */
+/** Keeps everything running until Ctrl-C, or until the operator exits. */
 async function keepRunning(stage: Stage, terminal: Terminal, signal: AbortSignal): Promise<void> {
   await terminal.paragraph('Everything runs until Ctrl-C. Try this in another terminal, in this folder:');
   terminal.output([
@@ -124,7 +124,7 @@ function listenToSignals(stop: AbortController): Promise<never> {
       });
     }
   });
-  // Possibly nothing awaits this promise yet.
+  // This promise may not be awaited yet.
   interrupted.catch(() => undefined);
   return interrupted;
 }

@@ -108,7 +108,7 @@ export class Fleet {
     await next;
   }
 
-  /** Advances the provider model until it rests, and applies each step to the real API server. */
+  /** Advances the provider model until it is stable, and applies each step to the real API server. */
   async #rollOut(cluster: Cluster): Promise<void> {
     for (let previous: unknown; ;) {
       const { plane } = await this.#planes.step(cluster.name, {

@@ -10,7 +10,7 @@ import type { Terminal } from './terminal.ts';
 const TIMEOUT_MS = 120_000;
 const POLL_MS = 100;
 
-/** Methods with which the scenes run commands and wait for their results. */
+/** Helpers that the scenes use to run commands and wait for their results. */
 export class Play {
   readonly stage: Stage;
   readonly terminal: Terminal;
@@ -36,8 +36,8 @@ export class Play {
   }
 
   /**
-   * Waits for a state. Meanwhile, a terminal shows what is expected.
-   * @throws Error with the operator's log if the state is not reached in time, or if the operator ends
+   * Waits for a state, showing what is expected if the output is a terminal.
+   * @throws Error with the operator's log if the state is not reached in time, or if the operator exits
    */
   async waitUntil(expected: string, isReached: () => boolean | Promise<boolean>): Promise<void> {
     const end = performance.now() + TIMEOUT_MS;

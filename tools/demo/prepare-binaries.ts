@@ -47,7 +47,7 @@ export async function prepareBinaries(terminal: Terminal, signal: AbortSignal): 
     );
     return true;
   } finally {
-    // The child ends with the connection, and removes incomplete files.
+    // The child exits when the connection closes, and removes incomplete files.
     if (child.connected) child.disconnect();
     if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
   }

@@ -67,7 +67,7 @@ export class Stage {
     await this.#installWebhook();
   }
 
-  /** Starts the program with the permissions of config/rbac. It ends with this process. */
+  /** Starts the program with the permissions in config/rbac. It never outlives this process. */
   async #startOperator(): Promise<void> {
     const { dir } = this.controlPlane;
     const kubeconfig = await writeOperatorKubeconfig(this.api, join(dir, 'operator.kubeconfig'));
@@ -91,7 +91,7 @@ export class Stage {
     this.#operator = await startDaemon(OPERATOR, process.execPath, args, dir);
   }
 
-  /** Installs config/webhook, with a Service whose name leads to the operator on loopback. */
+  /** Installs config/webhook, with a Service that resolves to the operator on loopback. */
   async #installWebhook(): Promise<void> {
     await this.api.create(services(OPERATOR_NAMESPACE), {
       apiVersion: 'v1',
@@ -105,7 +105,7 @@ export class Stage {
     await installObjects(this.api, objects);
   }
 
-  /** @throws Error if the operator has ended, or if the fleet has failed unexpectedly */
+  /** @throws Error if the operator has exited, or if the fleet has failed unexpectedly */
   async assertRunning(): Promise<void> {
     if (this.fleet.failure !== undefined) throw this.fleet.failure;
     if (this.#operator === undefined || this.#operator.isRunning()) return;
@@ -120,7 +120,7 @@ export class Stage {
 
   /**
    * Stops and removes everything.
-   * @throws Error that names the remaining processes and files, if there are any
+   * @throws Error that lists any remaining processes and files
    */
   async close(): Promise<void> {
     // Ctrl-C may come during `start`, which reports its own errors.

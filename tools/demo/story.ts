@@ -30,7 +30,7 @@ export async function playStory(play: Play): Promise<void> {
   await revertBadEdit(play, policy, hash);
 }
 
-/** Returns the hash of the policy. */
+/** Rolls out the policy, and returns its hash. */
 async function rollOutPolicy(play: Play, policy: string): Promise<string> {
   const { terminal } = play;
   const { history } = play.stage.fleet;

@@ -5,7 +5,7 @@ import { wrap } from './layout.ts';
 type Style = Parameters<typeof styleText>[0];
 
 export interface TerminalOptions {
-  /** False for no colours, even if the terminal has them. NO_COLOR and similar variables apply in any case. */
+  /** False disables colours, even if the terminal supports them. NO_COLOR and similar variables always apply. */
   color: boolean;
   /** Ends all pauses when it is aborted. */
   signal: AbortSignal;
@@ -35,7 +35,7 @@ export class Terminal {
     this.#print(this.#paint('bold', title));
   }
 
-  /** Runs the work, and shows its state below all other lines. A plain stream gets a line now and then, for long work only. */
+  /** Runs the work, and shows its state below all other lines. A plain stream gets an occasional line, and only for long work. */
   async showProgress<T>(state: () => string, work: () => Promise<T>, { isLong = false } = {}): Promise<T> {
     const started = performance.now();
     const show = (): void => {

@@ -39,7 +39,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
     '{different, policies: [{namespace, name, state: same|spelling|different|new|unreadable, isRejected, hash, diff, leaks, reason}], references: [{as of adopt}], clusters: [{as of adopt, nodes, isRisky}], summary: {willRoll, atRisk}}',
 };
 
-/** States of a cluster that are not reasons of a condition. */
+/** Cluster states that are not condition reasons. */
 const STATES: Readonly<Record<string, string>> = {
   Pending:
     'The operator has not written the policy yet, or has not updated the report that you read. If this lasts, run `check`.',

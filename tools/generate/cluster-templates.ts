@@ -11,7 +11,7 @@ type Generated = [path: string, generate: () => string];
 const read = (path: string): string => readFileSync(`${FOLDER}/${path}`, 'utf8');
 const readSchema = (chart: string): Schema => JSON.parse(read(`${chart}/values.schema.json`)) as Schema;
 
-/** Copies templates and properties of the schema from `common` into a chart. The chart keeps its other properties. */
+/** Copies templates and schema properties from `common` into a chart. The chart keeps its other properties. */
 function share(chart: string, templates: readonly string[], properties: readonly string[]): Generated[] {
   const schema = (): string => {
     const own = readSchema(chart);
@@ -28,7 +28,7 @@ function share(chart: string, templates: readonly string[], properties: readonly
   ];
 }
 
-/** The parts that the cluster charts share. Each chart must be complete by itself. */
+/** The parts that the cluster charts share. They are copied because each chart must be self-contained. */
 export const clusterTemplates: Readonly<Record<string, () => string>> = Object.fromEntries([
   ...CHARTS.flatMap((chart) =>
     share(chart, readdirSync(`${FOLDER}/common/templates`), Object.keys(readSchema('common').properties)),

@@ -70,7 +70,7 @@ function formatProfiles({ profiles }: LintRule): string {
 
 const MAX_LINES = 30;
 
-/** Returns an example as YAML. Long ones are cut, because the page is for people. */
+/** Formats an example as YAML, truncating long examples for readability. */
 function formatYamlBlock(text: string): string {
   const lines = text.split('\n');
   const shown =

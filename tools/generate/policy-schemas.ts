@@ -168,7 +168,7 @@ function buildValueConstraints(shape: StructShape, field: string): Schema {
 const FILLED: Schema = { type: 'array', minItems: 1 };
 const EMPTY: Schema = { type: ['array', 'null'], maxItems: 0 };
 
-/** Returns the conditions of `validatePolicy` about several fields. */
+/** Returns the cross-field constraints that `validatePolicy` enforces. */
 function buildConstraints(shape: StructShape): Schema {
   if (shape === POLICY_RULE)
     return {

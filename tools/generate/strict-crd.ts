@@ -64,10 +64,10 @@ const POLICY: Strict = {
 };
 
 /**
- * Returns the ClusterAuditPolicy CRD for clusters without the webhook. Every field below spec has its type. The API
- * server drops unknown fields, or refuses them if the client asks for strict validation, as kubectl does.
- * @param source text of the CRD that keeps unknown fields
- * @throws Error when the fields of the two differ
+ * Renders the ClusterAuditPolicy CRD for clusters without the webhook, in which every field under spec is typed. The API server prunes
+ * unknown fields, or rejects them if the client requests strict validation, as kubectl does.
+ * @param source the text of the CRD that preserves unknown fields
+ * @throws Error if the two CRDs have different fields
  */
 export function renderStrictCrd(source: string): string {
   const crd = parse(source) as Definition;

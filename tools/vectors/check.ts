@@ -9,7 +9,7 @@ import { predictLoadError } from '../../test/oracle/load-error.ts';
 import { policyFromJson, withoutEmpty } from './policy.ts';
 import type { FileKind } from './read.ts';
 
-/** The answers of upstream's code and of this project's, each reduced to the parts that must be equal. */
+/** The results of upstream's code and of this project's code, reduced to the parts that must be equal. */
 export interface Comparison {
   expected: unknown;
   actual: unknown;
@@ -19,8 +19,8 @@ export interface Comparison {
 export type Vector = Record<string, unknown> & { expect: Record<string, unknown> };
 
 /**
- * Compares this project's answer to a vector with upstream's, as test/vectors/README.md describes. Throws when the
- * vector has an unknown kind, or lacks a field that its kind needs.
+ * Compares this project's result for a vector with upstream's, as test/vectors/README.md describes. Throws if the vector has an unknown
+ * kind, or is missing a field that its kind requires.
  */
 export function compareVector(fileKind: FileKind, vector: Vector): Comparison {
   if (fileKind === 'render') return compareRender(vector);
@@ -71,7 +71,7 @@ function comparePolicy({ policy: json, expect }: Vector): Comparison {
   };
 }
 
-/** Reasons for which the product refuses some documents that upstream reads, with the message of the first problem. */
+/** The reasons why this project rejects some documents that upstream accepts, with the message of the first problem. */
 const STRICTER = {
   'an alias': /^YAML aliases/,
   'an empty document': /the file is empty$|^the first document of the file is empty/,
@@ -80,15 +80,15 @@ const STRICTER = {
   'a second document': /^a second document begins here/,
 };
 
-/** Returns the reason for which only the product refuses a document, or undefined if it is not listed. */
+/** Returns the reason why only this project rejects a document, or undefined if the reason is not listed. */
 export function findStricterReason(document: string): string | undefined {
   const first = decodePolicyText(document).problems.find(({ severity }) => severity === 'error');
   return Object.entries(STRICTER).find(([, message]) => message.test(first?.message ?? ''))?.[0];
 }
 
 /**
- * Compares decoded documents. If the product accepts one, upstream must read the same policy. If upstream refuses one,
- * the product must refuse it, too.
+ * Compares decoded documents. If this project accepts a document, upstream must read the same policy. If upstream rejects it, this project
+ * must reject it too.
  */
 function compareDecode({ document, expect }: Vector): Comparison {
   if (typeof document !== 'string') throw new Error('a line of kind decode needs a document');

@@ -1,9 +1,8 @@
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../src/policy/types.ts';
 
 /**
- * Returns the policy in a vector's JSON, as Go's encoding/json reads it into the v1 type. There, null is absent, null
- * in a list is the empty value, and half a surrogate pair is U+FFFD. Throws if the JSON is no policy, because a vector
- * must always have a valid one.
+ * Returns the policy in a vector's JSON, as Go's encoding/json decodes it into the v1 type: null means absent, null in a list is the zero
+ * value, and a lone surrogate is U+FFFD. Throws if the JSON is not a policy, because every vector must have a valid policy.
  */
 export function policyFromJson(value: unknown): AuditPolicy {
   return {
@@ -31,8 +30,8 @@ function entryFromJson(value: unknown): GroupResources {
 }
 
 /**
- * Returns a policy without the fields that Go's JSON leaves out: empty lists other than `rules`, an empty group, and
- * the policy's own false.
+ * Returns a policy without the fields that Go's JSON encoding omits: empty lists other than `rules`, an empty group, and a policy-level
+ * false.
  */
 export function withoutEmpty(policy: AuditPolicy): AuditPolicy {
   const parsed: unknown = JSON.parse(

@@ -12,8 +12,8 @@ export function detectFileKind(path: string): FileKind | undefined {
 }
 
 /**
- * Returns the lines of a vector file without the empty ones. The file may be plain or gzip'd, which its first bytes
- * show. Throws an Error that names the file when it cannot be read.
+ * Returns the non-empty lines of a vector file. Gzip compression is detected from the first bytes. Throws an Error that names the file if
+ * it cannot be read.
  */
 export function readLines(path: string): string[] {
   try {
