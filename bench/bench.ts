@@ -17,7 +17,7 @@ const { bench, only, json, sizes } = parseOptions(process.argv.slice(2));
 const file = json === undefined ? undefined : new SeriesFile(json);
 const stop = new AbortController();
 const isOver = (): boolean => stop.signal.aborted;
-// A second signal ends the process at once. The control plane's watchdog then cleans up.
+// A second signal terminates the process immediately. The control plane's watchdog then cleans up.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => {
     process.stderr.write(`\n${signal}: stopping\n`);

@@ -20,5 +20,5 @@ export async function forEachConcurrently<T>(
   await Promise.all(Array.from({ length: limit }, runWorker));
 }
 
-/** The number of concurrent requests of the floor and the seeding. */
+/** The number of concurrent requests used by the floor client and for seeding. */
 export const IN_FLIGHT = 32;

@@ -10,7 +10,7 @@ import { drop, EVERYTHING, exemptions, MINIMUM } from '../test/support/webhook-m
 const RULES = 300;
 const RUNS = 5;
 
-/** Measures the CPU time of the webhook's answer to a large policy, with lint and with a minimum under both keys. */
+/** Measures the webhook's CPU time for a large policy, with lint enabled and a minimum under both keys. */
 export async function benchMinimum(): Promise<string> {
   const good = [...exemptions(RULES - 2), drop('events'), EVERYTHING];
   const weak = good.with(-2, drop('pods/exec'));
@@ -38,7 +38,7 @@ export async function benchMinimum(): Promise<string> {
   return text + measureRepair();
 }
 
-/** Measures one `lint --fix` of a policy that breaks the minimum in many rules. */
+/** Measures one `lint --fix` run on a policy that violates the minimum in many rules. */
 function measureRepair(): string {
   const policy = readFileSync(
     new URL('../test/corpus/minimum/many-exemptions.yaml', import.meta.url),

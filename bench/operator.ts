@@ -9,11 +9,11 @@ import type { ControlPlane } from '../test/control-plane/start.ts';
 /** The bundled operator as a running process. */
 export interface Operator {
   readonly pid: number;
-  /** @throws Error with the end of its log when it has ended */
+  /** @throws Error with the tail of the log if the operator has exited */
   assertRunning(): Promise<void>;
-  /** Returns its log, which has only warnings and errors. */
+  /** Returns the operator's log, which contains only warnings and errors. */
   log(): Promise<string>;
-  /** Ends it as Kubernetes would, and kills it if it does not end by itself. */
+  /** Stops the operator as Kubernetes would, and kills it if it does not exit. */
   stop(): Promise<void>;
 }
 
@@ -32,8 +32,7 @@ export interface Launch {
 const NAME = 'audit-policy-operator';
 
 /**
- * Starts the bundled program for one namespace. It ends with this process, however that ends, because the control
- * plane's watchdog finds its pid file.
+ * Starts the bundled operator for one namespace. It never outlives this process, because the control plane's watchdog finds its PID file.
  */
 export async function startOperator(
   controlPlane: ControlPlane,

@@ -2,11 +2,13 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 
 /** Parts that are measured for each fleet size: the first delivery, and the rollout of one edit. */
 const FLEET_PARTS = ['delivery', 'edit'] as const;
-/** Parts that can be measured alone. The others are the start of the program, the reading of audit logs, and the webhook with a minimum. */
+/**
+ * Parts that can be measured on their own. Besides the fleet parts, these are startup time, reading audit logs, and the webhook with a
+ * minimum.
+ */
 const ONLY_PARTS = [...FLEET_PARTS, 'start', 'simulate', 'minimum'] as const;
 export type OnlyPart = (typeof ONLY_PARTS)[number];
 
-/** Options of one run of the bench. */
 export interface BenchOptions {
   /** Number of ClusterDeployments in each of the three fleets. */
   clusters: number;
@@ -14,20 +16,20 @@ export interface BenchOptions {
   policies: number;
   /** Number of references that are changed one after the other, to measure the latency of a change. */
   changes: number;
-  /** Length of the period in which nothing should be written. */
+  /** The length of the idle period, during which nothing should be written. */
   quietSeconds: number;
-  /** The longest wait, after the seeding, for other programs to use little CPU. */
+  /** How long to wait after seeding for the machine to become quiet. */
   waitMinutes: number;
-  /** Number of starts of each command whose start time is measured. */
+  /** How many times each command is run to measure its startup time. */
   startRuns: number;
   /** Folder for a CPU profile of the operator. */
   cpuProf?: string;
 }
 
-/** The parts to run, and the place for the results. */
+/** Which parts to run, and where to write the results. */
 export interface CommandOptions {
   bench: Omit<BenchOptions, 'clusters'>;
-  /** Fleet sizes, in the order of their runs. */
+  /** Fleet sizes, in the order in which they are run. */
   sizes: readonly number[];
   /** The only part to measure. */
   only?: OnlyPart;
@@ -41,10 +43,7 @@ interface Flags extends BenchOptions {
   only?: OnlyPart;
 }
 
-/**
- * Parses the arguments after the program's name. For `--help` and wrong usage, prints a text and ends the process, as
- * commander does.
- */
+/** Parses the command-line arguments. For `--help` and usage errors, commander prints a message and exits the process. */
 export function parseOptions(args: readonly string[]): CommandOptions {
   const command = new Command('bench')
     .description('Measures the operator against a real API server and beside the floor: see bench/README.md.')

@@ -1,7 +1,7 @@
-/** Reports the progress to a user at the terminal. */
+/** Reports progress on the terminal. */
 export interface Progress {
   step(text: string): void;
-  /** On a terminal, overwrites its own line. Elsewhere, prints a line for each tenth. */
+  /** Overwrites the same line on a terminal, and otherwise prints a line every 10%. */
   count(text: string, done: number, all: number): void;
 }
 

@@ -5,7 +5,7 @@ import type { BenchResult, ColdRun, EditResult } from './result.ts';
 
 type Row = [label: string, floor: string, operator: string, ratio: string];
 
-/** Returns the result as a short table for people. bench/README.md explains it. */
+/** Formats the result as a short table. bench/README.md explains how to read it. */
 export function formatReport(result: BenchResult): string {
   const { machine, options, sizes } = result;
   const head = [
@@ -30,7 +30,7 @@ export function formatReport(result: BenchResult): string {
 /** The time limit for a command on a terminal, so that users notice no delay. */
 const START_TARGET_MS = 150;
 
-/** Returns the run times of commands that need no server, beside their limit. */
+/** Formats the run times of the offline commands next to their target. */
 export function formatStartTimes(times: readonly StartTimes[]): string {
   const lines = times.map(({ label, p50, p95, all }) => [
     label,
@@ -43,7 +43,7 @@ export function formatStartTimes(times: readonly StartTimes[]): string {
   return ['', ...formatTable([head, ...lines]), ''].join('\n');
 }
 
-/** Returns the rollouts of one edit as a table with a column for each fleet size, and the requests of the last rollout. */
+/** Formats the edit rollouts as a table with one column per fleet size, followed by the requests of the last rollout. */
 export function formatEditResults(results: readonly EditResult[]): string {
   const row = (label: string, cell: (result: EditResult) => string) => [label, ...results.map(cell)];
   const perCluster = (label: string, count: (result: EditResult) => number, unit = '') =>
@@ -166,7 +166,7 @@ function buildRows(result: BenchResult): Row[] {
   ];
 }
 
-/** Returns the requests of the operator by verb, as counted by the API server. */
+/** Formats the operator's requests by verb, as counted by the API server. */
 function formatRequests(requests: readonly RequestCount[], clusters: number): string[] {
   const line = ({ verb, resource, subresource, code, count }: RequestCount): [string, string, string] => [
     `${verb} ${resource}${subresource === '' ? '' : `/${subresource}`}`,
@@ -184,10 +184,7 @@ function isOwnWrite(request: RequestCount): boolean {
   return isWrite(request) && request.resource !== 'events';
 }
 
-/**
- * Whether a write concerns a policy: its status, or the kept copy of its content. Their number does not depend on the
- * number of clusters.
- */
+/** Whether a write is made per policy (its status or stored revision) rather than per cluster. */
 function isPerPolicy({ resource }: RequestCount): boolean {
   return resource === 'clusterauditpolicies' || resource === 'controllerrevisions';
 }

@@ -5,7 +5,7 @@ import type { SeedSizes } from './fleet/seed.ts';
 import type { BenchOptions } from './options.ts';
 import type { StartTimes } from './phases/start.ts';
 
-/** The delivery of all policies to a fleet without any. Times are in seconds. */
+/** The first delivery of policies to a whole fleet. Times are in seconds. */
 export interface ColdRun {
   /** Time until the last cluster was ready, from the start of the operator's process or from the floor's first write. */
   seconds: number;
@@ -23,9 +23,9 @@ export interface ChangeTimes {
   all: number[];
 }
 
-/** All results of a run of the bench. `--json` writes them unchanged. */
+/** All results of one bench run. `--json` writes them unchanged. */
 export interface BenchResult {
-  /** Time in RFC 3339. */
+  /** An RFC 3339 timestamp. */
   measuredAt: string;
   machine: { cores: number; cpu: string; memoryBytes: number; node: string; kubernetes: string };
   options: BenchOptions;
@@ -44,25 +44,25 @@ export interface BenchResult {
     logLines: number;
   };
   changes: { floor: ChangeTimes; operator: ChangeTimes };
-  /** Start times of the program on the command line. Old results have none. */
+  /** CLI startup times. Older results do not have them. */
   start?: StartTimes[];
-  /** The operator's seconds divided by the mean of the floors'. */
+  /** The operator's time divided by the mean time of the two floor runs. */
   ratio: number;
 }
 
-/** The rollout of one edit to a whole fleet. `--json` writes it beside the delivery of the same size. */
+/** The rollout of one edit to a whole fleet. `--json` writes it next to the delivery result of the same size. */
 export interface EditResult extends Pick<BenchResult, 'measuredAt' | 'machine'> {
   part: 'edit';
   options: { clusters: number; heapFlags: readonly string[] };
   /** Time from the edit until the last HelmRelease was Ready with the new hash. */
   seconds: number;
-  /** Time from the edit until the operator was at rest. `cpu` and `requests` cover this period. */
+  /** Time from the edit until the operator became idle. `cpu` and `requests` cover this period. */
   windowSeconds: number;
   cpu: CpuUse;
   requests: RequestCount[];
-  /** The operator's memory before and after the edit, and the chart's limit in bytes. The peaks count from the start of the process. */
+  /** The operator's memory before and after the edit, and the chart's limit, in bytes. Peaks are measured since process start. */
   memory: { before: Memory; after: Memory; limit: number };
-  /** The highest number of HelmReleases that changed at one time, and the operator's limit. */
+  /** The peak number of HelmReleases changing concurrently, and the operator's limit. */
   changing: { max: number; limit: number };
   /** Number of lines in the operator's log, which has only warnings and errors. */
   logLines: number;

@@ -21,7 +21,7 @@ import type { BenchResult } from './result.ts';
 
 /**
  * Starts an API server, runs one measurement, and stops the server.
- * @throws the signal's reason when it is aborted
+ * @throws the signal's reason if aborted
  */
 export async function runBench<Result>(
   measure: (bench: Bench) => Promise<Result>,
@@ -43,8 +43,8 @@ export async function runBench<Result>(
 }
 
 /**
- * Creates the fleets, builds the operator, and measures floor, operator and floor.
- * @throws Error when the operator or a floor has left a wrong state
+ * Creates the fleets, builds the operator, and measures the floor, the operator and the floor again.
+ * @throws Error if the operator or the floor client leaves an incorrect state
  */
 export async function measureDelivery(bench: Bench): Promise<BenchResult> {
   const { options, api, controlPlane, signal, progress } = bench;

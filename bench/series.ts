@@ -28,7 +28,9 @@ export class SeriesFile {
   }
 }
 
-/** Returns the deliveries and then the edits, each by size. The new result replaces an earlier one of its part and size. */
+/**
+ * Returns the deliveries followed by the edits, each sorted by size. The new result replaces an earlier result for the same part and size.
+ */
 function mergeResults(before: readonly Result[], result: Result): Result[] {
   return [...before.filter((each) => compareResults(each, result) !== 0), result].sort(compareResults);
 }

@@ -7,9 +7,9 @@ import type { Connection } from '../floor/bare-client.ts';
 import { type Watch, watchCollection } from '../measure/watch.ts';
 
 /**
- * Simulates helm-controller for each new generation of a HelmRelease, without a delay. The stand-in of the tests lists all HelmReleases
- * for each poll, which is too slow for a large fleet.
- * @param onRelease is called for every state of every HelmRelease, in the order of the API server
+ * Simulates helm-controller for each new generation of a HelmRelease, without delay. The tests' stand-in lists all HelmReleases on every
+ * poll, which is too slow for a large fleet.
+ * @param onRelease is called for every state of every HelmRelease, in the API server's order
  */
 export async function startFlux(
   api: Api,
@@ -34,7 +34,7 @@ export async function startFlux(
   return { failed, close: () => watch.close() };
 }
 
-/** Reports the start and the success of an upgrade. An installation is not measured, so it gets only its success. */
+/** Reports the start and the success of an upgrade. Installs are not measured, so only their success is reported. */
 async function reconcile(api: Api, release: KubeObject): Promise<void> {
   const { namespace = '', name } = release.metadata;
   const report = (current: KubeObject, outcome: Outcome): Promise<KubeObject> =>

@@ -1,4 +1,4 @@
-/** The default of `resources.limits.memory` in the chart. */
+/** The chart's default for `resources.limits.memory`. */
 export const MEMORY_LIMIT_MIB = 512;
 
 /**

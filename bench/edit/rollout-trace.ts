@@ -3,20 +3,20 @@ import { isSettled } from '../../test/support/flux-status.ts';
 import { dig } from '../../test/support/json.ts';
 import type { BenchCluster } from '../fleet/fleet.ts';
 
-/** Follows one revision through the HelmReleases of a fleet, to check that the measured rollout obeyed the rules. */
+/** Tracks one revision across a fleet's HelmReleases, to verify that the measured rollout followed the rules. */
 export class RolloutTrace {
   readonly #hash: string;
   readonly #limit: number;
-  /** The waves of the clusters that have not finished. */
+  /** The wave of each unfinished cluster. */
   readonly #waves: Map<string, number>;
-  /** The number of those clusters in each wave. */
+  /** The number of unfinished clusters in each wave. */
   readonly #unfinished: number[] = [];
   readonly #changing = new Set<string>();
   /** The number of HelmReleases that are Ready with the revision. */
   finished = 0;
   /** The highest number of HelmReleases that had the revision and were not Ready yet. */
   maxChanging = 0;
-  /** The first violation of the canary, the waves or the limit. */
+  /** The first violation of the canary rule, the wave order or the concurrency limit. */
   violation: string | undefined;
 
   constructor(clusters: readonly BenchCluster[], hash: string, limit: number) {
@@ -26,7 +26,6 @@ export class RolloutTrace {
     for (const wave of this.#waves.values()) this.#unfinished[wave] = (this.#unfinished[wave] ?? 0) + 1;
   }
 
-  /** Takes the next state of a HelmRelease. */
   observe(release: KubeObject): void {
     const { name } = release.metadata;
     const wave = this.#waves.get(name);

@@ -91,7 +91,7 @@ export async function measureEdit(bench: Bench): Promise<EditResult> {
   }
 }
 
-/** Whether a request is the edit itself, or a poll of the policy's status. */
+/** Whether the request came from the bench: the edit itself, or a poll of the policy status. */
 function isSentByBench({ resource, subresource, verb }: RequestCount): boolean {
   return resource === 'clusterauditpolicies' && subresource === '' && (verb === 'PATCH' || verb === 'LIST');
 }
@@ -136,7 +136,7 @@ async function waitForRollout(
   }
 }
 
-/** Resolves when the operator has written the last condition, the last Event and the status of the policy. */
+/** Resolves when the operator has written the last condition, the last Event and the policy status. */
 async function waitUntilSettled({ api, controlPlane, signal }: Bench, fleet: Fleet): Promise<void> {
   await waitForLastWrite(await openWindow(api, controlPlane), signal);
   await waitForPolicyCounts(api, fleet, signal);

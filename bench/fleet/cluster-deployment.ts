@@ -1,10 +1,7 @@
 import { ANNOTATION_WAVE } from '../../src/api/names.ts';
 import type { BenchCluster } from './fleet.ts';
 
-/**
- * Returns a ClusterDeployment that its owner creates with kubectl. It has about 3 KB, and again as much in the
- * last-applied annotation.
- */
+/** Returns a ClusterDeployment as created with kubectl. It is about 3 KB, plus the same again in the last-applied annotation. */
 export function buildClusterDeployment(namespace: string, { name, policy, wave }: BenchCluster): object {
   const identity = {
     apiVersion: 'k0rdent.mirantis.com/v1beta1',
@@ -71,7 +68,7 @@ export function buildClusterConfig(name: string): object {
   };
 }
 
-/** The eight conditions that k0rdent writes, besides the one of the audit policy. */
+/** The eight conditions that k0rdent writes in addition to the audit policy condition. */
 export const CLUSTER_CONDITIONS = [
   ['Ready', 'Succeeded', 'Object is ready'],
   ['CredentialReady', 'Succeeded', 'Credential is Ready'],

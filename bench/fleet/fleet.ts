@@ -1,6 +1,5 @@
 import type { BenchPolicy } from './policies.ts';
 
-/** One cluster of a fleet: its name and its current policy. */
 export interface BenchCluster {
   name: string;
   policy: BenchPolicy;
@@ -14,7 +13,7 @@ export interface Fleet {
   clusters: BenchCluster[];
 }
 
-/** Returns a fleet of `size` clusters, which use the policies in turn. */
+/** Returns a fleet of `size` clusters, with policies assigned round-robin. */
 export function planFleet(namespace: string, size: number, policies: readonly BenchPolicy[]): Fleet {
   const clusters = Array.from({ length: size }, (_, index) => ({
     name: `cluster-${String(index).padStart(5, '0')}`,
@@ -33,7 +32,7 @@ export function sampleClusters(fleet: Fleet, count: number): BenchCluster[] {
   );
 }
 
-/** Returns the policy after the cluster's own, which has another content. */
+/** Returns the next policy in the list, whose content differs from the cluster's current policy. */
 export function pickOtherPolicy({ policies }: Fleet, cluster: BenchCluster): BenchPolicy {
   return policies[(policies.indexOf(cluster.policy) + 1) % policies.length]!;
 }

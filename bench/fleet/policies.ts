@@ -2,7 +2,7 @@ import { renderPolicy } from '../../src/policy/render/render.ts';
 import { sha256Hex } from '../../src/policy/hash.ts';
 import type { AuditPolicy, PolicyRule } from '../../src/policy/types.ts';
 
-/** A policy of the bench, with the result that every cluster that names it must get. */
+/** A bench policy, with the rendered result that every cluster that references it must receive. */
 export interface BenchPolicy {
   name: string;
   policy: AuditPolicy;
@@ -11,7 +11,7 @@ export interface BenchPolicy {
   hash: string;
 }
 
-/** Sizes of the rendered policies in bytes. This is the range of real policies. */
+/** Sizes of the rendered policies in bytes, covering the range of real-world policies. */
 export const SMALLEST = 2_450;
 export const LARGEST = 8_100;
 
@@ -29,7 +29,7 @@ export function buildBenchPolicies(count: number): BenchPolicy[] {
   });
 }
 
-/** Adds rules for one tenant after another while there is room, then the rule for all other requests. */
+/** Adds per-tenant rules until the size is reached, followed by a catch-all rule. */
 function buildPolicyWithSize(name: string, bytes: number): BenchPolicy {
   let best = renderBenchPolicy(name, 0);
   for (let tenants = 1; ; tenants += 1) {

@@ -57,7 +57,7 @@ export async function seedFleet(
   };
 }
 
-/** Writes the status that helm-controller leaves when it has rolled the release out. */
+/** Writes the status that helm-controller sets after a successful rollout. */
 async function settleRelease(api: Api, release: KubeObject, now: Date): Promise<KubeObject> {
   const { namespace = '', name } = release.metadata;
   const status = computeNextStatus(release, 'succeeded', now);

@@ -9,8 +9,8 @@ import type { BenchCluster, Fleet } from './fleet.ts';
 import { buildHelmRelease } from './helm-release.ts';
 
 /**
- * Checks that every cluster of a fleet has its policy. Otherwise the measured times would mean nothing.
- * @throws Error that names the first wrong clusters
+ * Checks that every cluster has its policy, because the measured times would be meaningless otherwise.
+ * @throws Error that lists the first incorrect clusters
  */
 export async function verifyFleet(api: Api, fleet: Fleet): Promise<void> {
   const { namespace, clusters } = fleet;
@@ -31,14 +31,13 @@ export async function verifyFleet(api: Api, fleet: Fleet): Promise<void> {
   );
 }
 
-/** The existing objects of one cluster. */
 export interface ClusterObjects {
   configMap: KubeObject | undefined;
   release: KubeObject | undefined;
   deployment: KubeObject | undefined;
 }
 
-/** Returns all differences between a cluster and its policy, in words. Empty if there are none. */
+/** Describes every difference between a cluster and its policy. */
 export function verifyCluster(namespace: string, cluster: BenchCluster, objects: ClusterObjects): string[] {
   return [
     ...verifyConfigMap(objects.configMap, cluster),
@@ -58,7 +57,7 @@ function verifyConfigMap(map: KubeObject | undefined, { name, policy }: BenchClu
     : [`${name}: the ConfigMap does not hold the bytes of ${policy.name}, and those only`];
 }
 
-/** Checks that the values are the original ones and the reference, and nothing else. */
+/** Checks that the values contain only the original values and the policy reference. */
 function verifyRelease(release: KubeObject | undefined, namespace: string, cluster: BenchCluster): string[] {
   const { name, policy } = cluster;
   const seeded = dig(buildHelmRelease(namespace, cluster), 'spec', 'values');

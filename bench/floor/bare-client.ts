@@ -1,10 +1,9 @@
 import { Agent, request } from 'node:https';
 
-/** The address of the API server, and the credentials. */
 export interface Connection {
   /** `https://127.0.0.1:PORT` */
   server: string;
-  /** PEM */
+  /** The CA certificate in PEM format. */
   ca: string;
   token: string;
 }
@@ -12,23 +11,20 @@ export interface Connection {
 /** A request with a serialised body. */
 export interface BareRequest {
   method: string;
-  /** The path with its query. */
+  /** The request path, including the query string. */
   path: string;
   contentType: string;
   body: string;
 }
 
-/** Sends requests. Reads the answers only to check their status. */
+/** A client that reads responses only to check their status. */
 export interface BareClient {
-  /** @throws Error with the server's message on any status of 300 and above, and when there is no answer */
+  /** @throws Error with the server's message if the status is 300 or above, or if there is no response */
   send(request: BareRequest): Promise<void>;
   close(): void;
 }
 
-/**
- * Returns the simplest client that Node.js allows. It keeps TLS connections alive, sends bodies unchanged and discards
- * the answers.
- */
+/** Returns the simplest possible Node.js client. It keeps TLS connections alive, sends bodies unchanged and discards responses. */
 export function createBareClient({ server, ca, token }: Connection, connections: number): BareClient {
   const agent = new Agent({ keepAlive: true, maxSockets: connections, ca });
   const { hostname, port } = new URL(server);

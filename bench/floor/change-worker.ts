@@ -8,8 +8,8 @@ import type { ChangeWork, FromWorker } from './messages.ts';
 import { buildChangeWrites } from './writes.ts';
 
 /**
- * The minimal reaction to a changed reference: for each event that names another policy, this thread sends the two
- * writes. It runs until it is told to stop.
+ * The minimal reaction to a changed reference: this thread sends two writes for each event that references another policy. It runs until it
+ * is told to stop.
  */
 const { connection, namespace, releases, policies } = workerData as ChangeWork;
 const parent = parentPort!;
@@ -27,7 +27,7 @@ const watch = await watchCollection(connection, clusterDeployments(namespace), (
   const policy = policiesByName.get(reference);
   if (known.get(name) === reference || release === undefined || policy === undefined) return;
   known.set(name, reference);
-  // A failed write is an unhandled rejection, which ends the thread and with it the bench.
+  // A failed write is an unhandled rejection, which terminates the thread and the bench.
   void (async () => {
     for (const write of buildChangeWrites(release, policy)) await client.send(write);
   })();

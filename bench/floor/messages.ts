@@ -2,14 +2,14 @@ import type { KubeObject } from '../../test/support/api.ts';
 import type { BenchPolicy } from '../fleet/policies.ts';
 import type { BareRequest, Connection } from './bare-client.ts';
 
-/** Input of the worker for a cold start: the writes of each cluster, in order. */
+/** Worker input for a cold start: each cluster's writes, in order. */
 export interface ColdWork {
   connection: Connection;
   clusters: BareRequest[][];
   inFlight: number;
 }
 
-/** Input of the worker for changes. */
+/** Worker input for the reference-change benchmark. */
 export interface ChangeWork {
   connection: Connection;
   namespace: string;
@@ -18,7 +18,5 @@ export interface ChangeWork {
   policies: readonly BenchPolicy[];
 }
 
-/** Messages from a worker. */
 export type FromWorker = { type: 'ready' } | { type: 'done'; cpuSeconds: number };
-/** Messages to a worker. */
 export type ToWorker = 'go' | 'stop';

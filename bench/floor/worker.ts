@@ -1,16 +1,16 @@
 import { Worker } from 'node:worker_threads';
 import type { ChangeWork, ColdWork, FromWorker, ToWorker } from './messages.ts';
 
-/** A floor in a separate thread, so that the measurement does not slow it down. */
+/** Runs the baseline ("floor") client in its own thread, so that measuring does not slow it down. */
 export interface FloorWorker {
   tell(message: ToWorker): void;
-  /** Resolves with the CPU seconds of its thread; rejects when it fails. */
+  /** Resolves with the thread's CPU seconds, or rejects if the thread fails. */
   readonly done: Promise<number>;
-  /** Ends the thread, whether it has finished or not. */
+  /** Terminates the thread, whether or not it has finished. */
   end(): Promise<void>;
 }
 
-/** Starts a worker, and resolves when it waits for its command. */
+/** Starts a worker, and resolves once it is ready for a command. */
 export async function startFloorWorker(
   file: 'cold-worker.ts' | 'change-worker.ts',
   workerData: ColdWork | ChangeWork,

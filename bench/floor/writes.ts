@@ -17,8 +17,7 @@ const APPLY = 'application/apply-patch+yaml';
 const MANAGER = `fieldManager=${FIELD_MANAGER}`;
 
 /**
- * Returns the three writes that deliver a policy to a cluster without one, with the operator's own bodies. Every
- * operator needs at least these.
+ * Returns the three writes that deliver a cluster's first policy, using the operator's own request bodies. No operator can do with fewer.
  */
 export function buildColdWrites(
   deployment: KubeObject,

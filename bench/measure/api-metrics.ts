@@ -4,7 +4,7 @@ export interface RequestCount {
   verb: string;
   resource: string;
   subresource: string;
-  /** HTTP status of the answer, or `open` for watches that have not ended. The counter of answers does not include those yet. */
+  /** The HTTP status of the response, or `open` for running watches, which the response counter does not include yet. */
   code: string;
   count: number;
 }
@@ -13,7 +13,7 @@ const ANSWERED = 'apiserver_request_total';
 const UNDER_WAY = 'apiserver_longrunning_requests';
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/g;
 
-/** Reads the counts from the text of /metrics. Skips requests that concern no resource. */
+/** Parses request counts from the /metrics text, skipping non-resource requests. */
 export function readRequestCounts(metrics: string): RequestCount[] {
   return metrics
     .split('\n')
@@ -33,10 +33,7 @@ function readLine(line: string): RequestCount {
   return { verb, resource, subresource, code: isOpen ? 'open' : code, count: Number(line.slice(end + 1)) };
 }
 
-/**
- * Returns the requests between two readings. Sums them over all labels but the four of RequestCount, and leaves out
- * kinds without requests.
- */
+/** Returns the requests made between two scrapes. Sums over all labels except the four in RequestCount, and omits zero counts. */
 export function diffRequestCounts(
   before: readonly RequestCount[],
   after: readonly RequestCount[],

@@ -11,9 +11,9 @@ const TIMEOUT_MS = 30_000;
 const PAUSE_MS = 100;
 
 /**
- * Changes the references of the clusters, one after the other. Waits each time until a watch shows the new hash in the
- * HelmRelease. Updates the policies in `fleet`, too.
- * @returns milliseconds from sending the change to seeing the hash, one per cluster
+ * Changes the clusters' references one at a time, waiting for a watch to show each new hash in the HelmRelease. Also updates the policies
+ * in `fleet`.
+ * @returns the milliseconds from sending the change to seeing the hash, one entry per cluster
  */
 export async function timeChanges(
   api: Api,

@@ -7,9 +7,9 @@ import type { Fleet } from '../fleet/fleet.ts';
 const TIMEOUT_MS = 90_000;
 
 /**
- * Resolves when the status of each policy has the right number of clusters. The operator writes it some time after they
- * have changed. Without this wait, these writes would count for the next measurement.
- * @throws Error when a number is still wrong after 90 seconds
+ * Resolves when each policy's status has the correct cluster count. The operator writes the counts with a delay, so these writes would
+ * otherwise be attributed to the next measurement.
+ * @throws Error if a count is still wrong after 90 seconds
  */
 export async function waitForPolicyCounts(api: Api, fleet: Fleet, signal: AbortSignal): Promise<void> {
   const deadline = performance.now() + TIMEOUT_MS;

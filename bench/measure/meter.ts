@@ -4,19 +4,19 @@ import type { ControlPlane } from '../../test/control-plane/start.ts';
 import { readRequestCounts, type RequestCount, diffRequestCounts } from './api-metrics.ts';
 import { readCpuSeconds, readMachineCpuSeconds } from './usage.ts';
 
-/** CPU seconds of each process in a period. */
+/** The CPU seconds used by each process during a measurement window. */
 export interface CpuUse {
   apiserver: number;
   etcd: number;
   /** CPU seconds of the measured client: the operator's process or the floor's thread. */
   client: number;
-  /** CPU seconds of all other programs, without the bench itself. They disturb the measurement. */
+  /** CPU seconds of all other processes except the bench itself. These disturb the measurement. */
   others: number;
 }
 
 /** A period in which the bench observes the API server, etcd and the machine from outside. */
 export interface Window {
-  /** Length so far, in seconds. */
+  /** Returns the elapsed time in seconds. */
   seconds(): number;
   /** Returns the CPU time since the start of the period. For a thread, the caller passes the time that it has measured itself. */
   cpu(client: { pid: number } | { threadSeconds: number }): Promise<CpuUse>;
@@ -24,10 +24,7 @@ export interface Window {
   requests(): Promise<RequestCount[]>;
 }
 
-/**
- * Returns the API server's current counts of requests. They cost the server some CPU time, so call this outside of
- * measured periods.
- */
+/** Returns the API server's current request counts. Scraping costs the server CPU time, so call this outside measured periods. */
 export async function scrapeRequestCounts(api: Api): Promise<RequestCount[]> {
   const { status, body } = await api.raw('GET', '/metrics', { headers: { accept: 'text/plain' } });
   if (status !== 200 || typeof body !== 'string') throw new Error(`GET /metrics: ${status}`);
@@ -55,7 +52,7 @@ export async function openWindow(api: Api, controlPlane: ControlPlane): Promise<
       const after = await readUsage();
       const apiserver = after.apiserver - before.apiserver;
       const etcd = after.etcd - before.etcd;
-      // The floor's thread is part of the bench's process. The operator's process started within the period.
+      // The floor client's thread runs in the bench process, whereas the operator's process started within the window.
       const ofProcess = 'pid' in client ? await readCpuSeconds(client.pid) : 0;
       const known = apiserver + etcd + ofProcess + after.bench - before.bench;
       const others = Math.max(0, after.machine - before.machine - known);
@@ -90,8 +87,8 @@ const QUIET_CORES = 0.15;
 const QUIET_SECONDS = 10;
 
 /**
- * Resolves when other programs have used little CPU for ten seconds, or when the time is up.
- * @param timeoutMinutes the longest wait; 0 for none
+ * Resolves when other processes have used little CPU for ten seconds, or when the timeout expires.
+ * @param timeoutMinutes the maximum wait, or 0 to skip waiting
  * @returns whether the machine is quiet
  */
 export async function waitForQuietMachine(
@@ -111,7 +108,7 @@ export async function waitForQuietMachine(
   return quietSeconds >= QUIET_SECONDS;
 }
 
-/** Returns the CPU seconds so far of all programs but the control plane and the bench. */
+/** Returns the CPU seconds used so far by everything except the control plane and the bench. */
 async function readOtherCpuSeconds(controlPlane: ControlPlane): Promise<number> {
   const { apiserver, etcd } = controlPlane.pids();
   const own = [etcd, process.pid, ...(apiserver === undefined ? [] : [apiserver])];

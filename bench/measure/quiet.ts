@@ -17,8 +17,8 @@ const KINDS = new Set([
 ]);
 
 /**
- * Returns the requests that only the operator or a floor can have sent. They concern its kinds, and are not those of
- * the bench itself: changed references, and the status of HelmReleases that the bench writes instead of Flux.
+ * Returns the requests that can only have come from the operator or the floor client. Excludes other kinds and the bench's own writes:
+ * changed references, and the HelmRelease status that it writes in place of Flux.
  */
 export function filterOperatorRequests(counts: readonly RequestCount[]): RequestCount[] {
   return counts.filter(
@@ -29,7 +29,6 @@ export function filterOperatorRequests(counts: readonly RequestCount[]): Request
   );
 }
 
-/** Returns the writes among the operator's requests. */
 export function filterOperatorWrites(counts: readonly RequestCount[]): RequestCount[] {
   return filterOperatorRequests(counts).filter(isWrite);
 }
@@ -39,8 +38,8 @@ const READING_MS = 1000;
 const TIMEOUT_MS = 300_000;
 
 /**
- * Resolves when there was no write for three seconds.
- * @returns the time of the last write, on the clock of performance.now(); up to a second late
+ * Resolves after three seconds without a write.
+ * @returns the performance.now() time of the last write, up to a second late
  */
 export async function waitForLastWrite(window: Window, signal: AbortSignal): Promise<number> {
   const start = performance.now();

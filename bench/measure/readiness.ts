@@ -6,13 +6,13 @@ import type { Connection } from '../floor/bare-client.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { watchCollection } from './watch.ts';
 
-/** Shows when the clusters of a fleet become ready, by a watch from outside. */
+/** Tracks when a fleet's clusters become ready, using a separate watch. */
 export interface Readiness {
   /**
    * Resolves when every ClusterDeployment has ClusterAuditPolicyReady=True.
-   * @param check is called about every second; throws to end a useless wait
-   * @returns the times at which the first and the last became ready, on the clock of performance.now()
-   * @throws Error when no further cluster becomes ready for a minute
+   * @param check is called about once per second, and may throw to abort the wait
+   * @returns the performance.now() times at which the first and the last cluster became ready
+   * @throws Error if no further cluster becomes ready for a minute
    */
   all(check: () => void | Promise<void>): Promise<{ first: number; last: number }>;
   close(): void;

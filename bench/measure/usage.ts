@@ -1,16 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 
-/** The memory of a process according to Linux. */
+/** A process's memory use, as reported by Linux. */
 export interface Memory {
-  /** Current and highest resident memory, in bytes. */
+  /** Current and peak resident memory, in bytes. */
   rss: number;
   peakRss: number;
 }
 
 const ticksPerSecond = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }));
 
-/** Returns the resident memory of a running process. */
 export async function readMemory(pid: number): Promise<Memory> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');
   const readBytes = (field: string): number => {
@@ -29,7 +28,7 @@ export async function readCpuSeconds(pid: number): Promise<number> {
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
 }
 
-/** Returns the CPU seconds that the whole machine has been busy, without waits for disks. */
+/** Returns the CPU seconds for which the whole machine has been busy, excluding I/O wait. */
 export async function readMachineCpuSeconds(): Promise<number> {
   const [line = ''] = (await readFile('/proc/stat', 'utf8')).split('\n');
   const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0, steal = 0] = line

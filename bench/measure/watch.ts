@@ -17,8 +17,8 @@ export interface Watch {
 }
 
 /**
- * Watches a collection from now on, over a separate connection. Resolves when the API server has begun to answer. The
- * API server ends a watch that falls behind, so it resumes after the last event. A gap is an error.
+ * Watches a collection from now on, over a separate connection, and resolves once the response has started. The API server closes a watch
+ * that falls behind, so this resumes after the last event. A gap is an error.
  */
 export async function watchCollection(
   { server, ca, token }: Connection,

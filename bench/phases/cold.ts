@@ -36,7 +36,7 @@ export async function measureColdFloor(
   }
 }
 
-/** The operator after its cold start. It is still running. */
+/** The operator, still running after its cold start. */
 export interface ColdOperator {
   operator: Operator;
   cold: ColdRun;
@@ -46,7 +46,7 @@ export interface ColdOperator {
 
 /**
  * Starts the operator on a fleet, and waits until every cluster is ready and the last Event is written.
- * @throws Error with the end of the operator's log if that fails; the operator is stopped then
+ * @throws Error with the tail of the operator's log on failure, after stopping the operator
  */
 export async function measureColdOperator(bench: Bench, fleet: Fleet): Promise<ColdOperator> {
   const { api, connection, controlPlane, signal, progress, options } = bench;
@@ -58,7 +58,7 @@ export async function measureColdOperator(bench: Bench, fleet: Fleet): Promise<C
   const operator = await startOperator(controlPlane, fleet.namespace, {
     nodeFlags:
       options.cpuProf === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${resolve(options.cpuProf)}`],
-    // The delivery measures the operator, not waits for Flux.
+    // Measure the operator itself, not the time spent waiting for Flux.
     managerFlags: ['--max-concurrent-changes', '0'],
   });
   try {

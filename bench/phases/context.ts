@@ -5,7 +5,6 @@ import type { Connection } from '../floor/bare-client.ts';
 import type { BenchOptions } from '../options.ts';
 import type { Progress } from '../progress.ts';
 
-/** Objects that every step of the bench needs. */
 export interface Bench {
   options: BenchOptions;
   api: Api;

@@ -19,8 +19,8 @@ export interface SettledResult {
 }
 
 /**
- * Settles the operator's HelmReleases. Then changes references one by one (floor, operator, floor), and finally counts
- * the writes of a quiet period.
+ * Settles the operator's HelmReleases, changes references one by one (floor, operator, floor), and then counts the writes during an idle
+ * period.
  */
 export async function runSettledPhases(bench: Bench, fleets: Fleets): Promise<SettledResult> {
   const { options, api, connection, controlPlane, signal, progress } = bench;

@@ -5,16 +5,15 @@ import { REPO_ROOT } from '../../test/control-plane/paths.ts';
 import { percentile } from '../measure/percentile.ts';
 import type { Progress } from '../progress.ts';
 
-/** Run times of a command, from the start of its process to its end, in milliseconds. */
+/** A command's run times from process start to exit, in milliseconds. */
 export interface StartTimes {
-  /** A name for the report. */
   label: string;
   p50: number;
   p95: number;
   all: number[];
 }
 
-/** Arguments for `node`. The command must end with exit code 0. */
+/** Arguments for `node`. The command must exit with code 0. */
 export interface StartCommand {
   label: string;
   args: readonly string[];
@@ -23,7 +22,7 @@ export interface StartCommand {
 const PROGRAM = join(REPO_ROOT, 'bin', 'audit-policy-operator.mjs');
 const SMALL_FILE = join(REPO_ROOT, 'examples', 'policies', 'k0rdent-full-example.yaml');
 
-/** Commands whose start users wait for, after Node.js alone for comparison. */
+/** The interactive commands whose startup time matters, preceded by bare Node.js as a baseline. */
 export const START_COMMANDS: readonly StartCommand[] = [
   { label: 'node alone', args: ['-e', '0'] },
   { label: '--help', args: [PROGRAM, '--help'] },
@@ -31,9 +30,9 @@ export const START_COMMANDS: readonly StartCommand[] = [
 ];
 
 /**
- * Starts each command `runs` times, in turns, so that other programs on the machine affect all alike. A first round
- * does not count, because it loads the files into memory.
- * @throws Error when a command ends with another code than 0; the signal's reason when it is aborted
+ * Runs each command `runs` times, interleaved so that background load affects all of them equally. A warm-up round is discarded, because it
+ * loads the files into memory.
+ * @throws Error if a command exits with a non-zero code, or the signal's reason if aborted
  */
 export async function measureStart(
   commands: readonly StartCommand[],

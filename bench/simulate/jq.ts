@@ -4,7 +4,7 @@ import { generateAuditLog } from './cluster/audit-log.ts';
 import { joinLines } from './run.ts';
 
 export const PROGRAM = join(import.meta.dirname, '../../bin/audit-policy-operator.mjs');
-/** A program for jq that counts events by user, verb and resource. Grouping them in jq itself would take twice the time. */
+/** A jq program that counts events by user, verb and resource. Grouping them in jq itself would take twice as long. */
 const GROUPS =
   "command -v jq && jq -r '[.user.username, .verb, .objectRef.resource] | @tsv' | LC_ALL=C sort | uniq -c";
 const RUNS = 5;

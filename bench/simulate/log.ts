@@ -18,7 +18,7 @@ const minutes = Number(values.minutes);
 if (!(minutes > 0)) throw new Error('--minutes: a number above 0 is expected.');
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
-  // A reader such as `head` has closed the output.
+  // A consumer such as `head` has closed the pipe.
   process.exit();
 });
 for (const line of generateAuditLog(minutes, values.bodies))

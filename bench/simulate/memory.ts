@@ -17,14 +17,13 @@ const PRINT_PEAK = `data:text/javascript,${encodeURIComponent(`
     existsSync(status) ? /VmHWM:\\s+(\\d+)/.exec(readFileSync(status, 'utf8'))[1] : process.resourceUsage().maxRSS)));`)}`;
 
 export interface LargeClusterRun {
-  /** The number of lines that the log has. */
+  /** The number of lines in the log. */
   events: number;
-  /** The standard output of `simulate`. */
   output: string;
   peakMegabytes: number;
 }
 
-/** Pipes the log of a large cluster into `simulate`, with one policy, in a process of its own. */
+/** Pipes a large cluster's log into `simulate` with one policy, in a separate process. */
 export async function simulateLargeCluster(program: string, namespaces: number): Promise<LargeClusterRun> {
   const child = spawn(process.execPath, ['--import', PRINT_PEAK, program, 'simulate', '-f', POLICY, '-']);
   let events = 0;

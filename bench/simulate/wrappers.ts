@@ -1,4 +1,4 @@
-/** Functions that wrap a line of kube-apiserver's log, by the name of the program that does so. */
+/** Functions that wrap a kube-apiserver log line, keyed by the program that produces the format. */
 export const WRAPPERS: Readonly<Record<string, (line: string) => string[]>> = {
   k0s: (line) =>
     splitIntoChunks(line).map((piece, index, { length }) => {

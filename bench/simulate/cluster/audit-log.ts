@@ -9,9 +9,9 @@ const MINUTE_MS = 60_000;
 const WARM_UP_MINUTES = 10;
 
 /**
- * Yields the audit log of a cluster from ten o'clock on a working day. The lines are the same each time.
- * @param hasBodies whether `examples/recording/bodies.yaml` recorded the log, and not `metadata.yaml`
- * @param seed another one gives another log of the same cluster
+ * Yields a deterministic audit log for a cluster, starting at 10:00 on a working day.
+ * @param hasBodies whether the log is recorded with `examples/recording/bodies.yaml` rather than `metadata.yaml`
+ * @param seed a different seed gives a different log for the same cluster
  */
 export function* generateAuditLog(minutes: number, hasBodies = false, seed = 20261124): Generator<string> {
   const random = createRandom(seed);
@@ -50,7 +50,7 @@ function buildRequest(routine: Routine, startMs: number, random: () => number): 
     text
       .replace(/\{(namespace|app|pod)\}/g, (_, key: 'namespace' | 'app' | 'pod') => chosen[key])
       .replace('{id}', id.slice(-12));
-  // A shell stays open for three minutes; anything else is answered within some milliseconds.
+  // A shell stays open for three minutes. Every other request completes within milliseconds.
   const tookMs = status === 101 ? 3 * MINUTE_MS : 1 + 12 * random() * random();
   return {
     ...request,

@@ -3,8 +3,8 @@ import type { RequestAttributes } from '../../../src/policy/evaluate.ts';
 import { deriveUuid } from './clients.ts';
 
 /**
- * The number of fields that gives an object about its usual size, from 0.5 KB for a lease to 12 KB for a node.
- * `simulate` measures bodies and does not read them, so the fields themselves are made up.
+ * The number of fields that gives an object roughly its typical size, from 0.5 KB for a Lease to 12 KB for a Node. `simulate` only measures
+ * bodies, so the fields themselves are made up.
  */
 const FIELDS: Readonly<Record<string, number>> = {
   leases: 1,

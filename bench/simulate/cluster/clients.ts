@@ -6,7 +6,7 @@ export interface Client {
   user: { username?: string; uid?: string; groups?: readonly string[]; extra?: object };
   ip: string;
   agent: string;
-  /** The reason for which RBAC allows the requests. Empty for nodes and for `system:masters`. */
+  /** The reason that RBAC gives for allowing the requests. Empty for nodes and for `system:masters`. */
   reason: string;
 }
 
@@ -20,7 +20,7 @@ export const NODES = Array.from({ length: 12 }, (_, index) => `worker-${index + 
 
 const sha256Hex = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-/** Returns a UUID that looks random, but is always the same for the same text. */
+/** Returns a random-looking UUID that is derived deterministically from the text. */
 export function deriveUuid(text: string): string {
   const hex = sha256Hex(text);
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
@@ -50,7 +50,7 @@ export const APISERVER: Client = {
   reason: '',
 };
 
-/** The kubelet beside the API server, which checks its health. */
+/** The kubelet on the API server's node, which probes its health. */
 export const PROBE: Client = {
   user: { username: 'system:anonymous', groups: ['system:unauthenticated'] },
   ip: CONTROL_PLANE,
@@ -61,7 +61,7 @@ export const PROBE: Client = {
 /** A user whose token has expired. */
 export const EXPIRED: Client = { user: {}, ip: OFFICE, agent: KUBECTL, reason: '' };
 
-/** Returns a person who logs in with a token of an OpenID provider. */
+/** Returns a human user who logs in with an OIDC token. */
 export function createUserClient(name: string, group: string, role: string): Client {
   const username = `${name}@example.com`;
   return {
@@ -103,7 +103,7 @@ function buildServiceAccountUser(namespace: string, name: string, extra: object)
   return { username, uid: deriveUuid(username), groups, extra: { ...buildTokenExtra(username), ...extra } };
 }
 
-/** Returns a part of the controller manager that has its own ServiceAccount. */
+/** Returns a controller of kube-controller-manager that has its own ServiceAccount. */
 export function createControllerClient(name: string): Client {
   return {
     user: buildServiceAccountUser('kube-system', name, {}),

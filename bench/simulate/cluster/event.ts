@@ -6,7 +6,6 @@ import { buildBodies } from './bodies.ts';
 import { deriveUuid, type Client } from './clients.ts';
 
 export interface Request {
-  /** A unique id. */
   id: string;
   client: Client;
   method: string;
@@ -26,8 +25,8 @@ export interface Line {
 }
 
 /**
- * Returns the events of a request as kube-apiserver 1.36 writes them.
- * @param hasBodies whether `examples/recording/bodies.yaml` records them, and not `metadata.yaml`
+ * Returns a request's events as kube-apiserver 1.36 writes them.
+ * @param hasBodies whether they are recorded with `examples/recording/bodies.yaml` rather than `metadata.yaml`
  */
 export function buildLogLines(request: Request, hasBodies: boolean): Line[] {
   const { client, method, uri, startMs, endMs } = request;
@@ -63,7 +62,7 @@ export function buildLogLines(request: Request, hasBodies: boolean): Line[] {
   });
 }
 
-/** Returns the event's objectRef. kube-apiserver adds details from the body to those of the URI. */
+/** Builds the event's objectRef. kube-apiserver combines details from the URI and the body. */
 function buildObjectRef(attributes: RequestAttributes, body: Request | undefined): object | undefined {
   const { isResourceRequest, verb, path, resource, namespace, name, apiGroup, apiVersion, subresource } =
     attributes;

@@ -7,7 +7,7 @@ const OPERATORS = 200;
 const NODES = 300;
 const LEASES = '/apis/coordination.k8s.io/v1';
 
-/** @param name that in the body of a POST */
+/** @param name the object name in the body of a POST */
 type Call = readonly [client: Client, method: string, uri: string, name?: string];
 
 function createClient(username: string, ...groups: string[]): Client {
@@ -25,8 +25,8 @@ const controller = (name: string): Client => account('kube-system', `${name}-con
 const operator = (number: number): Client => account(`operator-${number}`, 'manager');
 
 /**
- * Yields two hours of the log of a cluster with 200 operators, whose preview namespaces come and go. Each has its own
- * ServiceAccount, so few requests are alike. The lines are the same each time.
+ * Yields a deterministic two-hour log of a cluster with 200 operators and short-lived preview namespaces. Each has its own ServiceAccount,
+ * so few requests are alike.
  */
 export function* generateLargeClusterLog(namespaces: number): Generator<string> {
   const idPrefix = deriveUuid('large cluster').slice(0, -12);
@@ -84,7 +84,7 @@ function* generateNamespaceCalls(number: number): Generator<Call> {
   yield [ARGO, 'DELETE', core];
 }
 
-/** A tenth of the operators renews its lease while a namespace lives. */
+/** A tenth of the operators renew their leases during the life of each namespace. */
 function* generateLeaseRenewals(number: number): Generator<Call> {
   for (let one = number % 10; one < OPERATORS; one += 10)
     yield [operator(one), 'PUT', `${LEASES}/namespaces/operator-${one}/leases/manager`];

@@ -21,12 +21,12 @@ export interface Routine {
   everySeconds: number;
   /** The HTTP method, or WATCH for a GET that lasts for some minutes. */
   method: string;
-  /** `{namespace}`, `{app}` and `{pod}` stand for those of a pod that is chosen anew each time. */
+  /** `{namespace}`, `{app}` and `{pod}` are filled in from a pod that is picked at random for each request. */
   uri: string;
   status: number;
-  /** The name in the body of a POST. `{id}` is always new. */
+  /** The object name in the body of a POST. `{id}` is replaced by a unique value. */
   name: string;
-  /** Returns the share of the requests that are sent at this time. */
+  /** Returns the fraction of the requests that are sent at this time. */
   when: (time: Date) => number;
 }
 
@@ -38,13 +38,13 @@ const isBusiestHour = (time: Date): boolean => time.getUTCHours() === 11;
 const inOfficeHours = (time: Date): number => (isBusiestHour(time) ? 1 : isOfficeHour(time) ? 0.5 : 0);
 /** Controllers work when users change objects, and a little at night. */
 const afterChanges = (time: Date): number => Math.max(inOfficeHours(time), 0.1);
-/** Pipelines run for half of the office hours, and for most of the busiest one. */
+/** Pipelines run for half of each office hour, and for most of the busiest hour. */
 const inPipelines = (time: Date): number =>
   isOfficeHour(time) && time.getUTCMinutes() % 30 < (isBusiestHour(time) ? 22 : 15) ? 1 : 0;
-/** A routine of 60 seconds is then sent once a day. */
+/** Restricts a 60-second routine to one request per day. */
 const at = (clock: string) => (time: Date) => (time.toISOString().slice(11, 16) === clock ? 1 : 0);
 
-/** Six pods of each of 20 applications. */
+/** Six pods for each of 20 applications. */
 export const PODS = ['shop', 'billing', 'search', 'mail', 'reports'].flatMap((namespace, first) =>
   ['web', 'api', 'worker', 'cache'].flatMap((app, second) =>
     [0, 1, 2, 3, 4, 5].map((replica) => ({
@@ -59,7 +59,7 @@ export const PODS = ['shop', 'billing', 'search', 'mail', 'reports'].flatMap((na
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces';
 const NAMESPACE = '/api/v1/namespaces/{namespace}';
 const DEPLOYMENT = '/apis/apps/v1/namespaces/{namespace}/deployments/{app}';
-/** Metrics servers ask whether Prometheus may read their metrics. */
+/** Metrics endpoints check whether Prometheus is allowed to scrape them. */
 const REVIEWS = `
   100 POST /apis/authentication.k8s.io/v1/tokenreviews
   100 POST /apis/authorization.k8s.io/v1/subjectaccessreviews`;

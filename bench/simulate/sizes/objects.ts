@@ -1,11 +1,11 @@
 /**
- * A typical object, with the path of its collection. There is one for each resource, so that `measure.ts` learns the
- * size that kube-apiserver stores.
+ * A typical object, with its collection path. There is one per resource, so that `measure.ts` can measure the size that kube-apiserver
+ * stores.
  */
 export interface TypicalObject {
   path: string;
   body: object;
-  /** The status, which a second client writes, as a controller or a kubelet does. */
+  /** The status, which a second client writes, as a controller or kubelet would. */
   status?: object;
 }
 
@@ -188,7 +188,7 @@ const WEBHOOK = {
   name: 'check.example.com',
   admissionReviewVersions: ['v1'],
   sideEffects: 'None',
-  // No webhook answers here, so none of the measured requests may match.
+  // No webhook is running, so none of the measured requests may match.
   failurePolicy: 'Ignore',
   clientConfig: { caBundle: CERTIFICATE, service: { name: APP, namespace: NAMESPACE, path: '/check' } },
   rules: [{ apiGroups: ['example.com'], apiVersions: ['v1'], operations: ['CREATE'], resources: ['things'] }],
