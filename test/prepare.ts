@@ -10,11 +10,10 @@ import { ensureTools } from './tools/build.ts';
 import { ensurePromtool } from './tools/promtool.ts';
 
 /**
- * Prepares everything that the tests need: tests have time limits, so none of them downloads or compiles anything.
- * `npm test` runs this file first, and each of jest's projects prepares its own part. A missing tool ends the run, and
- * the message says what to install.
+ * Prepares everything that the tests need. Tests have timeouts, so none of them downloads or compiles anything. `npm test` runs this file
+ * first, and each Jest project prepares its own part. A missing tool aborts the run with a message that says what to install.
  *
- * Only tests of the bundling itself (image, licences, logins) bundle once more, which takes half a second.
+ * Only the tests of the bundling itself (image, licences, logins) bundle again, which takes half a second.
  */
 
 export async function prepareBundle(): Promise<void> {
@@ -68,5 +67,5 @@ async function prepareAll(): Promise<void> {
   }
 }
 
-// Not awaited: jest cannot load a module that waits at its top level.
+// Not awaited, because Jest cannot load a module with top-level await.
 if (import.meta.main) void prepareAll();

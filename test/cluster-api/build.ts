@@ -19,7 +19,6 @@ const FLAGS = ['-mod=readonly', '-gcflags=all=-l -dwarf=false', '-gcflags=std=',
 
 export type ManagerName = keyof typeof PACKAGES;
 
-/** The paths of one manager's files. */
 export interface ManagerFiles {
   name: ManagerName;
   program: string;
@@ -28,8 +27,8 @@ export interface ManagerFiles {
 }
 
 /**
- * Returns the managers of the Cluster API version that go.mod pins. They are compiled once, and cached outside the
- * repository. Rejects with GoMissingError when there is no Go for that.
+ * Returns the managers of the Cluster API version that go.mod pins. They are compiled once and cached outside the repository. Rejects with
+ * GoMissingError if Go is needed but not installed.
  */
 export async function ensureClusterApi(log: (line: string) => void = console.error): Promise<ManagerFiles[]> {
   const hash = createHash('sha256');

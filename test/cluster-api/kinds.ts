@@ -1,4 +1,4 @@
-/** The API version and plural of the kinds that tests with the real Cluster API read or write. */
+/** The API version and plural of each kind that the Cluster API tests read or write. */
 const KINDS = {
   Cluster: ['cluster.x-k8s.io/v1beta2', 'clusters'],
   ClusterClass: ['cluster.x-k8s.io/v1beta2', 'clusterclasses'],

@@ -5,7 +5,7 @@ import { asString, dig } from '../support/json.ts';
 import { configMaps, secrets } from '../support/kinds.ts';
 import { resourcePath } from './kinds.ts';
 
-/** A policy with this word keeps kube-apiserver from starting. It stands for any fault that validation cannot find. */
+/** A policy that contains this word stops kube-apiserver from starting. It represents any fault that validation cannot detect. */
 export const FATAL = 'fatal';
 
 const POLL_MS = 500;
@@ -23,9 +23,9 @@ export interface Node {
   readonly files: Readonly<Record<string, string>>;
   /** The extra flags of kube-apiserver, as `--name=value`. */
   readonly flags: readonly string[];
-  /** The content of the file that `--audit-policy-file` names. */
+  /** The content of the file passed to `--audit-policy-file`. */
   readonly policy: string | undefined;
-  /** Why kube-apiserver does not start. */
+  /** The reason why kube-apiserver does not start, if any. */
   readonly fault: string | undefined;
 }
 
@@ -45,9 +45,9 @@ interface ClusterConfiguration {
  * bootstrap data. A Machine whose kube-apiserver would not start gets no Node: its kubelet uses that API server.
  */
 export class KubeadmStandIn {
-  /** Every Machine that has booted, by name. Deleted ones stay. */
+  /** Every Machine that has booted, by name, including deleted Machines. */
   readonly nodes = new Map<string, Node>();
-  /** The last error. Errors are normal while a workload cluster starts, so they only explain a timeout. */
+  /** The last error. Errors are normal while a workload cluster starts, so this is only used to explain a timeout. */
   lastError: unknown;
   readonly #api: Api;
   readonly #namespace: string;
@@ -71,7 +71,7 @@ export class KubeadmStandIn {
     const ca = decodeBase64(
       asString(dig(endpoint, 'certificate-authority-data'), 'certificate-authority-data'),
     );
-    // An in-memory API server asks for no credentials.
+    // The in-memory API server requires no credentials.
     const api = createApi(asString(dig(endpoint, 'server'), 'server'), ca, '');
     try {
       return await use(api);
@@ -128,7 +128,7 @@ export class KubeadmStandIn {
   }
 }
 
-/** Returns the spec of a DevMachine whose parts take these times to start. */
+/** Returns the spec of a DevMachine whose components have these startup durations. */
 export function buildMachineSpec(durations: Partial<Record<'vm' | 'node' | 'apiServer', string>>): object {
   const parts = Object.entries(durations).map(
     ([part, startupDuration]) => [part, { provisioning: { startupDuration } }] as const,

@@ -17,7 +17,7 @@ const FLUX_CRDS = join(REPO_ROOT, 'test/crds-flux.lock');
 /** kube-apiserver, Cluster API and helm-controller, with the operator's CRDs, RBAC and admission policy. */
 export interface ManagementCluster {
   readonly controlPlane: ControlPlane;
-  /** A client with administrator's permissions. */
+  /** A client with admin permissions. */
   readonly api: Api;
   readonly managers: Readonly<Record<ManagerName, Manager>>;
   /** Keeps helm-controller from running during `action`, so that no new values are applied. Calls may overlap. */
@@ -25,7 +25,7 @@ export interface ManagementCluster {
   stop(): Promise<void>;
 }
 
-/** Downloads and compiles all that `startManagementCluster` needs, which itself runs without a network. */
+/** Downloads and compiles everything that `startManagementCluster` needs, so that it can run without a network. */
 export async function prepareManagementCluster(): Promise<void> {
   await Promise.all([fetchUpstreamCrds(), fetchUpstreamCrds(FLUX_CRDS)]);
   await ensureBinaries();
@@ -33,7 +33,7 @@ export async function prepareManagementCluster(): Promise<void> {
   await ensureClusterApi();
 }
 
-/** Starts a management cluster with its data and logs in `dataDir`. Its processes end with this one, at the latest. */
+/** Starts a management cluster with its data and logs in `dataDir`. Its processes never outlive this process. */
 export async function startManagementCluster(dataDir: string): Promise<ManagementCluster> {
   const controlPlane = await startControlPlane({ dataDir });
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);
@@ -44,7 +44,7 @@ export async function startManagementCluster(dataDir: string): Promise<Managemen
   ]);
   await installAdmissionPolicy(api);
 
-  // Each manager watches kinds of the others, so all CRDs come first.
+  // The managers watch each other's kinds, so all CRDs are installed first.
   const managers = {} as Record<ManagerName, Manager>;
   for (const files of await ensureClusterApi())
     managers[files.name] = await installManager(files, controlPlane, api);

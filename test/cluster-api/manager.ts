@@ -13,20 +13,20 @@ import { readDocuments } from '../support/read-documents.ts';
 import type { ManagerFiles } from './build.ts';
 import { isIsolated } from './network-namespace.ts';
 
-/** One manager of Cluster API with its webhooks, run with administrator's permissions. */
+/** A Cluster API manager with its webhooks, run with admin permissions. */
 export interface Manager {
-  /** Starts or restarts it, and resolves when it is ready. */
+  /** Starts or restarts the manager, and resolves when it is ready. */
   start(): Promise<void>;
-  /** Restarts it so that its webhooks answer but its controllers do nothing, as when there is no leader. */
+  /** Restarts the manager so that its webhooks respond but its controllers do nothing, as when there is no leader. */
   idle(): Promise<void>;
-  /** Kills it. Writes of its kinds then fail, because their webhooks are down. */
+  /** Kills the manager. Writes to its kinds then fail, because their webhooks are down. */
   stop(): Promise<void>;
 }
 
 /** Tells Cluster API which API version of a provider's CRD fulfils which version of its contract. */
 const CONTRACT_LABELS = { 'cluster.x-k8s.io/v1beta1': 'v1beta1', 'cluster.x-k8s.io/v1beta2': 'v1beta2' };
 
-/** Installs the CRDs and webhook configurations of a manager, and returns it, not yet started. */
+/** Installs a manager's CRDs and webhook configurations, and returns the manager without starting it. */
 export async function installManager(
   files: ManagerFiles,
   { dir, kubeconfig }: ControlPlane,
@@ -49,7 +49,7 @@ export async function installManager(
     KUBECONFIG: kubeconfig,
     // The address that the in-memory clusters announce.
     POD_IP: '127.0.0.1',
-    // The provider asks Docker about every DevMachineTemplate, also an in-memory one. It must not find a real one.
+    // The provider queries Docker for every DevMachineTemplate, even an in-memory one. It must not find a real Docker daemon.
     DOCKER_HOST: `unix://${join(dir, 'no-docker.sock')}`,
   };
   const args = [
@@ -71,7 +71,7 @@ export async function installManager(
   return { start: () => start(), idle: () => start('--namespace=default'), stop };
 }
 
-/** Writes a serving certificate, and returns its authority as a `caBundle`. */
+/** Writes a serving certificate, and returns its CA as a `caBundle`. */
 async function writeCertificate(dir: string): Promise<string> {
   const authority = createAuthority('cluster-api');
   const { cert, key } = authority.issue('webhooks', ['127.0.0.1']);

@@ -6,13 +6,13 @@ const MARKER = 'AUDIT_POLICY_TEST_ISOLATED';
 /** Runs the command that follows in a new network namespace. The user namespace makes that possible without root. */
 const UNSHARE = ['unshare', '--map-root-user', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
-/** Whether `isolate` has started this process, and it has no address but loopback. */
+/** Whether this process was started by `rerunIsolated` and has only a loopback address. */
 export function isIsolated(): boolean {
   const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
   return process.env[MARKER] === '1' && addresses.every(({ internal }) => internal);
 }
 
-/** Returns why this machine cannot make a network namespace, or undefined if it can. */
+/** Returns the reason why this machine cannot create a network namespace, or undefined if it can. */
 export function findIsolationProblem(): string | undefined {
   if (process.platform !== 'linux') return `Only Linux has them, and this is ${process.platform}.`;
   const { status, stderr } = spawnSync('/usr/bin/env', [...UNSHARE, 'true'], { encoding: 'utf8' });
@@ -24,7 +24,7 @@ export function findIsolationProblem(): string | undefined {
   return `Making one failed: ${stderr.trim()}\n${action}`;
 }
 
-/** Replaces this process by the same command in a network namespace that has only loopback. */
+/** Replaces this process with the same command in a network namespace that has only loopback. */
 export function rerunIsolated(): never {
   const command = [...UNSHARE, process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   return process.execve!('/usr/bin/env', ['env', ...command], { ...process.env, [MARKER]: '1' });

@@ -12,8 +12,8 @@ const POLL_MS = 300;
 const ABANDONED_MS = 60 * 60_000;
 
 /**
- * Fills a folder of the project's cache with `fillOnce`, and returns its path. Rejects within a test when the folder is
- * missing: tests have time limits, so test/prepare.ts fills it before.
+ * Fills a folder of the project's cache with `fillOnce`, and returns its path. Inside a test, rejects if the folder is missing: tests have
+ * timeouts, so test/prepare.ts fills the cache beforehand.
  */
 export async function fillCache(
   name: string,
@@ -27,11 +27,10 @@ export async function fillCache(
 }
 
 /**
- * Returns the folder `target` after `fill` has filled it exactly once on this machine.
+ * Returns the folder `target` after `fill` has populated it exactly once on this machine.
  *
- * `fill` gets an empty folder beside the target. When it resolves, the folder is renamed to the target, so that no
- * process sees a half-filled target. Other processes that need the same target wait meanwhile. Rejects with the error
- * of `fill`, and then leaves no files behind.
+ * `fill` gets an empty folder next to the target. When it resolves, the folder is renamed to the target, so that no process sees a
+ * half-filled target. Other processes that need the same target wait. If `fill` fails, rejects with its error and leaves no files behind.
  */
 export async function fillOnce(
   target: string,
@@ -60,9 +59,9 @@ export async function fillOnce(
 }
 
 /**
- * Takes a lock file, or returns early when `done` returns true. The owner touches the file regularly; an untouched file
- * belongs to a dead process and is removed. Two waiting processes may both remove a dead lock and both continue. That
- * costs a second build, but causes no error, because the rename is atomic.
+ * Acquires a lock file, or returns early when `done` returns true. The owner touches the file regularly, so a stale file belongs to a dead
+ * process and is removed. Two waiting processes may both remove a stale lock and continue. That costs a second build but causes no error,
+ * because the rename is atomic.
  */
 async function lock(path: string, done: () => boolean, onWait: () => void): Promise<() => Promise<void>> {
   let hasNotified = false;
@@ -96,7 +95,7 @@ async function lock(path: string, done: () => boolean, onWait: () => void): Prom
   return () => Promise.resolve();
 }
 
-/** Removes the folders of fills that were killed. */
+/** Removes the temporary folders that killed processes left behind. */
 async function removeAbandoned(parent: string, prefix: string): Promise<void> {
   for (const name of await readdir(parent)) {
     if (name.startsWith(prefix) && (await isOlderThan(join(parent, name), ABANDONED_MS))) {

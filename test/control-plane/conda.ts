@@ -8,10 +8,10 @@ import { PLATFORM, describeError } from './fetch-file.ts';
 
 const KUBERNETES_VERSION = '1.34.3';
 const ETCD_VERSION = '3.4.16';
-/** The package managers, the fastest first. */
+/** The supported package managers, fastest first. */
 const MANAGERS = ['micromamba', 'mamba', 'conda'];
 
-/** The name of the folder in the project's cache that has the binaries of conda-forge. */
+/** The cache folder that holds the conda-forge binaries. */
 export const CONDA_FOLDER = join('bin', `conda-forge-v${KUBERNETES_VERSION}-${PLATFORM}`);
 
 /**
@@ -33,14 +33,14 @@ export async function installFromConda(log: (line: string) => void): Promise<str
     );
   } catch (error) {
     const { stderr = '' } = error as { stderr?: string };
-    // The first error is the cause. General advice follows it.
+    // The first error is the cause. The following lines are generic advice.
     const cause = stderr.split('\n').find((line) => /error|critical/i.test(line));
     log(`${manager} failed: ${cause?.trim() ?? describeError(error)}`);
     return undefined;
   }
 }
 
-/** Leaves only the two programs in `dir`. The packages stay out of the user's own package cache. */
+/** Installs only the two binaries into `dir`, without touching the user's package cache. */
 async function install(manager: string, dir: string): Promise<void> {
   const run = promisify(execFile);
   const scratch = join(dir, 'conda');

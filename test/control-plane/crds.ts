@@ -16,9 +16,8 @@ export interface LockedFile {
 }
 
 /**
- * Returns the paths of the CRD files that test/crds.lock lists. Each is downloaded once, cached outside the repository
- * and verified at each call. Rejects with GoMissingError when a file must be downloaded and there is no Go, and when a
- * sha256 differs.
+ * Returns the paths of the CRD files listed in test/crds.lock. Each is downloaded once, cached outside the repository and verified on every
+ * call. Rejects if a checksum differs, or with GoMissingError if a download is needed and Go is not installed.
  */
 export async function fetchUpstreamCrds(
   lockFile: string = join(REPO_ROOT, 'test', 'crds.lock'),

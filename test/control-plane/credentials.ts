@@ -16,7 +16,7 @@ export interface Credentials {
   caFile: string;
 }
 
-/** A user besides the administrator, who logs in with a bearer token. */
+/** An additional user who logs in with a bearer token. */
 export interface TokenUser {
   token: string;
   name: string;
@@ -66,7 +66,7 @@ export interface KubeconfigParts {
   namespace?: string;
 }
 
-/** Returns a kubeconfig that refers to no other files. It is JSON, which is YAML. */
+/** Renders a self-contained kubeconfig as JSON, which is also valid YAML. */
 export function renderKubeconfig({ server, ca, token, namespace }: KubeconfigParts): string {
   const name = 'control-plane';
   const config = {

@@ -5,8 +5,8 @@ import { Socket } from 'node:net';
 import { join } from 'node:path';
 
 /**
- * Kills the processes named by $DIR/*.pid once stdin ends, and removes the folder $2 if it is set. Stdin ends however
- * the parent dies. After SIGKILL or a crash, the parent could not run handlers of its own.
+ * Kills the processes listed in $DIR/*.pid once stdin closes, and removes the folder $2 if it is set. Stdin closes no matter how the parent
+ * dies, whereas the parent's own handlers would not run after SIGKILL or a crash.
  */
 const WATCHDOG = `
 cat >/dev/null
@@ -21,7 +21,7 @@ for f in "$1"/*.pid; do [ -f "$f" ] && kill -9 "$(cat "$f")" 2>/dev/null; done
 export function startWatchdog(dir: string, remove: string | undefined): ChildProcess {
   const child = spawn('/bin/sh', ['-c', WATCHDOG, 'control-plane-watchdog', dir, remove ?? ''], {
     cwd: '/',
-    detached: true, // so that the terminal's Ctrl-C does not reach it
+    detached: true, // Keeps the terminal's Ctrl-C from reaching the watchdog.
     stdio: ['pipe', 'ignore', 'ignore'],
   });
   child.unref();
@@ -31,15 +31,14 @@ export function startWatchdog(dir: string, remove: string | undefined): ChildPro
 
 export interface Daemon {
   readonly pid: number;
-  /** False once the process has ended. */
   isRunning(): boolean;
-  /** Sends the signal, and SIGKILL after `graceMs`. Resolves when the process has ended. */
+  /** Sends the signal, then SIGKILL after `graceMs`. Resolves when the process has exited. */
   stop(signal?: NodeJS.Signals, graceMs?: number): Promise<void>;
 }
 
 /**
- * Starts a process that logs to a file, writes its pid for the watchdog and does not keep this process alive.
- * @param env its whole environment; this process' own when absent
+ * Starts a process that logs to a file, writes its PID for the watchdog, and does not keep this process alive.
+ * @param env the complete environment; defaults to that of this process
  */
 export async function startDaemon(
   name: string,
@@ -80,7 +79,7 @@ export async function startDaemon(
   };
 }
 
-/** Returns the path of a daemon's log file, which has everything from stdout and stderr. */
+/** Returns the path of a daemon's log file, which captures both stdout and stderr. */
 export function logPath(dir: string, name: string): string {
   return join(dir, `${name}.log`);
 }

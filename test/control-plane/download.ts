@@ -4,7 +4,7 @@ import { go } from './go.ts';
 export interface DownloadedModule {
   /** Folder with the module's files, read-only. */
   dir: string;
-  /** Its go.mod. */
+  /** The path of the module's go.mod. */
   goMod: string;
 }
 

@@ -51,14 +51,13 @@ export async function findSetupEnvtestFolder(matchesVersion: VersionFilter): Pro
   return findNewest(releases, matchesVersion)?.folder;
 }
 
-/** Returns the name of an archive's folder in the project's cache. */
 export function resolveArchiveFolder({ version, sha512 }: Archive): string {
   return join('bin', `envtest-${version}-${PLATFORM}-${sha512.slice(0, 12)}`);
 }
 
 /**
- * Downloads an archive into the project's cache, and returns its folder. After a failure, logs one line and returns
- * undefined. AUDIT_POLICY_ENVTEST_MIRROR names a server with the layout of the releases on GitHub.
+ * Downloads an archive into the project's cache, and returns its folder. On failure, logs one line and returns undefined.
+ * AUDIT_POLICY_ENVTEST_MIRROR selects a server with the same layout as the GitHub releases.
  */
 export async function downloadArchive(
   archive: Archive,

@@ -7,10 +7,10 @@ import { waitUntilReady } from './ready.ts';
 
 const PORT_ATTEMPTS = 3;
 export const READY_TIMEOUT_MS = 90_000;
-/** A number of revisions that no test reaches after its backup. */
+/** More revisions than any test creates after its backup. */
 const BUMP = 1000;
 
-/** An etcd with one member, which can restore an earlier copy of its data. */
+/** A single-member etcd that can restore an earlier copy of its data. */
 export class Etcd {
   readonly url: string;
   readonly #path: string;
@@ -64,7 +64,7 @@ export class Etcd {
     this.#daemon = await launch(this.#path, this.#dir, this.url, this.#peerPort);
     if (!bumpRevision) return;
     const [key, value] = [btoa('bump'), btoa('')];
-    // Each transaction makes one revision.
+    // Each transaction creates one revision.
     for (let count = 0; count < BUMP; count += 100)
       await Promise.all(Array.from({ length: 100 }, () => this.#call('kv/put', { key, value })));
     const { header } = (await this.#call('kv/put', { key, value })) as { header: { revision: string } };
@@ -89,7 +89,7 @@ export class Etcd {
 async function launch(path: string, dir: string, url: string, peerPort: number): Promise<Daemon> {
   const daemon = await startDaemon('etcd', path, buildEtcdArgs(join(dir, 'etcd'), url, peerPort), dir);
   await waitUntilReady(daemon, 'etcd', {
-    // The etcd of conda-forge has no /readyz.
+    // The etcd from conda-forge has no /readyz.
     url: `${url}/health`,
     timeoutMs: READY_TIMEOUT_MS,
     log: logPath(dir, 'etcd'),
@@ -97,7 +97,7 @@ async function launch(path: string, dir: string, url: string, peerPort: number):
   return daemon;
 }
 
-/** Calls `start` with free ports. Tries others if another process has taken one of them meanwhile. */
+/** Calls `start` with free ports, and retries with other ports if another process takes one first. */
 export async function withFreePorts<T>(
   count: number,
   log: string,

@@ -3,15 +3,15 @@ import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 
 const CONNECT_MS = 3_000;
-/** The time without data after which a download fails. */
+/** A download fails after this long without data. */
 const SILENCE_MS = 10_000;
 
-/** The platform, in the names that Go uses. */
+/** The platform, using Go's names. */
 export const PLATFORM = `${process.platform}-${process.arch === 'x64' ? 'amd64' : process.arch}`;
 
 /**
- * Downloads a file through the proxy that the environment names. Rejects when its checksum differs.
- * @param sum sha256 or sha512, in hex digits; without it, any file is accepted
+ * Downloads a file, honouring the proxy environment variables. Rejects if the checksum differs.
+ * @param sum a hex SHA-256 or SHA-512; if omitted, any file is accepted
  */
 export async function fetchFile(
   url: string,
@@ -19,7 +19,7 @@ export async function fetchFile(
   sum?: string,
   headers: Record<string, string> = {},
 ): Promise<void> {
-  // Loaded late, because nearly every integration test imports this module and none downloads.
+  // Imported lazily, because nearly every integration test loads this module but none downloads anything.
   const { EnvHttpProxyAgent, fetch } = await import('undici');
   const dispatcher = new EnvHttpProxyAgent({
     connectTimeout: CONNECT_MS,

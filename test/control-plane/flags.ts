@@ -6,7 +6,7 @@ export interface ApiserverOptions {
   auditPolicyFile?: string;
   /** URL of another control plane's etcd, whose data this API server uses. */
   etcdUrl?: string;
-  /** Further flags, `--name=value`. They come last, so they override the others. */
+  /** Extra flags as `--name=value`. They come last, so they override the others. */
   extraArgs?: string[];
   /** Enables the ServiceAccount admission plugin. Pods then need a ServiceAccount that exists. */
   serviceAccountAdmission?: boolean;
@@ -19,7 +19,6 @@ interface ApiserverSetup {
   auditLog: string;
 }
 
-/** Returns the flags of the kube-apiserver. */
 export function buildApiserverArgs(setup: ApiserverSetup, options: ApiserverOptions): string[] {
   const { credentials } = setup;
   const args = {
@@ -27,7 +26,7 @@ export function buildApiserverArgs(setup: ApiserverSetup, options: ApiserverOpti
     'bind-address': '127.0.0.1',
     'advertise-address': '127.0.0.1',
     'secure-port': String(setup.port),
-    // The reconciler refuses a loopback address, and would log that every ten seconds.
+    // The endpoint reconciler rejects a loopback address, and would log an error every ten seconds.
     'endpoint-reconciler-type': 'none',
     'cert-dir': credentials.certDir,
     'token-auth-file': credentials.tokenFile,
@@ -47,8 +46,8 @@ export function buildApiserverArgs(setup: ApiserverSetup, options: ApiserverOpti
 }
 
 /**
- * Returns the flags of etcd: one member on loopback, without authentication. It uses no fsync, because the data need
- * not survive a crash of the machine.
+ * Returns the flags for a single-member etcd on loopback, without authentication. fsync is disabled, because the data need not survive a
+ * machine crash.
  */
 export function buildEtcdArgs(dataDir: string, clientUrl: string, peerPort: number): string[] {
   const peerUrl = `http://127.0.0.1:${String(peerPort)}`;

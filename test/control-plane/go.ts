@@ -12,7 +12,7 @@ export class GoMissingError extends Error {
 }
 
 export interface GoOptions {
-  /** Folder to run in. It decides which go.mod applies. */
+  /** The working directory, which determines the go.mod that applies. */
   cwd?: string;
   /** Runs at the lowest priority, so that a build does not slow down other programs. */
   nice?: boolean;
@@ -22,17 +22,17 @@ export interface GoOptions {
 }
 
 export interface GoBuild {
-  /** The programs, in the form that `go build` expects. */
+  /** The packages to build, as passed to `go build`. */
   packages: string[];
   /** Folder with the go.mod. */
   module: string;
-  /** Folder for the programs. */
+  /** The output folder. */
   target: string;
   flags?: string[];
   log: (line: string) => void;
 }
 
-/** Compiles programs at the lowest priority, and logs the progress now and then. Rejects with the same errors as `go`. */
+/** Compiles programs at the lowest priority, and logs progress periodically. Rejects with the same errors as `go`. */
 export async function goBuild({ packages, module, target, flags = [], log }: GoBuild): Promise<void> {
   const options = { cwd: module, nice: true, env: { CGO_ENABLED: '0' } };
   const mod = flags.filter((flag) => flag.startsWith('-mod'));
@@ -55,12 +55,12 @@ export async function goBuild({ packages, module, target, flags = [], log }: GoB
   log(`compiled in ${seconds()}`);
 }
 
-/** Runs `go ARGS` and returns its stdout. Rejects with the end of its stderr; GoMissingError when there is no Go. */
+/** Runs `go ARGS` and returns its stdout. Rejects with the tail of its stderr, or with GoMissingError if Go is not installed. */
 export async function go(args: string[], options: GoOptions = {}): Promise<string> {
   const { status, stdout, stderr } = await runGo(args, options);
   if (status === 'missing') throw new GoMissingError(`go is not on PATH. ${formatInstallHint()}`);
   if (status === 0) return stdout;
-  // Skips the names of packages, which -v prints between the errors.
+  // Skips the package names that -v prints between the errors.
   const lines = stderr.split('\n').filter((line) => /\s/.test(line));
   const said = lines.slice(-20).join('\n');
   if (/requires go >= |invalid go version|unknown directive: (toolchain|godebug)/.test(said)) {

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { downloadModule } from './download.ts';
 
-/** Part of the cache key of generated modules. Raise it when the output of `goModFor` changes. */
+/** Part of the cache key for generated modules. Increment it when the output of `renderGoMod` changes. */
 export const GENERATOR_VERSION = '1';
 
 /**

@@ -1,10 +1,9 @@
 import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 
-/** The repository's root folder. */
 export const REPO_ROOT = resolve(import.meta.dirname, '..', '..');
 
-/** The folder with the Go mains and the checked-in module files. */
+/** The folder with the Go main packages and the checked-in module files. */
 export const GO_DIR = join(import.meta.dirname, 'go');
 
 /** The default Kubernetes version. Its module files are checked in. */

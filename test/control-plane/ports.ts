@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 
-/** Returns different TCP ports that are free on 127.0.0.1 at this moment. */
+/** Returns distinct TCP ports that are currently free on 127.0.0.1. */
 export async function findFreePorts(count: number): Promise<number[]> {
   // All ports stay open until the last one is found, so that none is returned twice.
   const servers = await Promise.all(Array.from({ length: count }, listen));

@@ -16,8 +16,8 @@ interface Readiness {
 }
 
 /**
- * Resolves when the URL answers 200. Rejects with the end of the log when the process ends or the time is up. The
- * process is dead in both cases.
+ * Resolves when the URL returns 200. Rejects with the tail of the log if the process exits or the timeout expires. The process is dead in
+ * both cases.
  */
 export async function waitUntilReady(daemon: Daemon, name: string, probe: Readiness): Promise<void> {
   const deadline = performance.now() + probe.timeoutMs;

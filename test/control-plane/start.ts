@@ -17,7 +17,7 @@ export interface ControlPlaneOptions extends BuildOptions, ApiserverOptions {
    * objects again. By default, a temporary folder, which `stop` removes.
    */
   dataDir?: string;
-  /** Users besides the administrator. They have no permissions until RBAC grants some. */
+  /** Additional users. They have no permissions until RBAC grants some. */
   users?: readonly TokenUser[];
 }
 
@@ -28,7 +28,7 @@ export interface ControlPlane {
   readonly url: string;
   /** URL of etcd, for more API servers on the same data. */
   readonly etcdUrl: string;
-  /** Path of a kubeconfig with administrator's permissions (group system:masters). */
+  /** Path of a kubeconfig with admin permissions (group system:masters). */
   readonly kubeconfig: string;
   /** Path of the certificate authority, PEM. */
   readonly caFile: string;
@@ -50,16 +50,15 @@ export interface ControlPlane {
   backUp(): Promise<void>;
   /** Restores the last copy, as after a disaster. The API server must be stopped. See `Etcd.restore`. */
   restore(options: { bumpRevision: boolean }): Promise<void>;
-  /** Ends both processes. Removes the folder unless it was given as dataDir. May be called twice. */
+  /** Stops both processes, and removes the folder unless it was passed as dataDir. Safe to call twice. */
   stop(): Promise<void>;
 }
 
 /**
  * Starts etcd and kube-apiserver on loopback, and resolves when `/readyz` reports ok.
  *
- * Both end with this process, however it ends. There is no controller manager. So nothing collects garbage by owner
- * references, finishes the deletion of namespaces or creates `default` ServiceAccounts. Rejects with the end of the log
- * of the process that failed.
+ * Neither outlives this process. There is no controller manager, so nothing garbage-collects owned objects, finalizes namespace deletions
+ * or creates `default` ServiceAccounts. Rejects with the log tail of the process that failed.
  */
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
   const binaries = await ensureBinaries(options);
@@ -70,7 +69,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
   let etcd: Etcd | undefined;
   let apiserver: Daemon | undefined;
   const shutDown = async (): Promise<void> => {
-    // The API server is killed at once: it would wait for open watches, and its data are all in etcd.
+    // Kill the API server immediately: a graceful stop would wait for open watches, and all its data is in etcd.
     await apiserver?.stop('SIGKILL');
     await etcd?.stop(options.dataDir === undefined ? 'SIGKILL' : 'SIGTERM');
     if (options.dataDir === undefined) await rm(dir, { recursive: true, force: true, maxRetries: 5 });

@@ -23,8 +23,8 @@ export interface Denial extends Rule {
 }
 
 /**
- * Makes the API server refuse some writes, as a cluster's own admission policies do. Resolves when it does so.
- * @returns a function that allows them again
+ * Makes the API server deny some writes, as a cluster's own admission policies would. Resolves once the policy is in effect.
+ * @returns a function that allows the writes again
  */
 export async function deny(
   api: Api,
@@ -34,8 +34,7 @@ export async function deny(
 ): Promise<() => Promise<void>> {
   const id = `${namespace}-${name}`;
   const allow = await addPolicy(api, namespace, id, rule, { expression: unless, messageExpression: message });
-  // The API server reads new admission policies with a delay, but in their order. So once it applies the later one, it
-  // applies this one too.
+  // The API server loads new admission policies with a delay, but in order. Once the probe policy applies, this policy does too.
   const probe = `${id}-probe`;
   const creations: Rule = { apiGroup: '', apiVersion: 'v1', resource: 'configmaps', operations: ['CREATE'] };
   const removeProbe = await addPolicy(api, namespace, probe, creations, {
@@ -88,9 +87,8 @@ const MUTATING_POLICIES = '/apis/admissionregistration.k8s.io/v1/mutatingadmissi
 const MUTATING_BINDINGS = '/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings';
 
 /**
- * Makes the API server remove `spec.values.audit` from every update of a HelmRelease in a namespace, although it
- * reports success. Resolves when it does so.
- * @returns a function that ends this
+ * Makes the API server silently remove `spec.values.audit` from every HelmRelease update in a namespace. Resolves once this is in effect.
+ * @returns a function that undoes it
  */
 export async function dropAuditValues(api: Api, name: string): Promise<() => Promise<void>> {
   const probe = helmReleases(name, 'admission-probe');

@@ -24,7 +24,7 @@ import { listCorpusFiles } from '../corpus/lint/golden.ts';
 import { toExampleFile, toExampleOptions } from '../unit/analysis/lint/example.ts';
 import { checkAutomaticFixes } from './fix-oracle.ts';
 
-/** Follows each correction of lint, and compares the policies before and after it. */
+/** A policy for which the tests apply each lint fix and compare the results before and after. */
 export interface Sample {
   name: string;
   policy: AuditPolicy;
@@ -33,7 +33,7 @@ export interface Sample {
 
 const LABELLED = join(import.meta.dirname, '../corpus/lint/labelled');
 
-/** Paths of the policies of the whole corpus. */
+/** Returns the paths of all policies in the corpus. */
 export function corpusFiles(): string[] {
   return [...listCorpusFiles(), ...readdirSync(LABELLED).map((name) => join(LABELLED, name))];
 }
@@ -45,7 +45,7 @@ export function loadSamples(): Sample[] {
       ({ accepted }) => (accepted ? [{ name, policy: accepted.policy, options }] : []),
     );
   return [
-    // The example of AP042 is two hundred copies of one rule.
+    // The example for AP042 is two hundred copies of one rule.
     ...LINT_RULES.filter(({ id }) => id !== 'AP042').flatMap((rule) =>
       toSamples(rule.id, toExampleFile(rule.docs.bad), toExampleOptions(rule)),
     ),
@@ -87,7 +87,7 @@ const rule = fc
   })
   .map(({ who, ...fields }) => JSON.parse(JSON.stringify({ ...fields, ...who })) as PolicyRule);
 
-/** Policies of the rules that people write, with their usual mistakes. */
+/** Generates policies with realistic rules and typical mistakes. */
 export const generatedSample: fc.Arbitrary<Sample> = fc
   .record({
     omitStages: some(['RequestReceived'], ['RequestReceived'], ['ResponseStarted']),
@@ -113,8 +113,8 @@ const CREDENTIALS = {
 };
 
 /**
- * The requests that the findings of a lint rule are about, given their policy rule. They are written here again, and not taken from
- * the correction. Findings of other lint rules are about the rules that their correction rewrites.
+ * For each lint rule, the requests that its findings concern, given their policy rule. They are deliberately restated here rather than
+ * taken from the fix. Findings of other lint rules concern the policy rules that their fix rewrites.
  */
 const ABOUT: Record<string, (own: RequestPattern) => RequestPattern[]> = {
   AP021: (own) => [{ ...own, ...CREDENTIALS }],
@@ -138,14 +138,14 @@ const ABOUT: Record<string, (own: RequestPattern) => RequestPattern[]> = {
   AP051: (own) => [{ ...own, verbs: ['patch'] }],
   AP055: (own) => [{ ...own, verbs: ['deletecollection'] }],
 };
-/** These findings are about stages or fields of all events. Their corrections change no level. */
+/** These findings concern the stages or fields of all events, so their fixes change no level. */
 const OF_EVERY_EVENT = ['AP014', 'AP031', 'AP032', 'AP033', 'AP044'];
-/** These findings say that something is not recorded. Their corrections must lose nothing. */
+/** These findings report that something is not recorded, so their fixes must not lose any event. */
 const OF_GAPS = ['AP025', 'AP027', 'AP039', 'AP046', 'AP050', 'AP051', 'AP055', 'AP056'];
-/** These corrections make a rule or a policy work. Lint says nothing about what a rule does until it does anything. */
+/** These fixes make a dead rule or policy take effect. Lint does not report on a rule's behaviour until the rule matches something. */
 const REVIVING = /^AP(?:00\d|01[0145]|03[178]|05[23])$/;
 
-/** Returns what is wrong with the advice for a policy, and how many corrections were followed. */
+/** Returns the faults in lint's advice for a policy, and how many fixes were applied. */
 export function checkAdvice({ policy, options }: Sample): { followed: number; faults: string[] } {
   const findings = lint(policy, options);
   const faults = findings.flatMap((finding) =>
@@ -183,13 +183,13 @@ export function verifyAutomaticFixes({ policy, options }: Sample): { fixes: numb
   };
 }
 
-/** Counts the rules that decide no real request. */
+/** Counts the rules that no real request reaches. */
 function countIdleRules(policy: AuditPolicy): number {
   const { rules, space } = analyzePolicy(policy);
   return rules.filter((_, index) => space.findRequest(index, {}) === undefined).length;
 }
 
-/** @param findings all of the policy */
+/** @param findings all findings for the policy */
 export function checkFinding(
   finding: Finding,
   policy: AuditPolicy,
@@ -197,7 +197,7 @@ export function checkFinding(
   options: LintOptions,
 ): string[] {
   const { id, fix, witness, ruleIndex } = finding;
-  // AP046 stands at the rule that its author meant for the example.
+  // AP046 is reported on the rule that the author intended for the example request.
   const isOwn = witness === undefined || id === 'AP046' || witness.rule === (ruleIndex ?? witness.rule);
   if (fix === undefined) return isOwn ? [] : ['its rule does not decide the example'];
   const after = withChanges(policy, fix.changes);
@@ -211,23 +211,23 @@ export function checkFinding(
   const isUnchanged = (example: Witness) =>
     describeDecision(policy, example) === describeDecision(after, example);
   const isRevealed = (one: Finding): boolean => {
-    // A finding about all events needs events, which a gap may have prevented.
+    // A finding about all events needs some events, which a coverage gap may have prevented until now.
     if (OF_EVERY_EVENT.includes(one.id)) return OF_GAPS.includes(id);
     if (one.witness && OF_GAPS.includes(one.id))
       return isUnchanged(one.witness) || evaluate(policy, one.witness.request).level === 'None';
-    // The removal of a leak must not lower other requests, so a rule may be left with requests that never had a body.
+    // Removing a leak must not lower the level of other requests, so a rule may be left with requests that never had a body.
     if (one.id === 'AP047') return id === 'AP021';
     // The rule was reached only by requests that no client sends, such as a patch of pods/exec.
     if (one.id === 'AP011')
       return countIdleRules(policy) > 0 && countIdleRules(after) <= countIdleRules(policy);
-    // The mistakes of a rule that nothing reached before.
+    // Allow for mistakes in a rule that was unreachable before.
     const own = JSON.stringify(after.rules?.[one.ruleIndex ?? -1]);
     return REVIVING.test(one.id) && policy.rules!.some((old) => JSON.stringify(old) === own);
   };
   const added = now
     .filter((one) => !findings.some((old) => old.id === one.id))
     .filter((one) => (REVIVING.test(id) ? one.id === 'AP021' || one.id < 'AP008' : !isRevealed(one)));
-  // Two rules may drop the same request, and each has its finding.
+  // Two rules may drop the same request, and each gets its own finding.
   const isLeft = witness && isUnchanged(witness) && !findings.some((one) => one.id === id && one !== finding);
   return [
     ...added.map((one) => `leads to ${one.id}: ${one.message}`),
@@ -245,7 +245,7 @@ export function checkFinding(
   ];
 }
 
-/** Counts the lists that have a word twice, or all verbs. */
+/** Counts the lists that contain a duplicate or every verb. */
 function measurePolicySize({ rules = [] }: AuditPolicy): number {
   return rules
     .flatMap(({ users, userGroups, verbs, resources = [] }) => [
@@ -270,7 +270,7 @@ function findStrayChanges(
     );
   const edited = [...rewritten(before, after), ...rewritten(after, before)];
   const own = before.rules?.[ruleIndex ?? -1] ?? {};
-  // The dead rules of AP011 and the cause of "everybody" are named in the message.
+  // The message lists the dead rules for AP011, and the rule that causes "everybody".
   const named = [...message.matchAll(/rule (\d+)/g)].flatMap(([, n]) => before.rules?.[Number(n) - 1] ?? []);
   const isWholeRule = id === 'AP011' || (id === 'AP050' && message.startsWith('everybody'));
   const isOfAccounts = id === 'AP015' && message.startsWith('the user of a ServiceAccount');
@@ -306,7 +306,7 @@ function findStrayChanges(
   ];
 }
 
-/** Leaves out requests that the API does not have. Those without a login are refused, so their bodies are no loss. */
+/** Ignores requests that do not exist in the API. Unauthenticated requests are rejected, so their bodies are no loss. */
 function findChanges(before: AuditPolicy, after: AuditPolicy) {
   const possible = (policy: AuditPolicy) => ({
     ...policy,
@@ -319,7 +319,7 @@ function findChanges(before: AuditPolicy, after: AuditPolicy) {
   );
 }
 
-/** The correction must also be possible in a text. */
+/** Checks that the fix can also be applied to the policy's source text. */
 function checkTextFix(before: AuditPolicy, { fix }: Finding, after: AuditPolicy): string[] {
   const text = JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', ...before }, null, 2);
   const written = editText(text, readPolicyFile(text), fix?.changes ?? []);
@@ -331,7 +331,7 @@ function checkTextFix(before: AuditPolicy, { fix }: Finding, after: AuditPolicy)
 
 const MAX_STEPS = 60;
 
-/** Whoever follows the first advice again and again must come to an end. */
+/** Repeatedly applying the first fix must converge. Reports a cycle if it does not. */
 function findCycle(start: AuditPolicy, options: LintOptions): string[] {
   const steps: string[] = [];
   for (let policy = start; steps.length < MAX_STEPS;) {
@@ -344,7 +344,7 @@ function findCycle(start: AuditPolicy, options: LintOptions): string[] {
 }
 
 function lint(policy: AuditPolicy, options: LintOptions): Finding[] {
-  // Problems get their corrections only if they have a position.
+  // Problems get fixes only if they have a source position.
   return lintPolicy(
     readPolicySpec({ policy }, () => ({ line: 1, column: 1 })),
     options,

@@ -1,8 +1,8 @@
 import * as kinds from '../../src/api/kinds.ts';
 
 /**
- * Series with one sample a minute, in the notation of promtool: `0x10` is 0 from minute 0 to minute 10, and `_x10` is ten
- * minutes without samples. Both replicas export a series, unless it has the label `pod`.
+ * Series with one sample per minute, in promtool's notation: `0x10` is 0 from minute 0 to minute 10, and `_x10` is ten minutes without
+ * samples. Both replicas export a series, unless it has a `pod` label.
  */
 export type Series = Record<string, string>;
 
@@ -10,9 +10,9 @@ export interface AlertCase {
   when: string;
   /** Adds to the series of a healthy operator, or replaces them. */
   series: Series;
-  /** The end of the case. */
+  /** The duration of the case. */
   minutes: number;
-  /** The minute from which a silent case must be silent; the default is 0. */
+  /** The minute from which no alert may fire. Defaults to 0. */
   silentFrom?: number;
   /** The labels that the alert takes from the series. */
   labels?: Record<string, string>;
@@ -48,7 +48,7 @@ export const HEALTHY: Series = {
   ...Object.fromEntries(REQUIRED_KINDS.map((kind) => [watchAge(kind), '60x200'])),
 };
 
-/** For each alert, the states of `audit_policy_clusters` that raise it, and the minutes within which they must. */
+/** For each alert, the `audit_policy_clusters` states that raise it, and within how many minutes. */
 export const ALERTED_STATES: Record<string, { minutes: number; states: string[] }> = {
   AuditPolicyRolloutFailed: { minutes: 0, states: ['RolloutFailed', 'ChangeHalted'] },
   AuditPolicyTampering: { minutes: 5, states: ['ConfigMapDiffers', 'ConfigMapNotFound'] },
@@ -96,17 +96,17 @@ const OPERATOR_GONE: Series = {
 };
 const ERROR_EVERY_FIVE_MINUTES = Array.from({ length: 10 }, (_, index) => `${index + 1}x4`).join(' ');
 
-/** In a case of `fires`, only that alert fires. In a case of `isSilent`, no alert fires. */
+/** In a `fires` case, only that alert fires. In an `isSilent` case, no alert fires. */
 export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCase[] }> = {
   AuditPolicyOperatorDown: {
-    fires: [{ when: 'no replica answers', series: OPERATOR_GONE, minutes: 25 }],
+    fires: [{ when: 'no replica is up', series: OPERATOR_GONE, minutes: 25 }],
     isSilent: [
-      { when: 'one replica answers', series: { 'up{}': '_x200', 'up{pod="c"}': '1x30' }, minutes: 30 },
+      { when: 'one replica is up', series: { 'up{}': '_x200', 'up{pod="c"}': '1x30' }, minutes: 30 },
       { when: 'the outage is short', series: { 'up{}': '0x8 1x30' }, minutes: 30 },
     ],
   },
   AuditPolicyOperatorNoLeader: {
-    fires: [{ when: 'no replica leads', series: { [LEADER]: '0x10' }, minutes: 6 }],
+    fires: [{ when: 'no replica is the leader', series: { [LEADER]: '0x10' }, minutes: 6 }],
     isSilent: [
       { when: 'the standby takes over', series: { [LEADER]: '0x20', [STANDBY]: '0x2 1x20' }, minutes: 20 },
     ],
@@ -114,13 +114,13 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
   AuditPolicyOperatorWatchOld: {
     fires: [
       {
-        when: 'a watch gets no data',
+        when: 'a watch receives no data',
         series: { [watchAge('configmaps')]: '0+60x30' },
         minutes: 22,
         labels: { kind: 'configmaps' },
       },
       ...REQUIRED_KINDS.map((kind) => ({
-        when: `the CRD of ${kind} is deleted`,
+        when: `the ${kind} CRD is deleted`,
         series: { [watchAge(kind)]: '60x5 stale' },
         minutes: 30,
         labels: { kind },
@@ -133,19 +133,23 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
         minutes: 30,
       },
       { when: 'Cluster API is removed', series: { [watchAge('clusters')]: '60x5 stale' }, minutes: 40 },
-      { when: 'a CRD returns', series: { [watchAge('helmreleases')]: '60x5 stale _x10 60x30' }, minutes: 40 },
+      {
+        when: 'a deleted CRD is reinstalled',
+        series: { [watchAge('helmreleases')]: '60x5 stale _x10 60x30' },
+        minutes: 40,
+      },
     ],
   },
   AuditPolicyNamespaceUnreadable: {
     fires: [
       { when: 'a Role is missing', series: { [UNREADABLE]: '1x20' }, minutes: 16, labels: { name: 'team' } },
     ],
-    isSilent: [{ when: 'the Role arrives late', series: { [UNREADABLE]: '1x12 stale' }, minutes: 30 }],
+    isSilent: [{ when: 'the Role is created late', series: { [UNREADABLE]: '1x12 stale' }, minutes: 30 }],
   },
   AuditPolicyOperatorFailing: {
     fires: [
       {
-        when: 'one object fails at the longest back-off',
+        when: 'one object keeps failing at the maximum back-off',
         series: { [ERRORS]: ERROR_EVERY_FIVE_MINUTES },
         minutes: 40,
         labels: { controller: 'reports' },
@@ -221,7 +225,7 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
   AuditPolicyNotDelivered: {
     fires: [
       {
-        when: 'a reference is misspelt',
+        when: 'a reference is misspelled',
         series: { [clusters('PolicyNotFound')]: '1x40' },
         minutes: 31,
         labels: { state: 'PolicyNotFound' },
@@ -241,7 +245,7 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
     ],
     isSilent: [
       {
-        when: 'the chart is corrected soon',
+        when: 'the chart is fixed quickly',
         series: { [clusters('NotConsumed')]: '1x12 0x20' },
         minutes: 30,
       },
@@ -249,7 +253,7 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
   },
   AuditPolicyMinimumIgnored: {
     fires: [{ when: 'a key is unreadable', series: { [MINIMUM]: '1x20' }, minutes: 16 }],
-    isSilent: [{ when: 'the key is corrected soon', series: { [MINIMUM]: '1x12 0x20' }, minutes: 30 }],
+    isSilent: [{ when: 'the key is fixed quickly', series: { [MINIMUM]: '1x12 0x20' }, minutes: 30 }],
   },
   AuditPolicyWebhookCertificateExpires: {
     fires: [{ when: 'six days are left', series: { [EXPIRY]: `${6 * DAY_SECONDS}x70` }, minutes: 61 }],
@@ -264,6 +268,8 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
         labels: { instance: 'node-1' },
       },
     ],
-    isSilent: [{ when: 'the last loss is old', series: { [LOST]: '1x40' }, silentFrom: 15, minutes: 40 }],
+    isSilent: [
+      { when: 'the last lost event is old', series: { [LOST]: '1x40' }, silentFrom: 15, minutes: 40 },
+    ],
   },
 };

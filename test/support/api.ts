@@ -8,13 +8,13 @@ export type { KubeObject, ObjectMeta } from './kube-object.ts';
 /** A request body, which is sent as JSON. */
 export type Body = object;
 
-/** Query parameters. Undefined ones are left out. */
+/** Query parameters. Undefined values are omitted. */
 export type Query = Record<string, string | number | boolean | undefined>;
 
 export interface WriteOptions {
-  /** Default `test`. */
+  /** Defaults to `test`. */
   fieldManager?: string;
-  /** Default of the API server: `Warn`. */
+  /** The API server defaults to `Warn`. */
   fieldValidation?: 'Strict' | 'Warn' | 'Ignore';
   dryRun?: boolean;
 }
@@ -24,7 +24,7 @@ export interface ApplyOptions extends WriteOptions {
   force?: boolean;
 }
 
-/** An answer with status 400 or above. */
+/** A response with status 400 or above. */
 export class ApiError extends Error {
   override name = 'ApiError';
   readonly status: number;
@@ -43,8 +43,8 @@ export class ApiError extends Error {
 }
 
 /**
- * A plain client for tests. It shares no code with src/framework/kube, so that it cannot hide a bug there. Paths are complete:
- * `/api/v1/namespaces/x/configmaps/y` (see kinds.ts). All methods but `raw` throw ApiError from status 400 on.
+ * A plain client for tests. It shares no code with src/framework/kube, so it cannot hide a bug there. Paths are absolute:
+ * `/api/v1/namespaces/x/configmaps/y` (see kinds.ts). Every method except `raw` throws ApiError for status 400 and above.
  */
 export interface Api {
   /** `https://127.0.0.1:PORT`. */
@@ -57,21 +57,18 @@ export interface Api {
   find(path: string): Promise<KubeObject | undefined>;
   /** Returns all items, page by page. Each gets the apiVersion and kind of the list. */
   list(path: string, query?: Query): Promise<KubeObject[]>;
-  /** Sends a POST request to the collection. */
   create(path: string, body: Body, options?: WriteOptions): Promise<KubeObject>;
-  /** Sends a PUT request. */
   replace(path: string, body: Body, options?: WriteOptions): Promise<KubeObject>;
   mergePatch(path: string, patch: Body, options?: WriteOptions): Promise<KubeObject>;
   jsonPatch(path: string, patch: Body[], options?: WriteOptions): Promise<KubeObject>;
-  /** Sends a server-side apply. */
   apply(path: string, body: Body, options: ApplyOptions): Promise<KubeObject>;
   /** Merge-patches `{status}` on the status subresource. */
   patchStatus(path: string, status: Body, options?: WriteOptions): Promise<KubeObject>;
-  /** Removes an object, or all objects of a collection. Ignores missing ones. */
+  /** Deletes an object, or every object in a collection. Ignores missing objects. */
   delete(path: string, query?: Query): Promise<void>;
   /** Watches a collection, and calls `onChange` for its current objects and for each change. Resolves when the watch ends for any reason. */
   watch(path: string, onChange: () => void, signal: AbortSignal): Promise<void>;
-  /** Sends any request, and returns any status. `body` is parsed JSON, or else text. */
+  /** Sends a request and returns the response, whatever its status. `body` is parsed JSON if possible, and text otherwise. */
   raw(method: string, path: string, options?: RawOptions): Promise<RawResponse>;
   close(): void;
 }

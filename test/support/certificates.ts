@@ -1,7 +1,7 @@
 import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 
-/** A certificate and its key, PEM. */
+/** A certificate and its key, in PEM format. */
 export interface Issued {
   readonly cert: string;
   readonly key: string;
@@ -9,7 +9,7 @@ export interface Issued {
 
 /** A certificate authority that a test creates, so that the repository needs no private key. */
 export interface Authority {
-  /** PEM. */
+  /** The CA certificate in PEM format. */
   readonly ca: string;
   /** Issues a certificate for a server at `hosts` (DNS names and IPv4 addresses), or for a client if there are no hosts. */
   issue(commonName: string, hosts?: readonly string[]): Issued;

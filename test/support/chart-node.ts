@@ -14,15 +14,15 @@ const REPLICA_SETS = `/apis/apps/v1/namespaces/${NAMESPACE}/replicasets`;
 const INTERVAL_MS = 100;
 
 interface Manager {
-  /** The program's options. A change of them means an upgrade. */
+  /** The program's arguments. Different arguments mean an upgrade. */
   readonly args: string;
   readonly process: Program;
   readonly webhookPort: number;
 }
 
 /**
- * Simulates the controllers and the kubelet of a cluster for the chart. It runs the program with the arguments and
- * permissions of the chart's Pods, so that `helm install --wait` ends as in a cluster. One process stands for all replicas.
+ * Simulates a cluster's controllers and kubelet for the chart. It runs the program with the arguments and permissions of the chart's Pods,
+ * so that `helm install --wait` finishes as it would in a real cluster. One process represents all replicas.
  */
 export class ChartNode {
   readonly #api: Api;
@@ -95,7 +95,7 @@ export class ChartNode {
     return new Program(this.#program, args, { KUBECONFIG, POD_NAMESPACE: NAMESPACE });
   }
 
-  /** Directs the Service of the webhooks to loopback. Each upgrade by Helm restores the port of the chart. */
+  /** Points the webhook Service at loopback. Every Helm upgrade restores the chart's port. */
   async #routeWebhooks(port: number): Promise<void> {
     const configuration = await this.#api.find(webhookConfigurations(RELEASE));
     const webhooks = asArray(configuration?.webhooks ?? [], 'webhooks');

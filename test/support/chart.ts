@@ -12,8 +12,8 @@ export const RELEASE = 'audit-policy-operator';
 export const NAMESPACE = 'audit-policy-system';
 
 /**
- * The Kubernetes version for `helm template`, which asks no server. Otherwise Helm assumes v1.20 if it was built
- * without the flags of its release.
+ * The Kubernetes version for `helm template`, which does not contact a server. Without it, a Helm built without release flags assumes
+ * v1.20.
  */
 const KUBE_VERSION = '1.36.0';
 

@@ -14,7 +14,7 @@ export interface Moment {
   readonly content: string | undefined;
 }
 
-/** Records every state of the policies in a namespace. It uses watches of its own, which bypass any proxy. */
+/** Records every state of the policies in a namespace, using its own watches, which bypass any proxy. */
 export class Chronicle {
   readonly #moments = new Map<string, Moment[]>();
   readonly #generations = new Map<string, Set<number>>();
@@ -24,7 +24,7 @@ export class Chronicle {
     this.#close = close;
   }
 
-  /** @param kubeconfig path of an administrator's kubeconfig that leads to the server itself */
+  /** @param kubeconfig the path of an admin kubeconfig that points directly at the server */
   static async start(namespace: string, kubeconfig = sharedKubeconfig()): Promise<Chronicle> {
     const direct = createTestClient(kubeconfig, 'chronicle');
     const chronicle = new Chronicle(() => direct.close());
@@ -53,7 +53,7 @@ export class Chronicle {
     return this.#moments.get(cluster) ?? [];
   }
 
-  /** Returns the hashes that the values have named, oldest first. Each change is a rollout of the control plane. */
+  /** Returns the hashes that the values have referenced, oldest first. Each change is a control-plane rollout. */
   listRollouts(cluster: string): (string | undefined)[] {
     return this.#steps(cluster, ({ values }) => values);
   }

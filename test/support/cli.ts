@@ -2,10 +2,7 @@ import { run, type RunResult, type RunOptions } from '../unit/cli/run.ts';
 import { asRecord } from './json.ts';
 import { readKubeconfig } from './kubeconfig.ts';
 
-/**
- * Runs a command of the program against a server. Checks the rules for all commands: no internal error, and no output
- * that contains the token.
- */
+/** Runs a CLI command against a server, and checks what holds for every command: no internal error, and no token in the output. */
 export async function runOn(
   kubeconfig: string,
   args: readonly string[],
@@ -18,7 +15,7 @@ export async function runOn(
   return ended;
 }
 
-/** Returns the output of a command with `-o json`. */
+/** Parses the output of a command that was run with `-o json`. */
 export function parseOutput({ out }: RunResult): Record<string, unknown> {
   return asRecord(JSON.parse(out), 'output');
 }

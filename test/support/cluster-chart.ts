@@ -20,7 +20,7 @@ export interface ChartBench {
   deliver(name: string, policy: string): Promise<object>;
   /** Renders a chart with access to the server, so that `lookup` works as it does under Flux. */
   render(folder: string, name: string, values: object): Promise<Manifest[]>;
-  /** Applies objects server-side like Flux, and refuses unknown fields. Returns them as stored. */
+  /** Applies objects server-side as Flux does, rejecting unknown fields. Returns them as stored. */
   apply(objects: readonly Manifest[]): Promise<KubeObject[]>;
   stop(): void;
 }

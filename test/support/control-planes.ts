@@ -38,7 +38,7 @@ export async function installControlPlaneCrds(api: Api): Promise<void> {
 /** A state that was written to the API server. */
 export interface Published {
   plane: Plane;
-  /** The resource version of the last write about a node. The operator cannot have seen the state before. */
+  /** The resource version of the last node-related write. The operator cannot have seen this state any earlier. */
   version: number;
 }
 
@@ -49,8 +49,8 @@ const states = new Map<string, { plane: Plane; annotations: unknown }>();
 const lastChanges = new Map<string, Promise<Published>>();
 
 /**
- * Simulates Cluster API and its providers for one namespace: plays provider/model.ts on an API server. Nothing happens
- * between two calls. Each call reads the spec and the pause from the objects, so Helm or kubectl may change them.
+ * Simulates Cluster API and its providers for one namespace, by running provider/model.ts against an API server. Nothing happens between
+ * calls. Each call reads the spec and the pause state from the objects, so Helm or kubectl may change them.
  */
 export class ControlPlanes {
   readonly #api: Api;
@@ -111,9 +111,8 @@ export class ControlPlanes {
   }
 
   /**
-   * Skips to the start of a rollout, where all nodes are outdated. With `isDone`, skips to its end, where all run the
-   * present spec.
-   * @param nodes the size of a kind that has no object
+   * Skips to the start of a rollout, where all nodes are outdated. With `isDone`, skips to its end, where all nodes run the current spec.
+   * @param nodes the node count, for kinds that have no control-plane object
    */
   setRolledOut(cluster: string, kind: ControlPlaneKind, isDone: boolean, nodes = 3): Promise<Published> {
     return this.#change(cluster, (plane) =>
@@ -121,7 +120,7 @@ export class ControlPlanes {
     );
   }
 
-  /** Lets the controllers work for some steps, by default until they rest. Only the last state is written. */
+  /** Runs the controllers for some steps, by default until nothing changes. Only the last state is written. */
   step(
     cluster: string,
     { steps = Infinity, isBad }: { steps?: number; isBad?: IsBad } = {},
@@ -129,7 +128,7 @@ export class ControlPlanes {
     return this.#change(cluster, (plane) => stepUntilStable(plane, isBad).slice(0, steps).at(-1) ?? plane);
   }
 
-  /** Deletes a Machine or pod, as a person does. */
+  /** Deletes a Machine or pod, as a user would. */
   deleteNode(cluster: string, name: string): Promise<Published> {
     return this.#change(cluster, (plane) => withoutNode(plane, name));
   }
@@ -150,7 +149,7 @@ export class ControlPlanes {
     return this.#change(cluster, (plane) => wake({ ...plane, isIdle }));
   }
 
-  /** Pauses a cluster in one way, or ends its pause. The conditions `Paused` follow with the next step. */
+  /** Pauses a cluster in the given way, or unpauses it. The `Paused` conditions follow with the next step. */
   async pause(cluster: string, pause: Pause | undefined): Promise<Published> {
     const { cluster: found, controlPlane } = await this.#read(cluster);
     const annotated = (way: Pause) => ({
@@ -165,7 +164,7 @@ export class ControlPlanes {
     return this.step(cluster, { steps: 0 });
   }
 
-  /** Makes the API servers stop answering, and lets Cluster API report it. No node changes. */
+  /** Makes the API servers stop responding, and has Cluster API report it. No node changes. */
   takeDown(cluster: string): Promise<Published> {
     return this.#change(cluster, makeUnreachable);
   }

@@ -10,9 +10,9 @@ import {
 } from './kinds.ts';
 
 /**
- * The objects that a run has left in a namespace, by kind and name. Values that differ between two equal runs are left
- * out: resourceVersions, times and uids. Every uid is replaced by the kind and name of its object, so that an owner or
- * annotation with a wrong uid is still a difference. Events are left out, because they are no state.
+ * The objects that a run left in a namespace, by kind and name. Values that differ between identical runs are omitted: resourceVersions,
+ * times and UIDs. Every UID is replaced by its object's kind and name, so an owner or annotation with the wrong UID still shows as a
+ * difference. Events are omitted, because they are not state.
  */
 export interface EndState {
   policies: Named;
@@ -92,7 +92,7 @@ function summarizeConfigMap({ metadata, data, binaryData, immutable }: KubeObjec
   const annotations = Object.fromEntries(
     Object.entries(metadata.annotations ?? {}).filter(([name]) => !BEFORE_CHANGE.has(name)),
   );
-  // The operator records the end of a change that only Flux reports together with a later write, if there is one.
+  // If only Flux reports the end of a change, the operator records it along with a later write, if there is one.
   if (CHANGES in annotations) annotations[CHANGES] = annotations[CHANGES].replaceAll(/\/\S+/g, '');
   if (DONE in annotations) annotations[DONE] = annotations[DONE].replace(/\/.*/, '/<time>');
   if (RELEASED_AT in annotations) annotations[RELEASED_AT] = '<time>';
@@ -106,7 +106,7 @@ function summarizeRevision({ metadata, data, revision }: KubeObject): Json {
 
 function summarizeConditions(object: KubeObject): Json {
   const list = dig(object, 'status', 'conditions');
-  // Like the counts of a policy, RolledOut follows the clusters with a delay that is hours long in most tests.
+  // Like the policy's counts, RolledOut is updated with a delay, which most tests set to several hours.
   const conditions = (Array.isArray(list) ? list : [])
     .filter(isRecord)
     .filter(({ type }) => type !== 'RolledOut')
@@ -122,7 +122,7 @@ function summarizeConditions(object: KubeObject): Json {
 
 const UID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
-/** Returns the value as JSON keeps it, with placeholders for uids and the namespace. */
+/** Returns the value after a JSON round trip, with placeholders for UIDs and the namespace. */
 function withoutIdentity(value: Json, names: ReadonlyMap<string, string>, namespace: string): unknown {
   const text = JSON.stringify(value)
     .replaceAll(UID, (uid) => names.get(uid) ?? '<uid of nothing that is here>')
@@ -130,12 +130,12 @@ function withoutIdentity(value: Json, names: ReadonlyMap<string, string>, namesp
   return JSON.parse(text);
 }
 
-/** Replaces a name that differs between runs, wherever it occurs: `renamed(state, 'order-7', '<name>')`. */
+/** Replaces every occurrence of a name that differs between runs: `replaceName(state, 'order-7', '<name>')`. */
 export function replaceName(state: unknown, from: string, to: string): unknown {
   return JSON.parse(JSON.stringify(state).replaceAll(from, to));
 }
 
-/** Returns the count of reverts on each ConfigMap. A run without a competing writer should leave none. */
+/** Returns the revert count on each ConfigMap. A run without a competing writer should leave none. */
 export function pickRevertAnnotations({ configMaps: maps }: EndState): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(maps).flatMap(([name, map]) => {

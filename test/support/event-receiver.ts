@@ -5,7 +5,7 @@ import type { ServerOptions } from 'node:https';
 /** Receives the EventLists of kube-apiserver's webhook backend, as Falco or a log collector does. */
 export interface EventReceiver {
   readonly url: URL;
-  /** The requests in the order of their arrival. */
+  /** The requests, in order of arrival. */
   readonly received: readonly Received[];
   /** The events of all lists so far. */
   events(): unknown[];

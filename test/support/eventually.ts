@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface EventuallyOptions {
   /**
-   * The time limit for calls that return at once. If calls take longer, because the machine is busy, the limit grows.
-   * Default 45,000: less than the minute after which the operator polls.
+   * The timeout, assuming that calls return immediately. It grows if calls are slow because the machine is busy. Defaults to 45,000, which
+   * is less than the operator's one-minute poll interval.
    */
   timeoutMs?: number;
   /** By default, the interval grows from 20 to 250 ms, so that a short wait ends early and a long wait costs little. */
@@ -11,8 +11,8 @@ export interface EventuallyOptions {
 }
 
 /**
- * Calls `fn` until it no longer throws, and returns its value: `await eventually(async () => { expect(...)... })`. When
- * the time is up, rejects with the last error.
+ * Calls `fn` until it no longer throws, and returns its value: `await eventually(async () => { expect(...)... })`. On timeout, rejects with
+ * the last error.
  */
 export async function eventually<T>(fn: () => Promise<T> | T, options: EventuallyOptions = {}): Promise<T> {
   const { timeoutMs = 45_000 } = options;

@@ -20,7 +20,7 @@ const USERS = {
 const IN_DEFAULT = '/api/v1/namespaces/default';
 const CLUSTER_ROLES = '/apis/rbac.authorization.k8s.io/v1/clusterroles';
 
-/** Requests for which usual policies have different rules. Their status does not matter. */
+/** Requests that typical policies treat differently. Their status does not matter. */
 const REQUESTS: readonly (readonly [sender: Sender, method: string, path: string, body?: object])[] = [
   ['administrator', 'GET', '/api/v1/pods'],
   ['administrator', 'GET', '/api/v1/pods?watch=true&timeoutSeconds=1'],
@@ -97,7 +97,7 @@ async function sendAll({ controlPlane }: Node): Promise<string[]> {
   return ids;
 }
 
-/** Adds its request to each result, so that a failing test shows it. */
+/** Labels each result with its request, so that a failing test shows it. */
 function indexByTitle(results: readonly string[][]): Record<string, string[] | undefined> {
   return Object.fromEntries(
     REQUESTS.map(([sender, method, path], index) => [`${sender} ${method} ${path}`, results[index]]),

@@ -5,7 +5,6 @@ import type {
   WatchRequest,
 } from '../../src/framework/runtime/list-watcher.ts';
 
-/** An object as the fake server sends it. */
 export interface FakeObject {
   readonly metadata: { readonly name: string; readonly namespace: string; readonly resourceVersion: string };
   readonly value: unknown;
@@ -25,7 +24,7 @@ interface Stream {
   end(error?: Error): void;
 }
 
-/** Failures of the server. Each request takes the first of the remaining ones. */
+/** Server failures to inject. Each request consumes the next fault. */
 export type Fault =
   | { readonly status: number; readonly reason?: string; readonly retryAfterMs?: number }
   | 'network'
@@ -40,7 +39,7 @@ export interface SeenRequest {
   readonly resourceVersion: string | undefined;
 }
 
-/** A collection with the history, paging and watches of an API server, and with faults on demand. */
+/** A collection with an API server's history, paging and watches, and with injectable faults. */
 export class FakeCollection implements ListWatcher {
   readonly objects = new Map<string, FakeObject>();
   readonly requests: SeenRequest[] = [];
@@ -51,7 +50,7 @@ export class FakeCollection implements ListWatcher {
   #version = 100;
   #compactedUpTo = 0;
   servesWatchList = true;
-  /** The longest page of a list. */
+  /** The maximum page size of a list. */
   maxPage = 2;
   isServed = true;
 
@@ -92,12 +91,12 @@ export class FakeCollection implements ListWatcher {
     this.#version += 1;
   }
 
-  /** Forgets the history, as etcd does. Older versions then get the answer 410. */
+  /** Discards the history, as etcd does. Requests for older versions then get 410. */
   compact(): void {
     this.#compactedUpTo = this.#version;
   }
 
-  /** Drops the history and counts on from `version`, like a server with a restored backup. The objects stay. */
+  /** Drops the history and continues counting from `version`, like a server restored from a backup. The objects are kept. */
   restore(version: number): void {
     this.#version = version;
     this.#log.length = 0;
@@ -125,7 +124,7 @@ export class FakeCollection implements ListWatcher {
     for (const stream of this.#streams) stream.isSilent = true;
   }
 
-  /** Drops the events that open streams have not sent yet, and those of `change`. */
+  /** Drops the events that open streams have not sent yet, and the events that `change` causes. */
   swallow(change: () => void): void {
     const open = [...this.#streams];
     for (const stream of open) stream.isSilent = true;

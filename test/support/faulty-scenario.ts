@@ -18,10 +18,10 @@ export interface FaultyScenario {
   stop(): Promise<void>;
 }
 
-/** A separate API server, for a test that stops it. */
+/** A dedicated API server, for a test that stops it. */
 export interface OwnServer {
   readonly api: Api;
-  /** Path of the operator's kubeconfig that leads to the server itself. */
+  /** The path of an operator kubeconfig that points directly at the server. */
   readonly operatorKubeconfig: string;
   readonly adminKubeconfig: string;
 }
@@ -46,8 +46,7 @@ export async function startFaultyScenario(
     log,
     async stop() {
       await chronicle.stop();
-      // The proxy closes first. The operator's clock no longer advances, so a hanging request would keep the operator
-      // from ending.
+      // Close the proxy first. The operator's clock no longer advances, so a hanging request would keep the operator from stopping.
       await proxy.close();
       await scenario.stop();
     },

@@ -76,7 +76,7 @@ function holdsCredentials({ resource, subresource }: RequestAttributes, { profil
 const USERS = ['jane', 'system:anonymous', 'system:node:a', 'system:serviceaccount:shop:app'];
 const RESOURCES = ['secrets', 'pods', 'serviceaccounts', 'deployments', 'rolebindings', 'tokenreviews'];
 
-/** Combines common words with those of the rules. */
+/** Builds requests from common values and from the values that the rules mention. */
 function listRequests(rules: NonNullable<AuditPolicy['rules']>): RequestAttributes[] {
   const distinct = (words: readonly string[]) =>
     [...new Set(words)].filter((word) => /^[\w:@./-]+$/.test(word));

@@ -8,15 +8,14 @@ import { GO_SETTINGS } from './go-settings.ts';
 
 /** The real helm-controller of Flux. */
 export interface HelmController {
-  /** Returns its log. */
   log(): Promise<string>;
-  /** Stops it. May be called twice. */
+  /** Stops helm-controller. Safe to call twice. */
   stop(): Promise<void>;
 }
 
 const NAME = 'helm-controller';
 
-/** Starts helm-controller with administrator's permissions in all namespaces. It ends with the processes of its control plane. */
+/** Starts helm-controller with admin permissions in all namespaces. It stops along with its control plane. */
 export async function startHelmController({ dir, kubeconfig }: ControlPlane): Promise<HelmController> {
   const { helmController } = await ensureTools();
   const [port = 0] = await findFreePorts(1);

@@ -5,8 +5,8 @@ import { dig } from './json.ts';
 import { helmReleases } from './kinds.ts';
 
 /**
- * Simulates Flux' helm-controller: it writes only the *status* of HelmReleases, and installs nothing. A test that
- * depends on the behaviour of helm-controller itself must run the real one.
+ * Simulates Flux's helm-controller: it writes only the *status* of HelmReleases, and installs nothing. A test that depends on
+ * helm-controller's own behaviour must run the real controller.
  */
 export interface FluxStandIn {
   /** Reports a successful upgrade. A suspended release only gets observedGeneration. */
@@ -22,7 +22,7 @@ export interface FluxStandIn {
    * both True.
    */
   remediate(namespace: string, name: string): Promise<KubeObject>;
-  /** Polls the HelmReleases until it is stopped, and settles all that are not. Failed and stalled ones are settled, too. */
+  /** Polls the HelmReleases until stopped, and settles every unsettled release, including failed and stalled releases. */
   run(options?: RunOptions): RunningStandIn;
 }
 
@@ -31,7 +31,7 @@ export interface RunOptions {
   namespace?: string;
   /** Interval of the polls in milliseconds. Default 200. */
   intervalMs?: number;
-  /** Duration of an upgrade, from `begin` to `settle`. Default 0: settled at once. */
+  /** The duration of an upgrade, from `begin` to `settle`. Defaults to 0, which settles immediately. */
   upgradeMs?: number;
   /** Returns true for HelmReleases to skip. */
   skip?: (release: KubeObject) => boolean;
@@ -51,7 +51,6 @@ export interface RunningStandIn {
 const FIELD_MANAGER = 'helm-controller';
 const ALL_NAMESPACES = '/apis/helm.toolkit.fluxcd.io/v2/helmreleases';
 
-/** Returns a simulated helm-controller for the server of `api`. */
 export function createFluxStandIn(api: Api): FluxStandIn {
   const write = async (release: KubeObject, outcome: Outcome): Promise<KubeObject> => {
     const { namespace = '', name } = release.metadata;
@@ -95,7 +94,7 @@ function run(
   };
   const path = namespace === undefined ? ALL_NAMESPACES : helmReleases(namespace);
   const pause = () => sleep(intervalMs, undefined, { signal: abort.signal }).catch(() => undefined);
-  // A watch tells whether a poll could find anything, which saves the API server most of the lists.
+  // A watch signals whether a poll could find anything, which spares the API server most list requests.
   let mayHaveWork = true;
   const watch = async (): Promise<void> => {
     while (!abort.signal.aborted) {

@@ -110,7 +110,7 @@ export function isSettled(release: KubeObject): boolean {
 
 const CHART_VERSION = '1.0.0';
 
-/** The status has no zeros. Failures are counted for one version of the values. */
+/** The status omits zero counts. Failures are counted per version of the values. */
 const NO_FAILURES = { failures: null, installFailures: null, upgradeFailures: null };
 
 function buildSnapshot(

@@ -63,7 +63,7 @@ async function startAround(charts: ChartServer, controlPlane: ControlPlane): Pro
   };
 }
 
-/** Waits with a longer time limit, because Helm is slow on a busy machine. */
+/** Waits with a longer timeout, because Helm is slow on a busy machine. */
 export function eventuallyRolled<T>(fn: () => Promise<T> | T): Promise<T> {
   return eventually(fn, { timeoutMs: 60_000, intervalMs: 100 });
 }

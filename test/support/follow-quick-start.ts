@@ -5,7 +5,7 @@ import { Reader } from './reader.ts';
 
 /** Commands of a quick start that cannot run on this machine. */
 export interface NotRun {
-  /** The start of the commands. */
+  /** The prefix that identifies the commands. */
   readonly command: string;
   readonly reason: string;
   /** Returns a shell command with the same effect. Without it, the commands are skipped. */
@@ -15,12 +15,12 @@ export interface NotRun {
 export interface QuickStart {
   readonly page: string;
   readonly kubeconfig: string;
-  /** The values that the reader puts in for placeholders. */
+  /** The values that the reader substitutes for placeholders. */
   readonly placeholders?: Readonly<Record<string, string>>;
   /** A shell script that saves the files that the reader starts with. */
   readonly prepare?: string;
   readonly notRun: readonly NotRun[];
-  /** Plays the platform's reaction to a command. */
+  /** Simulates the platform's reaction to a command. */
   readonly afterCommand?: (command: string) => Promise<void>;
 }
 

@@ -11,7 +11,7 @@ export interface Received {
   readonly socket: Socket;
 }
 
-/** A server on loopback whose answers a test defines. */
+/** A server on loopback whose responses a test defines. */
 export interface TestServer {
   readonly url: URL;
   readonly received: Received[];
@@ -26,7 +26,7 @@ export interface TestServer {
   close(): Promise<void>;
 }
 
-/** Answers a request of a test server. It may also destroy the socket, or do nothing. */
+/** Handles a request to a test server. It may also destroy the socket, or do nothing. */
 export type Handler = (request: Received, response: ServerResponse) => void;
 
 /** Starts a server; with `tls` it speaks HTTPS. */
@@ -83,7 +83,6 @@ export async function startServer(handler: Handler, tls?: ServerOptions): Promis
   };
 }
 
-/** Answers with JSON. */
 export function sendJson(
   response: ServerResponse,
   status: number,
@@ -94,7 +93,7 @@ export function sendJson(
   response.end(JSON.stringify(body));
 }
 
-/** Answers with a Status, as an API server does when it refuses a request. */
+/** Responds with a Status, as an API server does when it rejects a request. */
 export function sendStatus(
   response: ServerResponse,
   code: number,

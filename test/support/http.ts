@@ -4,7 +4,7 @@ import { createSecureContext } from 'node:tls';
 
 export interface HttpRequest {
   method: string;
-  /** Path with its query. */
+  /** The request path, including the query string. */
   path: string;
   headers?: Record<string, string>;
   body?: string;
@@ -17,9 +17,9 @@ export interface HttpResponse {
 }
 
 export interface HttpClient {
-  /** Resolves with any status. Rejects only when there is no answer. */
+  /** Resolves with any status. Rejects only if there is no response. */
   send(request: HttpRequest): Promise<HttpResponse>;
-  /** Calls `onData` for each part of the answer to a GET request. Resolves when the stream ends for any reason. */
+  /** Calls `onData` for each chunk of the response to a GET request. Resolves when the stream ends for any reason. */
   stream(
     request: Pick<HttpRequest, 'path' | 'headers'>,
     onData: () => void,

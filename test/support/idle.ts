@@ -13,7 +13,7 @@ import { eventually } from './eventually.ts';
 /** Timers up to this delay count as unfinished work: quick retries, and the polls that tests have shortened. */
 const SHORT_DELAY_MS = 400;
 
-/** Tells when an operator in this process has nothing left to do, from its caches, queues and timers instead of elapsed time. */
+/** Detects when an in-process operator has nothing left to do, using its caches, queues and timers rather than elapsed time. */
 export class IdleDetector {
   #cache: ClusterStore | undefined;
   #controllers: ControllerSet | undefined;
@@ -25,13 +25,13 @@ export class IdleDetector {
     this.#namespaces = namespaces.length === 0 ? [undefined] : namespaces;
   }
 
-  /** For the manager's option `onStarted`. */
+  /** Pass this as the manager's `onStarted` option. */
   readonly onStarted = (controllers: ControllerSet, cache: ClusterStore): void => {
     this.#controllers = controllers;
     this.#cache = cache;
   };
 
-  /** Returns the clock for the operator. */
+  /** Wraps the operator's clock to track its timers. */
   track(clock: Clock): Clock {
     return {
       now: () => clock.now(),

@@ -9,12 +9,12 @@ import { crds } from './kinds.ts';
 import { readDocuments } from './read-documents.ts';
 
 /**
- * Sets of CRDs. A server can have only one of them, because they define the same kinds.
- * - `standalone`: this project's, with its ClusterDeployment: a fleet without KCM.
- * - `kcm`: a stand-in for KCM >= 1.10's ClusterAuditPolicy, ClusterDeployment and Management.
- * - `kcm-1.9`: this project's ClusterAuditPolicy beside stand-ins for KCM < 1.10's ClusterDeployment and Management.
+ * Sets of CRDs. A server can have only one set, because they define the same kinds.
+ * - `standalone`: this project's CRDs, including ClusterDeployment, for a fleet without KCM.
+ * - `kcm`: stand-ins for the ClusterAuditPolicy, ClusterDeployment and Management of KCM >= 1.10.
+ * - `kcm-1.9`: this project's ClusterAuditPolicy, with stand-ins for the ClusterDeployment and Management of KCM < 1.10.
  *
- * Each comes with Flux' HelmRelease and Cluster API's Cluster and Machine.
+ * Each set includes Flux's HelmRelease and Cluster API's Cluster and Machine.
  */
 export type CrdSet = 'standalone' | 'kcm' | 'kcm-1.9';
 

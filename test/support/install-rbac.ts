@@ -38,7 +38,7 @@ const PATHS: Record<string, (namespace: string, name: string) => string> = {
   ValidatingWebhookConfiguration: (_, name) => webhookConfigurations(name),
 };
 
-/** Returns the objects of a folder of config/ that its kustomization lists. */
+/** Returns the objects that the kustomization in a config/ folder lists. */
 export async function readConfigObjects(folder: string): Promise<Record<string, unknown>[]> {
   const dir = join(REPO_ROOT, 'config', folder);
   const [kustomization] = await readDocuments(join(dir, 'kustomization.yaml'));
@@ -76,8 +76,8 @@ export async function installAdmissionPolicy(api: Api): Promise<void> {
 }
 
 /**
- * Waits until the admission policy refuses a request. The API server reads admission policies, and the permissions of a new
- * account, with a delay.
+ * Waits until the admission policy denies a request. The API server picks up admission policies and a new account's permissions with a
+ * delay.
  */
 function waitUntilDenied(request: () => Promise<unknown>): Promise<void> {
   return eventually(
@@ -99,7 +99,7 @@ export async function installConfig(api: Api, folder: string): Promise<void> {
   await installObjects(api, await readConfigObjects(folder));
 }
 
-/** Applies objects for permissions and admission. */
+/** Applies RBAC and admission objects. */
 export async function installObjects(api: Api, objects: readonly Record<string, unknown>[]): Promise<void> {
   for (const body of objects) {
     await api.apply(resourcePath(body), body, {
@@ -111,8 +111,8 @@ export async function installObjects(api: Api, objects: readonly Record<string, 
 }
 
 /**
- * Removes the objects of a folder of config/, the last first. Keeps the namespace, because without a controller manager
- * its deletion would never end.
+ * Deletes the objects of a config/ folder in reverse order. Keeps the namespace, because its deletion would never finish without a
+ * controller manager.
  */
 export async function removeConfig(api: Api, folder: string): Promise<void> {
   for (const body of (await readConfigObjects(folder)).toReversed()) {

@@ -1,6 +1,6 @@
 import type { KubeObject } from './api.ts';
 
-/** A condition in the format of KCM. */
+/** A condition in KCM's format. */
 export interface KcmCondition {
   type: string;
   status: string;
@@ -10,10 +10,7 @@ export interface KcmCondition {
   observedGeneration?: number | undefined;
 }
 
-/**
- * Sets a condition like SetStatusCondition of apimachinery: it replaces any condition of the same type, even of another
- * writer.
- */
+/** Sets a condition as apimachinery's SetStatusCondition does: it replaces any condition of the same type, even another writer's. */
 export function setCondition(
   conditions: KcmCondition[],
   next: Omit<KcmCondition, 'lastTransitionTime'>,

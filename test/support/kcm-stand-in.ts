@@ -8,11 +8,10 @@ import { foldReady, setCondition, summarizeCluster, type KcmCondition } from './
 import { auditPolicies, capiClusters, clusterDeployments, configMaps, helmReleases } from './kinds.ts';
 
 /**
- * Simulates KCM's ClusterDeployment controller as another writer beside the operator. It reacts to every change of its
- * ClusterDeployments, their HelmReleases and policies. It reads an object, changes its own fields and replaces the
- * whole object, unless nothing differs. It shares no code with src/. It leaves out Credentials, charts, regions and
- * services. It notices the health of a Cluster immediately, where KCM polls once a minute.
- * kcm-stand-in-fidelity.test.ts compares it with recordings of the real KCM.
+ * Simulates KCM's ClusterDeployment controller as a second writer alongside the operator. It reacts to every change to its
+ * ClusterDeployments, their HelmReleases and policies. It reads an object, changes its own fields, and replaces the whole object if
+ * anything differs. It shares no code with src/, and omits Credentials, charts, regions and services. It notices a Cluster's health
+ * immediately, whereas KCM polls once a minute. kcm-stand-in-fidelity.test.ts compares it with recordings of the real KCM.
  */
 export interface KcmOptions {
   namespace: string;
@@ -143,7 +142,7 @@ class Kcm {
       set(AUDIT_CONDITION, 'False', 'Failed', `failed to get ClusterAuditPolicy ${namespace}/${reference}`);
       return finish();
     }
-    // Only now does KCM look at the deletion, so a missing policy blocks that, too.
+    // KCM handles deletion only at this point, so a missing policy also blocks deletion.
     if (deployment.metadata.deletionTimestamp !== undefined) return this.#finalize(deployment);
     if (policy !== undefined) set(AUDIT_CONDITION, 'True', 'Succeeded');
     set('TemplateReady', 'True', 'Succeeded');
@@ -226,7 +225,7 @@ class Kcm {
         chartRef: { kind: 'HelmChart', name: deployment.spec?.template, namespace },
         interval: '10m0s',
         releaseName: name,
-        values: this.#valuesOf(deployment, policy),
+        values: this.#buildValues(deployment, policy),
       },
     };
     const fieldManager = KCM_MANAGER;
@@ -239,7 +238,7 @@ class Kcm {
   }
 
   /** Returns `spec.config` with KCM's own additions. Values of other writers are lost. */
-  #valuesOf({ spec, metadata }: KubeObject, policy: KubeObject | undefined): Record<string, unknown> {
+  #buildValues({ spec, metadata }: KubeObject, policy: KubeObject | undefined): Record<string, unknown> {
     const { namespace, knowsAudit, render } = this.#options;
     const config = isRecord(spec?.config) ? spec.config : {};
     const added = {
@@ -279,7 +278,7 @@ class Kcm {
   }
 }
 
-/** Returns false when another writer was faster or an object is gone. Then the reconcile is repeated. */
+/** Returns false if another writer won the race or an object is gone, in which case the reconcile is retried. */
 async function isDone(turn: Promise<void>): Promise<boolean> {
   try {
     await turn;

@@ -34,7 +34,7 @@ export function withPageSize(limit: number, listWatcher: ListWatcher): ListWatch
   return { ...listWatcher, list: (request) => listWatcher.list({ ...request, limit }) };
 }
 
-/** Refuses WatchList as an older API server does. */
+/** Rejects WatchList requests, as an older API server does. */
 export function withoutWatchList(listWatcher: ListWatcher): ListWatcher {
   const rejection = new KubeError({
     code: 'Invalid',
@@ -60,8 +60,8 @@ export interface RunningReflector {
 const running = new Set<() => Promise<void>>();
 
 /**
- * Stops all reflectors of `startReflector`. Call it in `afterEach`, because after a failed test they would keep jest
- * from ending.
+ * Stops all reflectors that `startReflector` started. Call it in `afterEach`, because after a failed test they would keep Jest from
+ * exiting.
  */
 export async function stopReflectors(): Promise<void> {
   for (const stop of running) await stop();

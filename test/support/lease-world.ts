@@ -18,7 +18,7 @@ interface Occurrence {
   readonly happen: () => void;
 }
 
-/** Simulates the network. It is asked again for each request and each answer. */
+/** Simulates the network. It is consulted for each request and each response. */
 export interface Network {
   /** Returns the delay in milliseconds, or undefined if the message is lost. */
   delayMs(): number | undefined;
@@ -53,7 +53,7 @@ export class LeaseWorld {
     return replica;
   }
 
-  /** Returns the names of the replicas that know that they lead. */
+  /** Returns the names of the replicas that consider themselves the leader. */
   leaders(): string[] {
     return this.replicas.filter(({ elector }) => elector.isHeld()).map(({ name }) => name);
   }
@@ -65,7 +65,7 @@ export class LeaseWorld {
       return;
     }
     this.lease = undefined;
-    for (const tell of this.#watchers) tell();
+    for (const notify of this.#watchers) notify();
   }
 
   /**
@@ -96,10 +96,7 @@ export class LeaseWorld {
     return { cancel: () => this.#pending.delete(occurrence) };
   }
 
-  /**
-   * Runs `work` at the server, and returns the result to `process`. The request and the answer are each delayed or lost
-   * by the network.
-   */
+  /** Runs `work` on the server, and returns the result to `process`. The network may delay or lose both the request and the response. */
   ask<T>(process: Replica, signal: AbortSignal, work: () => T): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       if (signal.aborted) throw signal.reason;
@@ -124,7 +121,7 @@ export class LeaseWorld {
     this.#version += 1;
     const lease = { ...record, resourceVersion: String(this.#version) };
     this.lease = lease;
-    for (const tell of this.#watchers) tell();
+    for (const notify of this.#watchers) notify();
     return lease;
   }
 
@@ -139,7 +136,7 @@ export class LeaseWorld {
   ): Promise<void> {
     return new Promise((resolve) => {
       let last = this.now;
-      const tell = (): void => {
+      const notify = (): void => {
         const { lease } = this;
         const delayMs = this.network.delayMs();
         if (delayMs === undefined) return;
@@ -148,12 +145,12 @@ export class LeaseWorld {
           if (!signal.aborted) onChange(lease);
         });
       };
-      if (this.lease !== undefined) tell();
-      this.#watchers.add(tell);
+      if (this.lease !== undefined) notify();
+      this.#watchers.add(notify);
       signal.addEventListener(
         'abort',
         () => {
-          this.#watchers.delete(tell);
+          this.#watchers.delete(notify);
           resolve();
         },
         { once: true },
@@ -172,7 +169,7 @@ export class LeaseWorld {
   }
 }
 
-/** One process that wants to lead. */
+/** A process that competes for leadership. */
 export class Replica {
   readonly name: string;
   readonly elector: LeaderElector;
@@ -245,7 +242,7 @@ export class Replica {
     return this.#done;
   }
 
-  /** Tells the replica to stop. It ends only when time passes. */
+  /** Asks the replica to stop. It only stops once the clock advances. */
   stop(): void {
     this.#stop.abort(new Error('stopped'));
   }

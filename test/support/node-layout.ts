@@ -14,7 +14,7 @@ export interface Mount {
 export interface NodeLayout {
   /** Flags as `--name=value`, as in the command of the pod. Their paths are those inside the container. */
   flags: readonly string[];
-  /** File contents by absolute path on the host. Files of ConfigMaps and Secrets may have any path that `mounts` names. */
+  /** File contents by absolute host path. Files from ConfigMaps and Secrets may have any path that `mounts` lists. */
   files: Readonly<Record<string, string>>;
   /** The mounts of the container. Without them, kube-apiserver runs on the host itself, as with k0s. */
   mounts?: readonly Mount[];

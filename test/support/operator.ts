@@ -14,7 +14,7 @@ import { isRecord } from './json.ts';
 
 export interface OperatorOptions {
   namespace: string;
-  /** Further namespaces, each with its own watches. */
+  /** Additional namespaces, each with its own watches. */
   alsoNamespaces?: readonly string[];
   /** Whether the operator watches all namespaces. Such a test needs a separate server. */
   isEverywhere?: boolean;
@@ -22,11 +22,11 @@ export interface OperatorOptions {
   settings?: Partial<PlanSettings>;
   revisionHistoryLimit?: number;
   dryRun?: boolean;
-  /** By default, so long that the operator writes no status of a policy only for the progress of its clusters during a test. */
+  /** The default is so long that cluster progress alone never triggers a policy status write during a test. */
   countIntervalMs?: number;
   clock?: Clock;
   metrics?: Metrics;
-  /** By default, the operator logs nothing unless AUDIT_POLICY_TEST_LOG names a level. */
+  /** By default, the operator logs nothing unless AUDIT_POLICY_TEST_LOG sets a level. */
   logger?: Logger;
 }
 

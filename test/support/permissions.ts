@@ -1,6 +1,6 @@
 import { asArray, asRecord, asString, dig } from './json.ts';
 
-/** A permission as RBAC grants it: one verb on one resource, or only on the object of one name. */
+/** A single RBAC permission: one verb on one resource, optionally restricted to one object name. */
 export interface Permission {
   verb: string;
   /** API group; empty for core. */
@@ -17,7 +17,7 @@ export interface MadeRequest extends Permission {
   message: string;
 }
 
-/** Returns all permissions that the bindings among these objects grant to one subject, one by one. */
+/** Returns every individual permission that the bindings among these objects grant to one subject. */
 export function listGrants(account: string, objects: readonly Record<string, unknown>[]): Permission[] {
   const bound = objects
     .filter(({ subjects }) => Array.isArray(subjects) && subjects.some((one) => dig(one, 'name') === account))
@@ -64,7 +64,7 @@ export function describePermission({ verb, group, resource, name }: Permission):
   return `${verb} ${resource}${group === '' ? '' : `.${group}`}${name === undefined ? '' : ` ${name}`}`;
 }
 
-/** Returns a program's requests for resources as one user, from an audit log at level Metadata. */
+/** Returns the resource requests that a program made as one user, from a Metadata-level audit log. */
 export function parseRequests(auditLog: string, user: string, userAgent: string): MadeRequest[] {
   return auditLog
     .split('\n')

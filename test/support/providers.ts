@@ -9,7 +9,7 @@ import { isUpToDate } from './provider/model.ts';
 /** Enough for the provider to see the spec, and for the Cluster to report outdated nodes. */
 const STEPS_BEFORE_FLUX = 2;
 
-/** A state of a cluster at one resource version. The versions of all kinds have a common order. */
+/** A cluster's state at one resource version. Resource versions are ordered across all kinds. */
 interface Step {
   name: string;
   hash: unknown;
@@ -27,15 +27,12 @@ export class Providers {
   readonly #namespace: string;
   readonly #flux: FluxStandIn;
   readonly #planes: ControlPlanes;
-  readonly #shapeOf: (name: string) => Shape;
+  readonly #getShape: (name: string) => Shape;
   readonly #isDeadly: (name: string, hash: unknown) => boolean;
   readonly #hashes = new Map<string, unknown>();
   readonly #dirty = new Set<string>();
   readonly #busy = new Set<string>();
-  /**
-   * The changes of the hash in the values of installed clusters; `#ended` has the times at which they were done or had
-   * failed.
-   */
+  /** The hash changes in the values of installed clusters. `#ended` records when each change finished or failed. */
   readonly #begun: (Step & { isMended: boolean })[] = [];
   readonly #ended: Step[] = [];
   /** The clusters that have a dead node. */
@@ -51,12 +48,12 @@ export class Providers {
     this.#namespace = namespace;
     this.#flux = createFluxStandIn(api);
     this.#planes = new ControlPlanes(api, namespace);
-    this.#shapeOf = getShape;
+    this.#getShape = getShape;
     this.#isDeadly = isDeadly;
   }
 
   async create(name: string): Promise<void> {
-    const { kind, nodes } = this.#shapeOf(name);
+    const { kind, nodes } = this.#getShape(name);
     await this.#planes.create(name, kind, nodes);
   }
 
@@ -92,10 +89,10 @@ export class Providers {
    */
   async #roll(name: string, release: KubeObject): Promise<number> {
     const isBad = (hash: unknown) => this.#isDeadly(name, hash);
-    await this.#planes.followValues(name, this.#shapeOf(name).kind, release);
+    await this.#planes.followValues(name, this.#getShape(name).kind, release);
     const { plane } = await this.#planes.step(name, { steps: STEPS_BEFORE_FLUX, isBad });
     await this.#flux.settle(this.#namespace, name);
-    // A correction waits behind a dead node. Here a person deletes it, now that the provider has the new spec.
+    // A fix is blocked by a dead node. Delete the node, as a user would, now that the provider has the new spec.
     for (const node of plane.nodes)
       if (node.state === 'dead' && !isUpToDate(plane, node)) await this.#planes.deleteNode(name, node.name);
     const end = await this.#planes.step(name, { isBad });
@@ -104,12 +101,12 @@ export class Providers {
     return end.version;
   }
 
-  /** Returns the clusters whose values name this hash. */
+  /** Returns the clusters whose values reference this hash. */
   with(hash: string): string[] {
     return [...this.#hashes].filter(([, each]) => each === hash).map(([name]) => name);
   }
 
-  /** Returns all changes since the first delivery. Leaves out repairs of broken clusters, because they begin at once. */
+  /** Returns all changes since the first delivery, except repairs of broken clusters, which start immediately. */
   listChanges(): { name: string; hash: unknown; begin: number; end: number }[] {
     return this.#begun
       .filter(({ isMended }) => !isMended)

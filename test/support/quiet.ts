@@ -5,8 +5,8 @@ import { namespaces } from './kinds.ts';
 const STEP_MS = 50;
 
 /**
- * Resolves with the count when it has not changed for `quietMs`. Sends a request to the API server between the steps.
- * If the server answers late, the operator also hears of changes late, and this gives it more time.
+ * Resolves with the count once it has not changed for `quietMs`. Sends a request to the API server between steps, so that a slow server,
+ * which also delays the operator's watches, extends the wait.
  */
 export async function waitUntilQuiet(api: Api, quietMs: number, count: () => number): Promise<number> {
   for (;;) {

@@ -1,4 +1,4 @@
-/** Returns a generator of numbers from 0 to 1, the same ones for the same seed (mulberry32). */
+/** Returns a seeded generator of numbers from 0 to 1 (mulberry32). */
 export function createRandom(seed: number): () => number {
   let state = seed;
   return () => {

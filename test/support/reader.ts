@@ -9,10 +9,9 @@ import { ensureTools } from '../tools/build.ts';
 import { parseShownCommands } from './shown-commands.ts';
 import { eventually } from './eventually.ts';
 
-/** The result of a command. */
 export interface Answer {
   readonly code: number | null;
-  /** Standard output and standard error, in the order of their arrival. */
+  /** Standard output and standard error, interleaved. */
   readonly out: string;
 }
 
@@ -26,9 +25,8 @@ export function readSectionCommands(page: string, heading?: string): string[] {
 }
 
 /**
- * Runs the commands of the documentation like a reader: in a shell, in a clone, with the real kubectl, helm and plugin.
- * There are no containers here, so docker is only simulated. So is npm, because the clone is installed
- * already.
+ * Runs the documented commands as a reader would: in a shell, in a clone, with the real kubectl, helm and plugin. docker is simulated
+ * because there are no containers here, and npm because the clone is already installed.
  */
 export class Reader {
   /** All commands that were run, as the pages show them. */
@@ -59,7 +57,7 @@ export class Reader {
     return new Reader(home, kubeconfig, substitutes);
   }
 
-  /** Runs a command once, whatever its exit code is. */
+  /** Runs a command once, regardless of its exit code. */
   async run(command: string): Promise<Answer> {
     this.commands.add(command);
     const text = Object.entries(this.#substitutes).reduce(

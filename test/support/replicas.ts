@@ -21,14 +21,14 @@ rules:
     verbs: [create, update, patch, delete]
 `;
 
-/** A write that the API server has answered. */
+/** A write that the API server has responded to. */
 export interface AuditedWrite {
   readonly user: string;
   readonly verb: string;
   readonly resource: string;
 }
 
-/** A control plane that records the author of each write, and replicas of the operator, each with its own user. */
+/** A control plane that records the author of each write, and operator replicas that each run as their own user. */
 export class Replicas {
   readonly controlPlane: ControlPlane;
   readonly api: Api;
@@ -73,7 +73,7 @@ export class Replicas {
    * @param through a proxy between the replica and the API server
    */
   async start(name: string, args: readonly string[], through?: FaultProxy): Promise<OperatorProcess> {
-    const kubeconfig = through?.kubeconfig ?? (await this.#kubeconfigOf(name));
+    const kubeconfig = through?.kubeconfig ?? (await this.#createUser(name));
     const own = ['--namespace', this.ownNamespace, '--leader-elect'];
     const started = new OperatorProcess(this.#program, kubeconfig, this.namespace, [...own, ...args]);
     this.#running.add(started);
@@ -83,10 +83,10 @@ export class Replicas {
 
   /** Starts a fault proxy for the ServiceAccount of this name. The caller closes it. */
   async startProxy(name: string): Promise<FaultProxy> {
-    return await FaultProxy.start(await this.#kubeconfigOf(name));
+    return await FaultProxy.start(await this.#createUser(name));
   }
 
-  /** Returns the writes of this replica, oldest first, without those of its Lease. */
+  /** Returns this replica's writes, oldest first, excluding Lease writes. */
   async listWrites(name: string): Promise<AuditedWrite[]> {
     const user = `system:serviceaccount:${this.ownNamespace}:${name}`;
     const lines = (await readFile(this.controlPlane.logs.audit, 'utf8')).split('\n').slice(0, -1);
@@ -113,7 +113,7 @@ export class Replicas {
     await rm(this.#folder, { recursive: true });
   }
 
-  async #kubeconfigOf(name: string): Promise<string> {
+  async #createUser(name: string): Promise<string> {
     await createServiceAccount(this.api, this.ownNamespace, name);
     await this.#bind(name);
     const kubeconfig = await createKubeconfig(this.api, this.ownNamespace, name);

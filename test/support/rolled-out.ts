@@ -15,7 +15,7 @@ export interface RolledOut {
   policyFile: string | undefined;
   /** The mounted file, as `<ConfigMap>: <key> as <file>`. */
   mount: string | undefined;
-  /** The value `note`. */
+  /** The chart value `note`. */
   note: string | undefined;
 }
 

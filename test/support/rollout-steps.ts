@@ -41,7 +41,7 @@ export async function apply(s: Scenario, cluster: string, hash: string): Promise
   await s.flux.settle(s.namespace, cluster);
 }
 
-/** Waits until the values of a kubeadm cluster have the hash, and brings it to all nodes. */
+/** Waits until a kubeadm cluster's values have the hash, and rolls it out to all nodes. */
 export async function rollOut(s: Scenario, cluster: string, hash: string): Promise<void> {
   await s.waitForHash(cluster, hash);
   await apply(s, cluster, hash);
@@ -84,7 +84,7 @@ export async function listRevisionAnnotations({ api, namespace }: Scenario, name
 
 export const listHalts = (s: Scenario): Promise<string[]> => listRevisionAnnotations(s, 'broke');
 
-/** Checks that the running operator comes to rest without having written a HelmRelease. */
+/** Checks that the running operator goes idle without having written a HelmRelease. */
 export async function expectNoRollout(s: Scenario): Promise<void> {
   await s.settledWrites();
   expect(s.writesSince(0).filter((write) => write.includes('HelmRelease'))).toEqual([]);

@@ -9,8 +9,8 @@ import { GO_SETTINGS } from './go-settings.ts';
 const run = promisify(execFile);
 
 /**
- * Runs the real Helm, and returns its output. Rejects with its message. Ignores this user's own settings of Helm.
- * @param kubeconfig path; none for commands that need no cluster
+ * Runs the real Helm and returns its output, or rejects with its error message. Ignores the user's own Helm settings.
+ * @param kubeconfig a path; omit it for commands that need no cluster
  */
 export async function runHelm(args: readonly string[], kubeconfig = '/dev/null'): Promise<string> {
   const { helm } = await ensureTools();

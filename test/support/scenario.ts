@@ -55,7 +55,7 @@ export class Scenario {
     return new Scenario(server, await createNamespace(server, prefix), options);
   }
 
-  /** Starts a scenario in a namespace that has its fleet already. */
+  /** Starts a scenario in a namespace that already has a fleet. */
   static adopt(api: Api, namespace: string, options: Partial<OperatorOptions> = {}): Scenario {
     return new Scenario(api, namespace, options);
   }
@@ -76,13 +76,13 @@ export class Scenario {
     this.api.close();
   }
 
-  /** Ends the operator and starts another one, which knows only the objects on the API server. */
+  /** Replaces the operator with a new instance, which knows only the objects on the API server. */
   async restartOperator(options: Partial<OperatorOptions> = {}): Promise<void> {
     await this.operator.stop();
     this.operator = startOperator({ namespace: this.namespace, ...this.#options, ...options });
   }
 
-  /** Creates a cluster that names `policy`, with its HelmRelease. Resolves when the policy is delivered. */
+  /** Creates a cluster that references `policy`, with its HelmRelease. Resolves when the policy is delivered. */
   async deliver(cluster: string, policy: string, values: Record<string, unknown> = {}): Promise<void> {
     await this.fleet.createRelease(cluster, values);
     await this.fleet.createDeployment(cluster, { auditPolicy: policy });

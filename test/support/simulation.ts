@@ -17,8 +17,8 @@ import type {
 } from '../../src/logs/simulate/model/result.ts';
 
 /**
- * A simulation written by hand. It compares the policy that recorded a day of a medium-sized cluster with one that
- * records less. All figures follow from `ROWS`.
+ * A synthetic simulation result. It compares the policy that recorded a day on a medium-sized cluster with a policy that records less. All
+ * figures are derived from `ROWS`.
  */
 
 const HOUR_MS = 3_600_000;
@@ -379,7 +379,7 @@ const LINES = [
   [6, 10, 13, 19, 24, 27, 31],
 ];
 
-/** @param rows all with the same verb and resource */
+/** @param rows rows that share one verb and resource */
 function cell(rows: readonly Row[], levels: Levels): Cell {
   const counts: Record<Level, number> = { None: 0, Metadata: 0, Request: 0, RequestResponse: 0 };
   for (const row of rows) counts[getLevel(row, levels)] += row[3];
@@ -409,7 +409,7 @@ function buildTimeline(getVolume: (row: Row) => Volume): Timeline {
   };
 }
 
-/** Spreads the bytes over a day with more events at daytime. Series 2 has a deployment in the afternoon. */
+/** Spreads the bytes over a day, with more events during the daytime. Series 2 has a deployment in the afternoon. */
 function spreadOverDay(bytes: number, series: number): number[] {
   const weights = Array.from({ length: BUCKETS }, (_, at) => {
     const byDay = 1 + 0.55 * Math.sin(((at - 8) / BUCKETS) * 2 * Math.PI);

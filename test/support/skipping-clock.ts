@@ -8,12 +8,12 @@ interface Pending {
 
 /** Timers that are due within this time run together. */
 const TOGETHER_MS = 50;
-/** The longest wait for requests, so that a request that never ends does not stop the clock. */
+/** The maximum wait for requests, so that a request that never finishes does not stop the clock. */
 const LONGEST_BREATH_MS = 30_000;
 
 /**
- * The machine's time, plus the time that a test skips. Half an hour of waiting takes a second, while requests take
- * their real time. Timers that are due in the skipped time run in their order, each at its time.
+ * The system time plus the time that a test skips. Half an hour of waiting takes a second, while requests take real time. Timers that fall
+ * due in the skipped time fire in order, each at its own time.
  */
 export class SkippingClock implements Clock {
   #skippedMs = 0;
@@ -22,9 +22,8 @@ export class SkippingClock implements Clock {
   readonly #isBusy: () => boolean;
 
   /**
-   * @param isBusy whether some work needs the machine's time; until it is done, no time is skipped
-   * @param breath number of turns of the event loop without such work, a millisecond or more each, before time is
-   *   skipped
+   * @param isBusy whether some work needs real time; no time is skipped until it is done
+   * @param breath how many idle event-loop turns, of at least a millisecond each, must pass before time is skipped
    */
   constructor(isBusy: () => boolean = () => false, breath = 8) {
     this.#isBusy = isBusy;
@@ -71,8 +70,8 @@ export class SkippingClock implements Clock {
   }
 
   /**
-   * Waits until no work is in progress. Counts turns of the event loop, not time, because a process that waits for the
-   * processor has no turns. After an answer, the next request follows within a few turns.
+   * Waits until no work is in progress. Counts event-loop turns rather than time, because a process that is waiting for the CPU has no
+   * turns. After a response, the next request follows within a few turns.
    */
   async #breathe(): Promise<void> {
     const isUntil = systemClock.monotonic() + LONGEST_BREATH_MS;

@@ -14,7 +14,7 @@ const RULES = [
   },
 ];
 
-/** Returns a client that may write ConfigMaps in one namespace, but none of the objects that decide about the audit policy. */
+/** Returns a client that may write ConfigMaps in one namespace, but none of the objects that determine the audit policy. */
 export async function createTenantApi(api: Api, namespace: string): Promise<Api> {
   await createServiceAccount(api, namespace, NAME);
   const rbac = 'rbac.authorization.k8s.io';

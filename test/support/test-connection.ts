@@ -7,9 +7,9 @@ export class TestConnection implements Connection {
   readonly namespace = undefined;
   current: Credentials = { headers: {}, tls: {}, proxyAgent: undefined };
   failure: Error | undefined;
-  /** For each request for credentials, whether the last ones were refused. */
+  /** For each request for credentials, whether the previous credentials were rejected. */
   readonly asked: boolean[] = [];
-  /** Called after the credentials were refused, before new ones are returned. */
+  /** Called after the credentials were rejected, before new credentials are returned. */
   onRefused: () => void = () => undefined;
 
   constructor(server: URL) {
@@ -25,7 +25,7 @@ export class TestConnection implements Connection {
   }
 }
 
-/** Returns a clock that stands still, except for `skewMs`. Sleeping takes no time, and is recorded in `slept`. */
+/** Returns a clock that is frozen, except for `skewMs`. Sleeping takes no time, and is recorded in `slept`. */
 export function createSleeplessClock(): Clock & { readonly slept: number[]; skewMs: number } {
   const slept: number[] = [];
   return {

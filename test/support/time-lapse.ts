@@ -6,10 +6,9 @@ import type { Scenario } from './scenario.ts';
 
 const STEP_MS = 60_000;
 
-/** Lets the deadlines of rollouts pass. Only the monotonic time jumps, so timestamps stay true and no request times out. */
+/** Skips past rollout deadlines. Only monotonic time jumps, so timestamps stay accurate and no request times out. */
 export class TimeLapse {
   #skippedMs = 0;
-  /** The clock for the operator. */
   readonly clock: Clock = { ...systemClock, monotonic: () => systemClock.monotonic() + this.#skippedMs };
 
   /** Skips one minute, and waits until the operator has reconciled the cluster. */

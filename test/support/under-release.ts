@@ -8,9 +8,9 @@ export const POLL_MS = 300;
 export type EditPolicy = Fleet['editPolicy'];
 
 /**
- * Runs the program of a release in the scenario's namespace while `play` runs. The scenario's own operator must be stopped.
- * @param play gets a function that edits a policy so that the release keeps to the waves
- * @param args further options of `manager`
+ * Runs a released version in the scenario's namespace while `play` runs. The scenario's own operator must be stopped.
+ * @param play receives a function that edits a policy in such a way that the release respects the waves
+ * @param args extra flags for `manager`
  */
 export async function runRelease(
   s: Scenario,

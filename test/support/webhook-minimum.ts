@@ -23,8 +23,8 @@ export function drop(resource: string, more: object = {}): object {
 }
 
 /**
- * Returns rules that keep `MINIMUM`, but make the search work. Every other rule drops a user's requests, and only the rule before it
- * keeps the demanded ones.
+ * Returns rules that meet `MINIMUM` but are expensive to check. Every other rule drops a user's requests, and only the preceding rule keeps
+ * the required requests.
  */
 export function exemptions(count: number): object[] {
   return Array.from({ length: count }, (_, index) => {

@@ -22,8 +22,8 @@ export interface Tools {
 }
 
 /**
- * Returns the programs, cached outside the repository by a key from platform and sources. Go compiles those that cannot
- * be downloaded. Rejects with GoMissingError when there is no Go for that.
+ * Returns the tools, cached outside the repository under a key derived from the platform and sources. Go compiles the tools that cannot be
+ * downloaded. Rejects with GoMissingError if Go is needed but not installed.
  */
 export async function ensureTools(log: (line: string) => void = toStderr): Promise<Tools> {
   const hash = createHash('sha256');

@@ -67,10 +67,7 @@ async function unpack(packed: string, dir: string, path: string): Promise<void> 
   await promisify(execFile)('tar', ['-xzf', packed, '-C', dir, `--strip-components=${folders}`, path]);
 }
 
-/**
- * Downloads the last layer of an image, which holds the program. Each file has the checksum of the next one, from the
- * index on.
- */
+/** Downloads the last layer of an image, which holds the program. Starting from the index, each file contains the checksum of the next. */
 async function fetchLastLayer(url: string, sha256: string, path: string): Promise<void> {
   const [, registry = '', repository = ''] = /^(.+)\/v2\/(.+)\/manifests\//.exec(url) ?? [];
   const read = async <T>(): Promise<T> => JSON.parse(await readFile(path, 'utf8')) as T;

@@ -27,7 +27,7 @@ export async function ensurePromtool(log: (line: string) => void = () => undefin
   }
 }
 
-/** Leaves only promtool in `dir`. Needs no root, installs nothing, and leaves the system's package lists alone. */
+/** Extracts only promtool into `dir`. Needs no root, installs nothing, and leaves the system's package lists alone. */
 async function downloadPromtool(dir: string, log: (line: string) => void): Promise<void> {
   log('downloading promtool with apt-get');
   const cwd = join(dir, 'apt');
@@ -36,7 +36,7 @@ async function downloadPromtool(dir: string, log: (line: string) => void): Promi
   const settings = [`Dir::State::Lists "${cwd}/lists";`, `Dir::Cache "${cwd}";`, '#clear APT::Update;'];
   await writeFile(join(cwd, 'apt.conf'), `${settings.join('\n')}\n`);
   const apt = (...args: string[]) => run('apt-get', ['--config-file', 'apt.conf', ...args], { cwd });
-  // A source that fails need not be the one with the package.
+  // Ignore a failing source, because it may not be the one that has the package.
   await apt('update').catch(() => undefined);
   // Older distributions have promtool in the package of the server.
   await apt('download', 'promtool').catch(() => apt('download', 'prometheus'));

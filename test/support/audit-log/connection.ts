@@ -12,13 +12,13 @@ export interface Sent {
   path: string;
   headers: Record<string, string>;
   body?: string;
-  /** Closes the connection after the first line of the answer, like a client that ends a watch. */
+  /** Closes the connection after the first line of the response, like a client that stops a watch. */
   hangsUp?: boolean;
 }
 
 const TIMEOUT_MS = 20_000;
 
-/** Sends requests exactly as they are written. Each has its own connection, so that none waits for another or is repeated. */
+/** Sends requests verbatim. Each has its own connection, so that no request is queued or retried. */
 export class Connection {
   readonly #agent: Agent;
   readonly #target: { host: string; port: string };
@@ -29,7 +29,7 @@ export class Connection {
     this.#agent = new Agent({ ca, keepAlive: false });
   }
 
-  /** Sends a request, and returns any status. For an upgraded connection that is 101, once the server has closed it. */
+  /** Sends a request, and returns the response whatever its status. An upgraded connection returns 101 once the server has closed it. */
   async send(sent: Sent): Promise<Reply> {
     const { method, path, headers, body, hangsUp = false } = sent;
     const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) };

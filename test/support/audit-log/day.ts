@@ -1,12 +1,12 @@
 import { Connection, type Reply } from './connection.ts';
 import { USERS } from './users.ts';
 
-/** One request of the day. */
+/** One request of the recorded workload. */
 export interface Call {
   method?: string;
   /** The path exactly as it is sent. */
   path: string;
-  /** A bearer token, or null for none. By default, that of alice. */
+  /** A bearer token, or null for none. Defaults to alice's token. */
   token?: string | null;
   body?: object | string;
   contentType?: string;
@@ -15,16 +15,16 @@ export interface Call {
   hangsUp?: boolean;
 }
 
-/** The userAgent that names the step in an event. It also becomes the manager of the fields that the step sets. */
+/** The user agent that identifies the step in an event. It also becomes the field manager for the step's writes. */
 const USER_AGENT = /^step-\d{3}$/;
 
 export function belongsToStep(userAgent: unknown): userAgent is string {
   return typeof userAgent === 'string' && USER_AGENT.test(userAgent);
 }
 
-/** Sends requests one after another and numbers them, so that each event names its request. */
+/** Sends requests in sequence and numbers them, so that each event identifies its request. */
 export class Day {
-  /** The purpose of each step and the status of its answer. */
+  /** The purpose and response status of each step. */
   readonly steps = new Map<string, { title: string; status: number }>();
   readonly #connection: Connection;
 
@@ -32,7 +32,7 @@ export class Day {
     this.#connection = new Connection(server, ca);
   }
 
-  /** Sends the request as the next step, and returns any status. */
+  /** Sends the request as the next step, and returns the response whatever its status. */
   async step(title: string, call: Call): Promise<Reply> {
     const step = `step-${String(this.steps.size + 1).padStart(3, '0')}`;
     const { method = 'GET', path, body, token = USERS.alice.token, hangsUp = false } = call;

@@ -11,8 +11,8 @@ import { NAMESPACE } from './world.ts';
 export const EVERYTHING: AuditPolicy = { rules: [{ level: 'RequestResponse' }] };
 
 /**
- * Records like most policies: the metadata of each request once it is complete, and of each watch once it has ended.
- * Only the leases have bodies, and only for one of the two users who work with them.
+ * Records what most policies do: the metadata of each request once it is complete, and of each watch once it has ended. Only Leases have
+ * bodies, and only for one of their two users.
  */
 export const USUAL_RECORDING: AuditPolicy = {
   omitStages: ['RequestReceived'],
@@ -47,7 +47,7 @@ export const ENDS: AuditPolicy = {
   rules: [{ level: 'Metadata' }],
 };
 
-/** Has rules for `managedFields`: with and without `omitManagedFields` of their own, and at each level. */
+/** Rules for `managedFields`, with and without their own `omitManagedFields`, at each level. */
 export const MANAGED_FIELDS: AuditPolicy = {
   omitManagedFields: true,
   rules: [
@@ -76,8 +76,8 @@ export const STAGES_LEFT_OUT: AuditPolicy = {
 };
 
 /**
- * Has rules for every attribute that rules can match. Some rules ask for details that they cannot see: names in bodies,
- * impersonated users, and users without a name.
+ * Rules for every attribute that a rule can match. Some select on details that rules cannot see: names in bodies, impersonated users, and
+ * users without a name.
  */
 export const SELECTORS: AuditPolicy = {
   omitStages: ['RequestReceived'],
@@ -114,12 +114,12 @@ export const SELECTORS: AuditPolicy = {
 /** Returns the policies for which tests compare the simulator with a real API server. */
 export async function loadComparedPolicies(): Promise<[string, AuditPolicy][]> {
   return [
-    ['what GKE starts with', await loadExample('gke-configure-helper.yaml')],
-    ['what the CIS benchmark asks for', await loadExample('cis-benchmark-style.yaml')],
-    ['the preset baseline', buildPreset('baseline')],
-    ['managed fields left out', MANAGED_FIELDS],
-    ['stages left out', STAGES_LEFT_OUT],
-    ['rules that look at everything', SELECTORS],
+    ['the GKE default policy', await loadExample('gke-configure-helper.yaml')],
+    ['the CIS benchmark policy', await loadExample('cis-benchmark-style.yaml')],
+    ['the baseline preset', buildPreset('baseline')],
+    ['a policy that omits managed fields', MANAGED_FIELDS],
+    ['a policy that omits stages', STAGES_LEFT_OUT],
+    ['rules that use every selector', SELECTORS],
   ];
 }
 

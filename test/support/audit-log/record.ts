@@ -12,19 +12,19 @@ import { USERS } from './users.ts';
 import { runWorkload } from './workload.ts';
 import { prepareWorld } from './world.ts';
 
-/** The log of a kube-apiserver during the day's work. */
+/** A kube-apiserver's audit log for the recorded workload. */
 export interface RecordedDay {
-  /** Events of the day's steps, one per line, without the line feed. */
+  /** The events of the workload's steps, one per line, without the line feed. */
   lines: readonly string[];
-  /** The purpose of each step and the status of its answer. */
+  /** The purpose and response status of each step. */
   steps: ReadonlyMap<string, { title: string; status: number }>;
   /** The number of events that the API server could not write, according to its own log. */
   unwritten: number;
 }
 
 /**
- * Does the day's work on a separate kube-apiserver that audits by this policy. The result has no events of the
- * preparation, nor of the API server's requests to itself (`system:apiserver`), because these differ between runs.
+ * Runs the workload on a separate kube-apiserver that audits with this policy. The result omits the setup and the API server's own requests
+ * (`system:apiserver`), because they differ between runs.
  */
 export async function recordDay(policy: AuditPolicy): Promise<RecordedDay> {
   const rendered = renderPolicy(policy);
@@ -46,7 +46,7 @@ export async function recordDay(policy: AuditPolicy): Promise<RecordedDay> {
     day.close();
     api.close();
     await cleanUp();
-    // The API server ends after it has written the last events of interrupted connections.
+    // The API server exits after it has written the last events of interrupted connections.
     await controlPlane.stopApiserver();
     const log = await readFile(controlPlane.logs.audit, 'utf8');
     const said = await readFile(controlPlane.logs.apiserver, 'utf8');

@@ -16,8 +16,8 @@ const APPLY = 'application/apply-patch+yaml';
 const TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 
 /**
- * Does a day's work with all requests whose audit events are surprising. The requests are the same each time.
- * @param api waits as the administrator, and is not part of the steps
+ * Sends a deterministic workload that includes every request whose audit events are surprising.
+ * @param api an admin client that is used only for waiting, and is not part of the steps
  */
 export async function runWorkload(day: Day, api: Api): Promise<void> {
   await defineWidgets(day);
@@ -544,8 +544,8 @@ async function useWidgets(day: Day): Promise<void> {
 const LEASES = 24;
 
 /**
- * Sends many similar requests as two users in turn. If the log lacks the bodies of one user, the simulator can estimate
- * them from the other's.
+ * Sends many similar requests, alternating between two users. If the log is missing one user's bodies, the simulator can estimate them from
+ * the other's.
  */
 async function renewLeases(day: Day): Promise<void> {
   const path = `/apis/coordination.k8s.io/v1/namespaces/${NAMESPACE}/leases`;

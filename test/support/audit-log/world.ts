@@ -16,7 +16,7 @@ const RULES = [
   { nonResourceURLs: ['*'], verbs: ['*'] },
 ];
 
-/** Creates the objects that the day's work needs. The administrator sends these requests, and they belong to no step. */
+/** Creates the objects that the workload needs. The administrator sends these requests, and they belong to no step. */
 export async function prepareWorld(api: Api, kubelet: KubeletStandIn): Promise<() => Promise<void>> {
   const webhook = await startMutatingWebhook();
   for (const name of [NAMESPACE, 'other'])
@@ -50,7 +50,7 @@ async function addNode(api: Api, port: number): Promise<void> {
   });
 }
 
-/** Returns an admission policy that refuses nothing, and only adds an annotation to the event. */
+/** Returns an admission policy that denies nothing, and only adds an annotation to the event. */
 function buildAuditingPolicy(): [string, Body][] {
   const metadata = { name: 'noted' };
   return [

@@ -7,7 +7,7 @@ import { toRecordedEvent } from '../../../src/logs/simulate/count/read-event.ts'
 import type { RecordedEvent } from '../../../src/logs/simulate/model/recorded-event.ts';
 import { asRecord, asString, isRecord } from '../json.ts';
 
-/** An event for comparisons: the parts that depend on the policy, and the whole event. */
+/** An event prepared for comparison: the parts that depend on the policy, and the whole event. */
 export interface WrittenEvent {
   /** Step, verb, stage and URI. */
   key: string;
@@ -85,10 +85,7 @@ function buildEventKey({ userAgent, verb, stage, requestURI }: Record<string, un
   return [userAgent, verb, stage, requestURI].join(' ');
 }
 
-/**
- * Removes the fields that `omitManagedFields` removes by its documentation: from objects, from the items of lists and
- * from the rows of tables.
- */
+/** Removes the fields that `omitManagedFields` is documented to remove: from objects, list items and table rows. */
 function withoutManagedFields(body: unknown): unknown {
   if (!isRecord(body)) return body;
   const { items, rows } = body;

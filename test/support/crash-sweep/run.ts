@@ -13,32 +13,31 @@ import { Providers } from '../providers.ts';
 import { waitUntilQuiet } from '../quiet.ts';
 import { getShape, type CrashScenario, type World } from './scenarios.ts';
 
-/** The place for a run: an API server, and a proxy to it that no other run uses at the same time. */
+/** The environment for a run: an API server, and a proxy to it that no other run uses at the same time. */
 export interface Lab {
   readonly api: Api;
   readonly program: BuiltProgram;
   readonly proxy: FaultProxy;
 }
 
-/** The result of one run. */
 export interface Run {
   readonly state: EndState;
   /** The number of writes after the change, without Events and the status of policies. */
   readonly writes: number;
-  /** The writes after which the operator was killed. If it had fewer writes to do, there are fewer than requested. */
+  /** The writes after which the operator was killed. There are fewer than requested if the operator ran out of writes. */
   readonly killedAfter: readonly string[];
-  /** Warning Events, as `reason of object`. There should be none, because a crash is no problem for the user. */
+  /** Warning Events, as `reason of object`. There should be none, because a crash needs no action from the user. */
   readonly warnings: readonly string[];
 }
 
 export interface RunOptions {
   readonly clusters: number;
   /**
-   * The numbers of the writes after which the operator is killed. `[k]`: SIGKILL when the API server has done the k-th
-   * write, before the operator gets the answer. `[k, j]`: and again after the j-th write of the next process.
+   * The indexes of the writes after which the operator is killed. `[k]` sends SIGKILL once the API server has performed the k-th write,
+   * before the operator gets the response. `[k, j]` also kills the next process after its j-th write.
    */
   readonly kills: readonly number[];
-  /** The expected end state. Without it, only the scenario checks the end. */
+  /** The expected end state. Without it, only the scenario's own check applies. */
   readonly expected?: EndState;
 }
 
@@ -47,9 +46,8 @@ const QUIET_MS = 500;
 const END_WITHIN_MS = 120_000;
 
 /**
- * Runs one scenario in a namespace of its own. The real program runs as a process, which is killed as requested and
- * restarted at once.
- * @throws AssertionError when the end state is not the expected one
+ * Runs one scenario in its own namespace. The real program runs as a process, which is killed as requested and restarted immediately.
+ * @throws AssertionError if the end state is not as expected
  */
 export async function run(
   { api, program, proxy }: Lab,
@@ -77,7 +75,7 @@ export async function run(
     await scenario.arrange(world);
     await waitUntilIdle();
     proxy.onWriteAnswered = async ({ kind, name, method, subresource, path }) => {
-      // These writes have queues of their own, so their number and their place vary from run to run.
+      // These writes have their own queues, so their number and order vary from run to run.
       if (kind === 'events' || kind === 'clusterauditpolicies') return undefined;
       writes += 1;
       writesOfProcess += 1;

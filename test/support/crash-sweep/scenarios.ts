@@ -12,14 +12,13 @@ import type { Shape } from '../providers.ts';
 export interface World {
   readonly api: Api;
   readonly fleet: Fleet;
-  /** Names of the clusters. */
   readonly clusters: readonly string[];
 }
 
 /** A change that users make to a fleet while the operator may be killed after any of its writes. */
 export interface CrashScenario {
   readonly name: string;
-  /** Options of `manager`. */
+  /** Flags for `manager`. */
   readonly args: readonly string[];
   /** Creates the objects before the change. The operator runs, and is not killed. */
   arrange(world: World): Promise<unknown>;
@@ -152,8 +151,8 @@ export const EDITED_WHILE_DOWN: readonly CrashScenario[] = [
 ];
 
 /**
- * Returns the scenario with that name.
- * @throws RangeError when there is none
+ * Returns the scenario with this name.
+ * @throws RangeError if there is none
  */
 export function findScenario(name: string): CrashScenario {
   const found = [...SCENARIOS, ...WITH_CONTROL_PLANES, ...EDITED_WHILE_DOWN].find(
@@ -202,7 +201,7 @@ async function deliverToControlPlanes(world: World): Promise<void> {
   await deliver(world);
 }
 
-/** Creates the state that KCM leaves: a ConfigMap without a label, values that name it, and a completed rollout. */
+/** Creates the state that KCM leaves behind: a ConfigMap without a label, values that reference it, and a completed rollout. */
 async function createKcmLeftovers(world: World): Promise<void> {
   const { api, fleet } = world;
   await fleet.createPolicy('p', METADATA_RULES);
@@ -246,8 +245,8 @@ async function assertAllHaveHash(world: World, hash: string): Promise<void> {
 }
 
 /**
- * Checks that the policy is refused, and that every cluster has the complete revision that its values name, whether old
- * or new.
+ * Checks that the policy is reported as invalid, and that every cluster has the complete revision that its values reference, whether old or
+ * new.
  */
 async function assertLastGoodKept(world: World): Promise<void> {
   await forEachCluster(world, async (cluster) => {
@@ -257,7 +256,7 @@ async function assertLastGoodKept(world: World): Promise<void> {
   });
 }
 
-/** Returns the hash that the values of a settled release name. Checks that the ConfigMap has that content. */
+/** Returns the hash that a settled release's values reference, after checking that the ConfigMap has that content. */
 async function readConsistentHash({ api, fleet }: World, cluster: string): Promise<string> {
   const hash = dig(await isSettled(fleet, cluster), 'spec', 'values', 'audit', 'policyRef', 'hash');
   const configMap = await api.get(configMaps(fleet.namespace, `${cluster}-audit-policy`));

@@ -4,14 +4,13 @@ import type { BuiltProgram } from '../operator-process.ts';
 import { run, type Lab, type Run } from './run.ts';
 import type { CrashScenario } from './scenarios.ts';
 
-/** The results of a sweep. */
 export interface Sweep {
   readonly undisturbed: Run;
   /** One run for each k, in the order of k. */
   readonly disturbed: readonly Run[];
 }
 
-/** Opens labs for this many runs at the same time on one API server. `close` ends their proxies. */
+/** Opens labs for this many concurrent runs on one API server. `close` stops their proxies. */
 export async function openLabs(
   api: Api,
   program: BuiltProgram,
@@ -28,14 +27,14 @@ export async function openLabs(
 }
 
 /**
- * Kills the operator after its 1st, 2nd, 3rd ... write, each in a separate run, until a run has no more writes. Each
- * must end in the same state as the undisturbed run.
- * @throws Error with the differences of each run that ended otherwise
+ * Kills the operator after its 1st, 2nd, 3rd ... write, each in a separate run, until a run has no more writes. Each run must end in the
+ * same state as the undisturbed run.
+ * @throws Error with the differences of each run that did not
  */
 export async function sweep(labs: readonly Lab[], scenario: CrashScenario, clusters: number): Promise<Sweep> {
   const undisturbed = await runUndisturbed(labs, scenario, clusters);
   const disturbed = new Map<number, Run>();
-  // A restarted process may need a few more writes. A limit ends a sweep whose operator writes in an endless loop.
+  // A restarted process may need a few more writes. The limit stops the sweep if the operator writes in an endless loop.
   const most = undisturbed.writes * 2 + 5;
   const progress = { next: 1, isSwept: false };
   await runInParallel(labs, async (lab) => {
@@ -52,8 +51,8 @@ export async function sweep(labs: readonly Lab[], scenario: CrashScenario, clust
 
 /**
  * Kills the operator after each of these writes, each in a separate run.
- * @param expected the end state; without it, only the scenario checks the end
- * @throws Error with the differences of each run that ended otherwise
+ * @param expected the end state; without it, only the scenario's own check applies
+ * @throws Error with the differences of each run that ended in another state
  */
 export async function killAfterEach(
   labs: readonly Lab[],
@@ -84,7 +83,7 @@ export async function runUndisturbed(
 }
 
 /**
- * Calls `next` for each lab again and again until it returns false.
+ * Calls `next` repeatedly for each lab until it returns false.
  * @throws Error with all failures, once every lab is free
  */
 export async function runInParallel(

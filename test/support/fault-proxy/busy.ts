@@ -1,7 +1,7 @@
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 
-/** Counts work that will end by itself, without time having to pass. */
+/** Counts work that will finish on its own, without the clock having to advance. */
 export class Busy {
   readonly #things = new Set<object>();
 

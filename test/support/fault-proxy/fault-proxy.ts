@@ -22,16 +22,16 @@ import { SnapshotTaker, serveSnapshot } from './snapshots.ts';
 import { UpstreamServer, readBody, withoutHeaders, type Forwarded } from './upstream.ts';
 import { WatchRelay, readEvent } from './watch-relay.ts';
 
-/** A mutating request that the real server has answered. */
+/** A mutating request that the real server has responded to. */
 export interface AnsweredWrite extends ProxiedRequest {
   readonly status: number;
-  /** 1 for the first write. Refused writes count, too. */
+  /** The 1-based index of the write. Rejected writes count too. */
   readonly number: number;
   /** The body as the client sent it. */
   readonly body: string;
 }
 
-/** `swallow`: the client gets no answer, and its connection stays open. `reset`: its connection breaks. */
+/** `swallow`: the client gets no response, and its connection stays open. `reset`: its connection is broken. */
 export type WriteVerdict = 'swallow' | 'reset' | undefined;
 
 interface ActiveRule extends Rule {
@@ -45,11 +45,11 @@ interface ActiveRule extends Rule {
 export class FaultProxy {
   /** Path of a kubeconfig with the same credentials and the proxy's address. */
   readonly kubeconfig: string;
-  /** All requests, in the order of their arrival. */
+  /** All requests, in order of arrival. */
   readonly requests: ProxiedRequest[] = [];
-  /** Every write that the real server has answered, in the order of the answers. */
+  /** Every write that the real server has responded to, in response order. */
   readonly writes: AnsweredWrite[] = [];
-  /** Called when the real server has answered a write, before the client gets the answer. */
+  /** Called when the real server has responded to a write, before the client gets the response. */
   onWriteAnswered: ((write: AnsweredWrite) => WriteVerdict | Promise<WriteVerdict>) | undefined;
 
   readonly #folder: string;
@@ -85,9 +85,9 @@ export class FaultProxy {
   }
 
   /**
-   * Starts the proxy. With another clock than the machine's, it ends watches and sends bookmarks by that clock, instead
-   * of the server. Each watch gets a bookmark every minute, and ends after its `timeoutSeconds`.
-   * @param kubeconfig path of the kubeconfig of the real server; it must log in with a token
+   * Starts the proxy. With a custom clock, the proxy sends bookmarks and ends watches by that clock in place of the server. Each watch gets
+   * a bookmark every minute, and ends after its `timeoutSeconds`.
+   * @param kubeconfig the path of the real server's kubeconfig, which must use a token
    */
   static async start(kubeconfig: string, clock: Clock = systemClock): Promise<FaultProxy> {
     const { ca, server: target, token } = await readKubeconfig(kubeconfig);
@@ -122,12 +122,12 @@ export class FaultProxy {
     this.#rules = [];
   }
 
-  /** Returns the matching requests, from the one with this index on. */
+  /** Returns the matching requests, starting at this index. */
   findRequests(match: Match, fromIndex = 1): ProxiedRequest[] {
     return this.requests.filter((request) => request.index >= fromIndex && matches(request, match));
   }
 
-  /** Whether some work is in progress that will end by itself, without time having to pass. */
+  /** Whether work is in progress that will finish on its own, without the clock having to advance. */
   get isBusy(): boolean {
     return this.#busy.isBusy;
   }
@@ -137,7 +137,7 @@ export class FaultProxy {
     return this.#relays(match).map(({ request }) => request);
   }
 
-  /** Silences the matching open watches for good. Their connections stay open. */
+  /** Permanently silences the matching open watches. Their connections stay open. */
   silenceWatches(match: Match = {}): void {
     for (const relay of this.#relays(match)) relay.silence();
   }
@@ -195,7 +195,7 @@ export class FaultProxy {
     response.on('close', () => this.#busy.end(request));
     const forwarded: Forwarded = { method, url, headers: message.headers, body: await readBody(message) };
     if (request.isWatchList) this.#snapshots.record(request, forwarded);
-    const fault = this.#faultOf(request);
+    const fault = this.#selectFault(request);
     if (fault !== undefined) request.fault = fault.do;
     switch (fault?.do) {
       case 'answer': {
@@ -230,7 +230,7 @@ export class FaultProxy {
     await this.#forward(request, forwarded, response);
   }
 
-  #faultOf(request: ProxiedRequest): RequestFault | undefined {
+  #selectFault(request: ProxiedRequest): RequestFault | undefined {
     for (const rule of this.#rules) {
       const { fault } = rule;
       if (isEventFault(fault) || rule.left <= 0 || !matches(request, rule.match)) continue;

@@ -6,12 +6,12 @@ export interface WatchEvent {
   readonly object: unknown;
 }
 
-/** The content of collections at one time: the lines of a WatchList's initial events, by `collectionOf`. */
+/** The content of collections at one point in time: the lines of a WatchList's initial events, keyed by `buildCollectionKey`. */
 export type Snapshot = ReadonlyMap<string, readonly string[]>;
 
 /** A fault for a request. Durations are in milliseconds of the proxy's clock. */
 export type Fault =
-  /** The proxy answers with a Status, and does not forward the request. */
+  /** The proxy responds with a Status, and does not forward the request. */
   | {
       readonly do: 'answer';
       readonly status: number;
@@ -20,14 +20,14 @@ export type Fault =
     }
   /** The proxy resets the connection, before or after the server has processed the request. */
   | { readonly do: 'reset'; readonly when: 'before' | 'after' }
-  /** The client never gets an answer, and its connection stays half-open. */
+  /** The client never gets a response, and its connection stays half-open. */
   | { readonly do: 'silence'; readonly when: 'before' | 'after' }
   | { readonly do: 'delay'; readonly ms: number }
   /** The proxy answers a list or WatchList from a snapshot. After that, the stream is silent. */
   | { readonly do: 'stale'; readonly snapshot: Snapshot }
-  /** The proxy drops events of watches, also on streams that are open already. */
+  /** The proxy drops watch events, including on streams that are already open. */
   | { readonly do: 'dropEvents'; readonly event?: (event: WatchEvent) => boolean }
-  /** The proxy delays events of watches, and with them all later ones. */
+  /** The proxy delays watch events, and all later events with them. */
   | { readonly do: 'delayEvents'; readonly ms: number; readonly event?: (event: WatchEvent) => boolean };
 
 export type EventFault = Extract<Fault, { do: 'dropEvents' | 'delayEvents' }>;
@@ -56,7 +56,7 @@ const REASONS: Readonly<Record<number, string>> = {
   504: 'Timeout',
 };
 
-/** Returns the body with which an API server refuses a request. */
+/** Returns the Status body with which an API server rejects a request. */
 export function buildStatusBody(code: number, reason = REASONS[code] ?? 'Unknown'): Record<string, unknown> {
   return {
     kind: 'Status',

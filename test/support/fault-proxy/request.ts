@@ -1,6 +1,6 @@
 /** A request as the proxy saw it. */
 export interface ProxiedRequest {
-  /** The number of the request, from 1. */
+  /** The 1-based index of the request. */
   readonly index: number;
   readonly method: string;
   /** The path without the query. */
@@ -15,19 +15,19 @@ export interface ProxiedRequest {
   readonly isWatch: boolean;
   /** Whether the request is a watch that begins with the whole collection. */
   readonly isWatchList: boolean;
-  /** Whether the request is a GET of a whole collection, but no watch. */
+  /** Whether the request is a GET of a whole collection, other than a watch. */
   readonly isList: boolean;
-  /** Whether the request is a POST, PUT, PATCH or DELETE, but no dry run. */
+  /** Whether the request is a POST, PUT, PATCH or DELETE, other than a dry run. */
   readonly isWrite: boolean;
   /** The time of arrival, in milliseconds of the proxy's monotonic clock. */
   readonly at: number;
-  /** Status of the answer to the client; undefined as long as there is none. */
+  /** The status of the response to the client, or undefined until there is one. */
   status?: number;
   /** The fault that the proxy applied, if any. */
   fault?: string;
 }
 
-/** Conditions for requests. All given ones must hold. */
+/** Conditions that a request must all meet. */
 export interface Match {
   readonly method?: string;
   /** The plural name, such as `configmaps`. */
@@ -78,7 +78,6 @@ function readPlace(path: string): Pick<ProxiedRequest, 'kind' | 'namespace' | 'n
   return { kind, namespace: isNamespaced ? rest[1] : undefined, name, subresource };
 }
 
-/** Whether a request meets all conditions. */
 export function matches(request: ProxiedRequest, { also, subresource, ...parts }: Match): boolean {
   for (const [part, expected] of Object.entries(parts)) {
     if (request[part as keyof typeof parts] !== expected) return false;

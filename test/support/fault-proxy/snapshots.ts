@@ -52,8 +52,8 @@ export class SnapshotTaker {
 }
 
 /**
- * Answers a list or WatchList from a snapshot. The stream of a WatchList stays open and silent.
- * @returns false when the request is no list, or the snapshot does not have its collection
+ * Serves a list or WatchList from a snapshot. A WatchList stream stays open and silent.
+ * @returns false if the request is not a list, or the snapshot does not have its collection
  */
 export function serveSnapshot(
   request: ProxiedRequest,

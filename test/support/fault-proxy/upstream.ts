@@ -4,13 +4,13 @@ import { Agent, request as send } from 'node:https';
 /** A request that is forwarded to the real server. */
 export interface Forwarded {
   readonly method: string;
-  /** Path with its query. */
+  /** The request path, including the query string. */
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
 }
 
-/** An answer without its body. */
+/** A response without its body. */
 export interface Upstream {
   readonly answer: IncomingMessage;
   /** Aborts the request. */
@@ -28,7 +28,7 @@ export class UpstreamServer {
     this.#agent = new Agent({ keepAlive: true, ca });
   }
 
-  /** Resolves when the headers of the answer have arrived. Rejects when there is no connection, or it breaks. */
+  /** Resolves when the response headers have arrived. Rejects if the connection fails or breaks. */
   send({ body, headers, method, url }: Forwarded): Promise<Upstream> {
     return new Promise((resolve, reject) => {
       const passed = withoutHeaders(headers, 'connection', 'host');
@@ -52,7 +52,7 @@ export async function readBody(message: IncomingMessage): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** Returns the headers without those that concern only one connection. */
+/** Returns the headers without hop-by-hop headers. */
 export function withoutHeaders(headers: IncomingHttpHeaders, ...names: string[]): IncomingHttpHeaders {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !names.includes(name)));
 }

@@ -8,7 +8,7 @@ import type { ProxiedRequest } from './request.ts';
 const BOOKMARK_EVERY_MS = 60_000;
 const DEFAULT_TIMEOUT_SECONDS = 1800;
 
-/** Forwards the events of one open watch, in their order and with its faults. */
+/** Forwards the events of one open watch in order, applying its faults. */
 export class WatchRelay {
   readonly request: ProxiedRequest;
   readonly #response: ServerResponse;
@@ -61,8 +61,8 @@ export class WatchRelay {
   }
 
   /**
-   * Forwards a part of the server's answer.
-   * @returns the complete lines in it
+   * Forwards a chunk of the server's response.
+   * @returns the complete lines in the chunk
    */
   push(chunk: string): string[] {
     const lines = (this.#rest + chunk).split('\n');

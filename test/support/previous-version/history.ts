@@ -9,7 +9,7 @@ import { auditPolicies, clusterDeployments, configMaps, helmReleases } from '../
 /** Options of `manager` that this history needs. */
 export const HISTORY_OPTIONS = ['--max-concurrent-changes', '1', '--configmap-retention', '24h'] as const;
 
-/** Fixed names for two clusters whose order depends on chance. */
+/** Fixed names for two clusters whose order is nondeterministic. */
 export const QUEUED = { rolls: 'queued-rolls', waits: 'queued-waits' } as const;
 
 const TYPO = [{ level: 'None', user: ['bob'] }, { level: 'Metadata' }];
@@ -25,9 +25,8 @@ export interface History {
 }
 
 /**
- * Brings clusters into every state that leaves traces, with the help of an operator that watches the namespace. Their
- * policies are delivered, edited, refused, deleted, held back, cleared, contested by another writer, or in the middle
- * of an edit.
+ * Drives clusters into every state that leaves persistent data, using an operator that watches the namespace. Their policies are delivered,
+ * edited, invalid, deleted, held, cleared, contested by another writer, or in the middle of an edit.
  */
 export async function playHistory(api: Api, namespace: string): Promise<History> {
   const f = fleet(api, namespace);

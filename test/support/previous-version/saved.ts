@@ -10,7 +10,7 @@ import {
 } from '../kinds.ts';
 import { QUEUED, type History } from './history.ts';
 
-/** The state of a namespace that an earlier version of the operator has left, in test/fixtures/released/state. */
+/** The namespace state that an earlier operator version left, as saved in test/fixtures/released/state. */
 export interface Saved {
   /** The version of the program that wrote it. */
   version: string;

@@ -19,12 +19,12 @@ export interface Plane {
   readonly current: Made;
   /** Machines, oldest first, or pods, by their ordinal. */
   readonly nodes: readonly Node[];
-  /** Counts the Machines ever made, so that each has a new name. */
+  /** The number of Machines ever created, so that each gets a new name. */
   readonly machinesMade: number;
   readonly pause: Pause | undefined;
-  /** Whether the provider's controller is down, or does not get to this object. */
+  /** Whether the provider's controller is down, or is not reconciling this object. */
   readonly isIdle: boolean;
-  /** Whether no API server answers, whatever the nodes report. */
+  /** Whether no API server responds, regardless of what the nodes report. */
   readonly isDown: boolean;
   /** Whether the cloud rejects new hosts. */
   readonly hasNoQuota?: boolean;
@@ -45,7 +45,7 @@ export interface Revision {
   readonly hash: string | undefined;
 }
 
-/** The spec that a node was made from. */
+/** The spec that a node was created from. */
 export interface Made {
   readonly revision: Revision;
   /** Whether the node must be replaced even if it has the right policy, as in a Kubernetes upgrade. */
@@ -80,7 +80,7 @@ export interface Report {
   readonly version?: string | undefined;
 }
 
-/** Tells whether an API server fails to start with this policy. */
+/** Whether an API server fails to start with this policy. */
 export type IsBad = (hash: string | undefined) => boolean;
 
 export const isHosted = ({ kind }: Pick<Plane, 'kind'>): boolean => kind === 'K0smotronControlPlane';
@@ -128,7 +128,7 @@ export function wake(plane: Plane): Plane {
   return plane.pause === 'spec' ? plane : { ...plane, hasMissedSpec: false };
 }
 
-/** Deletes a Machine or pod, as a person or a MachineHealthCheck does. */
+/** Deletes a Machine or pod, as a user or a MachineHealthCheck would. */
 export function withoutNode(plane: Plane, name: string): Plane {
   if (!plane.nodes.some((node) => node.name === name))
     throw new Error(`${plane.cluster} has no node ${name}`);
@@ -151,12 +151,12 @@ export function finishRollout(plane: Plane): Plane {
   return updateReport(completeRollout(next));
 }
 
-/** Skips to the moment when the controllers have noticed that no API server answers. */
+/** Skips to the moment when the controllers have noticed that no API server responds. */
 export function makeUnreachable(plane: Plane): Plane {
   return updateReport({ ...plane, isDown: true });
 }
 
-/** Lets the next thing happen, and the controllers report it. A control plane at rest stays as it is. */
+/** Advances the model by one event, and has the controllers report it. A stable control plane does not change. */
 export function step(plane: Plane, isBad: IsBad = () => false): Plane {
   const next = completeRollout(act(plane, isBad));
   const isClusterPaused = plane.pause === 'spec' || plane.pause === 'cluster-annotation';
@@ -200,7 +200,7 @@ export function hasKubelet(plane: Plane, { revision }: Made): boolean {
   );
 }
 
-/** Returns the status of a Machine's condition Ready. */
+/** Returns the status of a Machine's Ready condition. */
 export function getReadiness(plane: Plane, node: Node): Status {
   switch (node.state) {
     case 'starting':
@@ -229,7 +229,7 @@ function act(plane: Plane, isBad: IsBad): Plane {
   if (isWorking(plane) && accepted.generation !== desired.generation)
     return { ...plane, accepted: desired, target: isHosted(plane) ? target : desired };
   if (target.generation !== accepted.generation) return { ...plane, target: accepted };
-  // The StatefulSet's controller and the kubelet go on without k0smotron.
+  // The StatefulSet controller and the kubelet keep working without k0smotron.
   if (!isHosted(plane) && !isWorking(plane)) return plane;
   const provisioning = nodes.filter(({ state }) => state === 'provisioning');
   if (provisioning.length > 0 && plane.hasNoQuota !== true) return withState(plane, provisioning, 'starting');
@@ -261,7 +261,7 @@ function rollMachines(plane: Plane): Plane {
     return isNeeded && nodes.every(isReady) ? withNewNode(plane, state) : plane;
   }
   const oldest = outdated[0] ?? nodes[0];
-  // kubeadm asks only the Machines that stay to be healthy. After an exact undo, the dead one is the only outdated one.
+  // kubeadm requires only the remaining Machines to be healthy. After an exact revert, the dead Machine is the only outdated one.
   const mustBeReady = isK0s(plane) ? nodes : nodes.filter((node) => node !== oldest);
   if (oldest === undefined || !mustBeReady.every(isReady)) return plane;
   // k0smotron 2.1.0 deleted all old Machines at once in 3 of 4 recorded rollouts. It always keeps one Machine.
@@ -293,7 +293,7 @@ function withNewNode(plane: Plane, state: Node['state']): Plane {
   return { ...plane, nodes: nodes.toSpliced(ordinal, 0, { name: podName(ordinal), revision, state }) };
 }
 
-/** Lets both objects report the present state, without their usual lag. */
+/** Makes both objects report the current state, without their usual lag. */
 function updateReport(plane: Plane): Plane {
   const report = buildReport(plane);
   return { ...plane, hasMissedSpec: false, ownReport: report, clusterReport: report };

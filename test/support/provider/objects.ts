@@ -13,8 +13,8 @@ import {
 import { statefulSetName, type Json } from './specs.ts';
 
 /**
- * The objects by which the providers report a state of the model. Labels, annotations and volumes are those in the
- * source of Cluster API 1.14.2, k0smotron 2.1.0 and the RKE2 provider 0.25.
+ * The objects through which the providers report a model state. Labels, annotations and volumes follow the sources of Cluster API 1.14.2,
+ * k0smotron 2.1.0 and the RKE2 provider 0.25.
  */
 export interface Manifest extends Json {
   metadata: Json & { name: string };
@@ -31,7 +31,7 @@ interface Condition extends Json {
   status: Status;
 }
 
-/** Returns the control-plane Machines as a list request does, with the time that an API server adds to a deleted one. */
+/** Returns the control-plane Machines as a list request would, with a deletionTimestamp on terminating Machines. */
 export function listMachines(plane: Plane): Manifest[] {
   return buildMachines(plane).map((machine, index) =>
     plane.nodes[index]?.state === 'deleting'
@@ -96,7 +96,7 @@ function buildMachine(plane: Plane, node: Node): Manifest {
   };
 }
 
-/** Returns the annotation in which a provider keeps the configuration that a Machine was made with. */
+/** Returns the annotation in which a provider stores the configuration that a Machine was created with. */
 function buildAnnotations({ kind }: Plane, { name, revision: { spec } }: Node): Json {
   if (kind === 'RKE2ControlPlane')
     return {
@@ -111,8 +111,7 @@ function buildAnnotations({ kind }: Plane, { name, revision: { spec } }: Node): 
 }
 
 /**
- * Returns the StatefulSet of a hosted control plane. Its generation counts as the control plane's does; an API server
- * sets its own.
+ * Returns the StatefulSet of a hosted control plane. Its generation mirrors the control plane's, although a real API server sets its own.
  */
 export function buildStatefulSet(plane: Plane): Manifest {
   const { cluster, accepted, target, current, nodes } = plane;
@@ -199,7 +198,7 @@ export function controlPlaneStatus(plane: Plane): ObjectStatus {
   };
 }
 
-/** Returns the status of `Cluster.k0smotron.io`. Its condition is True once the last pod is made, even a dead one. */
+/** Returns the status of `Cluster.k0smotron.io`. Its condition is True once the last pod is created, even if that pod is dead. */
 export function buildHostedClusterStatus({ ownReport: { ready, upToDate }, replicas }: Plane): ObjectStatus {
   return {
     readyReplicas: ready,
@@ -226,7 +225,7 @@ export function buildClusterStatus(plane: Plane): ObjectStatus {
 }
 
 function buildReplicaCounts(plane: Plane, { present, ready, upToDate }: Report): Json {
-  // K0smotronControlPlane calls every ready pod of the right Kubernetes version up to date.
+  // K0smotronControlPlane reports every ready pod with the right Kubernetes version as up to date.
   return { replicas: present, readyReplicas: ready, upToDateReplicas: isHosted(plane) ? ready : upToDate };
 }
 

@@ -22,17 +22,16 @@ export interface Place {
   api: Api;
   namespace: string;
   cluster: Found;
-  /** Absent for a kind of which the stand-ins make only the Cluster. */
+  /** Absent for kinds for which the stand-ins create only the Cluster. */
   controlPlane: Found | undefined;
 }
 
 const FINALIZER = 'machine.cluster.x-k8s.io';
 
 /**
- * Writes a state of the model to the API server in the order of the real controllers: the nodes, the control plane, the
- * Cluster.
- * @param before the state that was written last
- * @returns the resource version of the last write about a node, or of the Cluster if there was none
+ * Writes a model state to the API server in the same order as the real controllers: nodes, control plane, Cluster.
+ * @param before the previously written state
+ * @returns the resource version of the last node-related write, or of the Cluster if there was none
  */
 export async function publish(place: Place, plane: Plane, before: Plane | undefined): Promise<number> {
   const { api, cluster, controlPlane } = place;
@@ -95,7 +94,7 @@ async function writePods({ api, namespace }: Place, plane: Plane): Promise<KubeO
   return written;
 }
 
-/** Writes a status. A condition keeps its time as long as it keeps its status. */
+/** Writes a status. A condition keeps its transition time as long as its status is unchanged. */
 function writeStatus(api: Api, { path, object }: Found, status: ObjectStatus): Promise<KubeObject> {
   const old = asArray(object.status?.conditions ?? [], 'conditions');
   const conditions = status.conditions?.map((condition) => {

@@ -26,7 +26,7 @@ export function readK0smotronTimeline(name: string): Line[] {
     });
 }
 
-/** Returns the lines of a timeline. Those about an action of a person have the cluster `#`. */
+/** Returns the lines of a timeline. Lines about a manual action have `#` as their cluster. */
 export function readClusterApiTimeline(name: string): Line[] {
   return readLines(`cluster-api/${name}.txt`).flatMap((line) => {
     const [, seconds, cluster = '', seen = ''] = /^ *(\d+) (\S+) (.*)$/.exec(line) ?? [];

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 export type Json = Record<string, unknown>;
 
 /**
- * Kinds of control planes. Most charts read `audit.policyRef`, and one cannot. For the last two, the operator sees only
- * the nodes: it supports no served version of one, and does not know the other at all.
+ * Control-plane kinds. Most charts read `audit.policyRef`, and one cannot. For the last two kinds, the operator sees only the nodes: it
+ * supports no served version of the first, and does not know the second at all.
  */
 export type ControlPlaneKind =
   | 'K0sControlPlane'
@@ -86,7 +86,7 @@ const REQUIRED: Partial<Record<ControlPlaneKind, Json>> = {
   },
 };
 
-/** Whether the stand-ins make a control-plane object of this kind. For the others, they make only the Cluster. */
+/** Whether the stand-ins create a control-plane object of this kind. For other kinds, they create only the Cluster. */
 export function hasObject(kind: ControlPlaneKind): boolean {
   return kind in REQUIRED;
 }
@@ -106,7 +106,7 @@ export function extractHash(spec: Json): string | undefined {
   return /policy-([^./"]+)\.yaml/.exec(JSON.stringify(spec))?.[1];
 }
 
-/** Returns the name of the StatefulSet that k0smotron makes for a Cluster. A long name ends in a part of its MD5 sum. */
+/** Returns the name of the StatefulSet that k0smotron creates for a Cluster. A long name is truncated and ends in part of its MD5 sum. */
 export function statefulSetName(cluster: string): string {
   const name = `kmc-${cluster}`;
   return name.length <= 63

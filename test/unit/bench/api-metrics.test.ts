@@ -17,7 +17,7 @@ apiserver_request_duration_seconds_count{resource="configmaps",verb="PATCH"} 77
 `;
 
 describe('readRequestCounts', () => {
-  test('reads answered requests and open watches, whatever the labels contain', () => {
+  test('parses completed requests and open watches, regardless of label contents', () => {
     expect(readRequestCounts(METRICS)).toEqual([
       { verb: 'PATCH', resource: 'configmaps', subresource: '', code: '200', count: 3 },
       { verb: 'PATCH', resource: 'configmaps', subresource: '', code: '200', count: 2 },
@@ -27,7 +27,7 @@ describe('readRequestCounts', () => {
   });
 });
 
-describe('requestsBetween', () => {
+describe('diffRequestCounts', () => {
   const count = (verb: string, count: number) => ({
     verb,
     resource: 'configmaps',
@@ -36,7 +36,7 @@ describe('requestsBetween', () => {
     count,
   });
 
-  test('adds up counts that differ only in other labels, and omits unchanged counts', () => {
+  test('sums counts that differ only in irrelevant labels, and omits unchanged counts', () => {
     const before = [count('PATCH', 3), count('PATCH', 2), count('GET', 5)];
     const after = [count('PATCH', 4), count('PATCH', 6), count('GET', 5), count('POST', 1)];
     expect(diffRequestCounts(before, after)).toEqual([count('PATCH', 5), count('POST', 1)]);
@@ -48,7 +48,7 @@ describe('requestsBetween', () => {
   });
 });
 
-test('writes are all verbs that change something', () => {
+test('every mutating verb counts as a write', () => {
   const verbs = ['GET', 'LIST', 'WATCH', 'POST', 'PUT', 'PATCH', 'APPLY', 'DELETE', 'DELETECOLLECTION'];
   const counts = verbs.map((verb) => ({ verb, resource: 'events', subresource: '', code: '200', count: 1 }));
   expect(sumRequests(counts.filter(isWrite))).toBe(6);

@@ -10,7 +10,7 @@ import { readPolicyFile } from '../../../src/policy/content.ts';
 const examples = new URL('../../../examples/', import.meta.url);
 const readExample = (name: string): string => readFileSync(new URL(name, examples), 'utf8');
 
-test('the log has the same bytes each time', () => {
+test('the generated log is deterministic', () => {
   const lines = [...generateAuditLog(2)].slice(0, 1000);
   expect(lines).toHaveLength(1000);
   expect(createHash('sha256').update(lines.join('\n')).digest('hex')).toBe(
@@ -21,7 +21,7 @@ test('the log has the same bytes each time', () => {
 test.each([
   ['metadata.yaml', 10, false],
   ['bodies.yaml', 3, true],
-])('every line is an event that %s records', async (name, minutes, hasBodies) => {
+])('every generated line is an event that %s records', async (name, minutes, hasBodies) => {
   const recordedWith = readPolicyFile(readExample(`recording/${name}`)).accepted?.policy;
   if (recordedWith === undefined) throw new Error(`${name} is refused`);
   const lines = [...generateAuditLog(minutes, hasBodies)];
@@ -57,7 +57,7 @@ const REAL = readExample('audit.jsonl')
   .split('\n')
   .filter((line) => !line.includes('"code":400'));
 
-test('events are written as a real kube-apiserver writes them', () => {
+test('generated events match those of a real kube-apiserver', () => {
   expect(REAL.map(regenerateLine).map(maskRandomParts)).toEqual(REAL.map(maskRandomParts));
 });
 
@@ -83,7 +83,7 @@ function regenerateLine(line: string): string | undefined {
   return buildLogLines(request, false).find(({ text }) => text.includes(`"stage":"${event.stage}"`))?.text;
 }
 
-/** Hides what differs by chance: ids, microseconds and the time of the stage. */
+/** Masks the nondeterministic parts: IDs, microseconds and the stage timestamp. */
 function maskRandomParts(line = ''): string {
   return line.replace(/"uid":"[-0-9a-f]+"|JTI=[-0-9a-f]+|\d{3}Z"|"stageTimestamp":"[^"]+"/g, '…');
 }

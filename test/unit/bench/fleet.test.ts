@@ -5,15 +5,15 @@ import { validatePolicy } from '../../../src/policy/validate.ts';
 
 const policies = buildBenchPolicies(40);
 
-describe('benchPolicies', () => {
-  test('are valid for every tested version', () => {
+describe('buildBenchPolicies', () => {
+  test('the bench policies are valid for every tested Kubernetes version', () => {
     for (const { policy } of policies) {
       expect(validatePolicy(policy, OLDEST_TESTED)).toEqual([]);
       expect(validatePolicy(policy, NEWEST_TESTED)).toEqual([]);
     }
   });
 
-  test('are all different, and have the expected sizes', () => {
+  test('the bench policies are all different, and have the expected sizes', () => {
     expect(new Set(policies.map(({ hash }) => hash)).size).toBe(policies.length);
     const sizes = policies.map(({ yaml }) => Buffer.byteLength(yaml));
     expect(Math.min(...sizes)).toBeGreaterThan(SMALLEST - 400);
@@ -21,7 +21,7 @@ describe('benchPolicies', () => {
     expect(Math.max(...sizes)).toBeLessThanOrEqual(LARGEST);
   });
 
-  test('are the same in every run', () => {
+  test('the bench policies are deterministic', () => {
     expect(buildBenchPolicies(40)).toEqual(policies);
   });
 });
@@ -29,14 +29,14 @@ describe('benchPolicies', () => {
 describe('fleet', () => {
   const fleet = planFleet('ns', 100, policies);
 
-  test('all policies are in use, and otherPolicy returns a different policy', () => {
+  test('every policy is in use, and pickOtherPolicy returns a different policy', () => {
     expect(new Set(fleet.clusters.map(({ policy }) => policy.name)).size).toBe(policies.length);
     for (const cluster of fleet.clusters) {
       expect(pickOtherPolicy(fleet, cluster).hash).not.toBe(cluster.policy.hash);
     }
   });
 
-  test('spread selects different clusters across the whole fleet', () => {
+  test('sampleClusters selects distinct clusters from across the whole fleet', () => {
     const taken = sampleClusters(fleet, 50).map(({ name }) => name);
     expect(new Set(taken).size).toBe(50);
     expect([taken[0], taken[49]]).toEqual(['cluster-00000', 'cluster-00098']);

@@ -8,20 +8,20 @@ describe('percentile', () => {
     [99, 99],
     [100, 100],
     [0, 1],
-  ])('the nearest rank: %d of 1 to 100 is %d', (p, expected) => {
+  ])('uses the nearest rank: percentile %d of 1 to 100 is %d', (p, expected) => {
     expect(percentile(hundred, p)).toBe(expected);
   });
 
-  test('a high percentile of few values is the greatest value', () => {
+  test('a high percentile of a few values is the maximum', () => {
     expect(percentile([3, 1, 2], 99)).toBe(3);
     expect(percentile([7], 50)).toBe(7);
   });
 
-  test('no values give NaN', () => {
+  test('returns NaN for an empty list', () => {
     expect(percentile([], 50)).toBeNaN();
   });
 });
 
-test('mean', () => {
+test('mean returns the arithmetic mean', () => {
   expect(mean([1, 2, 6])).toBe(3);
 });

@@ -26,7 +26,7 @@ function release(name: string, outcome: Outcome, hash = 'new'): KubeObject {
   return { ...object, status: computeNextStatus(object, outcome, new Date(0)) };
 }
 
-/** Plays steps with a limit of 2. `+a` starts the upgrade of cluster a, and `-a` finishes it. */
+/** Runs steps with a concurrency limit of 2. `+a` starts the upgrade of cluster a, and `-a` finishes it. */
 function play(steps: string): RolloutTrace {
   const trace = new RolloutTrace(CLUSTERS, 'new', 2);
   for (const step of steps.split(' '))
@@ -34,7 +34,7 @@ function play(steps: string): RolloutTrace {
   return trace;
 }
 
-test('a rollout that obeys the rules has no violation, and repeated states count once', () => {
+test('a compliant rollout has no violations, and repeated states count once', () => {
   expect(play('+a +a -a -a +b +c -b +d -c -d +late -late')).toMatchObject({
     finished: 5,
     maxChanging: 2,

@@ -58,21 +58,21 @@ describe('a series of runs', () => {
   });
   afterEach(() => rm(dir, { recursive: true }));
 
-  test('is sorted by size, and a later run replaces an earlier run of the same size', async () => {
+  test('runs are sorted by size, and a later run replaces an earlier run of the same size', async () => {
     const json = join(dir, 'series.json');
     for (const each of [result(1000), result(10), result(1000, 150)]) await new SeriesFile(json).put(each);
     const kept = JSON.parse(await readFile(json, 'utf8')) as BenchResult[];
     expect(kept).toEqual([result(10), result(1000, 150)]);
   });
 
-  test('an edit replaces the earlier edit of the same size, and keeps the delivery', async () => {
+  test('an edit result replaces the earlier edit result of the same size, and keeps the delivery result', async () => {
     const json = join(dir, 'series.json');
     for (const each of [editResult(10, 1), result(1000), result(10), editResult(10, 2)])
       await new SeriesFile(json).put(each);
     expect(JSON.parse(await readFile(json, 'utf8'))).toEqual([result(10), result(1000), editResult(10, 2)]);
   });
 
-  test('a path that cannot be read is an error', async () => {
+  test('an unreadable path is an error', async () => {
     await expect(new SeriesFile(dir).put(result(10))).rejects.toThrow('EISDIR');
   });
 });

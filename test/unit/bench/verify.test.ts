@@ -46,28 +46,28 @@ function condition(hash = policy.hash, status = 'True'): object {
 
 const right = { configMap: configMap(), release: release(), deployment: deployment() };
 
-test('a cluster with the right ConfigMap, values and condition has no fault', () => {
+test('a cluster with the correct ConfigMap, values and condition passes verification', () => {
   expect(verifyCluster(NAMESPACE, cluster!, right)).toEqual([]);
 });
 
 test.each([
-  ['no ConfigMap', { configMap: undefined }],
-  ['one byte too many', { configMap: configMap({ policy: `${policy.yaml}\n` }) }],
-  ['another key', { configMap: configMap({ policy: policy.yaml, more: '' }) }],
-  ['no HelmRelease', { release: undefined }],
-  ['no reference', { release: release(reference, { audit: {} }) }],
-  ['another hash', { release: release({ ...reference, hash: '00000000' }) }],
-  ['another key in the reference', { release: release({ ...reference, more: 1 }) }],
-  ["the user's values changed", { release: release(reference, { workersNumber: 6 }) }],
-  ['no condition', { deployment: deployment([]) }],
-  ['condition of another hash', { deployment: deployment([condition('00000000')]) }],
-  ['condition False', { deployment: deployment([condition(policy.hash, 'False')]) }],
-  ["a condition of k0rdent's gone", { deployment: deployment([condition()], 'TemplateReady') }],
-])('%s is a fault', (_, wrong) => {
+  ['a missing ConfigMap', { configMap: undefined }],
+  ['a ConfigMap with one extra byte', { configMap: configMap({ policy: `${policy.yaml}\n` }) }],
+  ['a ConfigMap with another key', { configMap: configMap({ policy: policy.yaml, more: '' }) }],
+  ['a missing HelmRelease', { release: undefined }],
+  ['a missing reference', { release: release(reference, { audit: {} }) }],
+  ['a reference with the wrong hash', { release: release({ ...reference, hash: '00000000' }) }],
+  ['a reference with the wrong key', { release: release({ ...reference, more: 1 }) }],
+  ['changed user values', { release: release(reference, { workersNumber: 6 }) }],
+  ['a missing condition', { deployment: deployment([]) }],
+  ['a condition with the wrong hash', { deployment: deployment([condition('00000000')]) }],
+  ['a False condition', { deployment: deployment([condition(policy.hash, 'False')]) }],
+  ['a missing k0rdent condition', { deployment: deployment([condition()], 'TemplateReady') }],
+])('verification fails for %s', (_, wrong) => {
   expect(verifyCluster(NAMESPACE, cluster!, { ...right, ...wrong })).not.toEqual([]);
 });
 
-test('a duplicate condition is a fault', () => {
+test('verification fails for a duplicate condition', () => {
   const objects = { ...right, deployment: deployment([condition(), condition()]) };
   expect(verifyCluster(NAMESPACE, cluster!, objects)).toHaveLength(1);
 });

@@ -14,7 +14,7 @@ afterEach(async () => {
   await rm(dir, { recursive: true });
 });
 
-test('the cache is filled once for many callers, and no lock is left', async () => {
+test('concurrent callers fill the cache once, and leave no lock behind', async () => {
   const target = join(dir, 'deep', 'target');
   let fills = 0;
   const fill = async (into: string): Promise<void> => {
@@ -30,7 +30,7 @@ test('the cache is filled once for many callers, and no lock is left', async () 
   expect(await readdir(join(dir, 'deep'))).toEqual(['target']);
 });
 
-test('a failed fill leaves nothing behind, and the next caller fills', async () => {
+test('a failed fill leaves nothing behind, and the next caller retries', async () => {
   const target = join(dir, 'target');
   await expect(
     fillOnce(target, async (into) => {
@@ -43,7 +43,7 @@ test('a failed fill leaves nothing behind, and the next caller fills', async () 
   expect(await readFile(join(target, 'file'), 'utf8')).toBe('whole');
 });
 
-test('the lock and the folder of a dead process do not block', async () => {
+test('a lock and folder left by a dead process do not block the cache', async () => {
   const target = join(dir, 'target');
   const longAgo = new Date(Date.now() - 2 * 60 * 60_000);
   await writeFile(`${target}.lock`, '1\n');
@@ -68,7 +68,7 @@ test('a caller waits while another process holds the lock', async () => {
   expect(await filled).toBe(target);
 });
 
-test('within a test nothing is fetched or compiled into the cache', async () => {
+test('nothing is fetched or compiled into the cache from inside a test', async () => {
   process.env.XDG_CACHE_HOME = dir;
   const tool = join(dir, 'audit-policy-operator/tool');
   const fill = (into: string): Promise<void> => writeFile(join(into, 'file'), '');

@@ -21,7 +21,7 @@ beforeEach(() => {
     XDG_DATA_HOME: folder,
     AUDIT_POLICY_OFFLINE: '1',
   });
-  // Within jest, the cache refuses to download missing tools.
+  // Under Jest, the cache refuses to download missing tools.
   delete process.env.JEST_WORKER_ID;
   delete process.env.KUBEBUILDER_ASSETS;
 });
@@ -49,7 +49,7 @@ test.each(['micromamba', 'mamba', 'conda'])('%s installs once, and only from con
   expect(lines).toEqual([`downloading kube-apiserver v1.34.3 and etcd from conda-forge with ${name}`]);
 });
 
-test('tests and callers that name a version never get those binaries, even from the cache', async () => {
+test('tests and callers that request a specific version never get the conda binaries, even from the cache', async () => {
   addProgram('micromamba', installer());
   await ensureBinaries({ allowConda: true, log });
   await expect(ensureBinaries({ log })).rejects.toThrow(NO_GO);

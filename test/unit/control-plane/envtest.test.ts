@@ -41,7 +41,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 beforeEach(() => {
   lines = [];
   process.env.XDG_CACHE_HOME = mkdtempSync(join(folder, 'cache-'));
-  // Within jest, the cache refuses to download missing tools. These tests are about the download itself.
+  // Under Jest, the cache refuses to download missing tools, but these tests are about the download itself.
   delete process.env.JEST_WORKER_ID;
   // CI and users set some of these variables.
   const settings = ['AUDIT_POLICY_OFFLINE', 'AUDIT_POLICY_ENVTEST_MIRROR', 'KUBEBUILDER_ASSETS'];
@@ -70,7 +70,7 @@ function listCached(): string[] {
 }
 
 describe('a download', () => {
-  test('puts the programs into the cache, and is not repeated', async () => {
+  test('a download stores the binaries in the cache, and is not repeated', async () => {
     const { url, received } = await serve((response) => response.end(bytes));
     process.env.AUDIT_POLICY_ENVTEST_MIRROR = `${url.origin}/releases/`;
     const target = await downloadArchive(archive, log);
@@ -82,24 +82,24 @@ describe('a download', () => {
   });
 
   test.each<[string, (response: ServerResponse) => void, string]>([
-    ['another file', (response) => response.end('<html>'), 'the sha512 is not the one in the lock file'],
-    ['no such file', (response) => response.writeHead(404).end(), 'the server answered 404'],
+    ['a wrong file', (response) => response.end('<html>'), 'the sha512 is not the one in the lock file'],
+    ['a missing file', (response) => response.writeHead(404).end(), 'the server answered 404'],
     [
-      'half of it',
+      'a truncated file',
       (response) => {
         response.writeHead(200, { 'content-length': bytes.length });
         response.write(bytes.subarray(0, 100), () => response.destroy());
       },
       'other side closed',
     ],
-  ])('%s is reported in one line, and no file stays in the cache', async (_, answer, reason) => {
+  ])('%s is reported in one line, and leaves no file in the cache', async (_, answer, reason) => {
     process.env.AUDIT_POLICY_ENVTEST_MIRROR = `${(await serve(answer)).url.origin}/releases`;
     expect(await downloadArchive(archive, log)).toBeUndefined();
     expect(lines.slice(1)).toEqual([`the download failed: ${reason}`]);
     expect(listCached()).toEqual([]);
   });
 
-  test('goes through the proxy of the environment, except for NO_PROXY', async () => {
+  test('a download uses the proxy from the environment, unless NO_PROXY excludes it', async () => {
     const proxy = await serve((response) => response.end(bytes));
     process.env.HTTP_PROXY = proxy.url.origin;
     process.env.AUDIT_POLICY_ENVTEST_MIRROR = 'http://mirror.invalid/releases';
@@ -117,7 +117,7 @@ describe('a download', () => {
   });
 });
 
-test('a server that does not answer times out; without Go the error asks to install Go', async () => {
+test('an unresponsive server times out, and the error recommends installing Go if it is missing', async () => {
   const silent = createServer(() => undefined).listen(0, '127.0.0.1');
   await once(silent, 'listening');
   const { port } = silent.address() as AddressInfo;
@@ -137,7 +137,7 @@ test('a server that does not answer times out; without Go the error asks to inst
   expect(lines).toHaveLength(2);
 });
 
-test('the newest suitable version is taken, from the lock file and from the setup-envtest store', async () => {
+test('picks the newest matching version from the lock file and from the setup-envtest store', async () => {
   const lock = join(folder, 'lock');
   const sum = 'a'.repeat(128);
   const versions = ['1.36.10', '1.36.9', '1.37.0'];
@@ -157,7 +157,7 @@ test('the newest suitable version is taken, from the lock file and from the setu
   expect((await ensureBinaries({ log })).etcd).toBe(join(store, `1.36.9-${PLATFORM}/etcd`));
 });
 
-test('each version of the lock file has an archive for every platform', () => {
+test('every version in the lock file has an archive for every platform', () => {
   const text = readFileSync('test/control-plane/envtest.lock', 'utf8');
   const names = [...text.matchAll(/^[0-9a-f]{128} {2}envtest-(v1\.\d+\.\d+)-(.+)\.tar\.gz$/gm)];
   const platforms = ['darwin-amd64', 'darwin-arm64', 'linux-amd64', 'linux-arm64'];

@@ -16,7 +16,7 @@ let server: TestServer;
 let lock: string;
 let index: string;
 
-/** Packs a program like its publisher. */
+/** Packs a program as its publisher does. */
 function pack(path: string): Buffer {
   const name = path.split('/').at(-1) ?? '';
   const root = mkdtempSync(join(folder, 'packed-'));
@@ -71,14 +71,14 @@ async function download() {
   return { names, target, failures: lines.filter((line) => !line.startsWith('downloading ')) };
 }
 
-test('an archive, a plain file and an image each give their program', async () => {
+test('downloads a program from an archive, a plain file and an image', async () => {
   const { names, target, failures } = await download();
   expect(failures).toEqual([]);
   expect(names).toEqual(['helm', 'kubectl', 'helm-controller']);
   for (const name of names) expect(execFileSync(join(target, name), { encoding: 'utf8' })).toBe(`${name}\n`);
 });
 
-test('a program that is not the pinned one is left out, and the others come', async () => {
+test('skips a program that does not match its pinned checksum, and still downloads the others', async () => {
   writeFileSync(lock, readFileSync(lock, 'utf8').replace(/^(kubectl \S+ )\w+/m, `$1${'0'.repeat(64)}`));
   const { names, failures } = await download();
   expect(names).toEqual(['helm', 'helm-controller']);

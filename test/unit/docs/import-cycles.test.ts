@@ -5,7 +5,7 @@ const IMPORT = /^(?:import|export)\b[^;']*?\bfrom '(\.[^']+)'/gm;
 const listImports = (file: string): string[] =>
   [...readFileSync(file, 'utf8').matchAll(IMPORT)].map(([, path = '']) => join(dirname(file), path));
 
-test('no files of src import each other in a circle, not even types', () => {
+test('src has no import cycles, not even type-only ones', () => {
   const imports = new Map(globSync('src/**/*.ts').map((file) => [file, listImports(file)]));
   expect(imports.size).toBeGreaterThan(100);
   let before: number;

@@ -5,7 +5,7 @@ const PAGES = globSync(['*.md', '{charts,config,docs,examples,src,test,bench}/**
   exclude: ['test/fixtures/released/**'],
 }).sort();
 
-/** Returns the links of a page that lead into the repository, each as path and anchor. */
+/** Returns a page's links into the repository, each as a path and an anchor. */
 const listLinks = (page: string) =>
   [...readFileSync(page, 'utf8').matchAll(/\]\((?!https?:)([^)#\s]*)#?([^)\s]*)\)/g)].map(
     ([, path = '', anchor = '']) => ({ path: path === '' ? page : join(dirname(page), path), anchor }),
@@ -20,7 +20,7 @@ const listAnchors = (page: string) =>
       .replaceAll(' ', '-'),
   );
 
-test.each(PAGES)('%s: every link leads somewhere', (page) => {
+test.each(PAGES)('%s has no broken links', (page) => {
   const isBroken = ({ path, anchor }: { path: string; anchor: string }) =>
     !existsSync(path) || (anchor !== '' && !listAnchors(path).includes(anchor));
   expect(listLinks(page).filter(isBroken)).toEqual([]);

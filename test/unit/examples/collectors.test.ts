@@ -8,7 +8,7 @@ const POLICY = { rules: [{ level: 'Metadata' }] };
 const FILTER = Object.keys(dig(parse(renderCollectorConfig(POLICY, 'otel')), 'processors') as object);
 const read = (name: string): unknown => parse(readFileSync(`examples/collectors/${name}.yaml`, 'utf8'));
 
-test.each(FILES)('%s is YAML, and the guide links to it', (path) => {
+test.each(FILES)('%s is valid YAML, and the guide links to it', (path) => {
   expect(parse(readFileSync(path, 'utf8'))).toBeInstanceOf(Object);
   expect(readFileSync('docs/shipping.md', 'utf8')).toContain(`(../${path})`);
 });
@@ -19,7 +19,7 @@ test.each([
   ['otel-eks', 'awscloudwatch', []],
   ['otel-aks', 'azure_event_hub', ['transform/aks']],
 ])(
-  '%s remembers what it has read, and copies no field before or after the filter',
+  '%s persists its read position, and copies no field before or after the filter',
   (name, receiver, before) => {
     const configuration = dig(read(name), 'alternateConfig') ?? read(name);
     expect(dig(configuration, 'receivers', receiver)).toMatchObject({ storage: 'file_storage' });
@@ -28,7 +28,7 @@ test.each([
   },
 );
 
-test('the receiver for EKS has a start, and that for AKS fills the body', () => {
+test('the EKS receiver sets a start time, and the AKS receiver populates the body', () => {
   expect(read('otel-eks')).toHaveProperty('receivers.awscloudwatch.logs.start_from');
   expect(read('otel-aks')).toHaveProperty('receivers.azure_event_hub.apply_semantic_conventions', true);
 });
@@ -43,7 +43,7 @@ test('kof copies the fields only after the filter', () => {
   );
 });
 
-test('the filter of Fluent Bit has the options that its script names', () => {
+test('the Fluent Bit filter sets the options that its script requires', () => {
   const options = renderCollectorConfig(POLICY, 'fluent-bit').match(/^-- {3}.*$/gm)!;
   expect(dig(read('fluent-bit'), 'pipeline', 'filters')).toEqual(
     parse(options.map((line) => line.slice(2)).join('\n')),
@@ -75,7 +75,7 @@ test('kof reads lines of up to 128 MiB', () => {
   expect(receivers).toEqual({ 'filelog/k8s_audit': { max_log_size: '128MiB' } });
 });
 
-test('Fluent Bit continues after a longer line, and looks for a new file every 5 seconds', () => {
+test('Fluent Bit skips overlong lines, and looks for new files every 5 seconds', () => {
   expect(dig(read('fluent-bit'), 'pipeline', 'inputs', 0)).toMatchObject({
     skip_long_lines: true,
     refresh_interval: 5,

@@ -13,7 +13,7 @@ const findByKind = (kind: string): unknown[] =>
     .filter((object) => dig(object, 'kind') === kind);
 const getName = (object: unknown): string => asString(dig(object, 'metadata', 'name'), 'metadata.name');
 
-test('Flux applies operator, policies and clusters in this order', () => {
+test('Flux applies the operator, the policies and the clusters, in that order', () => {
   let waiting = read(join(ROOT, 'flux/sync.yaml'));
   const ready = new Set<string>();
   const order: string[] = [];
@@ -23,7 +23,7 @@ test('Flux applies operator, policies and clusters in this order', () => {
         ready.has(asString(dig(other, 'name'), 'name')),
       );
     const next = waiting.filter(isNext);
-    // Exactly one object is next. None would mean a circle in `dependsOn`, or a name that does not exist.
+    // Exactly one object is next. None would mean a cycle in `dependsOn`, or a name that does not exist.
     expect(next).toHaveLength(1);
     order.push(...next.map((object) => asString(dig(object, 'spec', 'path'), 'path')));
     for (const object of next) ready.add(getName(object));
@@ -33,13 +33,13 @@ test('Flux applies operator, policies and clusters in this order', () => {
   for (const path of order) expect(existsSync(join(ROOT, path, 'kustomization.yaml'))).toBe(true);
 });
 
-test.each(globSync(`${ROOT}/*/kustomization.yaml`))('%s lists each file of its folder', (path) => {
+test.each(globSync(`${ROOT}/*/kustomization.yaml`))('%s lists every file in its folder', (path) => {
   const files = globSync(`${dirname(path)}/*.yaml`).map((file) => basename(file));
   const listed = asArray(dig(read(path)[0], 'resources'), 'resources');
   expect([...listed, 'kustomization.yaml'].toSorted()).toEqual(files.toSorted());
 });
 
-test('each cluster names an existing policy, and each chart exists', () => {
+test('each cluster references an existing policy and an existing chart', () => {
   const policies = findByKind('ClusterAuditPolicy').map(getName);
   const named = findByKind('ClusterDeployment').map((cluster) => dig(cluster, 'spec', 'auditPolicy'));
   expect(named).not.toEqual([]);

@@ -4,7 +4,7 @@ import { listCopies, readDockerfile, findInstructions, parseExecForm } from '../
 const dockerfile = readDockerfile();
 const [build, image] = dockerfile.stages;
 
-test('two stages: the build and the published image', () => {
+test('the Dockerfile has a build stage and a published stage', () => {
   expect(dockerfile.stages).toHaveLength(2);
   expect(build?.from).toMatch(/ AS build$/);
 });
@@ -20,13 +20,13 @@ test('both base images can be pinned by digest, and have a tag by default', () =
   }
 });
 
-test('the image has the Node.js major version of .nvmrc', () => {
+test('the image uses the Node.js major version from .nvmrc', () => {
   const major = readFileSync('.nvmrc', 'utf8').trim().split('.')[0] ?? '';
   expect(image?.from).toMatch(new RegExp(`^gcr\\.io/distroless/nodejs${major}-`));
   expect(dockerfile.args.get('NODE_TAG')).toMatch(new RegExp(`^${major}-`));
 });
 
-test('the image runs as a user that is not root, without a shell', () => {
+test('the image runs as a non-root user, without a shell', () => {
   expect(findInstructions(image, 'USER')).toEqual(['65532:65532']);
   expect(findInstructions(image, 'RUN')).toEqual([]);
   expect(findInstructions(image, 'ENTRYPOINT')[0]).toMatch(/^\[/);
@@ -47,7 +47,7 @@ test('the image contains one program file and the licences', () => {
   ]);
 });
 
-test('each copied file exists, and .dockerignore lets only these files through', () => {
+test('every copied file exists, and .dockerignore admits only those files', () => {
   const sources = [build, image]
     .flatMap((stage) => findInstructions(stage, 'COPY'))
     .filter((text) => !text.startsWith('--from'))
@@ -68,7 +68,7 @@ test('the image has labels for title, description, licence, version and revision
   expect(labels).toContain(`org.opencontainers.image.licenses="${manifest.license}"`);
 });
 
-test('the build takes no secrets: only known arguments and no environment variables', () => {
+test('the build uses only known arguments and no environment variables, so it takes no secrets', () => {
   const args = dockerfile.stages
     .flatMap((stage) => findInstructions(stage, 'ARG'))
     .concat([...dockerfile.args.keys()]);

@@ -48,12 +48,12 @@ test('the licence file has the name, version and licence of each bundled package
   expect(own.filter((source) => !resolve(folder, source).startsWith(resolve('src') + sep))).toEqual([]);
 });
 
-test('bundled packages are found in nested node_modules, too', () => {
+test('bundled packages are also found in nested node_modules', () => {
   const paths = ['src/main.ts', 'node_modules/a/x.js', 'node_modules/a/node_modules/@s/b/y.js', 'builtin:fs'];
   expect(bundledPackages(metafile(...paths))).toEqual(['node_modules/a', 'node_modules/a/node_modules/@s/b']);
 });
 
-test('a licence that asks for more than its text ends the build', () => {
+test('a licence that requires more than including its text fails the build', () => {
   addPackage('free', 'MIT');
   addPackage('strict', 'GPL-3.0-only');
   expect(thirdPartyLicenses(metafile('node_modules/free/x.js'), folder)).toContain(
@@ -64,7 +64,7 @@ test('a licence that asks for more than its text ends the build', () => {
   );
 });
 
-test('a licence without a text ends the build', () => {
+test('a missing licence text fails the build', () => {
   addPackage('silent', 'MIT', 'README.md');
   expect(() => thirdPartyLicenses(metafile('node_modules/silent/x.js'), folder)).toThrow('without the text');
 });

@@ -9,7 +9,7 @@ test('package.json has a newer version than the last release if, and only if, th
   expect(order).toBe(digestOf('.') === digest ? 0 : 1);
 });
 
-test('docs/install.md names the image version of package.json', () => {
+test('docs/install.md uses the image version from package.json', () => {
   const tags = readFileSync('docs/install.md', 'utf8').matchAll(/audit-policy-operator:(\d\S*)/g);
   expect([...new Set([...tags].map(([, tag]) => tag))]).toEqual([version]);
 });

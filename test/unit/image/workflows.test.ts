@@ -39,12 +39,12 @@ const findJob = (file: string, name: string): Job => {
 const findSteps = (job: Job, action: string) =>
   job.steps.filter(({ uses }) => uses?.startsWith(`${action}@`));
 
-test('workflows have no permissions, and each job declares its own', () => {
+test('workflows have no default permissions, and each job declares its own', () => {
   expect(workflows.map(({ workflow }) => workflow.permissions)).toEqual(workflows.map(() => ({})));
   for (const { at, job } of jobs) expect([at, job.permissions]).toEqual([at, expect.any(Object)]);
 });
 
-test('code of a pull request runs without secrets', () => {
+test('pull request code runs without secrets', () => {
   const open = workflows.filter(({ workflow }) =>
     Object.keys(workflow.on).some((on) => on.startsWith('pull_request')),
   );
@@ -58,7 +58,7 @@ test('no script contains a workflow expression, and no workflow reads event data
   expect(workflows.map(({ text }) => text).join()).not.toContain('github.event.');
 });
 
-test('every action is pinned by its full commit, with its version behind it, the same everywhere', () => {
+test('every action is pinned to one full commit hash, followed by its version', () => {
   const versions = new Map<string, Set<string>>();
   for (const { text } of workflows) {
     for (const line of text.split('\n').filter((each) => /^\s*(- )?uses:/.test(each))) {
@@ -71,7 +71,7 @@ test('every action is pinned by its full commit, with its version behind it, the
   expect([...versions].filter(([, pins]) => pins.size > 1)).toEqual([]);
 });
 
-test('each job has a time limit, and no checkout keeps its token', () => {
+test('every job has a timeout, and no checkout persists its token', () => {
   for (const { at, job } of jobs) {
     expect([at, job['timeout-minutes']]).toEqual([at, expect.any(Number)]);
     for (const step of findSteps(job, 'actions/checkout'))
@@ -89,7 +89,7 @@ describe('a release', () => {
     expect(args.map((text) => text.split('=')[0]).filter((name) => !declared.includes(name))).toEqual([]);
   });
 
-  test('the SBOM has what the bundle has', () => {
+  test('the SBOM lists exactly the bundled packages', () => {
     const licenses =
       'Contains:\n\n@s/a 1.2.3 (MIT)\n\nText (c) 2020 (X)\n\n---\n\nb 2.0.0-rc.1 (0BSD)\n\nText\n';
     const document = buildSbom('9.9.9', licenses) as { packages: object[]; relationships: object[] };
@@ -101,7 +101,7 @@ describe('a release', () => {
     expect(document.relationships).toHaveLength(3);
   });
 
-  test('krew finds a program for each platform', () => {
+  test('the krew manifest has a binary for each platform', () => {
     const job = findJob('release.yml', 'executable');
     const archives = (job.strategy?.matrix.include ?? []).map(({ platform }) => ({
       file: `audit-policy-operator-1.2.3-${platform}.tar.gz`,

@@ -1,6 +1,6 @@
 import { Linter } from 'eslint';
 
-/** Returns the ids of the ESLint rules that refuse this expression in src/. */
+/** Returns the IDs of the ESLint rules that reject this expression in src/. */
 async function lintExpression(expression: string): Promise<(string | null)[]> {
   const path = '../../../eslint.config.mjs';
   const { default: config } = (await import(path)) as { default: Linter.Config[] };
@@ -18,10 +18,10 @@ test.each([
   ['/^(a+)+b/', 'regexp/no-super-linear-backtracking'],
   ['new RegExp(globalThis.name)', 'no-restricted-syntax'],
   ['RegExp(globalThis.name)', 'no-restricted-syntax'],
-])('ESLint refuses %s in the program', async (expression, rule) => {
+])('ESLint rejects %s in the program', async (expression, rule) => {
   expect(await lintExpression(expression)).toEqual([rule]);
 });
 
-test('ESLint accepts an expression that runs in linear time', async () => {
+test('ESLint accepts a regular expression that runs in linear time', async () => {
   expect(await lintExpression('/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/')).toEqual([]);
 });

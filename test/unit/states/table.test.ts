@@ -3,7 +3,7 @@ import { REASONS } from '../../../src/api/reasons.ts';
 import { STATES } from '../../states/table.ts';
 
 describe('the state table', () => {
-  test('has a unique id for each row, which can be the name of a cluster', () => {
+  test('each row has a unique ID that is a valid cluster name', () => {
     const ids = STATES.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
     expect(ids.filter((id) => !/^[a-z][a-z0-9-]{1,40}$/.test(id))).toEqual([]);
@@ -14,14 +14,14 @@ describe('the state table', () => {
     expect(descriptions.filter((text, index) => descriptions.indexOf(text) !== index)).toEqual([]);
   });
 
-  test('has a row for every reason', () => {
+  test('the state table has a row for every condition reason', () => {
     const covered = new Set<string>(
       STATES.map(({ condition }) => (typeof condition === 'string' ? '' : condition.reason)),
     );
     expect(Object.keys(REASONS).filter((reason) => !covered.has(reason))).toEqual([]);
   });
 
-  test('has a row for every event on a ClusterDeployment', () => {
+  test('the state table has a row for every ClusterDeployment Event', () => {
     const covered = new Set(STATES.flatMap(({ events }) => events.map((event) => event.split(' ')[1])));
     const onPolicies = ['PolicyRefused'];
     expect(
@@ -29,7 +29,7 @@ describe('the state table', () => {
     ).toEqual([]);
   });
 
-  test('has the statuses and Event types of src/api', () => {
+  test('the state table uses the statuses and Event types defined in src/api', () => {
     const wrong = STATES.filter(({ condition, events }) => {
       const status = typeof condition === 'string' ? undefined : REASONS[condition.reason].status;
       const isStatusWrong =

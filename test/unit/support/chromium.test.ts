@@ -15,13 +15,13 @@ function program(name: string): string {
   return path;
 }
 
-test('the browser on PATH is used, and chromium before other browsers', async () => {
+test('uses a browser on PATH, and prefers chromium', async () => {
   program('google-chrome');
   const path = program('chromium');
   expect(await ensureChromium({ PATH: `/nowhere:${folder}` })).toEqual({ executablePath: path, env: {} });
 });
 
-test('the browser in AUDIT_POLICY_TEST_CHROMIUM is used before the browser on PATH', async () => {
+test('AUDIT_POLICY_TEST_CHROMIUM takes precedence over a browser on PATH', async () => {
   program('chromium');
   const path = program('mine');
   const env = { PATH: folder, AUDIT_POLICY_TEST_CHROMIUM: path };

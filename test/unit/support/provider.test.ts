@@ -32,7 +32,7 @@ import {
   type ControlPlaneKind,
 } from '../../support/provider/specs.ts';
 
-/** Plays the recorded scenarios on the model, and compares the objects that it publishes with the recordings. */
+/** Replays the recorded scenarios on the model, and compares the objects that it publishes with the recordings. */
 
 const isBad = (hash: string | undefined) => hash === 'deadly';
 const start = (kind: ControlPlaneKind, nodes = 3, cluster = 'a') =>
@@ -58,7 +58,7 @@ function abbreviateConditions(status: ObjectStatus, prefix = ''): string {
 
 const clusterLetters = (plane: Plane) => abbreviateConditions(buildClusterStatus(plane), 'ControlPlane');
 
-/** Returns the policies of the nodes in the notation of the timelines of Cluster API. */
+/** Returns the nodes' policies in the notation of the Cluster API timelines. */
 function policies({ nodes }: Plane): string {
   return nodes
     .map(({ state, revision: { hash = 'none' } }) =>
@@ -67,7 +67,10 @@ function policies({ nodes }: Plane): string {
     .join(' ');
 }
 
-/** Returns the recorded values that the model does not reach in their order. A recorder misses short states. */
+/**
+ * Returns the recorded values that the model does not reach in order. The model may have extra states, because a recorder misses
+ * short-lived states.
+ */
 function findUnmatched(recorded: readonly string[], played: readonly string[]): string[] {
   expect(recorded).not.toHaveLength(0);
   let found = 0;
@@ -89,7 +92,7 @@ describe('KubeadmControlPlane', () => {
     return `${abbreviateConditions(status)}${rolling}${status.observedGeneration === plane.desired.generation ? '' : '+unobserved'}`;
   }
 
-  test('a good edit replaces one Machine after the other, with conditions that were recorded', () => {
+  test('a good edit replaces Machines one at a time, with the recorded conditions', () => {
     const played = trace(edit(start(KIND), 'two'));
     expect(dropRepeats(played.map(policies))).toEqual(recordedPolicies('good'));
     const lines = filterLines(readClusterApiTimeline('good'), 'a');
@@ -97,7 +100,7 @@ describe('KubeadmControlPlane', () => {
     expect(extractValues(lines, 'cluster')).toEqual(expect.arrayContaining(played.map(clusterLetters)));
   });
 
-  test('the conditions lag: first those of both objects are stale, then those of the Cluster', () => {
+  test('conditions lag: first both objects are stale, then only the Cluster', () => {
     const played = trace(edit(start(KIND), 'two')).map((plane) => [
       describeControlPlane(plane),
       clusterLetters(plane),
@@ -119,7 +122,7 @@ describe('KubeadmControlPlane', () => {
     expect(buildMachines(broken).map(({ status }) => 'nodeRef' in status)).toEqual([true, true, true, false]);
   });
 
-  test('a correction waits behind the dead Machine until a person deletes it', () => {
+  test('a fix is blocked by the dead Machine until a user deletes it', () => {
     const bad = edit(start(KIND), 'deadly');
     const corrected = runUntilStable(edit(runUntilStable(bad), 'two'));
     expect(policies(corrected)).toBe('one one one deadly!');
@@ -131,12 +134,12 @@ describe('KubeadmControlPlane', () => {
     ['bad', 3, 'two'],
     ['bad-one-node', 1, 'two'],
     ['bad-undo', 3, 'one'],
-  ])('%s: only an exact undo heals without help', (scenario, nodes, hash) => {
+  ])('%s: only an exact revert recovers without manual action', (scenario, nodes, hash) => {
     const end = runUntilStable(edit(runUntilStable(edit(start(KIND, nodes), 'deadly')), hash));
     expect(describeControlPlane(end) === 'TTT').toBe(readClusterApiResult(scenario).healsAlone);
   });
 
-  test('an undo during a rollout replaces only the new Machines', () => {
+  test('a revert during a rollout replaces only the new Machines', () => {
     const early = trace(edit(start(KIND), 'two')).filter((plane) => policies(plane) === 'one one two ?');
     expect(early).toHaveLength(1);
     const played = early.flatMap((plane) => trace(edit(plane, 'one'))).map(policies);
@@ -155,7 +158,7 @@ describe('KubeadmControlPlane', () => {
         .at(-1)
         ?.replaceAll(/\w+:/g, '') ?? '',
     ],
-  ])('%s: the Cluster keeps its conditions until the silence ends', (scenario, silence, nodes) => {
+  ])('%s: the Cluster keeps its stale conditions until reporting resumes', (scenario, silence, nodes) => {
     const silent = runUntilStable(edit({ ...start(KIND, 1), ...silence }, 'deadly'));
     expect(readClusterApiResult(scenario)).toMatchObject({
       conditions: clusterLetters(silent),
@@ -206,7 +209,7 @@ describe('K0smotronControlPlane', () => {
     ).toEqual(new Set(['True']));
   });
 
-  test('with three pods no condition of the Cluster moves, and a correction waits until the dead pod is deleted', () => {
+  test('with three pods, no Cluster condition changes, and a fix waits until the dead pod is deleted', () => {
     const bad = edit(start(KIND, 3, 'b'), 'deadly');
     const corrected = runUntilStable(edit(runUntilStable(bad), 'two'));
     expect([getMountedHash(corrected), policies(corrected)]).toEqual(['two', 'one one deadly!']);
@@ -224,14 +227,14 @@ describe('K0smotronControlPlane', () => {
     expect(starts(played)).toEqual(newPods.map(({ seen }) => seen.split(' ')[0]));
   });
 
-  test('with one dead pod the probe fails first, and k0smotron calls the pod up to date', () => {
+  test('with a single dead pod, the probe fails first, and k0smotron reports the pod as up to date', () => {
     const bad = edit(start(KIND, 1), 'deadly');
     const recorded = filterLines(readK0smotronTimeline('bad-one-pod'), 'a', 'CAPI Cluster').slice(0, 2);
     expect(dropRepeats(trace(bad).map(describeProbe)).slice(1)).toEqual(recorded.map(recordedProbe));
     expect(findStatus(buildHostedClusterStatus(runUntilStable(bad)), 'ControlPlaneUpToDate')).toBe('True');
   });
 
-  test('the end of a pause starts nothing, but a new annotation does', () => {
+  test('unpausing does not start a rollout, but a new annotation does', () => {
     const paused = runUntilStable(edit({ ...start(KIND), pause: 'spec' }, 'two'));
     expect([describeProbe(paused)]).toEqual(
       filterLines(readK0smotronTimeline('paused'), 'a', 'CAPI Cluster').map(recordedProbe),
@@ -244,7 +247,7 @@ describe('K0smotronControlPlane', () => {
     ]).toEqual(['one', 'one', 'two two two']);
   });
 
-  test('the name of the StatefulSet has 63 characters at most', () => {
+  test('the StatefulSet name has at most 63 characters', () => {
     expect(statefulSetName('a'.repeat(59))).toBe(`kmc-${'a'.repeat(59)}`);
     expect(statefulSetName('a'.repeat(60))).toBe(`kmc-${'a'.repeat(53)}-a9df6`);
   });
@@ -263,7 +266,7 @@ describe('K0sControlPlane', () => {
   const recordedProbes = (name: string) =>
     filterLines(readK0smotronTimeline(name), 'a', 'CAPI Cluster').map(recordedProbe);
 
-  test('three nodes shrink to one, and each Machine names its own policy', () => {
+  test('three nodes shrink to one during a rollout, and each Machine records its own policy', () => {
     const played = trace(edit(start(KIND), 'two'));
     expect(findUnmatched(recordedCounts('machines-good'), played.map(counts))).toEqual([]);
     const hashes = played.map((plane) =>
@@ -279,7 +282,7 @@ describe('K0sControlPlane', () => {
     expect(dropRepeats(hashes)).toEqual(['one one one', 'one one one two', 'two', 'two two', 'two two two']);
   });
 
-  test('a dead Machine is Unknown, and a correction waits until it is deleted', () => {
+  test('a dead Machine is Unknown, and a fix waits until it is deleted', () => {
     const broken = runUntilStable(edit(start(KIND), 'deadly'));
     const [, dead] = recordedProbes('machines-bad');
     const corrected = runUntilStable(edit(broken, 'two'));
@@ -293,7 +296,7 @@ describe('K0sControlPlane', () => {
     );
   });
 
-  test('without --enable-worker the Machines are replaced, but none becomes Ready', () => {
+  test('without --enable-worker, the Machines are replaced but never become Ready', () => {
     const spec = (hash: string) => {
       const { k0sConfigSpec, ...others } = buildSpec(KIND, 'a', 3, hash);
       return { ...others, k0sConfigSpec: { ...(k0sConfigSpec as object), args: [] } };
@@ -304,7 +307,7 @@ describe('K0sControlPlane', () => {
     expect(buildMachines(end).filter(({ status }) => 'nodeRef' in status)).toEqual([]);
   });
 
-  test('only the probe shows that no API server answers', () => {
+  test('only the probe reveals that no API server is responding', () => {
     expect(describeProbe(makeUnreachable(start(KIND)))).toBe('TTT F');
   });
 });

@@ -1,11 +1,11 @@
 import { jest } from '@jest/globals';
 import { SkippingClock } from '../../support/skipping-clock.ts';
 
-// With fake timers, the time of the machine also passes only when a test advances it.
+// With fake timers, the system time also passes only when a test advances it.
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-test('timers that are due within the passed time run in order, each at its own time', async () => {
+test('timers that fall due in the skipped time fire in order, each at its own time', async () => {
   const clock = new SkippingClock(() => false, 1);
   const from = clock.monotonic();
   const ran: [string, number][] = [];
@@ -24,7 +24,7 @@ test('timers that are due within the passed time run in order, each at its own t
   expect(clock.now() - Date.now()).toBeGreaterThan(69_000);
 });
 
-test('without a call of pass, the clock runs like the clock of the machine', async () => {
+test('the clock follows the system clock until pass is called', async () => {
   const clock = new SkippingClock();
   let isAwake = false;
   const sleeping = clock.sleep(30).then(() => (isAwake = true));
@@ -35,7 +35,7 @@ test('without a call of pass, the clock runs like the clock of the machine', asy
   await sleeping;
 });
 
-test('an abort signal ends a sleep', async () => {
+test('an abort signal interrupts a sleep', async () => {
   const clock = new SkippingClock();
   const abort = new AbortController();
   const sleeping = clock.sleep(60_000, abort.signal);

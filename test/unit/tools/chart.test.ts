@@ -10,7 +10,7 @@ const CHART = 'charts/audit-policy-operator';
 const SOURCE = 'config/crd/k0rdent.mirantis.com_clusterauditpolicies.yaml';
 
 describe('the chart’s README', () => {
-  test('has a row for each described value, and one row for a map with a comment', () => {
+  test('has one row for each documented value, and a single row for a documented map', () => {
     const values = `
 # Not a description.
 # -- Of a,
@@ -35,7 +35,7 @@ c:
     ['# -- Of a group.\na: 1\nb:\n  c: 1', 'b.c has no "# --" comment'],
     ['# a comment of another kind\na: {}', 'a has no "# --" comment'],
     ['- 1', 'the values are no map'],
-  ])('refuses values that are not described: %j', (values, message) => {
+  ])('rejects undocumented values: %j', (values, message) => {
     expect(() => parseValueRows(values)).toThrow(message);
   });
 });
@@ -43,13 +43,13 @@ c:
 describe('the strict CRD', () => {
   const source = readFileSync(SOURCE, 'utf8');
 
-  test('preserves no unknown fields, and keeps all descriptions', () => {
+  test('the strict CRD preserves no unknown fields, and keeps all descriptions', () => {
     const strict = renderStrictCrd(source);
     expect(strict).not.toContain('preserve-unknown-fields');
     expect(listDescribedPaths(parse(strict))).toEqual(listDescribedPaths(parse(source)));
   });
 
-  test('cannot be made if the source CRD has an unknown field', () => {
+  test('generating the strict CRD fails if the source CRD has an unknown field', () => {
     const more = source.replace(/^( +)namespaces:\n/m, '$1surprise: {}\n$&');
     expect(more).not.toBe(source);
     expect(() => renderStrictCrd(more)).toThrow(/policy\.rules\[\]: the CRD has .*surprise/);
@@ -69,12 +69,12 @@ function listDescribedPaths(value: unknown, path = ''): string[] {
 }
 
 describe('values.yaml', () => {
-  test('has the same defaults as the program', () => {
+  test('values.yaml has the same defaults as the program', () => {
     const { manager, leaderElection } = parse(readFileSync(`${CHART}/values.yaml`, 'utf8')) as Record<
       string,
       Record<string, unknown>
     >;
-    // An empty value stands for the default of the program.
+    // An empty value means the program's default.
     expect(manager?.assumeKubernetesVersion).toBe('');
     const own = ['assumeKubernetesVersion', 'enabled'];
     const values = Object.entries({ ...manager, ...leaderElection }).filter(([name]) => !own.includes(name));
@@ -88,7 +88,7 @@ describe('values.yaml', () => {
 });
 
 describe('alerts and dashboard', () => {
-  test.each(['alerts.yaml', 'dashboard.json'])('%s reads only metrics that exist', async (file) => {
+  test.each(['alerts.yaml', 'dashboard.json'])('%s queries only metrics that exist', async (file) => {
     const metrics = new Metrics('0');
     metrics.recordCertificateExpiry(new Date(0));
     const known = [...(await metrics.render()).matchAll(/^# TYPE (\S+) (\S+)$/gm)].flatMap(

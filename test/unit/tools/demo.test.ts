@@ -1,7 +1,7 @@
 import { formatTable, wrap } from '../../../tools/demo/layout.ts';
 
 describe('layout', () => {
-  test('lines break between words, and a word that is too long stays whole', () => {
+  test('wraps lines between words, and does not split an overlong word', () => {
     expect(wrap('a bb ccc dddddddd e', 6)).toEqual(['a bb', 'ccc', 'dddddddd', 'e']);
     expect(wrap('', 6)).toEqual([]);
   });

@@ -21,7 +21,7 @@ async function help(...args: string[]): Promise<string> {
 }
 
 describe('the CLI page', () => {
-  test('has every command of the program, and no other', async () => {
+  test("the CLI page lists exactly the program's commands", async () => {
     const listed = [...(await help()).matchAll(/^ {2}([a-z]+)(?: \[|  )/gm)]
       .map(([, name]) => name)
       .filter((name) => name !== 'help');
@@ -43,12 +43,12 @@ describe('the CLI page', () => {
     'explain',
     'generate',
     'test',
-  ])('has the words of `%s --help`, whatever the width', async (name) => {
+  ])('the CLI page contains the text of `%s --help`, regardless of wrapping', async (name) => {
     const collapseSpaces = (text: string): string => text.replace(/\s+/g, ' ').trim();
     expect(collapseSpaces(renderCliPage())).toContain(collapseSpaces(await help(name)));
   });
 
-  test('no line of a help text is wider than the page', () => {
+  test('no help line is wider than the page', () => {
     const options = renderCliPage()
       .split('\n')
       .filter((line) => /^ {2}-|^ {10}/.test(line));
@@ -65,11 +65,11 @@ test('the conditions page shows the status that the plan sets for a reason', () 
   expect(findStatus('Paused')).toMatch(/^`True` while .*, else `False`$/);
 });
 
-test('the text of a table cell cannot end the cell or the row', () => {
+test('cell text is escaped so that it cannot break a Markdown table', () => {
   expect(table(['a'], [['x | y\nz']])).toBe('| a |\n| --- |\n| x \\| y z |');
 });
 
-test('the page on labels and annotations lists exactly the names that the program knows', () => {
+test('the labels and annotations page lists exactly the names that the program uses', () => {
   const page = renderAnnotationsPage();
   const known = Object.entries(names)
     .filter(([key]) => /^(LABEL|ANNOTATION)_/.test(key))

@@ -30,10 +30,7 @@ const filterVectors = (expected: string) => vectors.filter(({ kind }) => kind ==
 const isAccepted = ({ accepted }: PolicyContent): boolean =>
   accepted?.checkVersion(NEWEST_TESTED).length === 0;
 
-/**
- * Counts how often a schema and `validate` agree or not. Policies that only `validate` refuses are counted by the code of
- * their problem.
- */
+/** Counts how often a schema and `validate` agree and disagree. Policies that only `validate` rejects are counted by problem code. */
 function compare(answers: readonly { content: PolicyContent; isValid: boolean }[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const { content, isValid } of answers) {
@@ -50,16 +47,16 @@ function compare(answers: readonly { content: PolicyContent; isValid: boolean }[
 test.each<[string, (policy: object) => boolean]>([
   ['Policy', (policy) => isPolicy({ ...POLICY, ...policy })],
   ['ClusterAuditPolicy', (policy) => isClusterAuditPolicy(toClusterAuditPolicy(policy))],
-])('the schema of %s accepts and refuses the same policies as validate', (_, isValid) => {
+])('the %s schema accepts and rejects the same policies as validate', (_, isValid) => {
   const answers = filterVectors('policy').map(({ policy }) => ({
     content: readPolicySpec({ policy }),
     isValid: isValid(policy as object),
   }));
-  // Names with control characters cannot be rendered. The schema takes any text as a name.
+  // Names with control characters cannot be rendered, but the schema accepts any string as a name.
   expect(compare(answers)).toEqual({ accepted: 94, refused: 178, 'only validate: CannotRender': 2 });
 });
 
-test('for documents, the schema misses only mistakes of the YAML text', () => {
+test('the schema misses only YAML-level errors in documents', () => {
   const answers = filterVectors('decode').map(({ document }) => ({
     content: readPolicyFile(String(document)),
     isValid: isPolicy(parseAllDocuments(String(document), POLICY_FILE_LIMITS)[0]?.value),
@@ -78,11 +75,15 @@ test('for documents, the schema misses only mistakes of the YAML text', () => {
 test.each<[string, unknown, boolean]>([
   ['null for a field', { users: null, resources: null, omitManagedFields: null }, true],
   ['null in a list', { users: [null] }, false],
-  ['a misspelt field', { user: ['jane'] }, false],
-  ['a URL beside namespaces', { nonResourceURLs: ['/healthz'], namespaces: ['a'] }, false],
-  ['a URL beside empty lists', { nonResourceURLs: ['/healthz'], namespaces: [], resources: null }, true],
+  ['a misspelled field', { user: ['jane'] }, false],
+  ['a URL combined with namespaces', { nonResourceURLs: ['/healthz'], namespaces: ['a'] }, false],
+  [
+    'a URL combined with empty lists',
+    { nonResourceURLs: ['/healthz'], namespaces: [], resources: null },
+    true,
+  ],
   ['names without resources', { resources: [{ resourceNames: ['a'] }] }, false],
-])('a rule with %s: the schemas agree with validate', (_, fields, isValid) => {
+])('the schemas agree with validate on a rule with %s', (_, fields, isValid) => {
   const policy = { rules: [{ level: 'None', ...(fields as object) }] };
   expect(isAccepted(readPolicySpec({ policy }))).toBe(isValid);
   expect([isPolicy({ ...POLICY, ...policy }), isClusterAuditPolicy(toClusterAuditPolicy(policy))]).toEqual([
@@ -97,7 +98,7 @@ interface Described {
   items?: Described;
 }
 
-test('each field of a policy has a description', () => {
+test('every policy field has a description', () => {
   const missing: string[] = [];
   const visit = (schema: Described, path: string): void => {
     for (const [name, field] of Object.entries(schema.properties ?? {})) {
@@ -111,7 +112,7 @@ test('each field of a policy has a description', () => {
   expect(missing).toEqual([]);
 });
 
-test('the examples are valid', () => {
+test('the examples are valid against the schemas', () => {
   const files = globSync('examples/policies/*.yaml');
   expect(files).not.toEqual([]);
   for (const file of files) {

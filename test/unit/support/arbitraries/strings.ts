@@ -118,7 +118,7 @@ const PIECES = [
   ],
 ];
 
-/** Characters that the renderer refuses or folds. */
+/** Characters that the renderer rejects or folds. */
 const BREAKING = [
   '\x7f',
   '\u0080',
@@ -287,7 +287,7 @@ const lines = fc
 
 const pieces = fc.array(fc.constantFrom(...PIECES), { maxLength: 6 }).map((parts) => parts.join(''));
 
-/** Strings that a YAML emitter may easily write wrong. All of them can be rendered. */
+/** Strings that a YAML emitter can easily get wrong. All of them can be rendered. */
 export const nastyString: fc.Arbitrary<string> = fc.oneof(
   { weight: 8, arbitrary: pieces },
   { weight: 3, arbitrary: numberLike },
@@ -302,7 +302,7 @@ export const nastyString: fc.Arbitrary<string> = fc.oneof(
   },
 );
 
-/** The strings of `nastyString`, and strings that the renderer refuses or changes. */
+/** The strings from `nastyString`, plus strings that the renderer rejects or changes. */
 export const hostileString: fc.Arbitrary<string> = fc.oneof(
   { weight: 6, arbitrary: nastyString },
   {
