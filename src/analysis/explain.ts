@@ -8,24 +8,23 @@ import { sendsObject, explainMissingBody } from './recorded-bodies.ts';
 import { getRequestKind, listRecordedStages } from './recorded-stages.ts';
 
 interface RuleVerdict {
-  /** Index, from 0. */
+  /** The zero-based index of the rule. */
   rule: number;
   level: string;
-  /** `decides`: the first rule that matches. `late`: matches, but an earlier rule decides. */
+  /** `decides` marks the first matching rule, and `late` marks a matching rule that is shadowed by an earlier one. */
   verdict: 'decides' | 'late' | 'no';
   mismatch?: Mismatch;
 }
 
 export interface Explanation {
   decision: Decision;
-  /** The stages that are recorded; empty if none. */
   stages: readonly string[];
-  /** The reason why no level records a body of the request, or why the deciding level Request records no object. */
+  /** Explains why the request has no body at any level, or no object at level Request. */
   whyNoBody?: string;
   rules: readonly RuleVerdict[];
 }
 
-/** Finds the deciding rule, and the reason why each other rule does not decide. */
+/** Finds the rule that decides a request, and explains why each of the other rules does not. */
 export function explain(policy: AuditPolicy, request: RequestAttributes): Explanation {
   const decision = evaluate(policy, request);
   const rules = (policy.rules ?? []).map((rule, index): RuleVerdict => {
@@ -48,21 +47,18 @@ function explainMissingObject(request: RequestAttributes): string | undefined {
   return request.verb.startsWith('delete') ? 'a deletion sends at most its options' : 'a read sends none';
 }
 
-/** The first criterion that fails, in the order of upstream's checker. */
+/** The first condition that fails, in the order in which the upstream checker evaluates them. */
 interface Mismatch {
   field: 'users' | 'userGroups' | 'verbs' | 'namespaces' | 'resources' | 'nonResourceURLs';
-  /** Compares the value of the request with the values of the rule. */
+  /** Describes how the request's value differs from the rule's values. */
   reason: string;
-  /** The mismatch in one line, for a table. */
+  /** A one-line summary of the mismatch, for use in a table. */
   text: string;
 }
 
 const FIELDS = ['users', 'userGroups', 'verbs', 'namespaces', 'resources', 'nonResourceURLs'] as const;
 
-/**
- * Returns undefined if the rule matches. The evaluator checks each criterion as a rule of its own, so the semantics
- * exist only once.
- */
+/** Returns undefined if the rule matches. Each condition is evaluated as a separate rule, to avoid duplicating the matching logic. */
 export function findMismatch(rule: PolicyRule, request: RequestAttributes): Mismatch | undefined {
   const isForResources = Boolean(rule.namespaces?.length) || Boolean(rule.resources?.length);
   for (const field of FIELDS) {
@@ -108,7 +104,7 @@ function describeMismatch(field: Mismatch['field'], rule: PolicyRule, request: R
   }
 }
 
-/** Explains the closest match: group but not resource, or resource but not name. */
+/** Describes the closest match: the right group but the wrong resource, or the right resource but the wrong name. */
 function describeResourceMismatch(entries: readonly GroupResources[], request: RequestAttributes): string {
   const { apiGroup, resource, subresource, name } = request;
   const groupEntries = entries.filter(({ group = '' }) => group === '*' || group === apiGroup);

@@ -2,7 +2,7 @@ import { compileRule, type RequestAttributes } from '../policy/evaluate.ts';
 import { isLongRunning, LONG_RUNNING } from './recorded-stages.ts';
 import type { RequestPattern } from './request-space/request-condition.ts';
 
-/** Other API servers answer these groups in any cluster that has them. kube-apiserver passes the requests on unread. */
+/** Aggregated API servers serve these groups. kube-apiserver proxies the requests without reading their bodies. */
 const AGGREGATED_GROUPS: readonly string[] = [
   'metrics.k8s.io',
   'custom.metrics.k8s.io',
@@ -11,25 +11,25 @@ const AGGREGATED_GROUPS: readonly string[] = [
   'packages.operators.coreos.com',
 ];
 
-/** Discovery: the only URLs whose answers are recorded. */
+/** The discovery endpoints are the only non-resource URLs whose responses are recorded. */
 export const DISCOVERY: RequestPattern = { nonResourceURLs: ['/api', '/api/*', '/apis', '/apis/*'] };
 const isDiscovery = compileRule({ level: '', ...DISCOVERY });
 
-/** Requests whose bodies kube-apiserver records at no level, except for discovery and the error of one that fails. */
+/** Requests whose bodies kube-apiserver never records, apart from discovery responses and errors. */
 export const WITHOUT_BODIES: readonly RequestPattern[] = [
   ...LONG_RUNNING,
   { nonResourceURLs: ['*'] },
   { resources: AGGREGATED_GROUPS.map((group) => ({ group })) },
 ];
 
-/** Requests that send an object. Reads send nothing and deletions at most their options, so level Request records no object. */
+/** Requests whose body is an object. Reads have no body and deletes send at most their options, so level Request records no object. */
 export const SENDS_OBJECT: RequestPattern = {
   verbs: ['create', 'update', 'patch'],
   resources: [{ group: '*' }],
 };
 export const sendsObject = compileRule({ level: '', ...SENDS_OBJECT });
 
-/** Returns the reason why no level records a body of this request; undefined if one does. */
+/** Explains why no level records a body for this request. Returns undefined if some level does. */
 export function explainMissingBody(request: RequestAttributes): string | undefined {
   const { isResourceRequest, apiGroup, subresource, verb } = request;
   if (!isResourceRequest) return isDiscovery(request) ? undefined : 'only the URLs of discovery have one';

@@ -3,7 +3,7 @@ import type { RequestPattern } from './request-space/request-condition.ts';
 import { STAGES, type Stage } from '../policy/types.ts';
 
 /**
- * Kinds of requests by the stages of their events:
+ * Classifies requests by the stages at which they produce events:
  * - `plain`: RequestReceived and ResponseComplete
  * - `long`: also ResponseStarted, because the request streams or waits
  * - `unauthenticated`: only ResponseStarted, because authentication failed (401) and there is no user
@@ -11,7 +11,7 @@ import { STAGES, type Stage } from '../policy/types.ts';
 export const REQUEST_KINDS = ['plain', 'long', 'unauthenticated'] as const;
 export type RequestKind = (typeof REQUEST_KINDS)[number];
 
-/** The only stage of a request without a user. */
+/** A request that fails authentication produces an event only at this stage. */
 export const STAGE_WITHOUT_USER = 'ResponseStarted' satisfies Stage;
 
 const STREAMED_SUBRESOURCES: readonly string[] = ['attach', 'exec', 'log', 'portforward', 'proxy'];
@@ -23,20 +23,20 @@ export function getRequestKind(request: RequestAttributes): RequestKind {
   return isLongRunning(request) ? 'long' : 'plain';
 }
 
-/** Follows kube-apiserver's `BasicLongRunningRequestCheck`. */
+/** Mirrors kube-apiserver's `BasicLongRunningRequestCheck`. */
 export function isLongRunning({ verb, subresource, isResourceRequest, path }: RequestAttributes): boolean {
   if (!isResourceRequest) return path.startsWith(PPROF_PREFIX);
   return STREAMED_VERBS.includes(verb) || STREAMED_SUBRESOURCES.includes(subresource);
 }
 
-/** The same requests as `isLongRunning`, as patterns. */
+/** Patterns that match the same requests as `isLongRunning`. */
 export const LONG_RUNNING: readonly RequestPattern[] = [
   { verbs: [...STREAMED_VERBS], resources: [{ group: '*' }] },
   { resources: [{ group: '*', resources: STREAMED_SUBRESOURCES.map((name) => `*/${name}`) }] },
   { nonResourceURLs: [`${PPROF_PREFIX}*`] },
 ];
 
-/** Returns the stages that are recorded, including Panic; empty for level None. */
+/** Returns the recorded stages, including Panic. The list is empty for level None. */
 export function listRecordedStages({ level, omitStages }: Decision, kind: RequestKind): string[] {
   if (level === 'None') return [];
   return STAGES.filter((stage) => !omitStages.includes(stage) && hasStage(kind, stage));

@@ -9,10 +9,10 @@ import { RequestSpace, type Witness } from '../request-space/space.ts';
 import { type Detection, compileDetection } from './detection.ts';
 import { EXAMPLE_NAMES, buildCoverageQueries, collectNames } from './patterns.ts';
 
-/** The share of a detection's requests that are recorded as it needs them: all, some or none. Part of `simulate -o json`. */
+/** How many of a detection's requests are recorded in enough detail: all, some or none. Part of `simulate -o json`. */
 export type Coverage = 'sees' | 'partly' | 'blind' | 'undecided';
 
-/** Returns a predicate: does a rule (-1: no rule) record enough for the detection? */
+/** Returns a predicate that tests whether a rule (-1: no rule) records enough detail for the detection. */
 export function compileCoverageCheck(
   policy: AuditPolicy,
   detection: Detection,
@@ -29,7 +29,7 @@ export function compileCoverageCheck(
     (isUnauthenticated ? coversFailedLogins : coversUsers)[rule] ?? false;
 }
 
-/** Derives the coverage from one covered and one uncovered request; undefined if there is no such request. */
+/** Derives the coverage from a covered and an uncovered example. An example is undefined if no such request exists. */
 function classifyCoverage(seen: Answer<object>, unseen: Answer<object>): Coverage {
   if (seen === 'undecided' || unseen === 'undecided') return 'undecided';
   if (unseen === undefined) return 'sees';
@@ -43,10 +43,7 @@ interface DetectionCoverage {
   unseen?: Witness;
 }
 
-/**
- * Checks how much each detection can see if a cluster uses this policy. The answer covers every possible request. A
- * policy that would take too long gets `undecided`.
- */
+/** Checks the coverage of each detection across all possible requests. The result is `undecided` if the search hits its work limit. */
 export function checkCoverage(policy: AuditPolicy, detections: readonly Detection[]): DetectionCoverage[] {
   const names = collectNames([policy]);
   const space = new RequestSpace(policy);
@@ -76,7 +73,7 @@ export function checkCoverage(policy: AuditPolicy, detections: readonly Detectio
   });
 }
 
-/** A request and the decisions of two policies about it. Rule -1: no rule matches. */
+/** A request and the decision that each of two policies makes for it. Rule -1 means that no rule matches. */
 export interface ChangeWitness {
   request: RequestAttributes;
   before: { rule: number; level: string };
@@ -93,10 +90,7 @@ interface CoverageChange {
   gained: Answer<ChangeWitness>;
 }
 
-/**
- * Compares two policies request by request. A detection that stays `partly` can still lose some requests and gain
- * others.
- */
+/** Compares two policies request by request, because a detection that stays `partly` can still lose and gain requests. */
 export function compareDetections(
   before: AuditPolicy,
   after: AuditPolicy,
@@ -137,10 +131,7 @@ export function compareDetections(
   });
 }
 
-/**
- * Replaces incidental words in an example by familiar ones, if the example still proves the same.
- * @param isEquivalent whether the policy decides a request as it decides the original
- */
+/** Replaces arbitrary values in an example with familiar ones, as long as `isEquivalent` confirms that the decision stays the same. */
 function simplifyExample(
   detection: Detection,
   request: RequestAttributes,
@@ -156,7 +147,7 @@ function simplifyExample(
   return best;
 }
 
-/** Lists changes of one word each. A later change wins over an earlier one. */
+/** Lists candidate replacements for the values of a request. Later candidates override earlier ones. */
 function listSimplifications({
   user,
   resource,
@@ -168,7 +159,7 @@ function listSimplifications({
     ...(user === null || user === ANONYMOUS ? [] : [{ user: EXAMPLE_NAMES.users[0] }]),
     ...(name === '' ? [] : [{ name: `system:${EXAMPLE_NAMES.names[0]}` }, { name: EXAMPLE_NAMES.names[0] }]),
     ...(namespace === '' ? [] : [{ namespace: EXAMPLE_NAMES.namespaces[0] }]),
-    // The URL of a namespace object is inside that namespace.
+    // A request for a Namespace object has that object's name as its namespace.
     ...(isNamespace
       ? [{ name: namespace }, { namespace: name }, { name: 'default', namespace: 'default' }]
       : []),

@@ -3,50 +3,44 @@ import type { Level, Stage } from '../../policy/types.ts';
 import { isCollectionRequest } from '../../policy/request-path.ts';
 import { findResource } from '../../policy/resource-name.ts';
 
-/**
- * A rule of a detection engine that reads audit events. It says which requests the rule needs and how much of each.
- */
+/** A rule of a detection engine such as Falco, described by the requests and the level of detail that it needs from the audit log. */
 export interface Detection {
-  /** The name that the engine uses. */
   name: string;
-  /** The detection looks at requests that match any of these filters. */
+  /** The detection inspects requests that match any of these filters. */
   requests: readonly RequestFilter[];
   /** The lowest level that records everything the condition reads. */
   level: Exclude<Level, 'None'>;
-  /** A higher level, if the text of the alert prints parts of bodies that the condition does not need. */
+  /** Set if the alert message prints body fields that require a higher level than the condition does. */
   alertLevel?: Level;
-  /** The stages that the detection reads. One event at any of them is enough. */
+  /** The stages that the detection reads. An event at any one of these stages is sufficient. */
   stages: readonly Stage[];
-  /** Checks the HTTP status code of the answer, 0 if there is none. Missing: the condition does not read it. */
+  /** Tests the HTTP status code of the response (0 if there is none). Omitted if the condition ignores the status. */
   firesOn?: (status: number) => boolean;
   /**
    * Includes requests that failed to authenticate. They have no user and a single event, at stage ResponseStarted
    * (`WithFailedAuthenticationAudit` in k8s.io/apiserver, pkg/endpoints/filters/authn_audit.go).
    */
   includesUnauthenticated?: boolean;
-  /** Shipped in a form that never fires until the user fills in a list or a macro. */
+  /** Whether the rule never fires until the user fills in a list or a macro. */
   isDisabled?: boolean;
-  /** Explains a surprising result to the reader of the reference. */
+  /** A note for the reference page that explains a surprising result. */
   note?: string;
 }
 
-/** Selects requests by the attributes that audit rules can see. A missing field matches everything. */
+/** Selects requests by the attributes that are visible to audit rules. An omitted field matches everything. */
 export interface RequestFilter {
   verbs?: readonly string[];
-  /**
-   * `pods`, `pods/exec` or `deployments.apps`, without further subresources. If missing, requests for URLs match too.
-   */
+  /** For example `pods`, `pods/exec` or `deployments.apps`; subresources are not implied. If omitted, non-resource URLs match too. */
   resource?: string;
   users?: StringSet;
   namespaces?: StringSet;
-  /** Object names in the URL. A create has its name in the body, where no audit rule sees it. */
+  /** Object names in the URL. A create request carries the name in its body, which audit rules cannot see. */
   names?: StringSet;
   exceptPaths?: readonly string[];
 }
 
 type Predicate = (request: RequestAttributes) => boolean;
 
-/** Compiles a detection into a predicate for many requests. */
 export function compileDetection({ requests, includesUnauthenticated = false }: Detection): Predicate {
   const predicates = requests.map(compileFilter);
   const isRelevant: Predicate =
@@ -56,7 +50,7 @@ export function compileDetection({ requests, includesUnauthenticated = false }: 
   return includesUnauthenticated ? isRelevant : (request) => request.user !== null && isRelevant(request);
 }
 
-/** Puts the condition that rejects most requests first. */
+/** Checks the most selective condition first. */
 function compileFilter({ verbs, resource, users, namespaces, names, exceptPaths }: RequestFilter): Predicate {
   const conditions: Predicate[] = [];
   if (resource !== undefined) conditions.push(compileResourceFilter(resource, namespaces, names));
@@ -99,7 +93,7 @@ function compileResourceFilter(word: string, namespaces: StringSet = {}, names: 
   };
 }
 
-/** A set of strings. A string must meet every condition that is present. */
+/** A set of strings, defined by conditions that must all hold. */
 export interface StringSet {
   only?: readonly string[];
   startsWith?: string;
@@ -123,9 +117,8 @@ export function compileStringSet({
 }
 
 /**
- * Returns members that represent the whole set for a policy that names only the strings in `named`. Such a policy
- * treats all other strings alike, so one of them is enough; it comes first.
- * @param preferred familiar words to build that string from
+ * Picks enough members to represent the whole set. A policy treats all strings that it does not reference alike, so one such string is
+ * enough. That string is built from `preferred` and comes first.
  */
 export function pickRepresentatives(
   set: StringSet,

@@ -1,32 +1,29 @@
 import type { RequestFilter, Detection, StringSet } from './detection.ts';
 
 /*
- * Facts from falcosecurity/plugins at 0b3cbd8d84eba83877159cf3c9fdae1820084c26, in our own form. The conditions are in
+ * Derived from falcosecurity/plugins at 0b3cbd8d84eba83877159cf3c9fdae1820084c26. The conditions are in
  * plugins/k8saudit/rules/k8s_audit_rules.yaml; plugins/k8saudit/pkg/k8saudit/extract.go defines their fields.
  *
  * `ka.req.*` reads the requestObject and `ka.resp.*` the responseObject. `ka.target.*` reads the objectRef, `ka.response.*`
  * the responseStatus and `ka.auth.*` annotations, which every level records.
  *
- * Falco often compares only the name of a resource, without group and subresource. Here only the resource of Kubernetes
- * counts: nobody misses services because Knative Services are not recorded. Verbs that no API serves are omitted.
+ * Falco often compares only the name of a resource, without group and subresource. Here only the built-in resource
+ * counts, so dropping Knative Services does not affect Services. Verbs that no API serves are omitted.
  */
 
 const COMPLETE_STAGE = ['ResponseComplete'] as const;
 const isSuccess = (status: number): boolean => status >= 200 && status < 300;
 const isFailure = (status: number): boolean => !isSuccess(status);
-/** `ka.auth.decision="allow"` */
+/** Corresponds to Falco's condition `ka.auth.decision="allow"`. */
 const isAllowed = (status: number): boolean => status !== 403;
-/** The macros `kactivity` and `response_successful`. */
+/** Corresponds to Falco's macros `kactivity` and `response_successful`. */
 const ON_SUCCESS = { level: 'Metadata', stages: COMPLETE_STAGE, firesOn: isSuccess } as const;
 const NON_SYSTEM_USERS: StringSet = { exceptStartsWith: 'system:' };
 const SYSTEM_NAMESPACES: StringSet = { only: ['kube-system', 'kube-public'] };
 const ROLES = ['roles.rbac.authorization.k8s.io', 'clusterroles.rbac.authorization.k8s.io'];
 const BINDINGS = 'clusterrolebindings.rbac.authorization.k8s.io';
 
-/**
- * The lists allowed_k8s_users, vertical_pod_autoscaler_users and eks_allowed_k8s_users. Names with the prefix
- * `system:` are excluded anyway.
- */
+/** Falco's lists allowed_k8s_users, vertical_pod_autoscaler_users and eks_allowed_k8s_users, without the `system:` users. */
 const ALLOWED_USERS = [
   'minikube',
   'minikube-user',
@@ -53,7 +50,7 @@ const ALLOWED_USERS = [
   'eks:vpc-resource-controller',
   'eks:addon-manager',
 ];
-/** The list full_admin_k8s_users. */
+/** Falco's list full_admin_k8s_users. */
 const ADMINS = [
   'admin',
   'kubernetes-admin',
@@ -73,7 +70,6 @@ const matchDelete = (resource: string, more: RequestFilter = {}): RequestFilter 
   ...more,
 });
 
-/** Builds a rule that checks the content of new pods. */
 function buildPodRule(name: string): Detection {
   return {
     name,
@@ -84,7 +80,6 @@ function buildPodRule(name: string): Detection {
   };
 }
 
-/** Builds a rule that checks the permissions of new roles. */
 function buildRoleRule(name: string): Detection {
   return {
     name,
@@ -94,7 +89,6 @@ function buildRoleRule(name: string): Detection {
   };
 }
 
-/** Builds the two rules that report creation and deletion of a resource. */
 function buildLifecycleRules(kind: string, resource: string, alertLevel?: 'Request'): Detection[] {
   return [
     {
@@ -107,9 +101,7 @@ function buildLifecycleRules(kind: string, resource: string, alertLevel?: 'Reque
   ];
 }
 
-/**
- * Falco's rules for Kubernetes audit events, in Falco's order. docs/reference/detections.md is generated from them.
- */
+/** Falco's rules for Kubernetes audit events, in Falco's order. docs/reference/detections.md is generated from this list. */
 export const FALCO_DETECTIONS: readonly Detection[] = [
   {
     name: 'Disallowed K8s User',

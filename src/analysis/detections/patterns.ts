@@ -6,7 +6,7 @@ import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { type Detection, pickRepresentatives, type RequestFilter, type StringSet } from './detection.ts';
 
-/** The strings that a policy names. It cannot tell any other strings apart. */
+/** The names that a policy references. The policy cannot distinguish between any other names. */
 export interface ReferencedNames {
   users: readonly string[];
   namespaces: readonly string[];
@@ -33,13 +33,12 @@ export function collectNames(policies: readonly AuditPolicy[]): ReferencedNames 
 
 export interface CoverageQuery {
   pattern: RequestPattern;
-  /** If true, only requests without a user; otherwise only requests with one. */
+  /** Selects requests without a user if true, and requests with a user if false. */
   isUnauthenticated: boolean;
-  /** Requests to ignore. */
   except: readonly RequestPattern[];
 }
 
-/** Translates a detection into request patterns. They are exact for policies that name no other words than these. */
+/** Translates a detection into request patterns. The patterns are exact for any policy that references only the given names. */
 export function buildCoverageQueries(
   { requests, includesUnauthenticated = false }: Detection,
   referenced: ReferencedNames,
@@ -85,7 +84,7 @@ function splitFilter(
         ];
   return [
     ...part(collectionVerbs, [''], found.isNamespaced),
-    // The URL of a namespace object is inside that namespace.
+    // A request for a Namespace object has that object's name as its namespace.
     ...part(
       objectVerbs,
       pickRepresentatives(withoutEmptyString(names), referenced.names, EXAMPLE_NAMES.names),

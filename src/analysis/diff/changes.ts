@@ -16,17 +16,17 @@ import {
   type RequestCategory,
 } from './outcome.ts';
 
-/** The deciding rule (-1: none) and what it records. */
+/** The deciding rule (-1: no rule) and what that rule records. */
 export interface RuleOutcome extends Outcome {
   rule: number;
-  /** The level in the rule. `level` can be lower. */
+  /** The level written in the rule. The effective `level` can be lower. */
   ruleLevel: string;
 }
 
 /** A change of outcome for one pair of deciding rules, with an example. */
 export interface RequestChange {
   kind: ChangeKind;
-  /** The credentials whose content is newly written to the log, such as `secrets`. */
+  /** The kind of credentials that the new policy starts writing to the log, such as `secrets`. */
   leaked?: string;
   before: RuleOutcome;
   after: RuleOutcome;
@@ -34,9 +34,9 @@ export interface RequestChange {
 }
 
 export interface RequestChanges {
-  /** One entry for each pair of rules and kind of change or of credentials. Leaks come first, then the greatest losses. */
+  /** One entry per pair of rules and kind of change or leak. Leaks come first, followed by the largest losses. */
   changes: readonly RequestChange[];
-  /** Pairs that exceeded the work limit. Without `after`, no pair with this `before` was finished. */
+  /** Pairs of rules that exceeded the work limit. If `after` is omitted, this applies to every pair with this `before` rule. */
   undecided: readonly { before: number; after?: number }[];
 }
 
@@ -45,17 +45,15 @@ const WITHOUT_USER: Limits = { any: [{ isUnauthenticated: true }] };
 const USER_CATEGORIES = REQUEST_CATEGORIES.filter(({ category }) => category !== 'unauthenticated');
 
 /**
- * Finds all requests that the two policies record differently, with an example for each pair of rules and kind of
- * change.
- *
- * Every user is in `system:authenticated` or `system:unauthenticated`, as in kube-apiserver; requests without a user
- * are included. If there are no changes and nothing is undecided, both policies record the same.
+ * Finds all requests that two policies record differently, with an example for each pair of rules and kind of change. As in kube-apiserver,
+ * every user is in `system:authenticated` or `system:unauthenticated`. Requests without a user are included. If the result is empty, the
+ * policies are equivalent.
  */
 export function diffRequests(before: AuditPolicy, after: AuditPolicy, bounds: Bounds = {}): RequestChanges {
   const [old, now] = [indexDecisions(before), indexDecisions(after)];
   const pair = new PolicyPair(before, after, bounds);
   const credentials = listCredentialKinds({ rules: [...(before.rules ?? []), ...(after.rules ?? [])] });
-  // Most pairs of rules have no request in common, so one search for each pair comes before those for each sort.
+  // Most pairs of rules have no request in common, so search once per pair before searching once per category.
   const withUser = pair.overlaps({
     isRelevant: (a, b) => old(a).key !== now(b).key,
     within: () => WITH_USER,
@@ -65,7 +63,7 @@ export function diffRequests(before: AuditPolicy, after: AuditPolicy, bounds: Bo
     within: () => WITHOUT_USER,
   });
   const undecided = [...withUser.undecided, ...withoutUser.undecided];
-  // A work limit of its own, so that the pairs found so far are checked for leaks even if the first limit is reached.
+  // Use a separate work limit, so that the pairs found so far are checked for leaks even if the first limit was reached.
   const details = new PolicyPair(before, after, bounds);
   const createSearch = ({ a, b }: Overlap): PairSearch => ({
     before: old(a).decision,
@@ -99,7 +97,7 @@ export function diffRequests(before: AuditPolicy, after: AuditPolicy, bounds: Bo
   };
 }
 
-/** Two rules, and a search among the requests that move from the one to the other. */
+/** Searches the requests that move from a rule of the old policy to a rule of the new policy. */
 interface PairSearch {
   before: Decision;
   after: Decision;
@@ -107,8 +105,7 @@ interface PairSearch {
 }
 
 /**
- * Returns the leaks of two rules, and an example for each other kind of change among their requests with a user.
- * @param example any of these requests
+ * Returns the leaks for a pair of rules, plus one change of each other kind. `example` is any request with a user that the pair decides.
  */
 function findPairChanges(
   search: PairSearch,
@@ -125,7 +122,7 @@ function findPairChanges(
   for (const { category, any, none = [] } of USER_CATEGORIES) {
     const candidate = diffCategory(search, category);
     const known = candidate && byKind.get(candidate.kind);
-    // An example whose body changes is better than one that only changes its stages.
+    // Prefer an example whose recorded body changes over an example where only the stages change.
     if (!candidate || (known && (changesBody(known) || !changesBody(candidate)))) continue;
     const reported = leaks
       .filter(({ change }) => change.kind === candidate.kind)
@@ -158,7 +155,7 @@ function toRuleOutcome(decision: Decision, category: RequestCategory): RuleOutco
   return { rule: decision.rule, ruleLevel: decision.level, ...computeOutcome(decision, category) };
 }
 
-/** Returns the decision of each rule (-1: none). Rules with equal keys record their requests alike. */
+/** Returns a lookup of each rule's decision (-1: no rule). Rules with equal keys record their requests identically. */
 function indexDecisions(policy: AuditPolicy) {
   const { byRule, noMatch } = listDecisions(policy);
   const withKeys = (decision: Decision) => ({

@@ -5,9 +5,9 @@ import { diffPolicyFields, type FieldChange } from './fields.ts';
 import { diffRules, type RuleEdit } from './rules.ts';
 
 export interface PolicyDiff {
-  /** The policies mean the same and differ at most in spelling. All other fields are then empty. */
+  /** Whether the policies are identical after normalization. If so, all other fields are empty. */
   isSame: boolean;
-  /** Changes outside the rules. */
+  /** Changes to top-level fields other than `rules`. */
   fields: readonly FieldChange[];
   rules: readonly RuleEdit[];
   requests: RequestChanges;
@@ -20,7 +20,7 @@ const EMPTY_DIFF: PolicyDiff = {
   requests: { changes: [], undecided: [] },
 };
 
-/** Compares the text and the effect of two policies. Never throws; the work is limited. */
+/** Compares both the text and the effect of two policies. The work is bounded, and the function never throws. */
 export function diffPolicies(before: AuditPolicy, after: AuditPolicy): PolicyDiff {
   if (fingerprint(before) === fingerprint(after)) return EMPTY_DIFF;
   return {

@@ -3,14 +3,13 @@ import { quote } from '../../policy/decode/describe.ts';
 import { normalizePolicy, normalizeRule } from '../../policy/render/normalize.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../policy/types.ts';
 
-/** The values that one field lost and gained. A field with a single value has at most one of each. */
+/** The values removed from and added to a field. A scalar field has at most one of each. */
 export interface FieldChange {
   field: string;
   removed: readonly string[];
   added: readonly string[];
 }
 
-/** The fields that decide whether a rule matches. */
 export const MATCH_FIELDS = [
   'users',
   'userGroups',
@@ -29,13 +28,12 @@ const FIELDS = [
 type Field = (typeof FIELDS)[number];
 type Value = PolicyRule[Field];
 
-/** Compares two rules field by field and ignores differences in spelling. */
+/** Compares two rules field by field, after normalizing both. */
 export function diffRuleFields(before: PolicyRule, after: PolicyRule): FieldChange[] {
   const [a, b] = [normalizeRule(before), normalizeRule(after)];
   return FIELDS.flatMap((field) => diffField(field, a[field], b[field]));
 }
 
-/** Compares the fields of two policies outside their rules. */
 export function diffPolicyFields(before: AuditPolicy, after: AuditPolicy): FieldChange[] {
   const [a, b] = [normalizePolicy(before), normalizePolicy(after)];
   return [
@@ -44,7 +42,7 @@ export function diffPolicyFields(before: AuditPolicy, after: AuditPolicy): Field
   ];
 }
 
-/** Keeps a rule on one readable line. */
+/** Limits the values shown per field, so that a rule fits on one line. */
 export const MAX_LISTED = 6;
 
 /** Formats a rule on one line: `Metadata verbs=get,list resources=secrets,deployments.apps`. */
@@ -59,7 +57,7 @@ export function describeRule(rule: PolicyRule): string {
   }).join(' ');
 }
 
-/** Returns the distinct values of a field as text; empty if the field is missing. */
+/** Returns the distinct values of a field as strings, or an empty list if the field is not set. */
 export function listValues(value: Value): string[] {
   if (value === undefined) return [];
   if (!Array.isArray(value)) return [quoteIfNeeded(String(value))];
@@ -75,7 +73,7 @@ function diffField(field: string, before: Value, after: Value): FieldChange[] {
   const [a, b] = [listValues(before), listValues(after)];
   const removed = a.filter((value) => !b.includes(value));
   const added = b.filter((value) => !a.includes(value));
-  // The same resources, grouped differently: print whole entries.
+  // If the same resources are only grouped differently, print the complete entries.
   return removed.length + added.length > 0
     ? [{ field, removed, added }]
     : [{ field, removed: formatEntries(before), added: formatEntries(after) }];
@@ -85,10 +83,7 @@ function formatEntries(value: Value): string[] {
   return Array.isArray(value) ? value.map((item) => JSON.stringify(item)) : [];
 }
 
-/**
- * Formats each resource of an entry: `secrets`, `deployments.apps/scale`, `secrets[db]`, or `all of apps` for a whole
- * group.
- */
+/** Formats each resource of an entry, such as `secrets`, `deployments.apps/scale`, `secrets[db]` or `all of apps`. */
 function formatResources({ group = '', resources = [], resourceNames = [] }: GroupResources): string[] {
   const names = resourceNames.length === 0 ? '' : `[${resourceNames.map(quoteIfNeeded).join(',')}]`;
   if (resources.length === 0) return [`all of ${group === '' ? 'core' : quoteIfNeeded(group)}${names}`];
@@ -99,7 +94,6 @@ function formatResources({ group = '', resources = [], resourceNames = [] }: Gro
   });
 }
 
-/** Adds quotes only if necessary. */
 function quoteIfNeeded(text: string): string {
   return /^[\w:./@*-]+$/.test(text) && text.length <= 80 ? text : quote(text);
 }

@@ -7,13 +7,13 @@ import type { Limits } from '../request-space/pair.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { Outcome } from './outcome.ts';
 
-/** The requests whose credentials of one kind are newly written to the log. */
+/** The requests that would start exposing one kind of credentials in the log. */
 export interface PossibleLeak {
   credentials: CredentialKind;
   within: Limits;
 }
 
-/** Returns the requests that leak if they move from one rule to another. The outcomes are those of a write. */
+/** Returns the requests that expose credentials when they move between two rules. Both outcomes must be computed for a write request. */
 export function findPossibleLeaks(
   kinds: readonly CredentialKind[],
   before: Outcome,
@@ -23,11 +23,11 @@ export function findPossibleLeaks(
   if (now === 'Metadata' || old === now || old === 'RequestResponse') return [];
   return kinds.flatMap((credentials) => {
     const listExposedVerbs = (level: string) => matchExposed(level, credentials)?.verbs ?? [];
-    // A patch may only set a label, but its response is the whole object.
+    // Even a patch that only sets a label returns the whole object in its response.
     const verbs = listExposedVerbs(now).filter(
       (verb) => verb === 'patch' || !listExposedVerbs(old).includes(verb),
     );
-    // The response of a deletion has the object only if it is not gone at once, so it is the last choice for an example.
+    // A delete response contains the object only if the deletion is deferred, so use delete as an example only as a last resort.
     const any = verbs
       .toSorted((a, b) => Number(a === 'delete') - Number(b === 'delete'))
       .flatMap((verb) => credentials.resources.map((entry) => matchSuccessful(entry, verb)));
@@ -39,12 +39,12 @@ export function findPossibleLeaks(
   });
 }
 
-/** The event of RequestReceived is written before any body is read. */
+/** Returns Metadata unless ResponseComplete is recorded, because the RequestReceived event is written before any body is read. */
 function getBodyLevel({ level, stages }: Outcome): string {
   return stages.includes('ResponseComplete') ? level : 'Metadata';
 }
 
-/** Anonymous requests are refused before their body is read. Rules see no name in the creation of an object. */
+/** Anonymous requests are rejected before their body is read, and audit rules see no object name in a create request. */
 function matchSuccessful(entry: GroupResources, verb: string): RequestPattern {
   const isNameless = verb === 'create' && entry.resources?.some((name) => name.includes('/')) !== true;
   return {
@@ -55,7 +55,7 @@ function matchSuccessful(entry: GroupResources, verb: string): RequestPattern {
   };
 }
 
-/** Only a list can span all namespaces. */
+/** Matches impossible requests: only a list can span all namespaces. */
 function matchMissingNamespace(entry: GroupResources): RequestPattern {
   return { resources: [entry], namespaces: [''], verbs: RESOURCE_VERBS.filter((verb) => verb !== 'list') };
 }

@@ -3,10 +3,8 @@ import type { PolicyRule } from '../../policy/types.ts';
 import { MATCH_FIELDS, diffRuleFields, listValues, type FieldChange } from './fields.ts';
 
 /**
- * An edit of one rule. Indices start at 0 and refer to the old and the new list.
- *
- * `moved`: an unchanged rule has a new place among the remaining rules. `changed`: the rule was edited; `isMoved` if
- * its place changed too.
+ * An edit to one rule, with zero-based indices into the old and the new list. A `moved` rule is unchanged but was reordered. A `changed`
+ * rule was edited, and has `isMoved` set if it was also reordered.
  */
 export type RuleEdit =
   | { kind: 'added'; after: number }
@@ -19,21 +17,15 @@ interface Pair {
   after: number;
 }
 
-/**
- * Minimum share of common conditions to treat two rules as one edited rule. Rules at different places must be more
- * similar.
- */
+/** The fraction of conditions that two rules must share to count as one edited rule. The threshold is higher if the rule moved. */
 const MIN_SIMILARITY = 1 / 3;
 const MIN_SIMILARITY_IF_MOVED = 1 / 2;
-/** Beyond this number of pairs, remaining rules count as removed and added. */
+/** After this many comparisons, the remaining rules are reported as removed and added. */
 const MAX_COMPARED = 200_000;
 
 /**
- * Returns the edits that turn one list of rules into another, with as few moves as possible. Spelling and the order
- * inside a list do not count.
- *
- * The edits follow the new order; a removed rule stays at its old place. The work is limited to n log n and
- * `MAX_COMPARED`.
+ * Returns the edits that turn one list of rules into another, with as few moves as possible. Rules are normalized before comparison. The
+ * edits follow the new order, and a removed rule stays at its old position. The work is bounded by n log n plus `MAX_COMPARED`.
  */
 export function diffRules(before: readonly PolicyRule[], after: readonly PolicyRule[]): RuleEdit[] {
   const same = pairEqualRules(before, after);
@@ -75,7 +67,7 @@ function withoutPairs({ before, after }: Indices, pairs: readonly Pair[]): Indic
   };
 }
 
-/** Pairs equal rules in order: the first with the first, the second with the second. */
+/** Pairs up identical rules. Duplicates are paired in the order in which they appear. */
 function pairEqualRules(before: readonly PolicyRule[], after: readonly PolicyRule[]): Pair[] {
   const places = Map.groupBy([...after.entries()].reverse(), ([, rule]) => serializeRule(rule));
   return before.flatMap((rule, index) => {
@@ -90,10 +82,7 @@ function serializeRule(rule: PolicyRule): string {
 
 /** Returns the longest increasing subsequence: the largest set of pairs that have the same order in both lists. */
 function findLongestIncreasing(pairs: readonly Pair[]): Pair[] {
-  /**
-   * For each length, the last pair of the sequence with the lowest end. `previous` links each pair to the one before
-   * it.
-   */
+  /** `ends[n]` is the lowest pair that ends a sequence of length n + 1. `previous` links each pair to its predecessor. */
   const ends: Pair[] = [];
   const previous = new Map<Pair, Pair | undefined>();
   for (const pair of pairs) {
@@ -111,7 +100,7 @@ function findLongestIncreasing(pairs: readonly Pair[]): Pair[] {
   return found.reverse();
 }
 
-/** Groups unmatched rules by their place between the rules that stay. */
+/** Groups the unmatched rules by their position between the rules that did not move. */
 function groupByGap(stable: readonly Pair[], left: Indices): { before: number[]; after: number[] }[] {
   const gaps = Array.from({ length: stable.length + 1 }, () => ({
     before: [] as number[],
@@ -127,9 +116,7 @@ function groupByGap(stable: readonly Pair[], left: Indices): { before: number[];
   return gaps;
 }
 
-/**
- * Pairs rules that are probably edits of each other, the most similar first. Within one gap, pairs must not cross.
- */
+/** Pairs up old and new rules that are probably the same rule edited, most similar first. Pairs within a gap must not cross. */
 function pairSimilarRules(
   before: readonly PolicyRule[],
   after: readonly PolicyRule[],
@@ -166,7 +153,7 @@ function pairSimilarRules(
   return found;
 }
 
-/** Returns the share of common conditions, 0 to 1. The level is not a condition. */
+/** Returns the fraction of conditions that two rules share, from 0 to 1. The level is ignored. */
 function computeSimilarity(one: ReadonlySet<string>, other: ReadonlySet<string>): number {
   const common = [...one].filter((condition) => other.has(condition)).length;
   const all = one.size + other.size - common;
@@ -179,10 +166,7 @@ function listConditions(rule: PolicyRule = { level: '' }): Set<string> {
   );
 }
 
-/**
- * Sorts edits by their new place. A removed rule follows the rule that it used to follow.
- * @param anchors rules that keep their order, edited or not
- */
+/** Sorts edits by their new position. A removed rule stays after the `anchors` rule (one that did not move) that used to precede it. */
 function sortEdits(edits: readonly RuleEdit[], anchors: readonly Pair[]): RuleEdit[] {
   const sorted = [...anchors].sort((a, b) => a.before - b.before);
   let next = 0;

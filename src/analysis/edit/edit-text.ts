@@ -21,12 +21,11 @@ import {
 } from './layout.ts';
 import { formatField, formatInline, formatItem, formatKey, type Style } from './write-value.ts';
 
-/** A replacement of a part of a text. */
 export interface Edit extends Span {
   text: string;
 }
 
-/** The object or list that a change edits. */
+/** The YAML mapping or sequence that a change modifies. */
 interface Target {
   text: string;
   owner: Collection;
@@ -38,7 +37,7 @@ export function applyEdit(text: string, { start, end, text: content }: Edit): st
   return text.slice(0, start) + content + text.slice(end);
 }
 
-/** Returns an edit of as few whole lines as possible that turns one text into the other. */
+/** Returns the smallest whole-line edit that turns one text into the other. */
 export function editBetween(before: string, after: string): Edit {
   const [old = [], now = []] = [before, after].map((text) => text.split(/(?<=\n)/));
   const shorter = Math.min(old.length, now.length);
@@ -54,23 +53,20 @@ export function editBetween(before: string, after: string): Edit {
   };
 }
 
-/**
- * Writes changes into the text of a file that holds a policy.
- * @returns undefined if the result would not say what the changes say, or would lose a comment
- */
+/** Applies changes to the source of a policy file. Returns undefined if the edit would give a different result or lose a comment. */
 export function editText(
   text: string,
   { locate, problems }: PolicyContent,
   changes: readonly Change[],
 ): string | undefined {
   const position = locate?.([], 'value');
-  // Changes know only the last value of a repeated field, and would remove the others.
+  // A change sees only the last value of a duplicate field, and would discard the other values.
   if (position === undefined || problems.some(({ code }) => code === 'DuplicateField')) return undefined;
   const lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
   const offset = toOffset(text, position);
   let [current, parsed] = [text, parseFromOffset(text, offset)];
   for (const step of changes.flatMap(splitChange)) {
-    // Some installers take only the list of rules.
+    // Some installers accept only the list of rules, without the policy header.
     const isList = isSeq(parsed?.root);
     if (parsed === undefined || (isList && (step.at[0] !== 'rules' || step.at.length < 2))) return undefined;
     const change = isList ? { ...step, at: step.at.slice(1) } : step;
@@ -90,7 +86,7 @@ function toOffset(text: string, { line, column }: Position): number {
   return [...lines, start.join('')].join('\n').length;
 }
 
-/** Splits the replacement of an item by several into one replacement and insertions. */
+/** Splits a one-to-many replacement into a single replacement followed by insertions. */
 function splitChange(change: Change): Change[] {
   const index = change.at.at(-1);
   if (change.kind !== 'replace' || change.values.length < 2 || typeof index !== 'number') return [change];
@@ -110,7 +106,7 @@ function toEdit(text: string, root: Collection, change: Change): Edit | undefine
   const quote =
     isScalar(neighbour) && typeof neighbour.value === 'string' ? detectQuote(text, neighbour) : '';
   const target = { text, owner, entries, style: { ...detectStyle(text, root), quote } };
-  // JSON has no comments, and a policy in brackets may have no line above it.
+  // JSON has no comments, and a flow-style policy may have no line above it to hold a comment.
   const comment = 'comment' in change && isBlock(root) ? change.comment : undefined;
   const comments = comment ? comment.split('\n').map((line) => `# ${line}`) : [];
   if (change.kind === 'insert') return insertItem(target, index, change.value, comments);
@@ -123,7 +119,7 @@ function toEdit(text: string, root: Collection, change: Change): Edit | undefine
   const [value] = change.values;
   if (entry === undefined) return value === undefined ? undefined : addField(target, String(last), value);
   const edit = value === undefined ? remove(target, entry) : replace(target, entry, value);
-  // The comments that the edit would remove stay, too.
+  // Preserve any comments inside the replaced range.
   return (
     edit &&
     withComments(text, entry, edit, [...extractComments(text.slice(edit.start, edit.end)), ...comments])
@@ -162,7 +158,7 @@ function remove({ text, owner, entries }: Target, entry: Entry): Edit | undefine
   const [previous, next] = [entries[index - 1], entries[index + 1]];
   if (isBlock(owner) && isFirstInLine(text, entry.start)) {
     const lines = findEntryLines(text, entry);
-    // The comments of a rule would seem to describe the next one.
+    // If the rule were removed, its comments would appear to describe the next rule.
     if (isSeq(owner) && isMap(entry.value) && extractComments(text.slice(lines.start, lines.end)).length > 0)
       return undefined;
     const end = text.indexOf('\n', entry.end) + 1 || text.length;
@@ -172,7 +168,7 @@ function remove({ text, owner, entries }: Target, entry: Entry): Edit | undefine
   return { start: previous?.end ?? entry.start, end: entry.end, text: isBlock(owner) ? '{}' : '' };
 }
 
-/** Writes comments on lines of their own, above an edit. */
+/** Inserts comments on their own lines above an edit. */
 function withComments(text: string, entry: Span, edit: Edit, comments: readonly string[]): Edit {
   if (comments.length === 0) return edit;
   const start = findLineStart(text, Math.min(edit.start, entry.start));
@@ -192,7 +188,7 @@ function insertItem(target: Target, index: number, value: unknown, comments: str
   return insert(target, index, [...comments, ...lines]);
 }
 
-/** The head of a policy comes first and its rules last, and a new field of a rule comes last. */
+/** Adds a field. `apiVersion` and `kind` go first, and any other field goes before `rules` or at the end. */
 function addField(target: Target, key: string, value: unknown): Edit | undefined {
   const { owner, entries, style } = target;
   const findField = (name: string) => entries.findIndex((one) => String(one.key) === name);
@@ -204,7 +200,7 @@ function addField(target: Target, key: string, value: unknown): Edit | undefined
   return insert(target, index, lines);
 }
 
-/** Inserts the lines of a new entry, so that it gets this index. The comments of other entries stay with them. */
+/** Inserts a new entry at the given index. Existing comments stay attached to their entries. */
 function insert({ text, owner, entries }: Target, index: number, lines: string[]): Edit | undefined {
   const next = entries[index];
   const neighbour = next ?? entries.at(-1);
@@ -220,7 +216,7 @@ function insert({ text, owner, entries }: Target, index: number, lines: string[]
   if (comma !== '' && !isFirstInLine(text, neighbour.start))
     return next ? insertText(next.start, `${content}, `) : insertText(neighbour.end, `, ${content}`);
   const gap = isSeq(owner) && hasEmptyLines(text, entries) ? '\n\n' : '\n';
-  // The comments above the first field are about the whole object.
+  // Comments above the first field describe the whole object, so insert below them.
   if (next !== undefined && index === 0 && isMap(owner))
     return insertText(next.start, `${content}${comma}\n${indent}`);
   if (next !== undefined)
@@ -231,12 +227,12 @@ function insert({ text, owner, entries }: Target, index: number, lines: string[]
   return { start: neighbour.end, end, text: `,${rest}\n${indent}${content}` };
 }
 
-/** Whether an empty line stands between the first two entries. */
+/** Whether the first two entries are separated by a blank line. */
 function hasEmptyLines(text: string, [first, second]: readonly Entry[]): boolean {
   return first !== undefined && /\n[ \t\r]*\n/.test(text.slice(first.end, second?.start ?? first.end));
 }
 
-/** Changes the order of the items. The commas and empty lines between them stay. */
+/** Reorders the items, leaving the commas and blank lines between them in place. */
 function move({ text, owner, entries }: Target, from: number, to: number): Edit | undefined {
   const spans = entries.map((entry) => (isBlock(owner) ? findEntryLines(text, entry) : entry));
   const texts = spans.map(({ start, end }) => text.slice(start, end));

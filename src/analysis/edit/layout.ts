@@ -10,7 +10,7 @@ import {
   type YAMLSeq,
 } from 'yaml';
 
-/** A part of a text, in UTF-16 units. */
+/** A range of text, in UTF-16 code units. */
 export interface Span {
   start: number;
   end: number;
@@ -18,21 +18,18 @@ export interface Span {
 
 export type Collection = YAMLMap.Parsed | YAMLSeq.Parsed;
 
-/** A field or an item. It begins at its key or dash, and ends with its value, before any comment. */
+/** A mapping field or sequence item. The range runs from the key or dash to the end of the value, excluding trailing comments. */
 export interface Entry extends Span {
   key?: ParsedNode;
   value: ParsedNode | null;
 }
 
-/** Twice the size of the largest policy. */
+/** Twice the maximum size of a policy. */
 const MAX_LENGTH = 2 * 1024 * 1024;
-/** A line that continues a policy in its first column. `EOF` and `---` do not. */
+/** Matches an unindented line that is still part of the policy, unlike `EOF` or `---`. */
 const CONTINUATION_LINE = /^(?:[#\]}]|-(?:\s|$)|\S.*:(?:\s|$))/;
 
-/**
- * Parses the policy that begins at an offset of a file, whatever is around it. The ranges of the nodes are offsets of the file.
- * @returns undefined if no object or list begins there
- */
+/** Parses the YAML collection, if any, that starts at an offset. Surrounding text is ignored, and node ranges are file offsets. */
 export function parseFromOffset(
   text: string,
   offset: number,
@@ -56,7 +53,7 @@ export function parseFromOffset(
   try {
     return { root, value: document.toJS({ maxAliasCount: 0 }) as object };
   } catch {
-    // The text has an alias.
+    // The document contains a YAML alias, which is never expanded.
     return undefined;
   }
 }
@@ -83,12 +80,12 @@ function toFieldEntry({ key, value }: Pair<ParsedNode, ParsedNode | null>): Entr
   return { start: key.range[0], end: findNodeEnd(value ?? key), key, value };
 }
 
-/** The range of a block includes the comments and empty lines after it. */
+/** Finds where a node's content ends. The parser's range for a block also includes trailing comments and blank lines. */
 function findNodeEnd(node: ParsedNode): number {
   return (isBlock(node) ? listEntries(node).at(-1)?.end : undefined) ?? node.range[1];
 }
 
-/** Whether a node is an object or a list without brackets. */
+/** Whether a node is a mapping or sequence in block style. */
 export function isBlock(node: Node | null): node is Collection {
   return isCollection(node) && node.flow !== true;
 }
@@ -97,14 +94,13 @@ export function findLineStart(text: string, offset: number): number {
   return offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1;
 }
 
-/** Returns the offset of the line break after an offset. */
 export function findLineEnd(text: string, offset: number): number {
   const found = text.indexOf('\n', offset);
   if (found < 0) return text.length;
   return text[found - 1] === '\r' ? found - 1 : found;
 }
 
-/** Returns the white space that puts a new line at the column of an offset. */
+/** Returns the whitespace that aligns a new line with the column of the given offset. */
 export function getIndent(text: string, offset: number): string {
   return text.slice(findLineStart(text, offset), offset).replaceAll(/\S/g, ' ');
 }
@@ -113,7 +109,7 @@ export function isFirstInLine(text: string, offset: number): boolean {
   return text.slice(findLineStart(text, offset), offset).trim() === '';
 }
 
-/** Returns the lines of an entry that begins a line, with the comments directly above it and those indented below it. */
+/** Returns the lines of a block entry, including the comments directly above it and the comments indented below it. */
 export function findEntryLines(text: string, { start, end }: Span): Span {
   const { length: column } = getIndent(text, start);
   const lines = { start: findLineStart(text, start), end: findLineEnd(text, end) };
@@ -133,7 +129,7 @@ export function findEntryLines(text: string, { start, end }: Span): Span {
   }
 }
 
-/** Returns the comments in a piece of YAML, each with its `#`. */
+/** Returns the comments in a YAML fragment, including the leading `#`. */
 export function extractComments(yaml: string): string[] {
   return [...new Lexer().lex(yaml)].filter((token) => token.startsWith('#')).map((token) => token.trimEnd());
 }

@@ -1,19 +1,18 @@
 import { isObject } from '../../api/json.ts';
 import { scalarStyle } from '../../policy/render/style.ts';
 
-/** How the text around a new value is written. */
+/** The formatting of the surrounding text, which new values should match. */
 export interface Style {
   isJson: boolean;
-  /** The quotation mark of the neighbours; empty if they have none. */
+  /** The quote character that neighbouring values use, or empty if they are unquoted. */
   quote: string;
-  /** How far the dashes of a list stand to the right of its key. */
+  /** The indentation of a list's dashes relative to its key. */
   listIndent: string;
 }
 
-/** A longer list of words has one word a line. */
+/** Lists longer than this are written with one item per line. */
 const MAX_INLINE_LENGTH = 80;
 
-/** Returns a value on one line. */
 export function formatInline(value: unknown, style: Style): string {
   if (typeof value === 'string') return formatString(value, style);
   if (Array.isArray(value)) return `[${value.map((item) => formatInline(item, style)).join(', ')}]`;
@@ -34,7 +33,7 @@ function formatString(word: string, { isJson, quote }: Style): string {
   return quote === "'" && /^[ -&(-~]*$/.test(word) ? `'${word}'` : JSON.stringify(word);
 }
 
-/** Returns the lines of an item of a list without brackets, beginning with its dash. */
+/** Formats an item of a block sequence, including its dash. */
 export function formatItem(value: unknown, style: Style): string[] {
   const fields = isObject(value) ? Object.entries(value) : [];
   if (fields.length === 0) return [`- ${formatInline(value, style)}`];
@@ -43,7 +42,7 @@ export function formatItem(value: unknown, style: Style): string[] {
     .map((line, i) => `${i === 0 ? '-' : ' '} ${line}`);
 }
 
-/** Returns the lines of a field of an object without brackets. */
+/** Formats a field of a block mapping. */
 export function formatField(key: string, value: unknown, style: Style): string[] {
   const inline = formatInline(value, style);
   if (!Array.isArray(value) || (inline.length <= MAX_INLINE_LENGTH && !value.some(isObject)))

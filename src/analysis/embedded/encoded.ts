@@ -1,15 +1,15 @@
-/** Unpacks gzip. It may throw. */
+/** Decompresses gzip data. May throw. */
 export type Gunzip = (bytes: Uint8Array) => Uint8Array;
 
-/** Ignition and Butane keep files in such URLs (RFC 2397). */
+/** Ignition and Butane store file contents in data URLs (RFC 2397). */
 const DATA_URL = /^data:([^\s,]*),/;
 const NOT_BASE64 = /[^A-Za-z0-9+/=\s]/;
 /** The length of `- level: None` in base64. */
 const MIN_ENCODED_LENGTH = 18;
 
 /**
- * Returns the text that a value holds as base64, as gzip in base64, or as a data URL; undefined for any other value. The value itself
- * decides, since each installer has its own field for the encoding, and a Secret has none.
+ * Decodes base64, gzipped base64 or a data URL, and returns undefined for anything else. The encoding is detected from the value, because
+ * each installer declares it in a different field and a Secret does not declare it at all.
  */
 export function decodeText(value: string, gunzip?: Gunzip): string | undefined {
   const [head = '', mediaType] = DATA_URL.exec(value) ?? [];

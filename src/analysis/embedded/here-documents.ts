@@ -1,9 +1,9 @@
 import type { PositionMapper } from '../../policy/yaml/text-location.ts';
 
-/** A text between `<<EOF` and `EOF`, in a shell script or a Terraform file. */
+/** The text between `<<EOF` and `EOF` in a shell script or a Terraform file. */
 interface HereDocument {
   text: string;
-  /** The line of `<<EOF`, from 1. */
+  /** The one-based line number of `<<EOF`. */
   line: number;
   place: PositionMapper;
 }
@@ -11,7 +11,7 @@ interface HereDocument {
 const LINE_BREAK = /\r\n|\r|\n/;
 const OPENING_MARKER = /(?<!<)<<([-~]?)[ \t]*\\?(["']?)([A-Z_][\w-]*)\2/i;
 
-/** @param scriptPlace the place of the script, if it is a part of a file */
+/** @param scriptPlace maps positions in the script to positions in the enclosing file */
 export function findHereDocuments(
   script: string,
   scriptPlace: PositionMapper = (position) => position,
@@ -37,7 +37,7 @@ export function findHereDocuments(
   return found;
 }
 
-/** Returns the width of what `<<-` removes from each line: all tabs, as in a shell, and the common spaces, as in Terraform. */
+/** Returns how many characters `<<-` strips from each line: all leading tabs (shell) and the common leading spaces (Terraform). */
 function measureIndents(lines: readonly string[]): number[] {
   const tabs = lines.map((line) => line.search(/[^\t]|$/));
   const spaces = lines.flatMap((line, index) =>

@@ -3,7 +3,7 @@ import type { Position } from '../../policy/problem.ts';
 import type { Path } from '../../policy/yaml/tree.ts';
 import type { ParsedObject } from './objects.ts';
 
-/** A JSON value in which each part knows the file that wrote it last. */
+/** A JSON value in which every node records the file that last set it. */
 export interface Traced<Source> {
   source: Source;
   locate: (part: 'key' | 'value') => Position | undefined;
@@ -12,7 +12,7 @@ export interface Traced<Source> {
   scalar?: unknown;
 }
 
-/** The patch needs more of kustomize than this module has, or does not fit its base. */
+/** The patch uses a kustomize feature that is not implemented here, or does not apply to its base. */
 export class UnsupportedPatchError extends Error {}
 
 const DIRECTIVE = '$patch';
@@ -36,17 +36,15 @@ export function toPlainValue({ fields, items, scalar }: Traced<unknown>): unknow
   return items ? items.map(toPlainValue) : scalar;
 }
 
-/** Returns the part at a path, or the nearest part around it. */
+/** Returns the node at a path, or its closest existing ancestor. */
 export function findNode<S>(node: Traced<S>, [key, ...rest]: Path): Traced<S> {
   const inner = typeof key === 'number' ? node.items?.[key] : key && node.fields?.get(key);
   return inner ? findNode(inner, rest) : node;
 }
 
 /**
- * Applies a strategic merge patch as kustomize does to a custom resource: it merges objects, replaces lists, and removes fields that
- * are null.
- * @returns undefined if the patch deletes the value
- * @throws UnsupportedPatchError
+ * Applies a strategic merge patch the way kustomize does for a custom resource: objects are merged, lists are replaced and null fields are
+ * removed. Returns undefined if the patch deletes the value, and throws UnsupportedPatchError if it cannot be applied.
  */
 export function applyMergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>): Traced<S> | undefined {
   if (patch.items?.some(({ fields }) => fields?.has(DIRECTIVE)))
@@ -63,10 +61,7 @@ export function applyMergePatch<S>(base: Traced<S> | undefined, patch: Traced<S>
   return { ...patch, fields };
 }
 
-/**
- * Applies the operations `add`, `replace` and `remove` of a JSON patch (RFC 6902).
- * @throws UnsupportedPatchError
- */
+/** Applies a JSON patch (RFC 6902). Throws UnsupportedPatchError for operations other than `add`, `replace` and `remove`. */
 export function applyJsonPatch<S>(base: Traced<S>, { items = [] }: Traced<S>): Traced<S> {
   return items.reduce((result, operation) => {
     const written = toPlainValue(operation);
@@ -95,7 +90,7 @@ function applyOperation<S>(
   const index = key === '-' ? (items?.length ?? 0) : /^\d+$/.test(key) ? Number(key) : Infinity;
   const old = fields ? fields.get(key) : items?.[index];
   const isInsert = change.op === 'add' && rest.length === 0;
-  // Unlike the RFC, kustomize replaces a field that is missing.
+  // Unlike the RFC, kustomize allows `replace` on a field that does not exist.
   const canCreate = fields
     ? rest.length === 0 && change.op !== 'remove'
     : isInsert && index === items?.length;

@@ -12,10 +12,7 @@ import { CLUSTER_WIDE, toMatchable, NAMELESS_VERBS, needsNamespace } from './mat
 import type { LintContext, PolicyAnalysis } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
-/**
- * Finds a request of the pattern that the rule decides (-1: no rule), and that the API has. Marks the lint rule as undecided if the
- * search takes too long.
- */
+/** Finds a real API request that matches the pattern and is decided by the rule (-1: no rule). Reports `undecided` at the work limit. */
 export function findWitness(
   context: PolicyAnalysis & Pick<LintContext, 'undecided'>,
   rule: number,
@@ -32,7 +29,7 @@ export function findWitness(
   return typeof witness === 'object' && isServed(witness) ? witness : undefined;
 }
 
-/** The search invents a resource if earlier rules take all of a group, and gives a name to a request that has none. */
+/** Filters out artifacts of the search: invented resources, and object names on requests that never have a name. */
 function isServed({ request }: Witness): boolean {
   const { isResourceRequest, apiGroup, verb, subresource, name } = request;
   if (!isResourceRequest) return true;
@@ -40,7 +37,7 @@ function isServed({ request }: Witness): boolean {
   return getGroupResources(apiGroup)?.has(joinResource(request)) !== false;
 }
 
-/** Finds a request of the pattern that the rule decides, and whose bodies can be recorded. */
+/** Like `findWitness`, but considers only requests whose bodies can be recorded. */
 export function findBodyWitness(
   context: LintContext,
   rule: number,
@@ -53,8 +50,8 @@ export function findBodyWitness(
 }
 
 /**
- * Returns whether a rule decides any request. One that only anonymous requests and failed logins reach counts as unreachable, unless
- * it is meant for them: it has no conditions, is for URLs such as health checks, or repeats a rule for users who are logged in.
+ * Checks whether a rule decides any request. A rule that only unauthenticated requests reach counts as unreachable, unless it is meant for
+ * them: it has no conditions, matches URLs such as health checks, or repeats a rule for authenticated users.
  */
 export function checkReach(
   { space, rules }: PolicyAnalysis,
@@ -77,12 +74,11 @@ export function checkReach(
   return isRepeated ? reach : { ...loggedIn, anonymousOnly: true };
 }
 
-/** Whether a rule may decide requests. */
 export function isReachable(analysis: PolicyAnalysis, index: number): boolean {
   return ['reachable', 'undecided'].includes(checkReach(analysis, index).state);
 }
 
-/** The work grows with the square of the number of rules. */
+/** The cost of comparing rules is quadratic in their number. */
 const MAX_COMPARED = 500;
 
 /** Marks the lint rule as undecided if there are too many rules to compare. */
@@ -92,7 +88,7 @@ export function hasTooManyRules(context: LintContext): boolean {
   return true;
 }
 
-/** Returns the later rules that would decide about an example if its rule did not. */
+/** Returns the later rules that also match an example request and have an accepted level. */
 export function findLaterRules(
   { rules }: LintContext,
   { rule, request }: Witness,
@@ -104,13 +100,12 @@ export function findLaterRules(
   );
 }
 
-/** Returns the stages that a rule records of a kind of request, without Panic. */
+/** Returns the stages that a rule records for a kind of request, excluding Panic. */
 export function listRuleStages({ decisions }: PolicyAnalysis, rule: number, kind: RequestKind): string[] {
   const decision = decisions[rule];
   return decision ? listRecordedStages(decision, kind).filter((stage) => stage !== 'Panic') : [];
 }
 
-/** Returns whether no rule that a request can reach records an ordinary request. */
 function recordsNothing(context: PolicyAnalysis): boolean {
   return context.rules.every(
     (_, index) =>
@@ -119,7 +114,7 @@ function recordsNothing(context: PolicyAnalysis): boolean {
   );
 }
 
-/** Returns whether the events of a rule have bodies: only ResponseComplete has. */
+/** Whether a rule writes bodies to the log. Only ResponseComplete events contain bodies. */
 export function writesBodies(context: LintContext, rule: number): boolean {
   return (
     recordsBodies(context.rules[rule]?.level ?? 'None') &&
@@ -127,12 +122,10 @@ export function writesBodies(context: LintContext, rule: number): boolean {
   );
 }
 
-/** Returns whether the rule asks for anything. */
 export function hasConditions(rule: RequestPattern = {}): boolean {
   return MATCH_FIELDS.some((field) => rule[field]?.length);
 }
 
-/** Prepares a policy for the questions of lint rules. */
 export function analyzePolicy(policy: AuditPolicy, bounds?: Bounds): PolicyAnalysis {
   const decide = compilePolicy(policy);
   let isSilent: boolean | undefined;

@@ -5,16 +5,15 @@ import { applySuppressions } from './ignore.ts';
 import { type Finding, findFixSideEffect, lintPolicy, type LintOptions, selectFixable } from './lint.ts';
 import { findSideEffect } from './safety.ts';
 
-/** A finding whose hint was followed. */
 export interface AppliedFix {
   finding: Finding;
-  /** Its line in the text before all corrections. */
+  /** The finding's line number in the original text. */
   line: number;
 }
 
-/** A finding whose fix is not automatic. */
+/** A fix that cannot be applied automatically. */
 export interface SkippedFix extends AppliedFix {
-  /** Continues "the fix". */
+  /** A phrase that completes the sentence "The fix …". */
   reason: string;
 }
 
@@ -22,12 +21,12 @@ export interface FixResult {
   text: string;
   fixes: readonly AppliedFix[];
   skipped: readonly SkippedFix[];
-  /** Whether the work stopped at a limit. */
+  /** Whether fixing stopped early because a limit was reached. */
   isPartial?: boolean;
 }
 
 export interface FixOptions extends LintOptions {
-  /** Leaves out fixes that add, move or remove items of a list. */
+  /** Skips fixes that add, move or remove list items. */
   keepsIndices?: boolean;
   /** Stops when the number of fixes times the number of rules reaches this limit. */
   maxLintedRules?: number;
@@ -38,20 +37,20 @@ type PolicyReader = (text: string) => PolicyContent | undefined;
 interface FixState extends Omit<FixResult, 'skipped'> {
   content: PolicyContent;
   findings: readonly Finding[];
-  /** For each line, its number in the text before all corrections. */
+  /** Maps each current line to its line number in the original text. */
   origins: readonly number[];
 }
 
-/** Each fix reads and lints the policy again. */
+/** The number of fixes is limited because each fix parses and lints the policy again. */
 const MAX_FIXES = 200;
 
 /**
- * Makes the fixes that have no side effect, the worst finding first, until none is left. The result is the original text, or a valid
- * policy without new errors. An invalid policy hides the errors of its rules, so these count as old ones.
+ * Applies all fixes that have no side effects, most severe finding first. The result is either the original text or a valid policy with no
+ * new errors. Errors that were hidden because the policy was invalid do not count as new.
  *
- * The fixes that make an invalid policy valid count as a single fix. Their result is compared with the policy as kube-apiserver runs
- * it. If kube-apiserver does not start with the policy, no request has a record to lose.
- * @param read returns the policy of a text; undefined if it is no longer there
+ * The fixes that turn an invalid policy into a valid one are treated as a single fix, and the result is compared with the policy that
+ * kube-apiserver would actually run. If kube-apiserver would not start, there are no events to lose.
+ * @param read extracts the policy from the text, or returns undefined if the text no longer contains it
  */
 export function fixText(text: string, read: PolicyReader, options: FixOptions): FixResult {
   const content = read(text);
@@ -81,7 +80,7 @@ export function fixText(text: string, read: PolicyReader, options: FixOptions): 
   return { ...finish('is one of too many'), isPartial: true };
 }
 
-/** Returns the state after the first automatic fix, or else the reasons against each fix. */
+/** Applies the first automatic fix and returns the new state. If there is none, returns the reason why each fix was skipped. */
 function applyNextFix(
   from: FixState,
   read: PolicyReader,
@@ -101,7 +100,7 @@ function applyNextFix(
   return skipped;
 }
 
-/** Writes a fix into the text, and lints the result. Returns the reason if the fix does not work. */
+/** Applies a fix to the text and lints the result. Returns the reason if the fix does not work. */
 function tryFix(
   from: FixState,
   applied: AppliedFix,
@@ -150,7 +149,7 @@ function addsErrors(before: readonly Finding[], after: readonly Finding[]): bool
   return after.some(({ id }) => countErrors(after, id) > countErrors(before, id));
 }
 
-/** Returns the origins of the lines after an edit. New lines have that of the first line that changed. */
+/** Updates the mapping to original line numbers after an edit. Inserted lines map to the first changed line. */
 function remapLines({ text, origins }: FixState, after: string): number[] {
   const { start } = editBetween(text, after);
   const line = text.slice(0, start).split('\n').length - 1;

@@ -6,32 +6,29 @@ import { narrowPattern } from '../request-space/narrow.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import { toMatchable } from './matchable.ts';
 
-/** The changes that a hint describes. Each inserted rule has a comment that says why. */
+/** The changes that carry out a hint. Every inserted rule comes with a comment that explains its purpose. */
 export interface Fix {
   changes: readonly Change[];
-  /** Says what the changes do, if they follow only a part of the hint. */
+  /** Describes the changes if they carry out only part of the hint. */
   summary?: string;
 }
 
-/** Trying a fix costs about as much as linting the policy again, so the fixes for larger policies are not tried. */
+/** Trying a fix costs about as much as linting the policy again, so fixes are not tried on policies with more rules than this. */
 export const MAX_TRIED_RULES = 100;
 
-/** Adds values to a list, which may be missing. */
+/** Appends values to a list, creating the list if necessary. */
 export function appendItems(at: Path, list: readonly unknown[] = [], values: readonly unknown[]): Change[] {
   if (list.length === 0) return [replaceAt(at, values)];
   return values.map((value, i) => insertAt([...at, list.length + i], value));
 }
 
-/** Removes items of a list, or the list if nothing is left. */
+/** Removes items from a list, or removes the whole list if it would become empty. */
 export function removeItems(at: Path, list: readonly unknown[], indices: readonly number[]): Change[] {
   if (indices.length === list.length) return [replaceAt(at)];
   return indices.toSorted((a, b) => b - a).map((index) => replaceAt([...at, index]));
 }
 
-/**
- * Replaces wrong words of a list, and says so. It never writes a word that the list has already.
- * @param intended the right words, by the index of the wrong one
- */
+/** Replaces wrong values in a list without creating duplicates. `intended` maps the index of each wrong value to its replacements. */
 export function replaceValues(
   at: Path,
   list: readonly string[],
@@ -56,10 +53,7 @@ export function replaceValues(
   };
 }
 
-/**
- * Inserts a rule before another one (-1: at the end). The new rule takes only those requests of the pattern that the other one
- * matches, so later rules keep theirs.
- */
+/** Inserts a rule before the rule at `index` (-1: at the end), narrowed to that rule's requests so that later rules are unaffected. */
 export function insertRuleBefore(
   rules: readonly PolicyRule[],
   index: number,

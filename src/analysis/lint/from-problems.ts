@@ -3,10 +3,7 @@ import type { Problem } from '../../policy/problem.ts';
 import { formatFlow } from '../../policy/suggest-entries.ts';
 import type { LintContext, RawFinding, Severity } from './rule.ts';
 
-/**
- * Turns validation problems into findings with the same text.
- * @param severity replaces that of the problems
- */
+/** Converts validation problems to findings with the same message. `severity` overrides the severity of the problems. */
 export function fromProblems(
   isSelected: (problem: Problem) => boolean,
   severity?: Severity,
@@ -14,7 +11,7 @@ export function fromProblems(
   return ({ problems }) =>
     problems.filter(isSelected).map((problem) => ({
       at: [],
-      // The detail has no leading field name, unless the sentence needs it.
+      // Unlike the message, the detail starts with the field name only if the sentence requires it.
       message: (problem.detail ?? problem.message).replace(/\.$/, ''),
       isFieldNamed: problem.predicate !== undefined,
       hint: buildHint(problem),
@@ -23,7 +20,7 @@ export function fromProblems(
     }));
 }
 
-/** Empty if only the reference page of the lint rule has advice. */
+/** Returns an empty hint if the only advice is on the lint rule's reference page. */
 function buildHint({ suggestion, advice, changes = [] }: Problem): string {
   if (advice !== undefined) return advice;
   const isPlain = changes.every(

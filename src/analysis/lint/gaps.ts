@@ -10,25 +10,21 @@ import { insertRuleBefore } from './fix.ts';
 import type { LintContext, RawFinding } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
-/** Policies drop these on purpose, whatever their other rules name. */
+/** Policies drop these requests on purpose, regardless of what their other rules match. */
 const NOISE: readonly RequestPattern[] = [
   { users: [ANONYMOUS] },
   ...dropInternalTraffic().map(({ rule }) => rule),
 ];
 
-/** Requests that a rule would match, but for a verb or a subresource that it lacks. */
+/** Requests that a rule would match if it were not missing a verb or a subresource. */
 export interface Gap {
-  /** The rule that lacks it. */
   rule: number;
   pattern: RequestPattern;
-  /** An example for each rule that decides such requests today, in their order. */
+  /** One example for each rule that currently decides these requests, in rule order. */
   examples: readonly Witness[];
 }
 
-/**
- * Asks what happens to the requests of a recording rule if they have other verbs or resources.
- * @param except requests to ignore
- */
+/** Finds out how the policy treats a recording rule's requests when their verbs or resources are replaced with `overrides`. */
 export function findGap(
   context: LintContext,
   rule: number,
@@ -54,9 +50,8 @@ export function listLaterExamples({ rule, examples }: Gap): Witness[] {
 }
 
 /**
- * Advises to extend the rule. If a later rule records some of these requests in more detail, that would lose it: then a new rule goes
- * before the one that decides the example.
- * @param name of the requests, for the hint
+ * Recommends extending the rule, unless that would reduce the detail that a later rule records. In that case, recommends a new rule before
+ * the rule that decides the example. `name` describes the requests in the hint.
  */
 export function adviseOnGap(
   { rules, formatRule }: LintContext,
@@ -83,8 +78,8 @@ export function adviseOnGap(
 }
 
 /**
- * Inserts a rule before another one. It does not inherit the verbs of that one, since half of the verbs is the next mistake, unless a
- * later rule names some of these requests or has a level with bodies.
+ * Inserts a recording rule before the rule at `index`. Inheriting that rule's verbs would leave another gap, so the verbs are inherited
+ * only if a later rule lists some of these resources or records their bodies.
  */
 export function insertRecordingRule(
   context: LintContext,

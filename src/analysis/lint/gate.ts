@@ -9,10 +9,7 @@ import { LINT_RULES } from './registry.ts';
 import type { LintContext, LintRule, RawFinding } from './rule.ts';
 import { findSideEffect } from './safety.ts';
 
-/**
- * Whether a finding is worth saying. A policy rule that decides no request gets the finding that says why, and none about what it
- * would do.
- */
+/** Whether a finding is worth reporting. For a rule that decides no request, only the findings that explain why are reported. */
 export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFinding): boolean {
   const [field, index] = at;
   if (field !== 'rules' || typeof index !== 'number' || rule.explains === 'any') return true;
@@ -21,7 +18,7 @@ export function isRelevant(context: LintContext, rule: LintRule, { at }: RawFind
   return state !== 'unreachable';
 }
 
-/** Extends a correction that would write credentials into the log, for example because a misspelt `secret` begins to match. */
+/** Extends a fix that would write credentials to the log, for example because a misspelled `secret` starts to match. */
 export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawFinding): RawFinding {
   const { fix, ...unfixed } = finding;
   const { hint, witness } = finding;
@@ -31,7 +28,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
   if (guard === undefined) return finding;
   const { names, guards } = guard;
   const getWitnessLevel = (one: AuditPolicy) => witness && evaluate(one, witness.request).level;
-  // The guards would break the minimum again.
+  // Drop the fix if the guard rules would violate the minimum again.
   if (rule.isMandatory && getWitnessLevel(withChanges(fixed, guards)) !== getWitnessLevel(fixed))
     return {
       ...unfixed,
@@ -44,9 +41,7 @@ export function withoutLeaks(context: LintContext, rule: LintRule, finding: RawF
   };
 }
 
-/**
- * Removes the rules that no request reaches after a fix: new rules that are not needed, and old rules that new ones replace.
- */
+/** Extends a fix to remove the rules that it leaves unreachable: unnecessary new rules, and old rules that the new ones replace. */
 export function withoutDeadRules(context: LintContext, finding: RawFinding): RawFinding {
   const { fix, witness, ...unfixed } = finding;
   const added = fix?.changes.flatMap((one) =>
@@ -64,17 +59,17 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
       : [];
   });
   const changes = [...fix.changes, ...dead.toReversed().map(({ index }) => replaceAt(['rules', index]))];
-  // Anonymous requests can still reach a replaced rule. Only the author knows whether they need it.
+  // Anonymous requests can still reach a replaced rule, and only the author can decide whether that matters.
   const anonymousOnly = dead.some(({ index, old }) => old >= 0 && checkReach(after, index).anonymousOnly);
   if (anonymousOnly && findSideEffect(after.policy, withChanges(context.policy, changes)))
-    // Only the fix would hand the example of another rule to this rule.
+    // Without the fix, an example that another rule decides is irrelevant, so drop it too.
     return witness && witness.rule === finding.at[1] ? { ...unfixed, witness } : unfixed;
   const replaced = formatList(dead.flatMap(({ old }) => (old < 0 ? [] : context.formatRule(old))));
   const removal = replaced && `. Then remove ${replaced}, which no request reaches any more`;
   return { ...finding, hint: finding.hint + removal, fix: { ...fix, changes } };
 }
 
-/** Warns a user who follows a hint by hand. A misspelt rule at level None, for example, can begin to drop access to secrets. */
+/** Adds a warning to a hint that would drop security-relevant requests, for example by fixing a typo in a rule at level None. */
 export function withLossWarning({ policy }: LintContext, finding: RawFinding): RawFinding {
   const { fix, hint } = finding;
   if (fix === undefined) return finding;

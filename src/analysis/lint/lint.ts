@@ -26,64 +26,62 @@ import { findRule, LINT_RULES } from './registry.ts';
 import { findSideEffect } from './safety.ts';
 
 export interface Finding {
-  /** The id of the lint rule. */
   id: string;
   severity: Severity;
-  /** The policy rule, from 0. */
+  /** The zero-based index of the policy rule. */
   ruleIndex?: number;
-  /** In upstream's notation: `rules[3].level`. */
+  /** The field path in upstream's notation, such as `rules[3].level`. */
   path: string;
   message: string;
-  /** Whether the message begins with the name of its field. */
+  /** Whether the message starts with the field name. */
   isFieldNamed?: boolean;
   hint: string;
-  /** Continues the hint with presets and options, which only the command line has. */
+  /** A suffix for the hint that mentions presets or flags. Only the CLI shows it. */
   commandHint?: string;
-  /** An example request that proves the finding. */
+  /** An example request that demonstrates the finding. */
   witness?: Witness;
   fix?: Fix;
-  /** The `fixMay` of the lint rule. */
   exemption?: Exemption;
-  /** Only if the policy was read from text. */
+  /** Set only if the policy was parsed from text. */
   position?: Position;
-  /** Lines where a comment can suppress the finding; none for validation errors. */
+  /** The lines on which a comment can suppress the finding. Empty for validation errors. */
   ignoreLines: readonly number[];
 }
 
 export interface LintResult {
-  /** The worst first, then by position. */
+  /** Sorted by severity, then by position. */
   findings: Finding[];
   /** Lint rules that reached the work limit. They may have missed a finding. */
   undecided: string[];
-  /** Lint rules that ran to the end. For an invalid policy, only the check of suppression comments. */
+  /** The lint rules that ran to completion. For an invalid policy, this is only the rule that checks suppression comments. */
   checked: ReadonlySet<string>;
 }
 
 export interface LintOptions {
-  /** Default: baseline. */
+  /** Defaults to `baseline`. */
   profiles?: readonly Profile[];
-  /** The oldest Kubernetes version that uses the policy. Default: the oldest tested version. */
+  /** The oldest Kubernetes version that the policy must work with. Defaults to the oldest tested version. */
   version?: KubernetesVersion;
-  /** More resources that hold credentials. */
+  /** Additional resources that contain credentials. */
   credentials?: readonly GroupResources[];
-  /** The demands of the platform on every policy. */
+  /** The platform's requirements for every policy. */
   minimums?: readonly Minimum[];
-  /** Reports only the problems of validation: a minimum is a policy that no cluster runs. */
+  /** Reports only validation problems. Used for a minimum, which is a policy that no cluster runs. */
   validateOnly?: boolean;
-  /** Limits the work. */
+  /** The work limits for the request search. */
   space?: Bounds;
-  /** Saves the time of trying each correction, for callers that show no hints. */
+  /** Skips checking fixes for side effects. This saves time for callers that do not show hints. */
   skipFixTrials?: boolean;
-  /** Tries only the fixes of mandatory rules. With a minimum, `--fix` makes no others. */
+  /** Tries only the fixes of mandatory rules, since `--fix` applies no other fixes when a minimum is given. */
   triesOnlyMandatory?: boolean;
 }
 
-/** Nobody follows more hints at once. */
+/** Users are unlikely to follow more hints than this in one pass. */
 const MAX_TRIED_FIXES = 20;
 
 /**
- * Lints a policy. An invalid policy gets only the findings about validation, because the rest of it may be misread. An old apiVersion is the
- * exception: its rules mean the same. Never throws; the work is limited.
+ * Lints a policy. The work is bounded, and the function never throws. An invalid policy may have been misread, so it gets only validation
+ * findings. An outdated apiVersion is the exception, because the rules have the same meaning.
  */
 export function lintPolicy(content: PolicyContent, options: LintOptions = {}): LintResult {
   const profiles = new Set<Profile>(options.profiles ?? ['baseline']);
@@ -98,7 +96,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     raw.problem !== undefined ||
     rule.checksInvalidPolicy === true ||
     (!isInvalid && isRelevant(context, rule, raw));
-  // Other findings must not use up the tries of the minimum.
+  // Mandatory rules have their own budget, so that other findings cannot use it up.
   let triesForMinimum = isInvalid || options.skipFixTrials === true ? 0 : MAX_TRIED_FIXES;
   let triesLeft = options.triesOnlyMandatory ? 0 : triesForMinimum;
   const withAdvice = (rule: LintRule, raw: RawFinding): RawFinding => {
@@ -111,11 +109,11 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
     if (!isTried || context.rules.length > MAX_TRIED_RULES) return advised;
     const safe = withoutLeaks(context, rule, advised);
-    // A repair for the minimum only inserts rules, and drops nothing.
+    // A fix for the minimum only inserts rules, so it cannot drop any requests.
     return rule.isMandatory ? safe : withoutDeadRules(context, withLossWarning(context, safe));
   };
-  // Validation says more about an impossible name than a lint rule can. Lint rules report capital letters, unless the
-  // caller reports the problems of validation itself.
+  // Validation explains an impossible name better than a lint rule can. Capital letters are left to the lint rules, unless the caller's
+  // validation problems already include them.
   const reportsCapitals = content.problems.some(({ code }) => code === 'CapitalLetter');
   const impossible = new Set(
     checkNames(context.policy)
@@ -215,7 +213,7 @@ function choosePart(at: RawFinding['at']): 'key' | 'value' {
   return at.length === 1 ? 'key' : 'value';
 }
 
-/** Extracts a short hint from a reference page, for the terminal. */
+/** Turns the first sentence of a reference page section into a hint for the terminal. */
 function extractHint(markdown: string): string {
   const [sentence = ''] = markdown.split(/[.;](?: |$)/);
   return `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`.replaceAll('`', '');
@@ -228,7 +226,7 @@ function parseRuleIndex(path: string): number | undefined {
 
 const NO_POSITION: Position = { line: 0, column: 0 };
 
-/** Sorts the worst findings first, then by position. */
+/** Orders findings by severity, then by position. */
 export function compareFindings(a: Finding, b: Finding): number {
   const weight = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
   if (weight !== 0) return weight;
@@ -237,10 +235,7 @@ export function compareFindings(a: Finding, b: Finding): number {
   return place || (a.ruleIndex ?? -1) - (b.ruleIndex ?? -1) || (a.id < b.id ? -1 : Number(a.id > b.id));
 }
 
-/**
- * Returns the findings whose fixes `--fix` considers. For an invalid policy, these are the errors of validation. With a minimum, they are
- * the findings of mandatory rules.
- */
+/** Returns the findings that `--fix` considers: only validation errors for an invalid policy, and only mandatory ones with a minimum. */
 export function selectFixable(
   findings: readonly Finding[],
   { accepted }: PolicyContent,
@@ -255,7 +250,7 @@ export function selectFixable(
   );
 }
 
-/** Returns the side effect of a fix for a valid policy. The fixes for an invalid policy are judged together, in `correctText`. */
+/** Returns the side effect of a fix on a valid policy. The fixes for an invalid policy are checked together in `fixText`. */
 export function findFixSideEffect(
   { fix, exemption }: Finding,
   { accepted }: PolicyContent,

@@ -5,12 +5,12 @@ import type { GroupResources, PolicyRule } from '../../policy/types.ts';
 import { checkGroups, checkUrls } from '../../policy/validate.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 
-/** Verbs whose requests never have the name of an object. */
+/** Requests with these verbs never include an object name. */
 export const NAMELESS_VERBS: readonly string[] = ['create', 'deletecollection'];
-/** `*`, `pods`, `pods/log`, `pods/*`. */
+/** Matches forms such as `*`, `pods`, `pods/log` and `pods/*`. */
 export const WELL_FORMED_RESOURCE = /^(?:\*|[^*/.]+)(?:\/(?:\*|[^*/]+))?$/;
 
-/** Namespaces are an exception: the name of the requested namespace counts as the request's namespace. */
+/** Excludes Namespace objects, because a request for a Namespace has the object's name as its namespace. */
 export const CLUSTER_WIDE: RequestPattern = {
   resources: KNOWN_RESOURCES.filter(
     ({ isNamespaced, resource }) => !isNamespaced && resource !== 'namespaces',
@@ -20,10 +20,7 @@ const CLUSTER_WIDE_NAMES = new Set(
   CLUSTER_WIDE.resources?.map(({ group, resources }) => [group, resources].join('/')),
 );
 
-/**
- * Removes the values of a rule that no request has, such as the verb `*` or `deployments` in the core group.
- * @returns undefined if the rule matches no request because of them
- */
+/** Strips the values that no request can have, such as the verb `*`. Returns undefined if the rule then matches nothing. */
 export function toMatchable(input: PolicyRule): PolicyRule | undefined {
   const rule = dropInvalidNames(input);
   if (rule === undefined) return undefined;
@@ -58,7 +55,7 @@ function toMatchableEntry(entry: GroupResources, rule: PolicyRule): GroupResourc
   return [{ group, resources: left, resourceNames: names }];
 }
 
-/** Whether a name can be a resource of the group. The resources of other groups than those of Kubernetes are not known. */
+/** Whether a name can be a resource in the group. Any well-formed name is accepted for groups that are not built into Kubernetes. */
 export function isValidResource(group: string, input: string): boolean {
   const names = getGroupResources(group);
   if (input === '*' || names?.has(input.replace(/\/\*$/, ''))) return true;
@@ -66,7 +63,7 @@ export function isValidResource(group: string, input: string): boolean {
   return isWellFormed && (input.startsWith('*/') || names === undefined);
 }
 
-/** Whether a resource belongs to no namespace, while the rule asks for one. */
+/** Whether a resource is cluster-scoped although the rule requires a namespace. */
 export function isOutsideNamespaces(rule: RequestPattern, group: string, name: string): boolean {
   return needsNamespace(rule) && CLUSTER_WIDE_NAMES.has(`${group}/${name}`);
 }

@@ -7,15 +7,15 @@ import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
 import { UNAUTHENTICATED_REQUESTS } from './unauthenticated.ts';
 
 /**
- * Names the requests of an investigation that a correction hands to a rule at level None, because that rule begins to match or moves
- * up. A recording rule that is corrected to match fewer requests does not count: the author never asked for the others.
- * A search that reaches its work limit counts as a loss.
+ * Lists the security-relevant requests that a fix hands to a rule at level None, because that rule starts to match or moves up. Requests
+ * that a corrected recording rule stops matching are ignored, since the author never meant to record them. A search that reaches its work
+ * limit counts as a loss.
  */
 export function findNewlyDropped(before: AuditPolicy, after: AuditPolicy): string[] {
   const serializeRules = ({ rules = [] }: AuditPolicy) => rules.map((rule) => JSON.stringify(rule));
   const [old, now] = [serializeRules(before), serializeRules(after)];
   const records = (a: number): boolean => (before.rules?.[a]?.level ?? 'None') !== 'None';
-  // The rule at level None is new or corrected, or it has passed the other one.
+  // The rule at level None is new or was edited, or it has moved ahead of the recording rule.
   const overtakes = (b: number, a: number): boolean => {
     const [oldPlace, newPlace] = [old.indexOf(now[b] ?? ''), now.indexOf(old[a] ?? '')];
     return after.rules?.[b]?.level === 'None' && (oldPlace < 0 || (oldPlace > a && newPlace > b));

@@ -1,12 +1,12 @@
 import type { RawFinding } from './rule.ts';
 
-/** One thing that a finding says. */
+/** One of several problems that are reported in a single finding. */
 export interface FindingPart {
   /** The policy rules at which a `lint-ignore` comment silences the finding. */
   rules: readonly number[];
 }
 
-/** Builds one finding of several parts. A comment at a rule of any part silences the whole finding. */
+/** Combines several parts into one finding. A `lint-ignore` comment on a rule of any part suppresses the whole finding. */
 export function combineParts<T extends FindingPart>(
   parts: readonly T[],
   build: (parts: readonly [T, ...T[]]) => RawFinding,

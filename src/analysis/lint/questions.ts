@@ -8,11 +8,11 @@ import { analyzePolicy, listRuleStages, findWitness } from './decisions.ts';
 import { SECURITY_RELEVANT } from './security-relevant.ts';
 import { UNPRIVILEGED_COMPONENTS, SYSTEM_COMPONENTS } from './sensitive.ts';
 
-/** Whether the log of a policy answers a question of an investigation. */
+/** Whether a policy's audit log can answer a typical question in an investigation. */
 export interface Answer {
   question: string;
   answer: 'yes' | 'no' | 'only in part' | 'unknown';
-  /** A request with the rule that decides it. It is one that is lost, unless the answer is yes. */
+  /** An example request and its deciding rule. Unless the answer is yes, the example is a request that is not recorded. */
   example?: Witness;
 }
 
@@ -29,7 +29,7 @@ const QUESTIONS: readonly (readonly [
   ['who changed permissions', getRequests('changes of RBAC'), SYSTEM_COMPONENTS],
 ];
 
-/** Answers the first three questions of an investigation, for all users who are logged in. */
+/** Checks whether the log can answer the three most basic questions of an investigation for all authenticated users. */
 export function answerQuestions(policy: AuditPolicy): Answer[] {
   const analysis = analyzePolicy(policy);
   return QUESTIONS.map(([question, requests, except]): Answer => {

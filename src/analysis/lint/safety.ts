@@ -12,9 +12,9 @@ import type { Exemption } from './rule.ts';
 import { recordsBodies } from './sensitive.ts';
 
 /**
- * Decides whether a fix is automatic, by comparing all possible requests under the policies before and after the fix. No request may
- * lose an event or a level, and no new body may be recorded.
- * @returns the first violation with an example, such as `drops user=jane verb=get secrets`; undefined if the fix is safe
+ * Checks whether a fix is safe to apply automatically, by comparing all possible requests before and after it. No request may lose an event
+ * or have its level lowered, and no new body may be recorded.
+ * @returns the first violation, such as `drops user=jane verb=get secrets`, or undefined if the fix is safe
  */
 export function findSideEffect(
   before: AuditPolicy,
@@ -25,7 +25,7 @@ export function findSideEffect(
   const [old, now] = [listDeciders(before, after, solver), listDeciders(after, before, solver)];
   for (const [i, a] of old.entries())
     for (const [j, b] of now.entries()) {
-      // Two rules that keep their conditions and their order cannot exchange requests.
+      // Requests cannot move between two unchanged rules that keep their relative order.
       if (a.end !== undefined && b.end !== undefined) {
         const isSameRule = a.end === 'head' ? i === j : old.length - i === now.length - j;
         if (a.end !== b.end || !isSameRule) continue;
@@ -46,7 +46,7 @@ interface Violation {
   except?: readonly RequestPattern[];
 }
 
-/** Lists what is wrong with moving requests from one decision to another. */
+/** Lists the safety violations that occur if requests move from one decision to another. */
 function listViolations(old: Decision, now: Decision, exemption: Exemption): Violation[] {
   const { lowerLevel = [], addBodies = [] } = exemption;
   const isRecorded = old.level !== 'None';
@@ -66,19 +66,19 @@ function listViolations(old: Decision, now: Decision, exemption: Exemption): Vio
   return violations;
 }
 
-/** Only the event of ResponseComplete has bodies. */
+/** Ranks how many bodies a decision records. Only ResponseComplete events contain bodies. */
 function rankBodies({ level, omitStages }: Decision): number {
   return recordsBodies(level) && !omitStages.includes('ResponseComplete') ? levelRank(level) : 0;
 }
 
-/** Lists the rules and then "no rule". `end` is set for the first and the last rules, as far as the other policy has them too. */
+/** Lists the rules, followed by "no rule". `end` marks the leading and trailing rules that both policies have in common. */
 function listDeciders(policy: AuditPolicy, { rules: others = [] }: AuditPolicy, solver: Solver) {
   const { rules = [] } = policy;
   const shorter = Math.min(rules.length, others.length);
   let [head, tail] = [0, 0];
   while (head < shorter && isDeepStrictEqual(rules[head], others[head])) head++;
   while (head + tail < shorter && isDeepStrictEqual(rules.at(-1 - tail), others.at(-1 - tail))) tail++;
-  // A misspelt name matches no request, so its fix loses none.
+  // A misspelled name matches no request, so fixing the name cannot lose any events.
   const conditions = rules.map((rule) => solver.compile(toMatchable(rule) ?? MATCH_NOTHING));
   const { byRule, noMatch } = listDecisions(policy);
   return [...byRule, noMatch].map((decision, index) => ({

@@ -2,22 +2,22 @@ import { RESOURCE_VERBS, WRITES } from '../../policy/kubernetes-api.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import { RBAC_OBJECTS } from './sensitive.ts';
 
-/** Requests that an investigation needs. */
+/** A class of requests that a security investigation relies on. */
 export interface RelevantRequests {
-  /** CIS 3.2.2 and PCI DSS 10.2.1 name it. */
+  /** Whether CIS 3.2.2 and PCI DSS 10.2.1 require these requests to be recorded. */
   isRequired?: boolean;
-  /** The credentials of a node or of the controller manager are enough for it. */
+  /** Whether the credentials of a node or of the controller manager are enough to make these requests. */
   includesComponents?: boolean;
-  /** The rule that records it: `access` is for all verbs, `changes` for those that write, and `rbac` has bodies, too. */
+  /** The kind of rule that records these requests: `access` covers all verbs, `changes` covers writes, and `rbac` also records bodies. */
   recordedAs: 'access' | 'changes' | 'rbac';
-  /** Its requests by name, the worst first. The first ones that are lost name the loss. */
+  /** The request patterns by display name, most important first. A finding uses the name of the first pattern that is dropped. */
   parts: Readonly<Record<string, RequestPattern>>;
 }
 
-/** Few policies name deletecollection, and nobody attacks by it alone. */
+/** Excludes deletecollection, which few policies list and which is not an attack on its own. */
 const CHANGE_VERBS = WRITES.filter((verb) => verb !== 'deletecollection');
 
-/** The worst comes first. */
+/** Ordered from most to least important. */
 export const SECURITY_RELEVANT: readonly RelevantRequests[] = [
   {
     isRequired: true,

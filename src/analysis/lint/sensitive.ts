@@ -2,7 +2,7 @@ import { RESOURCE_VERBS, WRITES } from '../../policy/kubernetes-api.ts';
 import type { RequestPattern } from '../request-space/request-condition.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../policy/types.ts';
 
-/** Older versions drop `omitManagedFields`. */
+/** Older Kubernetes versions ignore `omitManagedFields`. */
 export const MANAGED_FIELDS_SINCE = { major: 1, minor: 23 };
 
 export const RBAC_OBJECTS: readonly GroupResources[] = [
@@ -12,14 +12,13 @@ export const RBAC_OBJECTS: readonly GroupResources[] = [
   },
 ];
 
-/** The verbs whose requests have an object as their body. */
 export const VERBS_WITH_BODY = ['create', 'update', 'patch'];
 
 export function recordsBodies(level: string): boolean {
   return level === 'Request' || level === 'RequestResponse';
 }
 
-/** Selects requests with a user. */
+/** Returns a pattern for requests that have a user and match the given resources and verbs. */
 export function matchRequests(
   resources: readonly GroupResources[],
   verbs: readonly string[],
@@ -27,9 +26,8 @@ export function matchRequests(
   return { hasUser: true, verbs: [...verbs], resources: [...resources] };
 }
 
-/** A kind of object, and which of its bodies hold a credential. */
+/** A kind of object that contains credentials, and whether they appear in the request body, the response body or both. */
 export interface CredentialKind {
-  /** For people. */
   name: string;
   resources: readonly GroupResources[];
   request: boolean;
@@ -37,8 +35,7 @@ export interface CredentialKind {
 }
 
 /**
- * Kinds whose bodies hold a credential in any cluster. A certificate request holds none, and the objects of secret operators hold
- * references or encrypted text.
+ * Built-in kinds that contain credentials. CertificateSigningRequests contain none, and secret operators store references or ciphertext.
  */
 const CREDENTIAL_KINDS: readonly CredentialKind[] = [
   { name: 'secrets', resources: [{ resources: ['secrets'] }], request: true, response: true },
@@ -56,7 +53,7 @@ const CREDENTIAL_KINDS: readonly CredentialKind[] = [
   },
 ];
 
-/** Only clusters of OpenShift have these. Its tokens are kept as hashes. */
+/** These kinds exist only on OpenShift. OpenShift's tokens are not listed because they are stored as hashes. */
 const OPENSHIFT_KINDS: readonly CredentialKind[] = [
   {
     name: 'OAuth clients',
@@ -66,32 +63,32 @@ const OPENSHIFT_KINDS: readonly CredentialKind[] = [
   },
 ];
 
-/** Returns the kinds of credentials that the clusters of a policy have. */
+/** Lists the credential kinds that are relevant to a policy, including OpenShift's if the policy references an OpenShift group. */
 export function listCredentialKinds({ rules = [] }: AuditPolicy): readonly CredentialKind[] {
   const groups = rules.flatMap(({ resources = [] }) => resources.map(({ group = '' }) => group));
   const isOpenShift = groups.some((group) => group.endsWith('openshift.io'));
   return [...CREDENTIAL_KINDS, ...(isOpenShift ? OPENSHIFT_KINDS : [])];
 }
 
-/** Selects the requests of a kind whose credential a level records; undefined if there are none. */
+/** Returns a pattern for the requests whose credentials are logged at the given level, or undefined if there are none. */
 export function matchExposed(level: string, kind: CredentialKind): RequestPattern | undefined {
   if (level === 'RequestResponse' && kind.response) return matchRequests(kind.resources, RESOURCE_VERBS);
   return recordsBodies(level) && kind.request ? matchRequests(kind.resources, VERBS_WITH_BODY) : undefined;
 }
 
-/** Components that cannot read secrets or tokens. Nobody can log in as `system:apiserver`: its token exists only in memory. */
+/** Components that cannot read Secrets or tokens. `system:apiserver` is included because its token exists only in memory. */
 export const UNPRIVILEGED_COMPONENTS: readonly RequestPattern[] = [
   { users: ['system:apiserver', 'system:kube-proxy', 'system:kube-scheduler'] },
 ];
 
-/** Components whose permissions allow no shell, and no change of workloads or RBAC. */
+/** Components that are not permitted to exec into pods or to change workloads or RBAC. */
 export const SYSTEM_COMPONENTS: readonly RequestPattern[] = [
   ...UNPRIVILEGED_COMPONENTS,
   { users: ['system:kube-controller-manager'] },
   { userGroups: ['system:nodes'] },
 ];
 
-/** Returns a rule that records changes of RBAC with their content. */
+/** Builds a rule that records RBAC changes with their request bodies. */
 export function buildRbacRule({ omitManagedFields }: AuditPolicy): PolicyRule {
   const resources = RBAC_OBJECTS.map(({ group = '' }) => ({ group }));
   return {

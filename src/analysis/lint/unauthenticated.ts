@@ -4,12 +4,11 @@ import { ANONYMOUS, AUTHENTICATED, NO_USER, UNAUTHENTICATED } from '../request-s
 import { parseRequest } from '../../policy/request-path.ts';
 import type { LintContext } from './rule.ts';
 
-/** A request with a wrong token. It has no user. */
+/** A request with an invalid token, which therefore has no user. */
 export const FAILED_LOGIN: RequestAttributes = {
   ...NO_USER,
   ...parseRequest('get', '/api/v1/namespaces/default/pods'),
 };
-/** The user of requests without credentials. */
 export const ANONYMOUS_USER = { user: ANONYMOUS, groups: [UNAUTHENTICATED] };
 export const UNAUTHENTICATED_REQUESTS = [
   { name: 'failed logins (401)', request: FAILED_LOGIN },
@@ -19,14 +18,13 @@ const HEALTH_PROBE: RequestAttributes = { ...ANONYMOUS_USER, ...parseRequest('ge
 const AUTHENTICATED_ONLY = `userGroups: [${AUTHENTICATED}]`;
 
 /**
- * Advises how to record failed logins that the policy drops. No rule can select them, since they have no user and no group. They are
- * left over if the rules that drop are limited to users who are logged in. Health checks have no user either, and stay dropped.
- * @param own the rule of the finding, which the hint calls "this rule"
+ * Explains how to record failed logins. They have no user or group, so no rule can select them directly. Instead, the dropping rules must
+ * be limited to authenticated users, while health checks stay dropped. `own` is the rule that the hint calls "this rule".
  */
 export function adviseOnFailedLogins({ rules, decide, formatRule, space }: LintContext, own: number): string {
   const matching = [...rules.entries()].filter(([, rule]) => compileRule(rule)(FAILED_LOGIN));
   const hasUsers = (index: number) => space.findRequest(index, { userGroups: [AUTHENTICATED] }) !== undefined;
-  // A rule that only requests without a login reach can record them itself.
+  // A rule that only unauthenticated requests reach can simply be changed to record them.
   const recording = matching.findIndex(([index, { level }]) => level !== 'None' || !hasUsers(index));
   const raised = matching.flatMap(([index, { level }], i) =>
     i === recording && level === 'None' ? [index] : [],
@@ -47,7 +45,7 @@ export function adviseOnFailedLogins({ rules, decide, formatRule, space }: LintC
   return `${steps.join(', and ')}${losesProbes ? '. Keep dropping health checks by their nonResourceURLs' : ''}`;
 }
 
-/** Advises how to record anonymous requests that a rule drops by name. Most such rules are meant for the health checks of load balancers and kubelets. */
+/** Explains how to record anonymous requests that a rule drops explicitly. Most such rules are only meant to drop health checks. */
 export function adviseOnAnonymous({ rules }: LintContext, index: number): string {
   const policyRule = rules[index] ?? { level: 'None' };
   const field = policyRule.users?.includes(ANONYMOUS) ? 'users' : 'userGroups';

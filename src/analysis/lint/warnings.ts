@@ -3,18 +3,15 @@ import { formatRulePath } from '../../policy/problem.ts';
 import { describeWitness } from '../request-space/describe.ts';
 import { lintPolicy, type Finding, type LintOptions } from './lint.ts';
 
-/** kubectl prints one warning per line; nobody reads more than a few. */
+/** kubectl prints one warning per line, and users rarely read more than a few. */
 const MAX_WARNINGS = 5;
-/** If all warnings of a response exceed 4 KiB, the API server cuts each to this length. */
+/** If the warnings in a response exceed 4 KiB in total, the API server truncates each warning to this length. */
 const MAX_CHARACTERS = 256;
 
-/** Fifty times the work for a typical policy, but less than 0.1 s. */
+/** These limits allow fifty times the work that a typical policy needs, and take less than 0.1 s to reach. */
 const BOUNDS = { maxPerQuestion: 100_000, maxTotal: 300_000 };
 
-/**
- * Returns at most five warnings for an admission webhook, one line each, errors first. The work limit keeps API
- * requests fast; the last warning names the checks that reached it.
- */
+/** Returns up to five one-line admission warnings, errors first. The last warning lists any checks that reached the work limit. */
 export function buildLintWarnings(content: PolicyContent, options: LintOptions = {}): string[] {
   const { findings, undecided } = lintPolicy(content, { space: BOUNDS, skipFixTrials: true, ...options });
   const worst = findings.filter(({ severity }) => severity !== 'info');

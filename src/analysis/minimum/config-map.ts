@@ -13,13 +13,10 @@ export function isMinimumObject(value: unknown): boolean {
   );
 }
 
-/** A key of the ConfigMap. It has a minimum if the webhook can use it. */
+/** One key of the ConfigMap. `minimum` is set only if the webhook would accept the key. */
 type MinimumKey = EmbeddedPolicy & { minimum?: Minimum };
 
-/**
- * Reads each key in the manifest of the minimum's ConfigMap as a policy, and refuses those that the webhook would ignore.
- * @param lines of the file
- */
+/** Reads each key of the minimum ConfigMap as a policy. Keys that the webhook would ignore are reported as invalid. */
 export function readMinimumKeys(object: ParsedObject, lines: readonly string[]): MinimumKey[] {
   return ['data', 'binaryData'].flatMap((field) => {
     const data = at(object.value, field);
@@ -40,7 +37,7 @@ export function readMinimumKeys(object: ParsedObject, lines: readonly string[]):
 
 function rejectKey(key: string, why: string, content: PolicyContent, line = 1): PolicyContent {
   const isKnown = MINIMUM_KEYS.some((known) => known === key);
-  // An invalid policy has problems of its own.
+  // An invalid policy already has its own problems to report.
   if (isKnown && content.accepted === undefined) return content;
   const problem = documentProblem(line, {
     code: isKnown ? 'TooLarge' : 'UnknownField',
@@ -50,7 +47,7 @@ function rejectKey(key: string, why: string, content: PolicyContent, line = 1): 
   return { ...markInvalid([problem], content), problems: [problem, ...content.problems] };
 }
 
-/** Reads a policy file as a minimum, or the manifest of the ConfigMap as one for each key. */
+/** Reads either a policy file as a single minimum, or a ConfigMap manifest as one minimum per key. */
 export function readMinimumFile(text: string): { minimums: Minimum[]; problems: readonly Problem[] } {
   const keys = readObjects(text)
     .filter(({ value }) => isMinimumObject(value))

@@ -31,7 +31,7 @@ const MISSING_NAMESPACE: RequestPattern = {
 };
 
 /**
- * Selects the requests that two rules can match, but that no API server serves. The search only skips these requests, so a new
+ * Selects requests that both rules can match but that no API server serves. The search only uses the result to skip requests, so adding a
  * pattern can never make the webhook deny a policy.
  */
 export function findImpossibleRequests(
@@ -42,7 +42,7 @@ export function findImpossibleRequests(
   const namespaces = [requirement, rule].flatMap((each) => each.namespaces ?? []);
   const patterns: RequestPattern[] = [
     WRITES_TO_READ_ONLY_URLS,
-    // A requirement that lists URLs may be about another server, whose methods are unknown.
+    // A requirement that lists URLs may refer to another server, whose methods are unknown.
     ...(requirement.nonResourceURLs?.some((url) => url !== '*') ? [] : [URL_MUTATIONS]),
     ...(namespaces.includes('') ? [MISSING_NAMESPACE] : []),
     { namespaces: namespaces.filter((name) => name.includes('*')) },
@@ -58,7 +58,7 @@ export function findImpossibleRequests(
   return patterns.filter(({ namespaces: some, resources }) => some?.length !== 0 && resources?.length !== 0);
 }
 
-/** A create has the name of its object only in its body, so no rule sees the name. */
+/** A create request carries the object name only in its body, so audit rules never see the name. */
 function selectNamedObjects({ group = '', resources = [], resourceNames = [] }: GroupResources) {
   const entry = {
     group,
@@ -68,7 +68,7 @@ function selectNamedObjects({ group = '', resources = [], resourceNames = [] }: 
   return entry.resources.length > 0 && entry.resourceNames.length > 0 ? [entry] : [];
 }
 
-/** Selects certain mistakes, such as `secret`, or `deployments` in the core group. Other unknown names may be new in Kubernetes. */
+/** Selects definite mistakes, such as `secret` or `deployments` in the core group. Other unknown names may be new in Kubernetes. */
 function selectWrongResources({ group = '', resources = [] }: GroupResources): GroupResources[] {
   if (toMatchable({ level: '', resources: [{ group }] }) === undefined) return [{ group }];
   const wrong = resources.filter((written) => {

@@ -4,27 +4,26 @@ import type { AuditPolicy } from '../../policy/types.ts';
 import { cutString, printableLine } from '../../text/escape.ts';
 
 /**
- * The least that every policy must record. It is a policy itself: the first rule that matches a request says how much. A rule at
- * level None exempts its requests, and so does the end of the rules.
+ * The baseline that every policy must record. A minimum is itself a policy: the first matching rule sets the required level. Requests that
+ * match a rule at level None, or no rule at all, are exempt.
  */
 export interface Minimum {
   policy: AuditPolicy;
-  /** For each rule, the comment above it. */
+  /** The comment above each rule, which messages quote as the reason for the requirement. */
   reasons: readonly string[];
-  /** Whether it is the key `warn` of the ConfigMap. */
+  /** Whether the minimum comes from the ConfigMap's `warn` key. */
   isWarning?: boolean;
 }
 
 const MAX_REASON_LENGTH = 200;
 
-/** Reads a policy file as a minimum. */
 export function readMinimum(text: string): { minimum?: Minimum; problems: readonly Problem[] } {
   const content = readPolicyFile(text);
   const minimum = toMinimum(content, text);
   return { ...(minimum && { minimum }), problems: content.problems };
 }
 
-/** @param text in which `content` has its lines */
+/** @param text the source text that the positions in `content` refer to */
 export function toMinimum(content: PolicyContent, text: string): Minimum | undefined {
   if (content.accepted === undefined) return undefined;
   const lines = text.split(/\r\n|\r|\n/).map((line) => line.trim());
@@ -39,13 +38,13 @@ export function toMinimum(content: PolicyContent, text: string): Minimum | undef
   return { policy: content.accepted.policy, reasons };
 }
 
-/** The keys of the ConfigMap with the platform's minimum. */
+/** The keys that are read from the platform's minimum ConfigMap. */
 export const MINIMUM_KEYS = ['refuse', 'warn'] as const;
-/** A larger minimum would leave the webhook's search too little work for the policy. */
+/** A larger minimum would use up too much of the webhook's search budget. */
 const MAX_RULES = 100;
 const MAX_BYTES = 64 * 1024;
 
-/** Reads a key of that ConfigMap as the webhook does. Returns the minimum, or the reason why the key is ignored. */
+/** Reads a key of the minimum ConfigMap as the webhook does. Returns the minimum, or the reason why the key is ignored. */
 export function readMinimumKey(key: string, text: string): Minimum | string {
   if (!MINIMUM_KEYS.some((known) => known === key)) return 'only the keys "warn" and "refuse" are read';
   if (Buffer.byteLength(text) > MAX_BYTES) return `it is larger than ${MAX_BYTES / 1024} KiB`;

@@ -6,18 +6,18 @@ import type { RequestPattern } from '../request-space/request-condition.ts';
 import { Solver } from '../request-space/solver.ts';
 import type { Minimum } from './minimum.ts';
 
-/** A rule to insert before the rule that breaks a minimum. */
+/** A rule to insert before the rule that violates a minimum. */
 export interface MissingRule {
   level: string;
   conditions: RequestPattern;
-  /** The requirements that the rule meets. Empty for an exemption, which records its requests as the breaking rule does. */
+  /** The requirements that the rule meets. Empty for an exemption, which keeps recording its requests as the violating rule does. */
   reasons: readonly string[];
 }
 
-/** The rule that breaks a minimum, and a search among all requests. */
+/** The rule that violates a minimum, together with a search over all requests. */
 interface Scope {
   rules: readonly PolicyRule[];
-  /** -1: no rule matches. */
+  /** The index of the violating rule, or -1 if no rule matches. */
   index: number;
   own: RequestPattern;
   /** Whether a request may match all patterns of `all` and no pattern of `none`. */
@@ -25,9 +25,8 @@ interface Scope {
 }
 
 /**
- * Returns the rules that one rule of a policy (-1: no rule) needs before it. They are the rules of the minimum in their order,
- * narrowed to the requests of that rule: each broken requirement, and each exemption that would otherwise be recorded.
- * @param violated the indices of the broken requirements
+ * Returns the rules to insert before the policy rule at `index` (-1: no rule). They are copies of the minimum's rules, in order and
+ * narrowed to that rule's requests: one for each requirement in `violated`, and one for each exemption that would otherwise be recorded.
  */
 export function findMissingRules(
   { policy: { rules: requirements = [] }, reasons }: Minimum,
@@ -74,7 +73,7 @@ export function findMissingRules(
   return missing.reduce(mergeWithLast, []);
 }
 
-/** Returns the conditions that a pattern shares with the breaking rule, without the names that no needed request has. */
+/** Intersects a pattern with the violating rule, and removes the users and groups that are not needed. */
 function narrowToRequests(
   { own }: Scope,
   pattern: RequestPattern,
@@ -95,8 +94,8 @@ function narrowToRequests(
 }
 
 /**
- * A rule cannot ask for two groups at once. The new rule gets the groups of the requirement, and so also takes requests from later
- * rules. It gets the groups of the breaking rule instead if a later rule records more, or drops requests that the minimum exempts.
+ * A rule cannot require membership in two groups. By default the new rule uses the requirement's groups, and so takes requests from later
+ * rules. It uses the violating rule's groups instead if a later rule records more, or drops requests that the minimum exempts.
  */
 function chooseGroups(scope: Scope, requirement: PolicyRule, earlier: readonly PolicyRule[]): RequestPattern {
   const { rules, index, own, exists } = scope;
@@ -108,7 +107,7 @@ function chooseGroups(scope: Scope, requirement: PolicyRule, earlier: readonly P
     if (i <= index || !decides()) return false;
     const steps = levelRank(later.level) - levelRank(requirement.level);
     if (steps < 0 && exemptions.some((exemption) => decides(exemption))) return true;
-    // The new rule copies the stages of the breaking rule, and may omit managed fields.
+    // The new rule copies the omitStages of the violating rule, and may omit managed fields.
     const keepsStages = (rules[index]?.omitStages ?? []).every((stage) => later.omitStages?.includes(stage));
     return later.level !== 'None' && (steps > 0 || recordsBodies(later.level) || !keepsStages);
   });
@@ -119,7 +118,7 @@ function isWithinOwnGroups({ own: { userGroups = [] }, exists }: Scope, group: s
   return !exists([{ userGroups: [group] }], [{ userGroups }]);
 }
 
-/** Merges neighbours that differ only in their resources. */
+/** Merges adjacent rules that differ only in their resources. */
 function mergeWithLast(merged: MissingRule[], next: MissingRule): MissingRule[] {
   const last = merged.at(-1);
   const describe = ({ level, conditions, reasons }: MissingRule) =>

@@ -2,7 +2,7 @@ const HEADER = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:';
 const DISCLAIMER = '# An aid, not the opinion of an assessor. Read it, and adapt it to your platform.';
 const WRITES = '[create, update, patch, delete, deletecollection]';
 
-/** Ready minimums, by the name that `generate` takes. The comment above each requirement begins with the number of its control. */
+/** The built-in minimums, keyed by the name that `generate` accepts. The comment above each requirement starts with its control number. */
 export const STANDARD_MINIMUMS: ReadonlyMap<string, string> = new Map([
   [
     'minimum-cis',
@@ -90,7 +90,6 @@ ${HEADER}
   ],
 ]);
 
-/** Returns the name of each standard minimum, with its first comment as the summary. */
 export function listStandardMinimums(): { name: string; summary: string }[] {
   return [...STANDARD_MINIMUMS].map(([name, text]) => ({
     name,

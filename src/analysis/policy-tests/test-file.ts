@@ -15,7 +15,7 @@ export const TEST_KIND = 'PolicyTest';
 
 export interface Expectation {
   level: string;
-  /** The rule's number from 1, `none`, or words from the comment above the rule. */
+  /** The rule's one-based number, `none`, or a phrase from the comment above the rule. */
   rule?: number | string;
   /** The exact set of stages, in any order. `Panic` is optional. */
   stages?: readonly string[];
@@ -25,22 +25,21 @@ export interface PolicyTestCase {
   name: string;
   line: number;
   request: RequestSpec;
-  /** A kubectl command line. `request` then only says who runs it. */
+  /** A kubectl command line. If set, `request` only specifies the user who runs the command. */
   kubectl?: string;
   expect: Expectation;
 }
 
-/** The content of a test file. */
 export interface PolicyTest {
   name: string;
-  /** As written: relative to the test file. */
+  /** The path of the policy, relative to the test file. */
   policy: string;
   kubernetesVersion?: KubernetesVersion;
   tests: readonly PolicyTestCase[];
 }
 
 export interface DecodedTest {
-  /** Missing if there are errors. */
+  /** Omitted if the file has errors. */
   test?: PolicyTest;
   problems: Problem[];
 }
@@ -72,7 +71,7 @@ const FILE = struct('a PolicyTest', {
   tests: { type: 'list', of: CASE },
 });
 
-/** Reads a test file strictly. Unknown fields and wrong types are problems with a position. Never throws. */
+/** Decodes a test file strictly, reporting unknown fields and wrong types with their positions. Never throws. */
 export function decodeTestFile(text: string): DecodedTest {
   const [document, ...others] = parseDocuments(text);
   if (document === undefined)
@@ -122,7 +121,7 @@ function readFile(context: DecodeContext, document: ParsedDocument): PolicyTest 
     name: text(isObject(decoded.metadata) ? decoded.metadata.name : undefined) ?? '',
     policy: text(decoded.policy) ?? '',
     ...readVersion(context, decoded.kubernetesVersion),
-    tests: tests.map((one, i) => readCase(context, document, one, i)),
+    tests: tests.map((testCase, i) => readCase(context, document, testCase, i)),
   };
 }
 
@@ -142,13 +141,13 @@ function readVersion(context: DecodeContext, found: unknown): { kubernetesVersio
 function readCase(
   context: DecodeContext,
   document: ParsedDocument,
-  one: Readonly<Record<string, unknown>>,
+  testCase: Readonly<Record<string, unknown>>,
   index: number,
 ): PolicyTestCase {
   const path = ['tests', index];
-  requireField(context, [...path, 'name'], one.name);
-  const kubectl = text(one.kubectl);
-  const request = isObject(one.request) ? one.request : undefined;
+  requireField(context, [...path, 'name'], testCase.name);
+  const kubectl = text(testCase.kubectl);
+  const request = isObject(testCase.request) ? testCase.request : undefined;
   const target = ['verb', 'resource', 'url'].find((field) => request?.[field] !== undefined);
   if (kubectl === undefined && request === undefined && !isMisspelt(context, path, ['kubectl', 'request']))
     reportInvalid(context, path, 'a test needs a request or a kubectl command line');
@@ -159,11 +158,11 @@ function readCase(
       'contradicts kubectl, which already describes the request. Remove one of them',
     );
   return {
-    name: text(one.name) ?? '',
+    name: text(testCase.name) ?? '',
     line: document.findPosition(path, 'value')?.line ?? 1,
     request: toSpec(request ?? {}),
     ...(kubectl === undefined ? {} : { kubectl }),
-    expect: readExpectation(context, [...path, 'expect'], one.expect),
+    expect: readExpectation(context, [...path, 'expect'], testCase.expect),
   };
 }
 

@@ -2,7 +2,7 @@ import { READS, WRITES } from '../../policy/kubernetes-api.ts';
 import type { GroupResources } from '../../policy/types.ts';
 import type { CommentedRule } from './preset.ts';
 
-/** The building blocks of presets. Each function returns new rules, so that presets cannot change each other's. */
+/** The building blocks of presets. Each function returns fresh objects, so that presets never share mutable rules. */
 
 const COMPONENTS = [
   'system:apiserver',
@@ -35,7 +35,6 @@ const endpointSlices = (): GroupResources => ({
   resources: ['endpointslices'],
 });
 
-/** Health checks, and discovery by every client. */
 export function dropHealthChecks(): CommentedRule {
   return {
     why: 'Health checks, the version and the schemas. Clients ask for them all the time. Only reads of these paths are\ndropped: a wider wildcard would hide an attacker who explores the API.',
@@ -47,7 +46,7 @@ export function dropHealthChecks(): CommentedRule {
   };
 }
 
-/** Internal traffic of the control plane and the nodes, limited to their own accounts. */
+/** Drops routine traffic from the control plane and the nodes. Each rule is limited to the accounts of those components. */
 export function dropInternalTraffic(): CommentedRule[] {
   return [
     {
@@ -104,12 +103,11 @@ export function dropInternalTraffic(): CommentedRule[] {
   ];
 }
 
-/** The part of `internalTraffic` that is left when no reads are recorded. */
+/** The subset of `dropInternalTraffic` that is still needed when a policy drops all reads. */
 export function dropInternalWrites(): CommentedRule[] {
   return dropInternalTraffic().filter(({ rule }) => rule.verbs?.some((verb) => WRITES.includes(verb)));
 }
 
-/** Reads by everybody who has logged in. */
 export function dropReads(): CommentedRule {
   return {
     why: 'Reads, of resources and of URLs, by everybody who has logged in. Anonymous requests and failed authentications (401)\nare not in this group, so they reach the last rule.',
@@ -121,7 +119,7 @@ export function dropReads(): CommentedRule {
   };
 }
 
-/** Secrets and tokens, for policies that do not record all reads. */
+/** Records access to Secrets and tokens, for policies that do not record all reads. */
 export function recordSecretAccess(): CommentedRule {
   return {
     why: 'Secrets and tokens, for all users, never with their content.',
@@ -129,7 +127,6 @@ export function recordSecretAccess(): CommentedRule {
   };
 }
 
-/** Resources whose bodies can hold credentials. */
 export function recordCredentials(): CommentedRule {
   return {
     why: 'Secrets, tokens and certificates, never with their content. Keep this rule before all rules that record bodies.',
@@ -147,7 +144,6 @@ export function recordCredentials(): CommentedRule {
   };
 }
 
-/** Access to containers, nodes and services. */
 export function recordRemoteAccess(): CommentedRule {
   return {
     why: 'Access to containers, nodes and services, for all verbs: kubectl exec is a get over WebSockets, and a create before.\nThe command is in the URL, so Metadata records it. These streams have no body.',
@@ -169,7 +165,6 @@ export function recordRemoteAccess(): CommentedRule {
   };
 }
 
-/** Changes of roles and their bindings. */
 export function recordRbacChanges(level: 'Request' | 'RequestResponse' = 'Request'): CommentedRule {
   return {
     why: 'Changes of roles and their bindings, with their content.\nRequestReceived is kept: up to Kubernetes 1.36 a server-side apply in YAML leaves no other event.',
@@ -178,7 +173,6 @@ export function recordRbacChanges(level: 'Request' | 'RequestResponse' = 'Reques
   };
 }
 
-/** Changes of the objects that permissions are given to, or in. */
 export function recordIdentityChanges(): CommentedRule {
   return {
     why: 'Changes of namespaces and service accounts, with their content.',
@@ -190,7 +184,6 @@ export function recordIdentityChanges(): CommentedRule {
   };
 }
 
-/** Changes to the behaviour of the API itself. */
 export function recordApiExtensions(): CommentedRule {
   return {
     why: 'Changes of the API itself: webhooks, admission policies, definitions and aggregated APIs. Also network policies.',
@@ -230,7 +223,6 @@ export function recordWorkloads(): CommentedRule {
   };
 }
 
-/** The last rule of every preset, except of those that record only selected requests. */
 export function recordEverythingElse(): CommentedRule {
   return {
     why: 'Everything else: who, what, when, from where. This rule has no condition, because a failed login (401) has no user\nand no group: a condition on them would miss it.',

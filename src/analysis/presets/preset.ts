@@ -1,10 +1,10 @@
 import type { AuditPolicy, PolicyRule } from '../../policy/types.ts';
 
-/** `why` becomes the comment above the rule. Each line of it is one comment line. */
+/** A rule and its rationale. Each line of `why` becomes a comment line above the rule. */
 export interface CommentedRule {
   why: string;
   rule: PolicyRule;
-  /** Also records that the request arrived. Default: one event for each request. */
+  /** Whether the RequestReceived stage is recorded too. By default, each request has one event. */
   hasTwoEvents?: boolean;
 }
 
@@ -12,7 +12,6 @@ export interface PresetPolicy {
   rules: readonly CommentedRule[];
 }
 
-/** The options of a preset. */
 export interface PresetParameters {
   /** API groups whose bodies are safe to record. "" is the core group. */
   knownApis: readonly string[];
@@ -22,10 +21,8 @@ export interface PresetParameters {
 
 export type ParameterName = keyof PresetParameters;
 
-/** A policy to start from. */
 export interface Preset {
   name: string;
-  /** One line. */
   summary: string;
   forWhom: string;
   /** The lint profile that reports no findings for this preset. */
@@ -34,10 +31,7 @@ export interface Preset {
   build(parameters: PresetParameters): PresetPolicy;
 }
 
-/**
- * Drops the reasons. Each rule omits the stage RequestReceived, which repeats what ResponseComplete has. The policy does
- * not omit it, because a rule cannot bring back a stage that the policy omits.
- */
+/** Builds the policy without comments. RequestReceived is omitted per rule, since a rule cannot re-enable a stage that the policy omits. */
 export function toAuditPolicy({ rules }: PresetPolicy): AuditPolicy {
   return {
     omitManagedFields: true,
@@ -48,8 +42,8 @@ export function toAuditPolicy({ rules }: PresetPolicy): AuditPolicy {
 }
 
 /**
- * API groups of Kubernetes whose bodies hold no credentials, apart from the resources in `credentials()`. "" is the
- * core group. Custom resources are excluded: only their owners know what they hold.
+ * Built-in API groups whose bodies contain no credentials, apart from the resources in `recordCredentials`. "" is the core group. Custom
+ * resources are excluded because their contents are unknown.
  */
 export const KUBERNETES_APIS: readonly string[] = [
   '',
@@ -73,7 +67,7 @@ export const KUBERNETES_APIS: readonly string[] = [
   'storage.k8s.io',
 ];
 
-/** API groups of k0s. helm.k0sproject.io is excluded: its charts contain values, which can be passwords. */
+/** The k0s API groups, except helm.k0sproject.io, whose chart values can contain passwords. */
 export const K0S_APIS: readonly string[] = [
   'autopilot.k0sproject.io',
   'etcd.k0sproject.io',

@@ -5,20 +5,17 @@ import { NO_USER, type RequestUser } from '../request-space/accounts.ts';
 
 export interface EventRequest {
   request: RequestAttributes;
-  /** URI and objectRef name different objects. `request` follows the URI. */
+  /** Whether the URI and the objectRef refer to different objects. If so, `request` is based on the URI. */
   isAmbiguous: boolean;
 }
 
 /**
- * Reconstructs the request that the audit rules saw. Rules see the authenticated user, not the impersonated one, and no
- * user if authentication failed.
+ * Reconstructs the request that the audit rules saw. Rules see the authenticated user rather than the impersonated user, and no user if
+ * authentication failed.
  *
- * The URI identifies the object. The objectRef counts only if there is no URI, or if the URI is not a resource.
- * kube-apiserver adds names from the body after the decision (`LogRequestObject` in k8s.io/apiserver,
- * pkg/audit/request.go), so a create has a name there that no rule saw.
- *
- * A list or watch has no body. Its objectRef holds the name from a field selector, if all URL parameters are valid,
- * so that name is used.
+ * The object is taken from the URI, or from the objectRef if the URI is missing or is not a resource. kube-apiserver adds names from the
+ * body to the objectRef after evaluating the policy (`LogRequestObject` in k8s.io/apiserver, pkg/audit/request.go), so no rule saw the name
+ * of a create. A list or watch has no body, so its name, which comes from a valid field selector, is taken from the objectRef.
  */
 export function toEventRequest(event: JsonObject): EventRequest {
   const verb = readString(event, 'verb');
@@ -45,7 +42,7 @@ function readStrings(value: unknown, ...path: string[]): string[] {
   return getList(value, ...path).filter((item) => typeof item === 'string');
 }
 
-/** Avoids generic helpers: this runs for every line of a log. */
+/** Avoids the generic helpers for speed, because this function runs for every line of a log. */
 function readString(reference: JsonObject, field: string): string {
   const value = reference[field];
   return typeof value === 'string' ? value : '';
@@ -78,10 +75,7 @@ function hasNameInBody(verb: string, subresource: string): boolean {
   return verb === 'create' && subresource === '';
 }
 
-/**
- * A missing value is not a contradiction: the API server may have added it from the body, or a log collector removed
- * it.
- */
+/** A missing value is not a contradiction, since the API server may add values from the body and log collectors may remove them. */
 function contradicts(target: RequestTarget, reference: JsonObject): boolean {
   return (
     areDifferent(target.resource, readString(reference, 'resource')) ||

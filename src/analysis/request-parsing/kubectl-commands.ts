@@ -18,31 +18,31 @@ import { findResource } from '../../policy/resource-name.ts';
 
 type Command = (line: KubectlCommand) => Step[];
 
-/**
- * The requests of each command in kubectl 1.36, in their order. Omitted: discovery, which kubectl caches for hours,
- * and some extra requests of `describe`.
- */
+/** The requests that each kubectl 1.36 command sends, in order. Discovery (cached for hours) and some `describe` requests are omitted. */
 export const COMMANDS: Readonly<Record<string, Command>> = {
   get,
   describe,
   create,
   apply,
-  // Its requests change nothing (dryRun=All).
-  diff: (line) => listTargets(line).flatMap((one) => getAndApply(line, one)),
+  // `kubectl diff` sends the same requests as apply, but with dryRun=All.
+  diff: (line) => listTargets(line).flatMap((object) => getAndApply(line, object)),
   replace,
   delete: deleteObjects,
-  edit: (line) => forEachTarget(line, (one) => getAndPatch(line, one)),
-  patch: (line) => forEachTarget(line, (one) => getAndPatch(line, one)),
+  edit: (line) => forEachTarget(line, (object) => getAndPatch(line, object)),
+  patch: (line) => forEachTarget(line, (object) => getAndPatch(line, object)),
   label: changeMetadata,
   annotate: changeMetadata,
   taint: changeMetadata,
   set: (line) => changeMetadata({ ...line, args: line.args.slice(1) }),
   scale,
   autoscale: (line) =>
-    forEachTarget(line, (one) => [prerequisite(line, 'get', one), step(line, 'create', collection('hpa'))]),
+    forEachTarget(line, (object) => [
+      prerequisite(line, 'get', object),
+      step(line, 'create', collection('hpa')),
+    ]),
   expose: (line) =>
-    forEachTarget(line, (one) => [
-      prerequisite(line, 'get', one),
+    forEachTarget(line, (object) => [
+      prerequisite(line, 'get', object),
       step(line, 'create', collection('services')),
     ]),
   run,
@@ -59,7 +59,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
   uncordon: (line) => forEachNode(line, (node) => getAndPatch(line, node)),
   drain,
   top,
-  wait: (line) => forEachTarget(line, (one) => waitForObject(line, one)),
+  wait: (line) => forEachTarget(line, (object) => waitForObject(line, object)),
   certificate: (line) => {
     const csr = collection('csr');
     return line.args
@@ -77,7 +77,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
     line.args[0] === 'dump' ? dump(line) : [step(line, 'list', collection('services', 'kube-system'))],
 };
 
-/** Commands that send no requests, or only requests of other clients. */
+/** Commands that send no requests of their own. */
 export const COMMANDS_WITHOUT_REQUESTS: readonly string[] = [
   'config',
   'completion',
@@ -96,7 +96,7 @@ function listTargets(line: KubectlCommand): Target[] {
   });
 }
 
-function forEachTarget(line: KubectlCommand, steps: (one: Target) => Step[]): Step[] {
+function forEachTarget(line: KubectlCommand, steps: (object: Target) => Step[]): Step[] {
   return listTargets(line).flatMap((target) => forEachObject(line, target, steps));
 }
 
@@ -104,7 +104,6 @@ function isFlagSet({ flags }: KubectlCommand, flag: string): boolean {
   return flags.has(flag) && flags.get(flag)?.at(-1) !== 'false';
 }
 
-/** Returns undefined without `--raw`. */
 function buildRawSteps({ flags }: KubectlCommand, method: string): Step[] | undefined {
   const url = flags.get('raw')?.at(-1);
   if (url === undefined) return undefined;
@@ -119,29 +118,29 @@ function get(line: KubectlCommand): Step[] {
   const selected = parseSelectedName(line.flags.get('field-selector')?.at(-1) ?? '');
   return listTargets(line).flatMap((target) => {
     const isCollection = target.name === '';
-    // A field selector for one name gives the list that name, as in kube-apiserver.
+    // As in kube-apiserver, a field selector for a single name sets the name of the list request.
     const request = isCollection ? withName(step(line, 'list', target), selected) : step(line, 'get', target);
     const watched = withName(step(line, 'watch', target), isCollection ? selected : target.name);
     return isWatch ? [request, watched] : [request];
   });
 }
 
-function withName(one: Step, name: string): Step {
-  return { ...one, target: { ...one.target, name } };
+function withName(object: Step, name: string): Step {
+  return { ...object, target: { ...object.target, name } };
 }
 
 function describe(line: KubectlCommand): Step[] {
   const events = (namespace: string): Step =>
     prerequisite(line, 'list', collection('events', namespace), 'its events');
   return listTargets(line).flatMap((target) => {
-    const one = step(line, 'get', target.name === '' ? { ...target, name: ANY_NAME } : target);
+    const object = step(line, 'get', target.name === '' ? { ...target, name: ANY_NAME } : target);
     return target.name === ''
       ? [
           step(line, 'list', target),
-          { ...one, note: 'for each object of the list' },
-          events(one.target.namespace),
+          { ...object, note: 'for each object of the list' },
+          events(object.target.namespace),
         ]
-      : [one, events(one.target.namespace)];
+      : [object, events(object.target.namespace)];
   });
 }
 
@@ -164,20 +163,20 @@ function apply(line: KubectlCommand): Step[] {
   const [what, ...args] = line.args;
   const named = { ...line, args };
   if (what === 'view-last-applied')
-    return listTargets(named).map((one) => step(line, one.name === '' ? 'list' : 'get', one));
+    return listTargets(named).map((object) => step(line, object.name === '' ? 'list' : 'get', object));
   if (what === 'edit-last-applied' || what === 'set-last-applied')
-    return forEachTarget(named, (one) => getAndPatch(line, one));
-  return listTargets(line).flatMap((one) => {
-    if (isFlagSet(line, 'server-side')) return [step(line, 'patch', one)];
-    return getAndApply(line, one);
+    return forEachTarget(named, (object) => getAndPatch(line, object));
+  return listTargets(line).flatMap((object) => {
+    if (isFlagSet(line, 'server-side')) return [step(line, 'patch', object)];
+    return getAndApply(line, object);
   });
 }
 
-function getAndApply(line: KubectlCommand, one: Target): Step[] {
+function getAndApply(line: KubectlCommand, object: Target): Step[] {
   return [
-    prerequisite(line, 'get', one),
-    step(line, 'create', one, { note: 'if the object does not exist' }),
-    step(line, 'patch', one, { note: 'if the object exists and differs' }),
+    prerequisite(line, 'get', object),
+    step(line, 'create', object, { note: 'if the object does not exist' }),
+    step(line, 'patch', object, { note: 'if the object exists and differs' }),
   ];
 }
 
@@ -216,7 +215,10 @@ function dump(line: KubectlCommand): Step[] {
 function replace(line: KubectlCommand): Step[] {
   const url = buildRawSteps(line, 'put');
   if (url !== undefined) return url;
-  return listTargets(line).flatMap((one) => [prerequisite(line, 'get', one), step(line, 'update', one)]);
+  return listTargets(line).flatMap((object) => [
+    prerequisite(line, 'get', object),
+    step(line, 'update', object),
+  ]);
 }
 
 function deleteObjects(line: KubectlCommand): Step[] {
@@ -224,24 +226,28 @@ function deleteObjects(line: KubectlCommand): Step[] {
   if (url !== undefined) return url;
   const waits = line.flags.get('wait')?.at(-1) !== 'false';
   const note = 'while kubectl waits for the deletion';
-  return forEachTarget(line, (one) => [
-    step(line, 'delete', one),
-    ...(waits ? ['get', 'list', 'watch'].map((verb) => prerequisite(line, verb, one, note)) : []),
+  return forEachTarget(line, (object) => [
+    step(line, 'delete', object),
+    ...(waits ? ['get', 'list', 'watch'].map((verb) => prerequisite(line, verb, object, note)) : []),
   ]);
 }
 
-function getAndPatch(line: KubectlCommand, one: Target): Step[] {
-  return [...readObject(line, one), step(line, 'patch', one)];
+function getAndPatch(line: KubectlCommand, object: Target): Step[] {
+  return [...readObject(line, object), step(line, 'patch', object)];
 }
 
 /** Objects from a list are not fetched again. */
-function readObject(line: KubectlCommand, one: Target): Step[] {
-  return one.name === ANY_NAME ? [] : [prerequisite(line, 'get', one)];
+function readObject(line: KubectlCommand, object: Target): Step[] {
+  return object.name === ANY_NAME ? [] : [prerequisite(line, 'get', object)];
 }
 
 /** Waits for a condition. Since kubectl 1.35 the watch returns existing objects; older versions list them first. */
-function waitForObject(line: KubectlCommand, one: Target): Step[] {
-  return [step(line, 'get', one), prerequisite(line, 'list', one, 'older kubectl'), step(line, 'watch', one)];
+function waitForObject(line: KubectlCommand, object: Target): Step[] {
+  return [
+    step(line, 'get', object),
+    prerequisite(line, 'list', object, 'older kubectl'),
+    step(line, 'watch', object),
+  ];
 }
 
 /**
@@ -252,18 +258,21 @@ function changeMetadata(line: KubectlCommand): Step[] {
   const args = line.args.filter((arg) => !/[=]|[^/]-$/.test(arg));
   const named = { ...line, args };
   if (isFlagSet(line, 'list'))
-    return listTargets(named).map((one) => step(line, one.name === '' ? 'list' : 'get', one));
-  return forEachTarget(named, (one) => getAndPatch(line, one));
+    return listTargets(named).map((object) => step(line, object.name === '' ? 'list' : 'get', object));
+  return forEachTarget(named, (object) => getAndPatch(line, object));
 }
 
 function scale(line: KubectlCommand): Step[] {
   const isConditional = line.flags.has('current-replicas') || line.flags.has('resource-version');
   const subresource = 'scale';
-  return forEachTarget(line, (one) => [
-    ...readObject(line, one),
+  return forEachTarget(line, (object) => [
+    ...readObject(line, object),
     ...(isConditional
-      ? [step(line, 'get', one, { subresource, isMain: false }), step(line, 'update', one, { subresource })]
-      : [step(line, 'patch', one, { subresource })]),
+      ? [
+          step(line, 'get', object, { subresource, isMain: false }),
+          step(line, 'update', object, { subresource }),
+        ]
+      : [step(line, 'patch', object, { subresource })]),
   ]);
 }
 
@@ -272,7 +281,7 @@ function openStream(line: KubectlCommand, word: string | undefined, subresource:
   return [...steps, ...buildStreamSteps(line, pod, subresource)];
 }
 
-/** Handles `cp FILE NAMESPACE/POD:FILE` and the reverse. kubectl runs tar by exec. */
+/** Handles `cp FILE NAMESPACE/POD:FILE` and the reverse direction. kubectl copies files by running tar through exec. */
 function copy(line: KubectlCommand): Step[] {
   const remote = line.args.find((arg) => arg.includes(':'))?.split(':')[0];
   if (remote === undefined)
@@ -332,23 +341,25 @@ function reconcileRbac(line: KubectlCommand): Step[] {
   if (!line.flags.has('filename') && !line.flags.has('kustomize'))
     throw new UnclearRequest('kubectl auth reconcile needs the roles and bindings. Name them by -f FILE');
   const objects = listTargets(line).filter(({ resource }) => resource.group === 'rbac.authorization.k8s.io');
-  return objects.flatMap((one) => {
-    const readObject = prerequisite(line, 'get', one);
+  return objects.flatMap((object) => {
+    const readObject = prerequisite(line, 'get', object);
     const namespace = { ...collection('namespaces'), name: readObject.target.namespace };
-    const isBinding = one.resource.resource.endsWith('bindings');
-    const ensuresNamespace = one.resource.isNamespaced && line.flags.get('dry-run')?.at(-1) !== 'client';
+    const isBinding = object.resource.resource.endsWith('bindings');
+    const ensuresNamespace = object.resource.isNamespaced && line.flags.get('dry-run')?.at(-1) !== 'client';
     return [
       readObject,
       // The roleRef of a binding is immutable.
-      ...(isBinding ? [step(line, 'delete', one, { note: 'if the binding references another role' })] : []),
+      ...(isBinding
+        ? [step(line, 'delete', object, { note: 'if the binding references another role' })]
+        : []),
       ...(ensuresNamespace
         ? [
             prerequisite(line, 'get', namespace, 'before the object is created'),
             prerequisite(line, 'create', collection('namespaces'), 'if the namespace does not exist'),
           ]
         : []),
-      step(line, 'create', one, { note: 'if the object does not exist, or was just deleted' }),
-      step(line, 'update', one, { note: 'if the object exists and differs' }),
+      step(line, 'create', object, { note: 'if the object does not exist, or was just deleted' }),
+      step(line, 'update', object, { note: 'if the object exists and differs' }),
     ];
   });
 }
@@ -360,19 +371,19 @@ function rollout(line: KubectlCommand): Step[] {
     case 'restart':
     case 'pause':
     case 'resume':
-      return forEachTarget(named, (one) => getAndPatch(line, one));
+      return forEachTarget(named, (object) => getAndPatch(line, object));
     case 'status':
-      return forEachTarget(named, (one) => waitForObject(line, one));
+      return forEachTarget(named, (object) => waitForObject(line, object));
     case 'history':
-      return forEachTarget(named, (one) => [
-        step(line, 'get', one),
-        prerequisite(line, 'list', getRevisionResource(one)),
+      return forEachTarget(named, (object) => [
+        step(line, 'get', object),
+        prerequisite(line, 'list', getRevisionResource(object)),
       ]);
     case 'undo':
-      return forEachTarget(named, (one) => [
-        prerequisite(line, 'get', one),
-        prerequisite(line, 'list', getRevisionResource(one)),
-        step(line, 'patch', one),
+      return forEachTarget(named, (object) => [
+        prerequisite(line, 'get', object),
+        prerequisite(line, 'list', getRevisionResource(object)),
+        step(line, 'patch', object),
       ]);
     default:
       throw new UnclearRequest(`unknown command: kubectl rollout ${what}`);

@@ -2,15 +2,14 @@ import { UnclearRequest } from './request-spec.ts';
 
 export interface KubectlLine {
   command: string;
-  /** Positional arguments after the command, without those after `--`. */
+  /** The positional arguments after the command, excluding anything after `--`. */
   args: readonly string[];
-  /** By long name. A switch has the value "true". */
+  /** Flag values by long name. A boolean flag has the value "true". */
   flags: ReadonlyMap<string, readonly string[]>;
 }
 
 const words = (text: string): string[] => text.split(/\s+/);
 
-/** Flags that take a value. */
 const VALUE_FLAGS = new Set(
   words(
     `namespace selector output filename kustomize container field-selector as as-group as-uid context cluster kubeconfig user token server
@@ -42,7 +41,7 @@ const BOOLEAN_FLAGS = new Set(
   ),
 );
 
-/** Short flags. `SHORT_OF_LOGS` has those that mean something else for `kubectl logs`. */
+/** Maps short flags to their long names. `LOGS_SHORT_FLAGS` overrides the flags that differ for `kubectl logs`. */
 const SHORT_FLAGS: Readonly<Record<string, string>> = {
   n: 'namespace',
   l: 'selector',
@@ -64,15 +63,11 @@ const SHORT_FLAGS: Readonly<Record<string, string>> = {
 };
 const LOGS_SHORT_FLAGS: Readonly<Record<string, string>> = { ...SHORT_FLAGS, f: 'follow', p: 'previous' };
 
-/** Returns the words after `kubectl`, which may be missing. */
 export function withoutKubectl(line: readonly string[]): string[] {
   return /(?:^|\/)(?:kubectl|oc|k)$/.test(line[0] ?? '') ? line.slice(1) : [...line];
 }
 
-/**
- * Parses a kubectl command line. The first word may be `kubectl`.
- * @throws UnclearRequest for an unknown flag, because it may take the next word as its value
- */
+/** Parses a kubectl command line. Throws UnclearRequest for an unknown flag, because the next word may or may not be its value. */
 export function parseKubectl(line: readonly string[]): KubectlLine {
   const all = withoutKubectl(line);
   const end = all.indexOf('--');
@@ -102,7 +97,7 @@ function readLongFlag(text: string, rest: string[], add: AddFlag): void {
   else throw new UnclearRequest(`unknown kubectl flag --${text}. If it takes a value, write --${text}=VALUE`);
 }
 
-/** Reads `-n prod`, `-nprod` and `-it`. */
+/** Parses forms such as `-n prod`, `-nprod` and `-it`. */
 function readShortFlags(
   letters: string,
   names: Readonly<Record<string, string>>,
@@ -128,10 +123,7 @@ function takeValue(flag: string, rest: string[]): string {
   return value;
 }
 
-/**
- * Splits a command line like a shell, without expanding or running anything.
- * @throws UnclearRequest if a shell would do more than split words
- */
+/** Splits a command line as a shell would, without expanding or running anything. Throws UnclearRequest for shell operators. */
 export function splitShellWords(text: string): string[] {
   const words: string[] = [];
   let word: string | undefined;

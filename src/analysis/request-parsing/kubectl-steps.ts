@@ -18,18 +18,17 @@ export interface ManifestObject {
 
 /** One object, or a collection if `name` is empty. */
 export interface Target {
-  /** The word that the user wrote. */
+  /** The resource as the user typed it. */
   word: string;
   resource: NamedResource;
   name: string;
-  /** The namespace in the manifest. */
+  /** The namespace from the manifest, if any. */
   namespace?: string;
 }
 
 /**
- * Returns the targets of a command: `pods`, `pods,svc`, `pods web db`, `pod/web svc/db`, or the objects of `-f`.
- * @param objects objects in the files of `-f`; undefined if the files were not read
- * @throws UnclearRequest if the target is missing or contradictory
+ * Parses the targets of a command: `pods`, `pods,svc`, `pods web db`, `pod/web svc/db`, or the `objects` from the `-f` files (undefined if
+ * they were not read). Throws UnclearRequest if the target is missing or contradictory.
  */
 export function parseTargets(
   { args, flags }: KubectlLine,
@@ -62,7 +61,6 @@ export function parseTargets(
   });
 }
 
-/** Parses `deployment/web`. */
 function parseTypeAndName(text: string, group?: string): Target {
   const [word = '', name = '', ...more] = text.split('/');
   if (word === '' || name === '' || more.length > 0) throw new UnclearRequest(`"${text}" is not TYPE/NAME`);
@@ -74,7 +72,7 @@ function fromManifest({ apiVersion, kind, name, namespace }: ManifestObject): Ta
   return { word: kind, resource, name, ...(namespace === undefined ? {} : { namespace }) };
 }
 
-/** Returns "" for cluster scope, which `-A` selects. */
+/** Returns "" for cluster-scoped requests, including lists with `-A`. */
 function resolveNamespace({ flags }: KubectlLine, { resource, name, namespace }: Target): string {
   if (!resource.isNamespaced) return resource.resource === 'namespaces' && resource.group === '' ? name : '';
   const isEverywhere = flags.has('all-namespaces') && name === '';
@@ -83,9 +81,9 @@ function resolveNamespace({ flags }: KubectlLine, { resource, name, namespace }:
 
 export interface Step {
   target: RequestTarget;
-  /** False for requests that only prepare or wait for the main one. */
+  /** False for requests that only prepare for the main request or wait for its result. */
   isMain: boolean;
-  /** When kubectl sends the request, if not always. */
+  /** The condition under which kubectl sends the request. Omitted if the request is always sent. */
   note?: string;
 }
 
@@ -121,11 +119,11 @@ export function step(
     apiVersion: resource.version,
     resource: resource.resource,
     subresource,
-    // A create has its name in the body, unless it creates a subresource.
+    // A create request carries the name in its body, unless it targets a subresource.
     name: verb === 'create' && subresource === '' ? '' : name,
     isResourceRequest: true,
   };
-  // Only the URL of one namespace is inside that namespace.
+  // A request for the Namespace collection has no namespace, unlike a request for a single Namespace.
   if (isCollectionRequest(verb, subresource) && !resource.isNamespaced) attributes.namespace = '';
   return {
     target: { ...attributes, path: toRequestPath(attributes) },
@@ -139,7 +137,6 @@ export function toUrlStep(method: string, url: string): Step {
   return { target: parseRequest(method, url), isMain: true };
 }
 
-/** Builds a request that prepares the main one. */
 export function prerequisite(line: KubectlCommand, verb: string, target: Target, note?: string): Step {
   return step(line, verb, target, { isMain: false, ...(note === undefined ? {} : { note }) });
 }
@@ -156,7 +153,6 @@ export function forEachObject(line: KubectlCommand, target: Target, steps: (one:
   ];
 }
 
-/** Returns a target without a name. */
 export function collection(word: string, namespace?: string): Target {
   return { word, resource: findResource(word), name: '', ...(namespace === undefined ? {} : { namespace }) };
 }
@@ -173,7 +169,7 @@ export function resolvePod(line: KubectlCommand, word: string | undefined): { po
   };
 }
 
-/** Builds an exec, attach or portforward: GET over WebSockets, POST in older versions. */
+/** Builds the requests for exec, attach or port-forward: a GET over WebSockets, or a POST in older kubectl versions. */
 export function buildStreamSteps(line: KubectlCommand, pod: Target, subresource: string): Step[] {
   return [
     step(line, 'get', pod, { subresource, note: WEBSOCKETS }),

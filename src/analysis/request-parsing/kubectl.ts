@@ -13,10 +13,10 @@ export interface KubectlRequests {
 const WRITES: readonly string[] = ['create', 'update', 'patch', 'delete'];
 
 /**
- * Returns the requests that kubectl 1.36 sends for a command line, without running it.
- * @param objects objects in the files of `-f`; undefined if the files were not read
- * @param apiGroup group of a resource that is not in the built-in table
- * @throws UnclearRequest for an unknown command, or one that sends no requests
+ * Predicts the requests that kubectl 1.36 sends for a command line, without running it.
+ * @param objects the objects in the `-f` files, or undefined if the files were not read
+ * @param apiGroup the group of a resource that is not in the built-in table
+ * @throws UnclearRequest if the command is unknown or sends no requests
  */
 export function predictRequests(
   line: readonly string[],
@@ -38,7 +38,7 @@ export function predictRequests(
   return { steps, notes: [...noteImpersonation(parsed), ...noteUnknownResources(steps, apiGroup)] };
 }
 
-/** Looks at the command first: flags of another program are unknown, too, but say less about the mistake. */
+/** Checks the command before the flags, because "unknown command" is a more helpful error than "unknown flag". */
 function parse(line: readonly string[]): KubectlLine {
   const [first = ''] = withoutKubectl(line);
   if (!first.startsWith('-') && findCommand(first) === undefined) throw toUnknownCommandError(first);
@@ -49,7 +49,7 @@ function findCommand(word: string): (typeof COMMANDS)[string] | undefined {
   return Object.hasOwn(COMMANDS, word) ? COMMANDS[word] : undefined;
 }
 
-/** Returns the files of `-f`, for a caller that can read them. With `--raw`, no object is needed. */
+/** Returns the `-f` files for the caller to read. With `--raw`, no files are needed. */
 export function listManifestFiles(line: readonly string[]): readonly string[] {
   const { flags } = parse(line);
   return flags.has('raw') ? [] : (flags.get('filename') ?? []);

@@ -13,12 +13,12 @@ import { findResource } from '../../policy/resource-name.ts';
 import { inferSubresource, inferVerbs } from '../../policy/suggest-verbs.ts';
 import { formatList } from '../../text/format.ts';
 
-/** A request in the user's terms: from flags or a test file. */
+/** A request as the user describes it in flags or in a test file. */
 export interface RequestSpec {
-  /** Default: a user that no rule names. */
+  /** Defaults to a user that no rule references. */
   user?: string;
   groups?: readonly string[];
-  /** Authentication failed: there is no user and no group. */
+  /** Whether authentication failed, so that the request has no user and no groups. */
   noUser?: boolean;
   verb?: string;
   resource?: string;
@@ -30,13 +30,13 @@ export interface RequestSpec {
   url?: string;
 }
 
-/** `notes` explain surprising differences between description and request. */
+/** `notes` explain any surprising differences between the user's description and the resulting request. */
 export interface DescribedRequest {
   request: RequestAttributes;
   notes: readonly string[];
 }
 
-/** A note on a request. Each user interface says in its own words how to give the part that is `missing`. */
+/** A note about a request. Each user interface adds its own hint on how to supply the `missing` part. */
 export interface RequestNote {
   message: string;
   missing?: 'user' | 'apiGroup';
@@ -47,15 +47,15 @@ const COMMAND_HINTS = {
   apiGroup: 'Specify another group with --api-group',
 };
 
-/** Joins a note and its hint. The default hints name the options of the command line. */
+/** Appends the hint to a note. The default hints refer to CLI flags. */
 export function formatNote({ message, missing }: RequestNote, hints = COMMAND_HINTS): string {
   return missing === undefined ? message : `${message}. ${hints[missing]}`;
 }
 
-/** The description is incomplete or contradictory. The message says how to fix it. */
+/** The description of a request is incomplete or contradictory. The message explains how to fix it. */
 export class UnclearRequest extends Error {
   override readonly name = 'UnclearRequest';
-  /** Continues the message with options, which only the command line has. */
+  /** A suffix for the message that mentions flags. Only the CLI shows it. */
   readonly commandHint: string;
 
   constructor(message: string, commandHint = '') {
@@ -81,7 +81,7 @@ export function toRequestUser({ user, groups = [], noUser = false }: RequestSpec
   return NO_USER;
 }
 
-/** These requests use the URL of the collection. A create has its name in the body. */
+/** These requests go to the collection URL, which has no object name. A create carries the name in its body. */
 const NAMELESS_VERBS: readonly string[] = ['create', 'deletecollection'];
 
 interface DescribedTarget {
@@ -105,7 +105,7 @@ function fromResource(spec: RequestSpec): DescribedTarget {
     found.resource === 'namespaces' && found.group === '' && !isCollectionRequest(verb, subresource);
   const attributes = {
     verb,
-    // The URL of a namespace object, /api/v1/namespaces/NAME, is inside that namespace.
+    // A request for /api/v1/namespaces/NAME has NAME as its namespace.
     namespace: isNamespace ? name : found.isKnown && !found.isNamespaced ? '' : namespace,
     apiGroup: found.group,
     apiVersion: spec.apiVersion ?? found.version,
@@ -142,7 +142,6 @@ function noteInvalidVerb(verb: string, resource: string): string[] {
   ];
 }
 
-/** Explains how an unknown resource is interpreted. */
 export function noteUnknownResource(
   isKnown: boolean,
   word: string,

@@ -4,15 +4,15 @@ export const ANONYMOUS = 'system:anonymous';
 export const AUTHENTICATED = 'system:authenticated';
 export const UNAUTHENTICATED = 'system:unauthenticated';
 
-/** The groups of one user. */
+/** The group memberships of a user. */
 export interface Account {
-  /** The user is always in these. */
+  /** The groups that the user always belongs to. */
   groups: readonly string[];
-  /** Whether the user can be in another group, too. */
+  /** Whether the user can also belong to the given group. */
   mayJoin: (group: string) => boolean;
 }
 
-/** Accounts that Kubernetes creates. `$1` is the namespace in the name of a ServiceAccount. */
+/** Built-in Kubernetes accounts and their groups. `$1` is the namespace in a ServiceAccount's user name. */
 const KUBERNETES_ACCOUNTS: readonly (readonly [name: RegExp, groups: readonly string[]])[] = [
   [/^system:anonymous$/, [UNAUTHENTICATED]],
   [/^system:apiserver$/, ['system:masters', AUTHENTICATED]],
@@ -23,17 +23,17 @@ const KUBERNETES_ACCOUNTS: readonly (readonly [name: RegExp, groups: readonly st
   ],
   [/^system:bootstrap:[^:*]+$/, ['system:bootstrappers', AUTHENTICATED]],
 ];
-/** Groups that only these accounts can be in. */
+/** Groups that only built-in accounts can belong to. */
 const RESERVED_GROUP = /^system:(?:unauthenticated|nodes|serviceaccounts(?::[^:*]+)?|bootstrappers(?::.+)?)$/;
-/** More groups of Kubernetes, whose members an administrator chooses. */
+/** Built-in groups whose members are chosen by an administrator. */
 const OPEN_GROUP = /^(?:system:(?:authenticated|masters|monitoring)|kubeadm:cluster-admins)$/;
-/** Further groups of Kubernetes' own accounts. EKS puts its nodes into these. */
+/** Additional groups that built-in accounts may belong to. EKS, for example, adds its nodes to extra groups. */
 const EXTRA_GROUPS: readonly (readonly [name: RegExp, groups: RegExp])[] = [
   [/^system:bootstrap:/, /^system:bootstrappers:/],
   [/^system:node:/, /^(?:system:bootstrappers|system:node-proxier|eks:.+)$/],
 ];
 
-/** Names that people write for an account or a group of Kubernetes, and the right names. */
+/** Common misspellings of built-in user and group names, with their replacements. */
 const MISSPELLINGS: readonly (readonly [written: RegExp, right: string])[] = [
   [/^system:serviceaccounts?:([^:*/]+)\/([^:*/]+)$/, 'system:serviceaccount:$1:$2'],
   [/^system:serviceaccounts?(?::\*){1,2}$|^system:serviceaccount:?$/, 'system:serviceaccounts'],
@@ -43,12 +43,11 @@ const MISSPELLINGS: readonly (readonly [written: RegExp, right: string])[] = [
   [/^system:bootstrap:\*?$/, 'system:bootstrappers'],
 ];
 
-/** The fields of a rule that select accounts. */
 export type AccountField = 'users' | 'userGroups';
 
 /**
- * Returns the right name and field for a name of Kubernetes that matches nobody in this field; undefined for other
- * names. Components such as `system:kube-scheduler` can be both: some distributions have groups of these names.
+ * Suggests the correct name and field for a built-in name that is misspelled or in the wrong field. Components such as
+ * `system:kube-scheduler` are accepted in both fields, because some distributions have groups with these names.
  */
 export function suggestAccount(
   field: AccountField,
@@ -64,16 +63,13 @@ export function suggestAccount(
   return rightField === field && name === written ? undefined : { field: rightField, name };
 }
 
-/** `kube-system/coredns`, `kube-system:coredns`. */
+/** Matches abbreviated ServiceAccount names such as `kube-system/coredns` and `kube-system:coredns`. */
 const SHORT_ACCOUNT_NAME = /^(?:([a-z0-9-]+)\/|(default|kube-[a-z-]+):)?([a-z0-9.-]+)$/;
-/** Names that only ServiceAccounts usually have. GKE has a user `cluster-autoscaler`. */
+/** Names that almost always refer to ServiceAccounts. `cluster-autoscaler` is excluded because it is a user on GKE. */
 const TYPICAL_SERVICE_ACCOUNT = /^(?:default|coredns|.+-(?:controller|operator|provisioner|collector))$/;
 const COMPONENT = /^kube-(?:proxy|scheduler|controller-manager)$/;
 
-/**
- * Returns the full name of a component or a ServiceAccount that is probably written by its short name. An unknown namespace is
- * `NAMESPACE`.
- */
+/** Expands the short name of a component or ServiceAccount to its full user name, using `NAMESPACE` if the namespace is unknown. */
 export function suggestFullName(user: string): string | undefined {
   if (COMPONENT.test(user)) return `system:${user}`;
   const [, first, second, name = ''] = SHORT_ACCOUNT_NAME.exec(user) ?? [];
@@ -83,9 +79,8 @@ export function suggestFullName(user: string): string | undefined {
 }
 
 /**
- * Returns the groups of a user; undefined if no user can have that name. People can be in any group that is not
- * reserved. Other names with `system:` count as people: distributions add accounts such as `system:k3s-controller`, and
- * choose the groups of components. k0s has its scheduler in group `system:kube-scheduler`.
+ * Returns a user's groups, or undefined if the name is impossible. Ordinary users can be in any unreserved group. Unknown `system:` names
+ * count as ordinary users, because distributions add accounts (`system:k3s-controller`) and groups (k0s: `system:kube-scheduler`).
  */
 export function findAccount(user: string): Account | undefined {
   const account = KUBERNETES_ACCOUNTS.find(([name]) => name.test(user));
@@ -106,7 +101,7 @@ export function findAccount(user: string): Account | undefined {
   };
 }
 
-/** Whether an account exists that is one of these users and in one of these groups. */
+/** Whether any of the users can be a member of any of the groups. */
 export function canBeMember(users: readonly string[], groups: readonly string[]): boolean {
   return users.some((user) => {
     const account = findAccount(user);
@@ -116,9 +111,7 @@ export function canBeMember(users: readonly string[], groups: readonly string[])
   });
 }
 
-/**
- * Returns an account in a reserved group, with `word` for the variable part of its name; undefined for other groups.
- */
+/** Makes up a member of a reserved group, using `word` as the variable part of the name. Returns undefined for other groups. */
 export function inventMember(group: string, word: string): string | undefined {
   if (!RESERVED_GROUP.test(group)) return undefined;
   const [, kind, namespace = word] = group.split(':');
@@ -129,7 +122,7 @@ export function inventMember(group: string, word: string): string | undefined {
 
 export type RequestUser = Pick<RequestAttributes, 'user' | 'groups'>;
 
-/** A user that no rule names. */
+/** A placeholder user that no rule is expected to reference. */
 export const UNNAMED_USER = 'someone';
 
 /** A request that failed to authenticate (401) has no user and no groups. */
@@ -137,10 +130,7 @@ export const NO_USER: RequestUser = { user: null, groups: [] };
 
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):[^:]+$/;
 
-/**
- * Adds the groups that kube-apiserver adds automatically: `system:authenticated`, or `system:unauthenticated` for the
- * anonymous user. A ServiceAccount also gets the group of all ServiceAccounts and that of its namespace.
- */
+/** Adds the groups that kube-apiserver assigns: `system:authenticated` or `system:unauthenticated`, and the ServiceAccount groups. */
 export function withImpliedGroups(user: string, groups: readonly string[]): RequestUser {
   const namespace = SERVICE_ACCOUNT.exec(user)?.[1];
   const implied = [

@@ -5,12 +5,11 @@ import { AUTHENTICATED, UNAUTHENTICATED } from './accounts.ts';
 import { formatRule } from '../../text/format.ts';
 import type { Witness } from './space.ts';
 
-/** Printed instead of a user name. */
 export const NO_USER_LABEL = 'no user (401)';
 
 /**
- * Formats a request: `user=jane verb=get pods/exec namespace=default name=example`. Groups that every user has are
- * omitted. `as=joe` follows the user if the request was sent for somebody else, as by `kubectl --as`.
+ * Formats a request, such as `user=jane verb=get pods/exec namespace=default name=example`. Groups that every user has are omitted. An
+ * impersonated user is shown as `as=joe`.
  */
 export function describeRequest(
   request: RequestAttributes & { impersonatedUser?: string; person?: string },
@@ -43,7 +42,6 @@ export function formatResource({
   return joinResource({ resource: apiGroup === '' ? resource : `${resource}.${apiGroup}`, subresource });
 }
 
-/** Adds quotes only if necessary. */
 function quoteIfNeeded(text: string): string {
   return /^[\w:./@-]+$/.test(text) && text.length <= 80 ? text : quote(text);
 }

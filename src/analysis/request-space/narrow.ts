@@ -10,8 +10,8 @@ import {
 } from './request-condition.ts';
 
 /**
- * Returns the conditions of a rule for the requests that match both patterns; undefined if there are none. A rule cannot ask for two
- * groups at once. If both have some and neither list is within the other, those of `wanted` count, so the result matches more.
+ * Intersects two patterns into the conditions of one rule, or returns undefined if they are disjoint. A rule cannot require two groups, so
+ * if neither group list contains the other, the groups of `inner` are used and the result matches more requests.
  */
 export function narrowPattern(outer: RequestPattern, inner: RequestPattern): RequestPattern | undefined {
   const [one, other] = [compileCondition(outer), compileCondition(inner)];

@@ -3,7 +3,7 @@ import type { AuditPolicy } from '../../policy/types.ts';
 import { type RequestCondition, selectConditions, type RequestPattern } from './request-condition.ts';
 import { findFirst, Solver, type Answer, type Bounds } from './solver.ts';
 
-/** A request that policy A decides by its rule `a` and policy B by its rule `b`. Rule -1: no rule matches. */
+/** A request that is decided by rule `a` in policy A and by rule `b` in policy B. Rule -1 means that no rule matches. */
 export interface Overlap {
   a: number;
   b: number;
@@ -13,55 +13,50 @@ export interface Overlap {
 export interface Overlaps {
   /** One request for each pair of rules that overlap, sorted by `a`, then by `b`; -1 comes last. */
   found: readonly Overlap[];
-  /** Pairs that reached the work limit. Without `b`, all relevant pairs of `a` that are not in `found`. */
+  /** Pairs that reached the work limit. If `b` is omitted, this covers all relevant pairs with `a` that are not in `found`. */
   undecided: readonly { a: number; b?: number }[];
 }
 
 export interface OverlapQuery {
-  /** Limits the search to these pairs of rules. Default: all. */
+  /** Limits the search to certain pairs of rules. By default, all pairs are searched. */
   isRelevant?: (a: number, b: number) => boolean;
-  /** Limits the requests that count for a pair. Default: all. */
+  /** Limits the requests that are searched for a pair. By default, all requests are searched. */
   within?: (a: number, b: number) => Limits | undefined;
 }
 
-/** Requests that match at least one pattern of `any`, each of `all`, and none of `none`. */
+/** Selects requests that match at least one pattern in `any`, every pattern in `all`, and no pattern in `none`. */
 export interface Limits {
   any: readonly RequestPattern[];
   all?: readonly RequestPattern[];
   none?: readonly RequestPattern[];
 }
 
-/** Conditions for the requests that one rule decides (-1: no rule): all of `own` and none of `before`. */
+/** A rule (-1: no rule) decides the requests that match every condition in `own` and no condition in `before`. */
 interface Decider {
   rule: number;
   own: readonly RequestCondition[];
   before: readonly RequestCondition[];
 }
 
-/**
- * Finds requests by the rules that decide them in two policies, as exactly as `RequestSpace`. All questions share one
- * work limit.
- */
+/** The equivalent of `RequestSpace` for two policies: finds requests by their deciding rules. All queries share one work limit. */
 export class PolicyPair {
   readonly #solver: Solver;
   readonly #a: readonly Decider[];
   readonly #b: readonly Decider[];
 
-  /** @param isASmall whether A has so few rules that preparing those of B costs more than it saves */
+  /** @param isASmall whether policy A is so small that pruning the rules of policy B would cost more than it saves */
   constructor(a: AuditPolicy, b: AuditPolicy, bounds: Bounds = {}, isASmall = false) {
     this.#solver = new Solver(bounds);
     this.#a = this.#buildDeciders(a);
     this.#b = this.#buildDeciders(b, isASmall);
   }
 
-  /**
-   * Finds the pairs of rules that decide the same requests, with an example each. Each pair has its own work limit.
-   */
+  /** Finds the pairs of rules that decide the same requests, with one example per pair. Each pair has its own work limit. */
   overlaps({ isRelevant = () => true, within = () => undefined }: OverlapQuery = {}): Overlaps {
     const found: Overlap[] = [];
     const undecided: { a: number; b?: number }[] = [];
     for (const a of this.#a) {
-      // Irrelevant pairs take time too: two huge policies have too many to visit.
+      // Count irrelevant pairs as work too, because two huge policies have too many pairs to visit.
       this.#solver.spend(this.#b.length);
       for (const b of this.#b) {
         if (this.#solver.isExhausted) {
@@ -77,7 +72,7 @@ export class PolicyPair {
     return { found, undecided };
   }
 
-  /** Finds a request within the limits that a wanted pair of rules decides. */
+  /** Finds a request within the limits that is decided by any relevant pair of rules. */
   find(within: Limits, isRelevant: (a: number, b: number) => boolean): Answer<Overlap> {
     // Most rules do not overlap with a given pattern.
     const overlapsLimits = ({ own }: Decider) =>
@@ -112,7 +107,7 @@ export class PolicyPair {
     });
   }
 
-  /** Drops unreachable rules and, for each rule, the earlier rules that do not overlap with it. */
+  /** Prunes unreachable rules. For each remaining rule, keeps only the earlier rules that overlap with it. */
   #buildDeciders({ rules = [] }: AuditPolicy, keepsAll = false): Decider[] {
     const conditions = rules.map((rule) => this.#solver.compile(rule));
     return [...rules.keys(), -1].flatMap((rule) => {

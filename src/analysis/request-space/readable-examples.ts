@@ -2,10 +2,10 @@ import type { RequestAttributes } from '../../policy/evaluate.ts';
 import { ALL_VERBS, KNOWN_RESOURCES } from '../../policy/kubernetes-api.ts';
 import { isCollectionRequest, toRequestPath } from '../../policy/request-path.ts';
 
-/** A word that no rule can contain, because a policy with this character cannot be rendered. */
+/** Stands for any value that no rule references. No policy can contain this character, because it cannot be rendered. */
 export const OTHER = '\uFFFF';
 
-/** Replacements for `OTHER`. The most familiar come first. */
+/** Replacements for `OTHER`, most familiar first. */
 const EXAMPLE_VALUES = {
   verb: ALL_VERBS,
   apiGroup: ['example.com', 'other'],
@@ -16,11 +16,7 @@ const EXAMPLE_VALUES = {
 } as const;
 const FIELDS = Object.keys(EXAMPLE_VALUES) as (keyof typeof EXAMPLE_VALUES)[];
 
-/**
- * Replaces `OTHER` by familiar words, to make an example readable.
- * @param isEquivalent whether another request is an equally good example
- * @param hasTime whether there is time for optional improvements
- */
+/** Replaces `OTHER` with familiar values while `isEquivalent` holds. Optional improvements stop when `hasTime` returns false. */
 export function makeReadable(
   found: RequestAttributes,
   isEquivalent: (request: RequestAttributes) => boolean,
@@ -53,7 +49,7 @@ function suggestUsers({ user, groups }: RequestAttributes): Partial<RequestAttri
   }));
 }
 
-/** Tries the resources and verbs of kube-apiserver. */
+/** Yields the resource and verb combinations that kube-apiserver serves. */
 function* suggestResources(
   found: RequestAttributes,
   hasTime: () => boolean,

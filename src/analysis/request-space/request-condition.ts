@@ -5,16 +5,16 @@ import type { GroupResources, PolicyRule } from '../../policy/types.ts';
 export interface RequestPattern extends Partial<
   Pick<PolicyRule, 'users' | 'userGroups' | 'verbs' | 'resources' | 'namespaces' | 'nonResourceURLs'>
 > {
-  /** Only requests with a user. */
+  /** Matches only requests that have a user. */
   hasUser?: boolean;
-  /** Only requests without a user, because authentication failed. The anonymous user does not count. */
+  /** Matches only requests that failed authentication. Anonymous requests do not count, because they have a user. */
   isUnauthenticated?: boolean;
 }
 
-/** A rule or a pattern, prepared for many questions. */
+/** A rule or pattern, compiled for repeated queries. */
 export interface RequestCondition {
   pattern: RequestPattern;
-  /** Undefined if the condition matches both kinds. */
+  /** Undefined if the condition matches both resource and non-resource requests. */
   kind: 'resource' | 'url' | undefined;
   targets: readonly Target[];
   /** The number of values in each list. */
@@ -23,7 +23,7 @@ export interface RequestCondition {
   parts: readonly RequestMatcher[];
 }
 
-/** One name in `resources`. A missing field allows any value. */
+/** One parsed name from a rule's `resources`. An omitted field matches any value. */
 export interface Target {
   apiGroup?: string;
   resource?: string;
@@ -46,7 +46,7 @@ export function compileCondition(pattern: RequestPattern): RequestCondition {
   };
 }
 
-/** Returns conditions for the requests that one rule decides (-1: no rule): all of `own` and none of `before`. */
+/** Returns the conditions under which a rule (-1: no rule) decides a request: all of `own` must match, and none of `before`. */
 export function selectConditions(rules: readonly RequestCondition[], rule: number) {
   return {
     own: rule < 0 ? [] : rules.slice(rule, rule + 1),
@@ -54,7 +54,7 @@ export function selectConditions(rules: readonly RequestCondition[], rule: numbe
   };
 }
 
-/** Ignores the names of an entry without resources, like the evaluator. */
+/** Like the evaluator, ignores the resourceNames of an entry that has no resources. */
 function toTargets({ group = '', resources = [], resourceNames = [] }: GroupResources): Target[] {
   const apiGroup = group === '*' ? {} : { apiGroup: group };
   if (resources.length === 0) return [apiGroup];
@@ -64,7 +64,7 @@ function toTargets({ group = '', resources = [], resourceNames = [] }: GroupReso
     .map((target) => ({ ...apiGroup, ...target, ...names }));
 }
 
-/** No part of a request contains `/`, so a text with two of them matches nothing. */
+/** Resource and subresource names cannot contain `/`, so a string with two slashes matches nothing. */
 function parseResource(text: string): Target[] {
   if (text === '*') return [{}];
   const [resource = '', subresource, ...more] = text.split('/');
@@ -74,7 +74,6 @@ function parseResource(text: string): Target[] {
   return [...(subresource === '*' ? [{ resource }] : []), ...(resource === '*' ? [{ subresource }] : [])];
 }
 
-/** Returns the targets that both allow; undefined if there are none. */
 export function intersect(one: Target, other: Target): Target | undefined {
   const differs = (key: 'apiGroup' | 'resource' | 'subresource') =>
     one[key] !== undefined && other[key] !== undefined && one[key] !== other[key];
@@ -83,7 +82,7 @@ export function intersect(one: Target, other: Target): Target | undefined {
   return names?.length === 0 ? undefined : { ...one, ...other, ...(names && { names }) };
 }
 
-/** Returns the words in all lists. Missing and empty lists allow any word; undefined if all lists do. */
+/** Returns the values common to all lists. A missing or empty list allows any value. Returns undefined if every list does. */
 export function intersectLists(
   lists: readonly (readonly string[] | undefined)[],
 ): readonly string[] | undefined {

@@ -12,32 +12,31 @@ import {
 } from './request-condition.ts';
 import { makeReadable, OTHER } from './readable-examples.ts';
 
-/** Limits the number of conditions that are tried. One second is enough for about 10 million. */
+/** Limits how many conditions a search evaluates. About 10 million evaluations take one second. */
 export interface Bounds {
   maxPerQuestion?: number;
-  /** For all questions together. */
+  /** The limit for all queries combined. */
   maxTotal?: number;
 }
 
 type Choice = Partial<RequestAttributes>;
 export type Answer<Found = RequestAttributes> = Found | undefined | 'undecided';
 
-/** The share of the work for replacing words by familiar ones. */
+/** The work limit for making an example readable. */
 const MAX_COSMETIC_STEPS = 50_000;
-/** The minimum cost of a question. */
+/** The minimum number of steps charged for a query. */
 const MIN_STEPS = 20;
 const EMPTY_REQUEST: RequestAttributes = { ...NO_USER, ...urlTarget('', '') };
 
 /**
- * Finds a request that matches some conditions and not others. Rules only list what they match, so a word that no
- * rule names avoids the most rules. It is enough to try the words of the wanted conditions, and `OTHER` for fields
- * that they leave open.
+ * Finds a request that matches all required conditions and no excluded condition. Rules can only list what they match, so an unlisted value
+ * avoids the most rules. It is therefore enough to try the values in the required conditions, and `OTHER` for unconstrained fields.
  */
 export class Solver {
   readonly #maxPerQuestion: number;
   #left = 0;
   #leftInTotal: number;
-  /** Many questions use the same patterns. */
+  /** Caches compiled conditions, because many queries use the same patterns. */
   readonly #conditions = new WeakMap<RequestPattern, RequestCondition>();
 
   constructor({ maxPerQuestion = 2_000_000, maxTotal = 20_000_000 }: Bounds) {
@@ -49,7 +48,7 @@ export class Solver {
     return this.#leftInTotal < 0;
   }
 
-  /** Returns false if the work limit is reached. */
+  /** Charges steps against the work limit, and returns false once the limit is reached. */
   spend(steps: number): boolean {
     this.#left -= steps;
     this.#leftInTotal -= steps;
@@ -62,7 +61,7 @@ export class Solver {
     return condition;
   }
 
-  /** Finds a request with a verb that its resource has, and replaces its words by familiar ones. */
+  /** Finds a request whose verb is supported by its resource, and makes the request readable. */
   find(required: readonly RequestCondition[], excluded: readonly RequestCondition[]): Answer {
     const found = this.findAny(required, excluded);
     if (typeof found !== 'object') return found;
@@ -91,9 +90,9 @@ export class Solver {
   }
 
   /**
-   * Finds a request, which may have a verb that nobody sends.
-   * @param used receives unwanted conditions that together match every wanted request
-   * @param verb limits the search to this verb, and to targets that have it
+   * Finds any matching request, even one with a verb that no client sends.
+   * @param used collects the excluded conditions that together match every candidate request
+   * @param verb limits the search to this verb and to the targets that support it
    */
   findAny(
     required: readonly RequestCondition[],
@@ -109,7 +108,7 @@ export class Solver {
     const verbs = (verb === undefined ? (intersectLists(lists('verbs')) ?? [OTHER]) : [verb]).map((one) => ({
       verb: one,
     }));
-    // Most pairs of rules differ in one of these lists, and the requesters take longest to compute.
+    // Check these lists first: most pairs of rules differ in one of them, and the requesters are the slowest to compute.
     if (namespaces.length === 0 || verbs.length === 0 || generateTargets(required).next().done)
       return undefined;
     const choices = [namespaces, verbs, listRequesters(required)];
@@ -140,7 +139,7 @@ export class Solver {
       if (!this.spend(1 + excluded.length * (1 + failed.length))) return 'undecided';
       const next = { ...request, ...option };
       const left = excluded.filter(({ parts }) => parts[part]?.(next));
-      // A search with only some of these conditions already failed.
+      // Skip this option if a search with a subset of these conditions has already failed.
       if (failed.some((few) => few.every((one) => left.includes(one)))) continue;
       const found = this.#search(choices, part + 1, next, left, used);
       if (found !== undefined) return found;
@@ -150,7 +149,7 @@ export class Solver {
   }
 }
 
-/** Returns the first result. Returns 'undecided' if there is none, but an answer is missing. */
+/** Returns the first result found. If there is none and any search was undecided, returns 'undecided'. */
 export function findFirst<Item, Found extends object>(
   items: readonly Item[],
   ask: (item: Item) => Answer<Found>,
@@ -164,7 +163,6 @@ export function findFirst<Item, Found extends object>(
   return isUndecided ? 'undecided' : undefined;
 }
 
-/** Returns the number of word combinations to try. */
 function countCombinations(required: readonly RequestCondition[]): number {
   const products = required.reduce<readonly number[]>(
     (some, { sizes }) => sizes.map((size, i) => size * (some[i] ?? 1)),
@@ -190,7 +188,7 @@ function* generateTargets(required: readonly RequestCondition[]): Generator<Choi
   }
 }
 
-/** Returns users with the fewest groups that the conditions need. A request without a user comes last. */
+/** Returns candidate users, each with the fewest groups that satisfy the conditions. The request without a user comes last. */
 function listRequesters(required: readonly RequestCondition[]): Choice[] {
   const patterns = required.map(({ pattern }) => pattern);
   const lists = patterns.flatMap(({ userGroups = [] }) => (userGroups.length > 0 ? [userGroups] : []));
@@ -212,7 +210,7 @@ function listRequesters(required: readonly RequestCondition[]): Choice[] {
   return [...users, ...withoutUser];
 }
 
-/** Combines all results of each step with all results of the next. */
+/** Builds a Cartesian product by applying `step` to every partial result for each item in turn. */
 function product<T, Item>(start: T, items: readonly Item[], step: (one: T, item: Item) => readonly T[]): T[] {
   return items.reduce<T[]>((some, item) => some.flatMap((one) => step(one, item)), [start]);
 }

@@ -10,39 +10,36 @@ import {
 } from './request-condition.ts';
 import { Solver, type Answer, type Bounds } from './solver.ts';
 
-/** Matches no request: no resource has two slashes. */
+/** This pattern matches no request, because no resource name contains two slashes. */
 export const MATCH_NOTHING: RequestPattern = { resources: [{ resources: ['//'] }] };
 
 const REQUESTERS = { anybody: [], loggedIn: [compileCondition({ userGroups: [AUTHENTICATED] })] };
 
-/** A request and the policy's decision about it. */
+/** An example request and the policy's decision for it. */
 export interface Witness {
   request: RequestAttributes;
-  /** -1: no rule matches. */
+  /** The index of the deciding rule, or -1 if no rule matches. */
   rule: number;
   level: string;
-  /** The line of the rule, if the policy was read from text. */
+  /** The rule's line number, if the policy was parsed from text. */
   line?: number;
 }
 
 export type Reach =
   | { state: 'reachable' | 'undecided' }
-  /** The earlier rules that together match all requests of the rule. Each of them is necessary. */
+  /** `coveredBy` is a minimal set of earlier rules that together match all of the rule's requests. */
   | { state: 'unreachable'; coveredBy: readonly number[] }
-  /** The rule matches no request, even as the first rule. */
+  /** The rule would match no request even if it came first. */
   | { state: 'empty' };
 
-/**
- * Answers questions about every possible request. An answer is certain, or 'undecided' if it would take too long.
- * Requests that nobody sends count too, such as a `list` of a single object.
- */
+/** Answers queries about all possible requests, even unrealistic ones. An answer is exact, or 'undecided' at the work limit. */
 export class RequestSpace {
   readonly #levels: readonly string[];
   readonly #rules: readonly RequestCondition[];
   readonly #solver: Solver;
   readonly #reach = new Map<string, Reach>();
 
-  /** @param toMatchable removes the values of a rule that no request has; undefined if nothing is left */
+  /** @param toMatchable strips the values that no request can have from a rule, and returns undefined if nothing is left */
   constructor(
     { rules = [] }: AuditPolicy,
     bounds: Bounds = {},
@@ -53,7 +50,7 @@ export class RequestSpace {
     this.#solver = new Solver({ maxTotal: 5_000_000, ...bounds });
   }
 
-  /** Checks whether any request reaches a rule. If not, returns the earlier rules that match them all. */
+  /** Checks whether any request reaches a rule. If none does, returns the earlier rules that shadow it. */
   reach(rule: number, of: keyof typeof REQUESTERS = 'anybody'): Reach {
     const key = `${rule} ${of}`;
     const known = this.#reach.get(key) ?? this.#search(rule, REQUESTERS[of]);
@@ -72,10 +69,7 @@ export class RequestSpace {
       : { state: 'unreachable', coveredBy: this.#minimizeCover(own, used) };
   }
 
-  /**
-   * Finds a request of the pattern that this rule decides (-1: no rule).
-   * @param except requests to ignore
-   */
+  /** Finds a request that matches the pattern, matches nothing in `except`, and is decided by the given rule (-1: no rule). */
   findRequest(
     rule: number,
     pattern: RequestPattern,
@@ -91,7 +85,7 @@ export class RequestSpace {
     return { request, rule, level: this.#levels[rule] ?? 'None' };
   }
 
-  /** Drops rules that are not necessary to cover the others. */
+  /** Reduces the shadowing rules to a minimal set. */
   #minimizeCover(own: readonly RequestCondition[], used: ReadonlySet<RequestCondition>): number[] {
     let needed = this.#rules.filter((one) => used.has(one));
     for (const one of needed.toReversed()) {

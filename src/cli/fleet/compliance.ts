@@ -3,34 +3,34 @@ import { checkMinimum, formatShortfallExample, type MinimumResult } from '../../
 import type { AuditPolicy } from '../../policy/types.ts';
 import type { RunningCluster } from './running-policy.ts';
 
-/** The worst first. */
+/** Ordered from worst to best. */
 const RESULTS = ['broken', 'noPolicy', 'unknown', 'unconfirmed', 'kept'] as const;
 export type Result = (typeof RESULTS)[number];
 
-/** Why clusters do not count as keeping a demand. */
+/** Explains why a group of clusters does not meet a requirement. */
 export interface Finding {
   result: Exclude<Result, 'kept'>;
-  /** Each as `namespace/name`. */
+  /** Each entry has the form `namespace/name`. */
   clusters: string[];
   message: string;
-  /** The revision that breaks the demand. Its rules count from 1; null if none matches. */
+  /** The revision that violates the requirement. `rule` is 1-based, or null if no rule matches. */
   cause: { policy: string | null; hash: string; rule: number | null; example: string } | null;
 }
 
-/** One rule of a minimum across the fleet; the shape of `-o json`. */
+/** The fleet-wide result for one rule of a minimum, as printed by `-o json`. */
 export interface RequirementResult {
   rule: number;
   reason: string;
   isWarning: boolean;
   result: Result;
-  /** The number of clusters that are known to keep it. */
+  /** The number of clusters that are known to meet the requirement. */
   kept: number;
-  /** Since then all of those have run their present policy (RFC 3339); null if that is unknown for one. */
+  /** The time (RFC 3339) since which every passing cluster has run its current policy, or null if unknown for any of them. */
   since: string | null;
   findings: Finding[];
 }
 
-/** Evaluates each demand by the revisions that the clusters run. Pure. */
+/** Evaluates each requirement against the revisions that the clusters are running. */
 export function evaluateRequirements(
   minimum: Minimum,
   clusters: readonly RunningCluster[],
@@ -67,7 +67,7 @@ function listFindings(
   ];
   const results = revisions.map((each) => ({ ...each, found: each.policy && searched.get(each.policy) }));
   const broken = results.flatMap(({ hash, name: policy, found }) => {
-    const shortfall = found?.shortfalls.find((each) => each.demand === requirement);
+    const shortfall = found?.shortfalls.find((each) => each.requirement === requirement);
     if (shortfall === undefined) return [];
     const rule = shortfall.rule < 0 ? null : shortfall.rule + 1;
     return finding('broken', note, { policy, hash, rule, example: formatShortfallExample(shortfall) });
@@ -83,7 +83,7 @@ function listFindings(
   return evidence === 'unconfirmed' ? finding('unconfirmed', note) : [];
 }
 
-/** Joins findings that differ only in their cluster, and puts the worst first. */
+/** Merges findings that differ only in their cluster, and sorts the result from worst to best. */
 export function mergeFindings(findings: readonly Finding[]): Finding[] {
   const groups = Map.groupBy(findings, ({ result, message, cause }) =>
     JSON.stringify([result, message, cause]),
@@ -97,7 +97,7 @@ export function mergeFindings(findings: readonly Finding[]): Finding[] {
 
 export type Summary = { result: Result; clusters: number } & Record<Result, number>;
 
-/** Counts each cluster once, by its worst result. */
+/** Counts each cluster once, under its worst result. */
 export function summarizeCompliance(requirements: readonly RequirementResult[], clusters: number): Summary {
   const worst = new Map<string, Result>();
   for (const finding of mergeFindings(requirements.flatMap(({ findings }) => findings)).reverse())

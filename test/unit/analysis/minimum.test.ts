@@ -7,7 +7,7 @@ import { type Minimum, readMinimum } from '../../../src/analysis/minimum/minimum
 import { checkMinimum, describeShortfall } from '../../../src/analysis/minimum/search.ts';
 import { STANDARD_MINIMUMS } from '../../../src/analysis/minimum/standards.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
-import { KUBERNETES_APIS, toAuditPolicy as policyOfPreset } from '../../../src/analysis/presets/preset.ts';
+import { KUBERNETES_APIS, toAuditPolicy } from '../../../src/analysis/presets/preset.ts';
 import { withChanges } from '../../../src/policy/change.ts';
 import { readPolicySpec } from '../../../src/policy/content.ts';
 import { evaluate, type RequestAttributes } from '../../../src/policy/evaluate.ts';
@@ -60,7 +60,7 @@ const REQUESTS: RequestAttributes[] = [
     (target) =>
       hasVerb(target) && !(target.verb === 'create' && target.subresource === '' && target.name !== ''),
   )
-  // These URLs can only be read, and the Pods of all namespaces can only be listed.
+  // These URLs are read-only, and Pods can only be listed across all namespaces.
   .filter(({ isResourceRequest, verb }) => isResourceRequest || verb === 'get')
   .filter(({ path, verb }) => path !== '/api/v1/pods' || verb === 'list')
   .flatMap((target) =>
@@ -69,7 +69,7 @@ const REQUESTS: RequestAttributes[] = [
     ),
   );
 
-/** Asks the evaluator, which knows nothing of the search. */
+/** A reference implementation that uses only the evaluator and is independent of the search. */
 function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttributes): boolean {
   const required = computeOutcome(
     { ...evaluate(minimum, request), omitStages: [] },
@@ -82,7 +82,7 @@ function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttribu
   );
 }
 
-test('the search misses no request below the minimum, and names no wrong one, also among those that an older policy recorded', () => {
+test('the search finds exactly the requests below the minimum, also when limited to regressions from an older policy', () => {
   let found = 0;
   fc.assert(
     fc.property(policy, policy, fc.option(policy, { nil: undefined }), (minimum, now, before) => {
@@ -91,7 +91,7 @@ test('the search misses no request below the minimum, and names no wrong one, al
         isBelow(minimum, now, request) && !(before && isBelow(minimum, before, request));
       const formatPair = (request: RequestAttributes) =>
         `${evaluate(minimum, request).rule} ${evaluate(now, request).rule}`;
-      const pairs = shortfalls.map(({ demand: requirement, rule }) => `${requirement} ${rule}`);
+      const pairs = shortfalls.map(({ requirement, rule }) => `${requirement} ${rule}`);
       found += pairs.length;
       expect(isUndecided).toBe(false);
       expect(
@@ -104,7 +104,7 @@ test('the search misses no request below the minimum, and names no wrong one, al
   expect(found).toBeGreaterThan(25);
 });
 
-test('RequestReceived does not count, and ResponseStarted counts only for streams', () => {
+test('RequestReceived does not satisfy a minimum, and ResponseStarted satisfies it only for streams', () => {
   const withOmittedStages = (...omitStages: string[]) => ({ omitStages, rules: [CATCH_ALL] });
   expect(
     findShortfalls({ ...CATCH_ALL, ...forResources('pods/exec') }, withOmittedStages('ResponseComplete')),
@@ -163,9 +163,9 @@ test.each<[string, PolicyRule, PolicyRule[]]>([
     [{ level: 'None', ...forResources('deployments', 'secret') }, CATCH_ALL],
   ],
   ['a group that cannot exist', CATCH_ALL, [{ level: 'None', resources: [{ group: 'core' }] }, CATCH_ALL]],
-  ['a namespace with a star', CATCH_ALL, [{ level: 'None', namespaces: ['kube-*'] }, CATCH_ALL]],
+  ['a namespace with a wildcard', CATCH_ALL, [{ level: 'None', namespaces: ['kube-*'] }, CATCH_ALL]],
   [
-    'a shell without a namespace',
+    'an exec without a namespace',
     { ...CATCH_ALL, ...forResources('pods/exec') },
     [{ level: 'None', namespaces: [''] }, CATCH_ALL],
   ],
@@ -175,23 +175,27 @@ test.each<[string, PolicyRule, PolicyRule[]]>([
     [{ level: 'None', namespaces: ['shop'] }, CATCH_ALL],
   ],
   ['the body of a read', { level: 'Request', verbs: ['get'] }, [CATCH_ALL]],
-])('%s does not break a minimum', (_, requirement, rules) => {
+])('%s does not violate the minimum', (_, requirement, rules) => {
   expect(findShortfalls(requirement, { rules })).toEqual([]);
 });
 
 test.each<[string, PolicyRule, Partial<PolicyRule>]>([
-  ['a change of the verbosity', { ...CATCH_ALL, verbs: ['put'] }, { nonResourceURLs: ['/debug/flags/v'] }],
+  [
+    'a change to the log verbosity',
+    { ...CATCH_ALL, verbs: ['put'] },
+    { nonResourceURLs: ['/debug/flags/v'] },
+  ],
   ['a read of a health check', CATCH_ALL, { nonResourceURLs: ['/healthz'] }],
   ['a deletion at a URL that the minimum lists', { ...CHANGES, nonResourceURLs: ['/oauth/*'] }, {}],
   [
-    'a list of the secrets of all namespaces',
+    'listing Secrets across all namespaces',
     { ...CATCH_ALL, ...forResources('secrets') },
     { namespaces: [''] },
   ],
   ['the deletion of a namespace', { ...CHANGES, ...forResources('namespaces') }, { namespaces: ['shop'] }],
-  ['a resource of a newer Kubernetes', CHANGES, forResources('pods/checkpoint')],
+  ['a resource from a newer Kubernetes version', CHANGES, forResources('pods/checkpoint')],
   ['a custom resource with a known name', CHANGES, { resources: [{ group: 'a.io', resources: ['pods'] }] }],
-])('%s breaks a minimum', (_, requirement, dropped) => {
+])('%s violates the minimum', (_, requirement, dropped) => {
   expect(findShortfalls(requirement, { rules: [{ level: 'None', ...dropped }, CATCH_ALL] })).toHaveLength(1);
 });
 
@@ -206,17 +210,16 @@ test.each<[string, string, Partial<PolicyRule>]>([
   expect(checkMinimum(minimum!, { rules }).shortfalls).toHaveLength(1);
 });
 
-test.each([...STANDARD_MINIMUMS])('every preset but humans meets %s', (_, text) => {
+test.each([...STANDARD_MINIMUMS])('every preset except humans meets %s', (_, text) => {
   const parameters = { knownApis: KUBERNETES_APIS, groups: ['admins'] };
   const failing = PRESETS.filter(
     (preset) =>
-      checkMinimum(readMinimum(text).minimum!, policyOfPreset(preset.build(parameters))).shortfalls.length >
-      0,
+      checkMinimum(readMinimum(text).minimum!, toAuditPolicy(preset.build(parameters))).shortfalls.length > 0,
   );
   expect(failing.map(({ name }) => name)).toEqual(['humans']);
 });
 
-test('a demand for a whole API group says that its example is invented', () => {
+test('a requirement for a whole API group notes that its example resource is invented', () => {
   const group = 'rbac.authorization.k8s.io';
   const resources = [{ group, resources: ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'] }];
   const [shortfall] = findShortfalls(
@@ -228,21 +231,21 @@ test('a demand for a whole API group says that its example is invented', () => {
   );
 });
 
-test('a search beyond its limit is undecided', () => {
+test('a search that exceeds its work limit is undecided', () => {
   const rules = Array.from({ length: 300 }, (_, i) => ({ level: 'None', users: [`user-${i}`] }));
   expect(checkMinimum(buildMinimum(CATCH_ALL), { rules }, { bounds: { maxTotal: 1000 } }).isUndecided).toBe(
     true,
   );
 });
 
-test('the comment above a rule is its reason, on one line', () => {
+test('the comment above a rule becomes its one-line reason', () => {
   const text =
     'apiVersion: audit.k8s.io/v1\r\nkind: Policy\r\nrules:\r\n# Who used\r\n# a secret.\r\n- level: Metadata\r\n- level: None\r\n';
   expect(readMinimum(text).minimum?.reasons).toEqual(['Who used a secret', 'rule 2 of the minimum']);
 });
 
 test.each([...STANDARD_MINIMUMS])(
-  '%s is valid, names its controls, and has no name that matches nothing',
+  '%s is valid, cites its controls and contains no name that matches nothing',
   (_, text) => {
     const { minimum, problems } = readMinimum(text);
     const demands = minimum!.reasons.filter((_reason, i) => minimum!.policy.rules![i]!.level !== 'None');
@@ -255,7 +258,7 @@ test.each([...STANDARD_MINIMUMS])(
   },
 );
 
-/** Follows the hints of AP056 until none is left. */
+/** Applies the AP056 fixes until no findings remain. */
 function repairPolicy(minimum: Minimum, before: AuditPolicy): AuditPolicy {
   let after = before;
   for (let step = 0; step < 60; step++) {
@@ -277,7 +280,7 @@ const listLosses = (before: AuditPolicy, after: AuditPolicy) =>
 test.each([
   ['examples/minimum.yaml', readFileSync('examples/minimum.yaml', 'utf8')],
   ['minimum-pci', STANDARD_MINIMUMS.get('minimum-pci')!],
-])('the corrections bring every policy of the corpus up to %s, and lose nothing', (_, text) => {
+])('the fixes make every corpus policy meet %s without losing events', (_, text) => {
   const minimum = readMinimum(text).minimum!;
   const broken = loadSamples().filter(
     ({ name, policy: one }) => !name.startsWith('AP0') && checkMinimum(minimum, one).shortfalls.length > 0,
@@ -290,7 +293,7 @@ test.each([
   expect(faulty.map(({ name }) => name)).toEqual([]);
 });
 
-test('the corrections for any minimum lose nothing', () => {
+test('the fixes for an arbitrary minimum never lose events', () => {
   fc.assert(
     fc.property(policy, policy, (demands, before) => {
       expect(listLosses(before, repairPolicy({ policy: demands, reasons: [] }, before))).toEqual([]);
@@ -299,8 +302,8 @@ test('the corrections for any minimum lose nothing', () => {
   );
 });
 
-test('the corrections record no request that the minimum exempts', () => {
-  // A rule cannot ask for two groups at once, so only the minimum has groups here.
+test('the fixes do not start recording requests that the minimum exempts', () => {
+  // A rule cannot require membership in two groups, so only the minimum has groups in this test.
   const withoutGroups = policy.map(({ rules = [] }) => ({
     rules: rules.map((rule) => ({ ...rule, userGroups: [] })),
   }));
@@ -317,15 +320,18 @@ test('the corrections record no request that the minimum exempts', () => {
 
 test.each([
   ['the demand', CATCH_ALL, ['admins']],
-  ['the breaking rule if a later rule records more', { level: 'Request' }, ['robots']],
-])('if demand and breaking rule name different groups, the new rule gets those of %s', (_, last, groups) => {
-  const before = { rules: [{ level: 'None', userGroups: ['robots'] }, last] };
-  const after = repairPolicy(
-    buildMinimum({ ...CATCH_ALL, userGroups: ['admins'], ...forResources('pods') }),
-    before,
-  );
-  expect(after.rules).toEqual([
-    expect.objectContaining({ ...CATCH_ALL, userGroups: groups }),
-    ...before.rules,
-  ]);
-});
+  ['the violating rule if a later rule records more', { level: 'Request' }, ['robots']],
+])(
+  'if the requirement and the violating rule have different groups, the new rule uses the groups of %s',
+  (_, last, groups) => {
+    const before = { rules: [{ level: 'None', userGroups: ['robots'] }, last] };
+    const after = repairPolicy(
+      buildMinimum({ ...CATCH_ALL, userGroups: ['admins'], ...forResources('pods') }),
+      before,
+    );
+    expect(after.rules).toEqual([
+      expect.objectContaining({ ...CATCH_ALL, userGroups: groups }),
+      ...before.rules,
+    ]);
+  },
+);

@@ -7,7 +7,7 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   docs: {
     title: 'wrong apiVersion or kind',
-    why: 'Since Kubernetes 1.24, kube-apiserver reads only `audit.k8s.io/v1`, kind `Policy`. It does not start with anything else.',
+    why: 'Since Kubernetes 1.24, kube-apiserver accepts only `audit.k8s.io/v1` with kind `Policy`, and fails to start with anything else.',
     fix: 'Write `apiVersion: audit.k8s.io/v1` and `kind: Policy`. `v1beta1` has the same fields.',
     bad: `apiVersion: audit.k8s.io/v1beta1
 kind: Policy

@@ -7,7 +7,7 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   docs: {
     title: 'the policy has no rules',
-    why: 'kube-apiserver does not start with such a policy, although the upstream validator accepts it.',
+    why: 'kube-apiserver fails to start with an empty policy, even though the upstream validator accepts it.',
     fix: 'Add a rule. To record nothing, write `- level: None`.',
     bad: `rules: []`,
     good: `rules:

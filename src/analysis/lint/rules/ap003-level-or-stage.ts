@@ -6,8 +6,8 @@ export const rule: LintRule = {
   severity: 'error',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a level or stage that does not exist',
-    why: 'Levels are None, Metadata, Request and RequestResponse; stages RequestReceived, ResponseStarted, ResponseComplete and Panic. kube-apiserver does not start with any other word.',
+    title: 'unknown level or stage',
+    why: 'The levels are None, Metadata, Request and RequestResponse. The stages are RequestReceived, ResponseStarted, ResponseComplete and Panic. kube-apiserver fails to start with any other value.',
     fix: 'Write one of these words, levels under `level` and stages under `omitStages`. Capital letters count.',
     bad: `rules:
 - level: metadata`,

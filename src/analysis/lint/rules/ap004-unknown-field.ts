@@ -2,7 +2,7 @@ import { fromProblems } from '../from-problems.ts';
 import type { ProblemCode } from '../../../policy/problem.ts';
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
-/** The problems of this rule, each with the hint for a case that has no certain correction. */
+/** The problem codes that this rule reports, each with a fallback hint for cases where the fix is not obvious. */
 const HINTS: Partial<Record<ProblemCode, string>> = {
   UnknownField: 'rename the field, move it to where it belongs, or remove it',
   DuplicateField: 'keep one of the two fields, and move the entries of the other into it',
@@ -15,8 +15,8 @@ export const rule: LintRule = {
   severity: 'error',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a field that is unknown, repeated, or of the wrong type',
-    why: 'kube-apiserver drops unknown fields, and reads only the last of repeated ones. The rule then matches more than you meant: with `user:` instead of `users:`, it matches everybody.',
+    title: 'unknown, duplicate or wrongly typed field',
+    why: 'kube-apiserver ignores unknown fields and uses only the last of any duplicate fields. The rule then matches more than you intended: with `user:` instead of `users:`, it matches every user.',
     fix: 'Rename, move or remove an unknown field. Merge repeated fields into one. Replace a value of the wrong type.',
     bad: `rules:
 - level: None

@@ -7,7 +7,7 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   docs: {
     title: 'an invalid URL',
-    why: 'A URL must begin with `/` or be `*`, and can have `*` only at its end. A rule with URLs cannot have resources or namespaces. Otherwise kube-apiserver does not start.',
+    why: 'A URL must start with `/` or be `*`, and may contain `*` only at the end. A rule with URLs cannot also have resources or namespaces. kube-apiserver fails to start otherwise.',
     fix: 'Begin the URL with `/`, put `*` last, and write URLs into a separate rule.',
     bad: `rules:
 - level: None

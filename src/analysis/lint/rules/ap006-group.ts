@@ -6,8 +6,8 @@ export const rule: LintRule = {
   severity: 'error',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a group that does not exist',
-    why: 'The group of a resource is a DNS name such as `apps`, without the version. kube-apiserver does not start with `apps/v1`. It accepts `core` and `v1`, but they match nothing: the core group is `""`. Only groups of Kubernetes itself have no dot.',
+    title: 'unknown API group',
+    why: 'An API group is a DNS name such as `apps`, without the version. kube-apiserver fails to start with `apps/v1`. It accepts `core` and `v1`, but they match nothing, because the core group is `""`. Only built-in groups have no dot.',
     fix: 'Write the group as `kubectl api-resources` does, without the version. Write `""` for the core group.',
     bad: `rules:
 - level: Metadata

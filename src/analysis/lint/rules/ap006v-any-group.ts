@@ -7,7 +7,7 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   docs: {
     title: 'group "*" before Kubernetes 1.36',
-    why: '`group: "*"` is valid from Kubernetes 1.36 on. An older kube-apiserver does not start with it. Without `--kubernetes-version` this is only a warning.',
+    why: '`group: "*"` requires Kubernetes 1.36 or later, and an older kube-apiserver fails to start with it. Without `--kubernetes-version`, this is only a warning.',
     fix: 'Name each group, or remove the resources.',
     bad: `rules:
 - level: Metadata

@@ -8,9 +8,9 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   checksInvalidPolicy: true,
   docs: {
-    title: 'a misspelt or repeated field was the only condition of a rule',
-    why: 'Without the field the rule has no condition, so it matches every request. kube-apiserver drops the wrong field and starts all the same.',
-    fix: 'Give the rule its condition back: write the field once, with its right name.',
+    title: 'a misspelled or duplicate field leaves a rule without conditions',
+    why: 'kube-apiserver ignores the field and starts normally. The rule is left without conditions, so it matches every request.',
+    fix: 'Restore the condition by writing the field once, with the correct name.',
     bad: `rules:
 - level: None
   user: [system:kube-proxy]

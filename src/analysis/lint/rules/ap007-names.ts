@@ -7,7 +7,7 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   docs: {
     title: 'resourceNames without resources',
-    why: 'kube-apiserver does not start with a rule that has resourceNames but no resources.',
+    why: 'kube-apiserver fails to start if a rule has resourceNames but no resources.',
     fix: 'Add the resources that have these names.',
     bad: `rules:
 - level: None

@@ -11,9 +11,9 @@ export const rule: LintRule = {
   explains: 'empty',
   checksImpossibleNames: true,
   docs: {
-    title: 'a wildcard in a field without wildcards',
-    why: 'In `verbs`, `users`, `userGroups`, `namespaces` and `resourceNames`, `*` is an ordinary character. No request has a verb or a namespace of that name, so the rule matches nothing.',
-    fix: 'Remove the field to match everything. To match only some values, name each of them.',
+    title: 'a wildcard in a field that does not support wildcards',
+    why: 'In `verbs`, `users`, `userGroups`, `namespaces` and `resourceNames`, `*` is an ordinary character. No request has such a verb or namespace, so the rule matches nothing.',
+    fix: 'Remove the field to match everything. To match only some values, list each of them.',
     bad: `rules:
 - level: Request
   verbs: ["*"]
@@ -47,7 +47,7 @@ function checkLists(rule: PolicyRule, index: number): RawFinding[] {
   );
 }
 
-/** AP015 knows the group that `system:serviceaccount:kube-system:*` stands for. */
+/** Leaves names such as `system:serviceaccount:kube-system:*` to AP015, which can suggest the equivalent group. */
 function isAccount(field: (typeof LITERAL_FIELDS)[number], value: string): boolean {
   return (field === 'users' || field === 'userGroups') && suggestAccount(field, value) !== undefined;
 }
@@ -62,7 +62,7 @@ function checkResourceNames(rule: PolicyRule, index: number): RawFinding[] {
   );
 }
 
-/** @param isOnlyCondition whether the rule would drop every request without the field */
+/** @param isOnlyCondition whether the rule would drop every request if the field were removed */
 function reportWildcard(at: RawFinding['at'], value: string, isOnlyCondition = false): RawFinding {
   const message = `${JSON.stringify(value)} is not a wildcard here, so it matches no request`;
   if (value !== '*') return { at, message, hint: 'name each value, because this field has no patterns' };

@@ -13,9 +13,9 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   explains: 'empty',
   docs: {
-    title: 'a verb that no request has',
-    why: 'Requests for resources have the verbs get, list, watch, create, update, patch, delete and deletecollection. Requests for URLs have the HTTP method in lower case. `exec` is a subresource and `edit` is a kubectl command, so a rule with these verbs matches nothing.',
-    fix: 'Write the verb of the API. `kubectl edit` sends a patch. For exec, write the verbs create and get on `pods/exec`.',
+    title: 'unknown verb',
+    why: 'Resource requests use the verbs get, list, watch, create, update, patch, delete and deletecollection. Non-resource requests use the HTTP method in lower case. `exec` is a subresource and `edit` is a kubectl command, so a rule with these verbs matches nothing.',
+    fix: 'Use the API verb. `kubectl edit` sends a patch. For exec, use the verbs create and get on `pods/exec`.',
     bad: `rules:
 - level: Request
   verbs: [POST]

@@ -30,9 +30,9 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   explains: 'empty',
   docs: {
-    title: 'a resource that its group does not have',
-    why: 'A policy needs the full plural name of a resource, under its group. `deployments` of the core group, `deploy` and `apps/deployments` match no request, and kube-apiserver does not complain. Custom resources are not checked.',
-    fix: 'Write the resource as `kubectl api-resources` does, under its group.',
+    title: 'the resource does not exist in this API group',
+    why: 'A policy must use the full plural name of a resource, under the correct group. `deployments` in the core group, `deploy` and `apps/deployments` match no request, and kube-apiserver does not report an error. Custom resources are not checked.',
+    fix: 'Use the name and group that `kubectl api-resources` shows.',
     bad: `rules:
 - level: Request
   resources: [{resources: [deployments]}]
@@ -49,17 +49,17 @@ export const rule: LintRule = {
 };
 
 interface Mistake {
-  /** The right name and its groups; missing if only `hint` can help. */
+  /** The correct name and its groups. Omitted if no replacement is known, in which case `hint` is set. */
   right?: ResolvedResource;
   hint?: string;
-  /** The version that removed the resource. */
+  /** The Kubernetes version that removed the resource. */
   removed?: KubernetesVersion;
 }
 
-/** Names in one entry that one edit corrects are one finding. */
+/** Checks the resource names in one entry. Names that need the same edit are reported as a single finding. */
 function checkEntry({ version }: LintContext, rule: PolicyRule, index: number, entry: number): RawFinding[] {
   const { group = '', resources = [] } = rule.resources?.[entry] ?? {};
-  // AP006 advises the swap.
+  // AP006 already reports a swapped group and resource.
   if (isSwapped({ group, resources })) return [];
   const mistakes = resources.flatMap((written, i) => {
     const mistake = findMistake(group, written, version);
@@ -102,10 +102,9 @@ function checkEntry({ version }: LintContext, rule: PolicyRule, index: number, e
   });
 }
 
-/** The index of a rule, and that of an entry of its resources. */
 type EntryIndex = readonly [rule: number, entry: number];
 
-/** An empty list would match the whole group, and a rule without entries everything. */
+/** Removes the whole entry or rule rather than leave an empty list, which would match more requests. */
 function removeNames(
   { resources: entries = [] }: PolicyRule,
   [index, entry]: EntryIndex,
@@ -123,7 +122,7 @@ function removeNames(
     : { hint: 'remove the rule', changes: [replaceAt(['rules', index])] };
 }
 
-/** @param groups those that have the right names */
+/** @param groups the API groups that contain the intended resources */
 function fixNames(
   { resources: entries = [] }: PolicyRule,
   [index, entry]: EntryIndex,
@@ -148,7 +147,7 @@ function fixNames(
   return { hint: `write ${formatEntries(right, isWhole)}`, changes: [...own, ...added] };
 }
 
-/** Whether the rule has the right name, too. Then nothing is lost by the wrong one. */
+/** Whether the rule also lists the correct name, which makes the wrong name harmless. */
 function isListed({ resources = [] }: PolicyRule, { groups, name }: ResolvedResource): boolean {
   return groups.every((expected) =>
     resources.some(
@@ -181,7 +180,7 @@ function findMistake(group: string, written: string, version: KubernetesVersion)
   return { hint: 'kubectl api-resources lists the names and their groups' };
 }
 
-/** Permissions to ask a kubelet. With kube-apiserver between, such a request is for `nodes/proxy`. */
+/** Subresources that only the kubelet authorizes. When sent through kube-apiserver, these are requests for `nodes/proxy`. */
 const KUBELET_SUBRESOURCE = /^(?:checkpoint|configz|healthz|metrics|pods|spec|stats)$/;
 
 function checkSubresource({ resource, subresource, group }: NamedResource): Mistake {

@@ -16,7 +16,7 @@ import {
 import { matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 
 const STREAMS = ['pods/exec', 'pods/attach', 'pods/portforward'];
-/** CIS 3.2.2 and PCI DSS 10.2.1 name kubectl exec, and an allow-list names it on purpose. */
+/** Under these profiles the finding is an error: CIS 3.2.2 and PCI DSS 10.2.1 require exec, and an allow-list includes it on purpose. */
 const STRICT_PROFILES: readonly Profile[] = ['allow-list', 'cis', 'pci'];
 
 const RULE_COMMENT = 'kubectl opens these streams with get since Kubernetes 1.31, and with create before.';
@@ -27,7 +27,7 @@ export const rule: LintRule = {
   profiles: ['allow-list', ...WHOLE_CLUSTER_PROFILES],
   docs: {
     title: 'kubectl exec is recorded for only one of its verbs',
-    why: 'Since Kubernetes 1.31, `kubectl exec`, `attach`, `cp` and `port-forward` send a `get`. Older versions send a `create`. A rule with only one of these verbs misses the other half. For a rule that does not name these subresources, only the profile `allow-list` reports this. Under the others, AP050 does.',
+    why: 'Since Kubernetes 1.31, `kubectl exec`, `attach`, `cp` and `port-forward` send a `get`. Older versions send a `create`. A rule with only one of these verbs misses the requests that use the other. If the rule does not list these subresources, the gap is reported here only under the `allow-list` profile, and as AP050 otherwise.',
     fix: 'Record `pods/exec`, `pods/attach` and `pods/portforward` in a rule without verbs.',
     bad: `rules:
 - level: Metadata
@@ -61,19 +61,19 @@ export const rule: LintRule = {
 interface StreamGap extends Gap {
   taken: string;
   lost: string;
-  /** The streams that the rule is for. */
+  /** The streaming subresources that the rule matches. */
   streams: readonly string[];
   witness: Witness;
 }
 
-/** Another verb in a rule that is about more than streams would record more than them, such as every read. */
+/** Adds the missing verb only to a rule that is limited to streams. In a broader rule, the verb could record every read. */
 function buildAdvice(
   { rules, formatRule }: LintContext,
   { rule, lost, pattern, witness }: StreamGap,
 ): Pick<RawFinding, 'hint' | 'fix'> {
   const one = rules[rule] ?? { level: 'None' };
   const { verbs = [], omitStages } = one;
-  // An entry with resourceNames matches no create, but would match the added get.
+  // An entry with resourceNames never matches a create, but it would match the added get.
   const { resources = [] } = toMatchable({ ...one, verbs: [...verbs, lost] }) ?? {};
   const names = resources.flatMap((entry) => (entry.resources?.length ? entry.resources : ['*']));
   const isOnlyStreams = names.length > 0 && names.every((name) => STREAMS.includes(name));
@@ -94,8 +94,8 @@ function buildAdvice(
 }
 
 /**
- * Finds a rule that records streams by one of their verbs, while nothing records the other. Under profiles for a whole
- * cluster, only a rule that names streams counts: elsewhere the rule that drops them is the mistake.
+ * Finds a rule that records streams for only one of their two verbs, while no other rule records the second. Under whole-cluster profiles,
+ * only rules that list the streams count, because otherwise the mistake is in the rule that drops them.
  */
 export function findStreamGap(context: LintContext): StreamGap | undefined {
   const { isAllowList } = context;
@@ -110,7 +110,7 @@ export function findStreamGap(context: LintContext): StreamGap | undefined {
     const own = narrowPattern({ resources }, all)?.resources ?? [];
     const gap = findGap(context, rule, { resources: own, verbs: [lost] }, SYSTEM_COMPONENTS);
     if (gap === undefined || gap.examples.some((example) => example.level !== 'None')) continue;
-    // An earlier rule that names resources drops them on purpose.
+    // If an earlier rule lists resources, assume that it drops these requests on purpose.
     const isAccidental = (example: Witness) => isAllowList && !context.rules[example.rule]?.resources?.length;
     const witness = gap.examples.find((one) => isAccidental(one) || listLaterExamples(gap).includes(one));
     if (witness !== undefined) return { ...gap, taken, lost, streams, witness };

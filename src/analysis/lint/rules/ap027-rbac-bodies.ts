@@ -5,7 +5,7 @@ import { insertRecordingRule } from '../gaps.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { RBAC_OBJECTS, buildRbacRule, matchRequests, SYSTEM_COMPONENTS } from '../sensitive.ts';
 
-/** Requests that can grant permissions. A delete grants none. */
+/** Requests that can grant permissions. Deletes are excluded because they cannot. */
 const GRANTS = {
   userGroups: [AUTHENTICATED],
   ...matchRequests(RBAC_OBJECTS, ['create', 'update', 'patch']),
@@ -16,9 +16,9 @@ export const rule: LintRule = {
   severity: 'info',
   profiles: WHOLE_CLUSTER_PROFILES,
   docs: {
-    title: 'changes of RBAC are recorded without their content',
-    why: 'The request body says who was bound to `cluster-admin`, or which role got a wildcard. At Metadata the log only says that something changed.',
-    fix: 'Record writes of the group `rbac.authorization.k8s.io` at Request.',
+    title: 'RBAC changes are recorded without their content',
+    why: 'The request body shows who was bound to `cluster-admin`, or which role gained a wildcard. At Metadata, the log shows only that something changed.',
+    fix: 'Record writes to the `rbac.authorization.k8s.io` group at level Request.',
     bad: `rules:
 - level: Metadata`,
     good: `omitManagedFields: true

@@ -12,7 +12,7 @@ export const rule: LintRule = {
   profiles: LEAN_LOG_PROFILES,
   docs: {
     title: 'bodies are recorded with their managed fields',
-    why: '`metadata.managedFields` says which client owns which field. Nobody reads it in an audit log, and it can be a third of a body. At level Request, only a create, update or patch has such a body.',
+    why: '`metadata.managedFields` tracks which client owns each field. It is rarely useful in an audit log and can make up a third of a body. At level Request, only creates, updates and patches have such a body.',
     fix: 'Add `omitManagedFields: true` to the policy.',
     bad: `rules:
 - level: Request
@@ -52,7 +52,7 @@ rules:
 
 const OBJECTS: RequestPattern = { hasUser: true, resources: [{ group: '*' }] };
 const OBJECT_WRITES: RequestPattern = { ...OBJECTS, verbs: VERBS_WITH_BODY };
-/** Reviews, and subresources whose body is not the object. */
+/** Review APIs, and subresources whose body is not the parent object. */
 const WITHOUT_MANAGED_FIELDS: readonly RequestPattern[] = [
   {
     resources: [

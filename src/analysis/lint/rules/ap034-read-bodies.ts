@@ -7,7 +7,7 @@ import { READS } from '../../../policy/kubernetes-api.ts';
 import { matchRequests } from '../sensitive.ts';
 
 const OBJECT_READS = { ...matchRequests([{ group: '*' }], ['list', 'get']), userGroups: [AUTHENTICATED] };
-/** The bodies of secrets are a separate error. These subresources cannot be listed, and AP039 advises recording them. */
+/** AP021 reports the bodies of Secrets. The subresources cannot be listed, and AP039 recommends recording them. */
 const IGNORED = {
   resources: [
     { resources: ['secrets'] },
@@ -22,9 +22,9 @@ export const rule: LintRule = {
   severity: 'warning',
   profiles: [...LEAN_LOG_PROFILES, 'allow-list'],
   docs: {
-    title: 'the responses to reads are recorded',
-    why: 'The response to a list holds every listed object, and each controller that starts asks for one. This fills the disk with objects that you can read in the cluster.',
-    fix: 'Put a copy of the rule before it, with level Metadata and the verbs get, list and watch. Do not just limit the rule to verbs that write: `kubectl exec` is a get, so a later rule would decide about it.',
+    title: 'read responses are recorded',
+    why: 'A list response contains every listed object, and each controller sends a list request when it starts. This fills the disk with objects that you can read from the cluster anyway.',
+    fix: 'Insert a copy of the rule above it, with level Metadata and the verbs get, list and watch. Do not simply limit the rule to write verbs: `kubectl exec` is a get, so it would fall through to a later rule.',
     bad: `rules:
 - level: RequestResponse
   resources: [{resources: [pods]}]

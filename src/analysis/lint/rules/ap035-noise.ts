@@ -15,8 +15,8 @@ export const rule: LintRule = {
   assumesTraffic: true,
   docs: {
     title: 'routine traffic is logged',
-    why: 'In a quiet cluster most requests are leases, events, endpoints, the status of nodes, health checks, and reviews by components. They do not show what people did.',
-    fix: 'Drop each with a rule at level None for the component and resource, before the rules that record.',
+    why: 'In a quiet cluster, most requests are leases, events, endpoints, node status updates, health checks, and token and access reviews by components. They do not show what users did.',
+    fix: 'Drop each kind of traffic with a rule at level None for that component and resource, above the recording rules.',
     bad: `rules:
 - level: Metadata`,
     good: `rules:
@@ -55,7 +55,7 @@ interface Noise {
   witness: Witness;
 }
 
-/** Returns a finding at the rule that records most of the noise. */
+/** Reports the finding on the rule that records the most kinds of noise. */
 function reportNoise({ formatRule }: LintContext, recorded: readonly [Noise, ...Noise[]]): RawFinding {
   const first = recorded[0].witness.rule;
   const byRule = [...Map.groupBy(recorded, ({ witness }) => witness.rule)];

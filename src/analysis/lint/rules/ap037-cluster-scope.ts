@@ -11,8 +11,8 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   explains: 'empty',
   docs: {
-    title: 'namespaces in a rule for cluster-wide resources',
-    why: 'A request for a cluster-wide resource has the namespace `""`. A rule with namespaces matches it only if `""` is among them.',
+    title: 'namespaces in a rule for cluster-scoped resources',
+    why: 'A request for a cluster-scoped resource has the namespace `""`. A rule with namespaces matches the request only if the list includes `""`.',
     fix: 'Write a separate rule without namespaces for the resource. Adding `""` would also match requests for the other resources across all namespaces.',
     bad: `rules:
 - level: None

@@ -12,8 +12,8 @@ export const rule: LintRule = {
   explains: 'empty',
   docs: {
     title: 'resourceNames with verbs whose requests have no name',
-    why: 'A create has its name only in the body, and deletecollection has none, so a rule with resourceNames never matches them. A list or watch has a name only if the client selects `metadata.name`, as kubelets do.',
-    fix: 'Write a separate rule without resourceNames for these verbs. In a rule at level None, remove them.',
+    why: 'A create carries the name only in its body, and deletecollection has no name, so a rule with resourceNames never matches either. A list or watch has a name only if the client selects `metadata.name`, as kubelets do.',
+    fix: 'Write a separate rule without resourceNames for these verbs. If the rule has level None, remove the verbs instead.',
     bad: `rules:
 - level: Request
   verbs: [create, delete]
@@ -31,7 +31,7 @@ export const rule: LintRule = {
   check: ({ rules }) =>
     rules.flatMap((policyRule, index) => {
       const { level, verbs = [], resources = [] } = policyRule;
-      // A copy for reads, as AP034 advises it, is meant to match no more than its original.
+      // The read-only copy that AP034 recommends is meant to match no more than the original rule.
       const isCopy =
         verbs.every((verb) => READS.includes(verb)) &&
         rules.some(
@@ -68,7 +68,7 @@ function describeMatch(verb: string): string {
     : 'matches only with a field selector for metadata.name';
 }
 
-/** A rule that drops must not drop more than before. One that records gets all objects, which its author may not want. */
+/** A rule at level None must not drop more than before. A recording rule is widened to all objects, which may not be intended. */
 function buildAdvice(
   rule: PolicyRule,
   index: number,
@@ -93,7 +93,7 @@ function buildAdvice(
       fix: { changes: [replaceAt([...at, 'resourceNames'])] },
     };
   const indices = verbs.flatMap((verb, i) => (nameless.includes(verb) ? [i] : []));
-  // The other entries keep all verbs.
+  // Split off this entry, so that the other entries keep all their verbs.
   const split =
     entries.length > 1
       ? [

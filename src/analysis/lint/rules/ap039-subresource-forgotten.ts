@@ -6,7 +6,7 @@ import { adviseOnGap, findGap, listLaterExamples } from '../gaps.ts';
 import { type LintRule, WHOLE_CLUSTER_PROFILES } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
 
-/** Subresources through which people change the object. Controllers write its status all day long, so that may be recorded less. */
+/** Subresources through which users modify an object. `status` is excluded because controllers update it constantly. */
 const MUTATING_SUBRESOURCES = KNOWN_RESOURCES.filter(({ subresource }) =>
   ['scale', 'resize', 'ephemeralcontainers'].includes(subresource),
 );
@@ -17,7 +17,7 @@ export const rule: LintRule = {
   profiles: WHOLE_CLUSTER_PROFILES,
   docs: {
     title: 'a resource without its subresources',
-    why: '`deployments` does not match `deployments/scale`. A later rule decides about changes through such a subresource, and it records less.',
+    why: '`deployments` does not match `deployments/scale`. Changes made through such a subresource fall through to a later rule that records less detail.',
     fix: 'Add the subresource to the rule.',
     bad: `rules:
 - level: Request
@@ -44,10 +44,10 @@ export const rule: LintRule = {
       const missing = added.filter((entry) => entry.resources.length > 0);
       if (!recordsBodies(level) || changing.length === 0 || missing.length === 0) return [];
       const gap = findGap(context, index, { resources: missing, verbs: changing });
-      // AP050 finds lost events.
+      // Requests that are dropped entirely are reported by AP050.
       const witness = gap && listLaterExamples(gap).find((example) => example.level === 'Metadata');
       if (gap === undefined || witness === undefined) return [];
-      // The rule would take the reads of these subresources, too.
+      // The extended rule would also match reads of these subresources.
       const { examples = [] } = findGap(context, index, { resources: missing }) ?? {};
       const name = formatList([...new Set(missing.flatMap((entry) => entry.resources))]);
       const changes = added.flatMap((entry, i) =>

@@ -6,9 +6,9 @@ export const rule: LintRule = {
   severity: 'error',
   profiles: ['stig'],
   docs: {
-    title: 'not the single rule that the STIG requires',
-    why: 'V-242403 requires a policy with one rule: RequestResponse for everything. The log then holds every secret and token, which CIS 3.2.2 forbids (AP021). A policy that follows the STIG gets this as an info.',
-    fix: 'Write the single rule, and protect the log like your secrets. Or use the profile `cis`, and document the exception.',
+    title: 'the policy is not the single rule that the STIG requires',
+    why: 'V-242403 requires a policy with one rule: RequestResponse for everything. The log then contains every Secret and token, which CIS 3.2.2 forbids (AP021). A policy that follows the STIG gets this finding with severity info.',
+    fix: 'Use the single rule, and protect the log as carefully as your Secrets. Alternatively, use the `cis` profile and document the exception.',
     bad: `rules:
 - level: Metadata`,
     good: `rules:

@@ -5,9 +5,9 @@ export const rule: LintRule = {
   severity: 'info',
   profiles: ['cis', 'stig'],
   docs: {
-    title: 'flags of kube-apiserver that lint cannot see',
-    why: 'The CIS benchmark and the STIG (V-242402 and later) also require flags of kube-apiserver: `--audit-log-path`, `--audit-log-maxage` of at least 30, `--audit-log-maxbackup` of at least 10, `--audit-log-maxsize` of at least 100. They are not part of the policy, so every policy gets this reminder.',
-    fix: 'Check the flags in the template of the cluster. If they are right, write `# lint-ignore: AP041 flags are checked in ...` above `rules`.',
+    title: 'kube-apiserver flags that lint cannot check',
+    why: 'The CIS benchmark and the STIG (V-242402 and later) also require these kube-apiserver flags: `--audit-log-path`, `--audit-log-maxage` of at least 30, `--audit-log-maxbackup` of at least 10, and `--audit-log-maxsize` of at least 100. The flags are not part of the policy, so every policy gets this reminder.',
+    fix: 'Check the flags in the cluster template. If they are correct, add `# lint-ignore: AP041 flags are checked in ...` above `rules`.',
     bad: `rules:
 - level: Metadata`,
     good: `# lint-ignore: AP041 the cluster template sets them

@@ -8,9 +8,9 @@ export const rule: LintRule = {
   severity: 'info',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a field that this version of Kubernetes does not know',
-    why: '`omitManagedFields` exists since Kubernetes 1.23. An older kube-apiserver ignores it, and records the managed fields.',
-    fix: 'Remove the field, or accept larger bodies. `--kubernetes-version` sets the version that the policy is for.',
+    title: 'a field that this Kubernetes version does not support',
+    why: '`omitManagedFields` was added in Kubernetes 1.23. An older kube-apiserver ignores it and records the managed fields.',
+    fix: 'Remove the field, or accept larger bodies. Use `--kubernetes-version` to set the target version.',
     bad: `omitManagedFields: true
 rules:
 - level: Request`,

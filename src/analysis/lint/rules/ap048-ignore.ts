@@ -1,13 +1,13 @@
 import { ALL_PROFILES, type LintRule } from '../rule.ts';
 
-/** `ignore.ts` reports these findings while it reads the comments. */
+/** This rule has no check of its own: `ignore.ts` reports its findings while parsing the comments. */
 export const rule: LintRule = {
   id: 'AP048',
   severity: 'warning',
   profiles: ALL_PROFILES,
   checksComments: true,
   docs: {
-    title: 'a lint-ignore without a reason, or without effect',
+    title: 'a lint-ignore comment has no reason or no effect',
     why: 'The next reader needs to know why a finding is suppressed. A comment that suppresses nothing now could hide a finding later.',
     fix: 'Write `# lint-ignore: AP034 why`, and remove the comment when the finding is gone. Validation errors cannot be suppressed.',
     bad: `rules:

@@ -4,7 +4,7 @@ import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
 import { RBAC_OBJECTS, recordsBodies, matchRequests } from '../sensitive.ts';
 
 const STAGE = 'RequestReceived';
-/** Since then the API server records the body of a patch as JSON. */
+/** From this version on, the API server records the body of a patch as JSON. */
 export const YAML_APPLY_FIXED_IN = { major: 1, minor: 37 };
 /** A server-side apply is a patch, even if it creates the object. */
 const RBAC_PATCHES = matchRequests(RBAC_OBJECTS, ['patch']);
@@ -20,9 +20,9 @@ export const rule: LintRule = {
   severity: 'warning',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a server-side apply in YAML that grants permissions unseen',
-    why: 'Up to Kubernetes 1.36 the API server cannot write the final event of a server-side apply whose body is YAML, at the levels Request and RequestResponse. Without the stage RequestReceived such a request can bind `cluster-admin` and leave no line. kubectl sends JSON, so its changes are recorded. This rule needs `--kubernetes-version`, because newer clusters are not affected.',
-    fix: 'Keep RequestReceived in a rule of its own for writes of `rbac.authorization.k8s.io`. If the policy omits the stage, omit it in the other rules instead: a rule cannot bring it back. `kubectl audit-policy docs operations` has an alert that covers all other kinds, too.',
+    title: 'a server-side apply in YAML can grant permissions without being logged',
+    why: 'Up to Kubernetes 1.36, the API server cannot write the final event of a server-side apply with a YAML body at level Request or RequestResponse. If RequestReceived is omitted, such a request can bind `cluster-admin` without leaving any event. kubectl sends JSON, so its changes are recorded. This rule runs only with `--kubernetes-version`, because newer clusters are not affected.',
+    fix: 'Keep RequestReceived in a separate rule for writes to `rbac.authorization.k8s.io`. If the policy omits the stage, omit it in the other rules instead, because a rule cannot re-enable it. `kubectl audit-policy docs operations` describes an alert that also covers all other kinds.',
     bad: `omitStages: [RequestReceived]
 rules:
 - level: Request
@@ -52,7 +52,7 @@ rules:
           : { at: ['omitStages', policyIndex], hint: HINTS.policy };
       return [{ ...place, message: MESSAGE, witness }];
     });
-    // The policy's own list is one cause, however many rules it affects.
+    // A policy-level omitStages is a single cause, so report it once no matter how many rules it affects.
     return policyIndex < 0 ? findings : findings.slice(0, 1);
   },
 };

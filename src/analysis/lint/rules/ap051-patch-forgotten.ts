@@ -11,8 +11,8 @@ export const rule: LintRule = {
   severity: 'warning',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a rule for changes without the verb patch',
-    why: '`kubectl apply` and `kubectl edit` send `patch`. A rule with `update` but without `patch` misses most changes by people.',
+    title: 'a rule has the verb update but not patch',
+    why: '`kubectl apply` and `kubectl edit` send `patch`. A rule with `update` but without `patch` misses most changes made by users.',
     fix: 'Add `patch` to the verbs.',
     bad: `rules:
 - level: Request
@@ -29,7 +29,7 @@ export const rule: LintRule = {
     context.rules.flatMap((policyRule, index) => {
       const { verbs = [] } = policyRule;
       if (!verbs.includes('update') || verbs.includes('patch') || isForApprovals(policyRule)) return [];
-      // A later rule that keeps their bodies out of the log is right. So is one for requests that have no bodies.
+      // Ignore requests whose bodies contain credentials, and requests without bodies. A later rule may rightly record those at Metadata.
       const credentials = listProtectedKinds(context).map(({ resources }) => ({ resources: [...resources] }));
       const gap = findGap(
         context,
@@ -62,7 +62,7 @@ function isForApprovals({ resources = [] }: PolicyRule): boolean {
   return names.length > 0 && names.every((name) => name.endsWith('/approval'));
 }
 
-/** Whether a level records no event, or no body where the other one does. */
+/** Whether `level` is None, or omits the bodies that `other` records. */
 function recordsLess(level: string, other: string): boolean {
   return level === 'None' || (recordsBodies(other) && !recordsBodies(level));
 }

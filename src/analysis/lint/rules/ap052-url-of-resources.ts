@@ -7,7 +7,7 @@ export const rule: LintRule = {
   profiles: ALL_PROFILES,
   docs: {
     title: 'a URL that nonResourceURLs never matches',
-    why: 'kube-apiserver compares `nonResourceURLs` with the path of a request, without its query. The `requestURI` in the log has both. Requests such as `/api/v1/nodes` are for resources, and `nonResourceURLs` never matches them.',
+    why: 'kube-apiserver compares `nonResourceURLs` with the request path, without the query string, whereas `requestURI` in the log includes both. Paths such as `/api/v1/nodes` are resource requests, which `nonResourceURLs` never matches.',
     fix: 'Write the URL up to the `?`. Write a resource under `resources`.',
     bad: `rules:
 - level: None

@@ -6,8 +6,8 @@ export const rule: LintRule = {
   severity: 'error',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a name that nothing can have',
-    why: 'Chats, web pages and word processors replace quotes, spaces and dashes by similar characters. For YAML, `“prod”` has its quotes in the name. Names of namespaces have only the characters `a` to `z`, `0` to `9` and `-`. kube-apiserver accepts other names, but they match no request.',
+    title: 'a name that can never match',
+    why: 'Chat apps, web pages and word processors replace quotes, spaces and dashes with similar-looking characters. In YAML, the curly quotes in `“prod”` are part of the name. Namespace names can contain only `a` to `z`, `0` to `9` and `-`. kube-apiserver accepts other names, but they match no request.',
     fix: 'Write each name as a separate entry, with ordinary characters.',
     bad: `rules:
 - level: None

@@ -11,8 +11,8 @@ export const rule: LintRule = {
   severity: 'warning',
   profiles: ALL_PROFILES,
   docs: {
-    title: 'a rule for deletions without the verb deletecollection',
-    why: 'One request can delete all pods of a namespace. Its verb is `deletecollection`, which `delete` does not match. Here no rule records it.',
+    title: 'a rule has the verb delete but not deletecollection',
+    why: 'A single request can delete all pods in a namespace. Its verb is `deletecollection`, which `delete` does not match, and no other rule records it.',
     fix: 'Add `deletecollection` to the verbs.',
     bad: `rules:
 - level: Metadata
@@ -50,7 +50,7 @@ export const rule: LintRule = {
     }),
 };
 
-/** Returns the part of an entry whose objects can be deleted together. Such a request names no object. */
+/** Narrows an entry to the resources that support deletecollection. Such a request has no object name. */
 function selectCollections({
   group = '',
   resources = [],

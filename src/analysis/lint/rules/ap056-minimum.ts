@@ -16,16 +16,16 @@ export const rule: LintRule = {
   explains: 'any',
   isMandatory: true,
   fixExemption: ({ minimums }) => ({
-    // A rule cannot ask for two groups at once, so a new rule may have the groups of the breaking rule.
+    // A rule cannot require membership in two groups, so a new rule may use the groups of the violating rule instead.
     addBodies: minimums
       .flatMap(({ policy }) => policy.rules ?? [])
       .filter(({ level }) => recordsBodies(level))
       .map((requirement) => ({ ...requirement, userGroups: [] })),
   }),
   docs: {
-    title: "less is recorded than the platform's minimum requires",
-    why: 'The minimum of `--minimum` says what every policy must record at least. No `lint-ignore` suppresses this finding. In the examples, the minimum requires Metadata for secrets.',
-    fix: 'Record the requests in a rule before the one that drops them. `lint --fix` inserts it.',
+    title: "the policy records less than the platform's minimum requires",
+    why: 'The file passed to `--minimum` defines what every policy must record. This finding cannot be suppressed with `lint-ignore`. In the examples, the minimum requires Metadata for Secrets.',
+    fix: 'Record the requests in a rule above the rule that drops them. `lint --fix` inserts such a rule.',
     minimum: `rules:
 # Who used a secret.
 - level: Metadata
@@ -64,7 +64,7 @@ const UNDECIDED: RawFinding = {
 const FIRST_STAGE = 'RequestReceived';
 const YAML_APPLY_WARNING = 'up to Kubernetes 1.36 a server-side apply in YAML leaves only the first event';
 
-/** Returns one finding for all requirements that a rule (-1: no rule) breaks. */
+/** Returns a single finding for all the requirements that a rule (-1: no rule) violates. */
 function describeShortfalls(
   context: LintContext,
   minimum: Minimum,
@@ -75,8 +75,9 @@ function describeShortfalls(
   if (example === undefined) return [];
   const { request, found } = example;
   const { level = 'None' } = context.rules[index] ?? {};
-  const required = [...Map.groupBy(shortfalls, ({ wanted }) => wanted)].map(
-    ([wanted, some]) => `${wanted} for ${[...new Set(some.map(({ reason }) => `"${reason}"`))].join(', ')}`,
+  const required = [...Map.groupBy(shortfalls, ({ requiredLevel }) => requiredLevel)].map(
+    ([requiredLevel, some]) =>
+      `${requiredLevel} for ${[...new Set(some.map(({ reason }) => `"${reason}"`))].join(', ')}`,
   );
   const drops = `drops ${shortfalls.length > 1 ? 'them' : 'it'}`;
   const effect =
@@ -107,16 +108,16 @@ function buildAdvice(
       hint: 'remove ResponseComplete from omitStages of the policy',
       fix: { changes: removeStage('ResponseComplete') },
     };
-  const violated = shortfalls.map(({ demand: requirement }) => requirement);
+  const violated = shortfalls.map(({ requirement }) => requirement);
   const missing = findMissingRules(minimum, policy, index, violated);
   if (missing.length === 0)
     return {
       hint: 'fix the name in the example. lint cannot insert a rule for an unknown name',
     };
-  const levels = [...new Set(shortfalls.map(({ wanted }) => wanted))].join(' or ');
+  const levels = [...new Set(shortfalls.map(({ requiredLevel }) => requiredLevel))].join(' or ');
   const count = missing.length > 1 ? 'rules' : 'a rule';
   const hint = `record these requests at ${levels} in ${count} ${index < 0 ? 'at the end' : 'before this one'}`;
-  // A rule cannot bring back a stage that the policy omits.
+  // A rule cannot re-enable a stage that is omitted at the policy level.
   const isMoved = omitStages.includes(FIRST_STAGE) && missing.some((one) => needsFirstStage(context, one));
   const inserted = missing.map((one, i) =>
     insertAt(
@@ -137,17 +138,14 @@ function buildAdvice(
   };
 }
 
-/** Whether a new rule records the bodies of server-side applies, which then have no final event (AP049). */
+/** Whether a new rule would record the bodies of server-side applies, in which case their final event is lost (AP049). */
 function needsFirstStage({ version }: LintContext, { level, conditions, reasons }: MissingRule): boolean {
   const isApplied = conditions.nonResourceURLs === undefined && conditions.verbs?.includes('patch') !== false;
   const isAffected = compareVersions(version, YAML_APPLY_FIXED_IN) < 0;
   return reasons.length > 0 && recordsBodies(level) && isApplied && isAffected;
 }
 
-/**
- * Adds the settings with which a new rule records at least as much as the breaking rule.
- * @param isMoved whether the policy no longer omits RequestReceived, so that each rule must
- */
+/** Builds a new rule that records at least as much as the violating rule. `isMoved` means that each rule must omit RequestReceived. */
 function buildRule(context: LintContext, index: number, missing: MissingRule, isMoved: boolean): PolicyRule {
   const {
     level: ownLevel = 'None',
@@ -157,7 +155,7 @@ function buildRule(context: LintContext, index: number, missing: MissingRule, is
   const level = levelRank(ownLevel) > levelRank(missing.level) ? ownLevel : missing.level;
   if (level === 'None') return { level, ...missing.conditions };
   const isExemption = missing.reasons.length === 0;
-  // A rule that drops requests has no stages to copy, so the other rules show what the author wants.
+  // A rule at level None has no omitStages to copy, so follow the convention of the other rules.
   const isUsual = ownLevel === 'None' && isOmittedByAllRules(context);
   const omitStages = [...new Set([...ownStages, ...(isMoved || isUsual ? [FIRST_STAGE] : [])])].filter(
     (stage) => isExemption || (stage === FIRST_STAGE && !needsFirstStage(context, missing)),
@@ -182,7 +180,7 @@ function buildComment(context: LintContext, missing: MissingRule): string {
   if (missing.reasons.length === 0)
     return 'The minimum requires less for these requests, so they stay as they were.';
   return [
-    // A script or a template would run or replace these characters, even in a comment.
+    // Strip characters that a shell or template engine would interpret, even inside a comment.
     ...missing.reasons.map((reason) => `Minimum: ${reason.replaceAll(/[$`\\{}%]/g, '')}.`),
     ...(needsFirstStage(context, missing) ? [`Keep all stages: ${YAML_APPLY_WARNING}.`] : []),
   ].join('\n');
