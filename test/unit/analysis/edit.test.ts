@@ -13,37 +13,37 @@ const VERBS = ['rules', 0, 'verbs'];
 
 test.each<[string, string, Change, string]>([
   [
-    'a word in brackets',
+    'a value in a flow sequence',
     '  verbs: [get] # why\n',
     insertAt([...VERBS, 1], 'list'),
     '  verbs: [get, list] # why\n',
   ],
   [
-    'a word in double quotes',
+    'a double-quoted value',
     '  verbs: ["get"]\n',
     insertAt([...VERBS, 1], 'list'),
     '  verbs: ["get", "list"]\n',
   ],
-  ['a word in single quotes', "  verbs: ['GET']\n", replaceAt([...VERBS, 0], 'get'), "  verbs: ['get']\n"],
+  ['a single-quoted value', "  verbs: ['GET']\n", replaceAt([...VERBS, 0], 'get'), "  verbs: ['get']\n"],
   [
-    'a word on its line',
+    'a value in a block sequence',
     '  verbs:\n  - get # why\n',
     insertAt([...VERBS, 1], 'list'),
     '  verbs:\n  - get # why\n  - list\n',
   ],
   [
-    'a word in brackets over several lines',
+    'a value in a multi-line flow sequence',
     '  verbs: [\n    get, # why\n  ]\n',
     insertAt([...VERBS, 1], 'list'),
     '  verbs: [\n    get, # why\n    list\n  ]\n',
   ],
   [
-    'one word by two',
+    'replacing one value with two',
     '  verbs: [apply, get]\n',
     replaceAt([...VERBS, 0], 'create', 'patch'),
     '  verbs: [create, patch, get]\n',
   ],
-  ['the last word', '  verbs: [get, GET]\n', replaceAt([...VERBS, 1]), '  verbs: [get]\n'],
+  ['the last value in a list', '  verbs: [get, GET]\n', replaceAt([...VERBS, 1]), '  verbs: [get]\n'],
   [
     'a field with a comment',
     '  verbs: ["*"] # all\n  users: [a]\n',
@@ -58,7 +58,7 @@ test.each<[string, string, Change, string]>([
   ],
   ['a new field', '  users: [a] # why\n', replaceAt(VERBS, ['get']), '  users: [a] # why\n  verbs: [get]\n'],
   [
-    'a word by an entry',
+    'replacing a string with an object',
     '  resources: ["secrets"]\n',
     replaceAt(['rules', 0, 'resources', 0], { resources: ['secrets'] }),
     '  resources: [{resources: ["secrets"]}]\n',
@@ -70,7 +70,7 @@ test.each<[string, string, Change, string]>([
 
 const TWO_RULES = `${HEAD}rules:\n  # Reads.\n  - level: None\n    verbs: [get]\n\n  # The rest.\n  - level: Metadata`;
 
-test('a new rule stands above the comments of the next one, and is spaced like its neighbours', () => {
+test("a new rule is inserted above the next rule's comments and keeps the surrounding spacing", () => {
   const rule = { level: 'Metadata', resources: [{ group: '', resources: ['secrets'] }] };
   expect(edit(TWO_RULES, insertAt(['rules', 1], rule, 'Secrets.'))).toBe(
     TWO_RULES.replace(
@@ -80,13 +80,13 @@ test('a new rule stands above the comments of the next one, and is spaced like i
   );
 });
 
-test('a rule moves with its comments', () => {
+test('moving a rule also moves its comments', () => {
   expect(edit(TWO_RULES, { kind: 'move', at: ['rules', 1], to: 0 })).toBe(
     `${HEAD}rules:\n  # The rest.\n  - level: Metadata\n\n  # Reads.\n  - level: None\n    verbs: [get]`,
   );
 });
 
-test('a rule with a comment is not removed, and a text with a repeated field is not edited', () => {
+test('editing neither removes a commented rule nor modifies a file with a duplicate field', () => {
   expect(edit(TWO_RULES, replaceAt(['rules', 0]))).toBeUndefined();
   expect(edit(`${TWO_RULES}\n    level: None\n`, replaceAt(VERBS))).toBeUndefined();
 });
@@ -130,7 +130,7 @@ const change = fc.oneof(
   ),
 );
 
-test('in any wrapping and style, the text says what the change says, and keeps its comments', () => {
+test('an edit applies the change and preserves comments in every file format and style', () => {
   const style = fc.record({
     indentSeq: fc.boolean(),
     collectionStyle: fc.constantFrom('any' as const, 'any' as const, 'flow' as const),

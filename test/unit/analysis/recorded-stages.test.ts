@@ -17,7 +17,7 @@ const request: fc.Arbitrary<RequestAttributes> = fc.record({
   isResourceRequest: fc.boolean(),
 });
 
-test('the patterns of long-running requests match exactly the long-running requests', () => {
+test('the LONG_RUNNING patterns match the same requests as isLongRunning', () => {
   const patterns = LONG_RUNNING.map((pattern) => compileRule({ level: 'None', ...pattern }));
   fc.assert(
     fc.property(request, (one) => {

@@ -21,7 +21,7 @@ const formatWitness = (found: ChangeWitness | undefined | 'undecided'): string =
     ? `${describeRequest(found.request)}: ${found.before.level} by ${found.before.rule}, ${found.after.level} by ${found.after.rule}`
     : (found ?? 'none');
 
-/** The rules of two policies that decide one request, counted from 0; -1 for no rule. */
+/** The zero-based rules that decide a request in each of two policies, or -1 if no rule matches. */
 type Rules = readonly [before: number, after: number, isUnauthenticated: boolean];
 
 const SERVICES = { resources: [{ resources: ['services'] }] };
@@ -59,7 +59,7 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
     },
   ],
   [
-    'sees other things than before',
+    'a detection loses some requests and gains others',
     rules({ ...SERVICES, namespaces: ['red'] }),
     rules({ ...SERVICES, namespaces: ['blue'] }),
     'K8s Service Created',
@@ -71,7 +71,7 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
     },
   ],
   [
-    'loses failed logins',
+    'a detection loses failed logins',
     rules({}),
     rules({ userGroups: ['system:authenticated', 'system:unauthenticated'] }),
     'port-forward',
@@ -83,7 +83,7 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
     },
   ],
   [
-    'loses its stage',
+    'a detection goes blind when its stage is omitted',
     rules({}),
     { ...rules({}), omitStages: ['ResponseStarted'] },
     'Attach/Exec Pod',
@@ -108,7 +108,7 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
   }).toEqual(expected);
 });
 
-test('the comparison of detections agrees with evaluating requests one by one', () => {
+test('compareDetections agrees with evaluating each request individually', () => {
   const all = listAllRequests();
   const tried = FALCO_DETECTIONS.filter((one) =>
     one.requests.every((ask) => all.some(compileDetection({ ...one, requests: [ask] }))),

@@ -39,7 +39,7 @@ const listByCoverage = (policy: AuditPolicy, coverage: Coverage): string[] =>
 
 describe('published policies', () => {
   test.each(['k0rdent-minimal', 'palette-metadata'])(
-    '%s: detections that need no body see everything, all others nothing',
+    '%s: only detections that need no body have coverage',
     (name) => {
       expect(listByCoverage(readSample(name), 'sees')).toEqual(listByLevel('Metadata'));
       expect(listByCoverage(readSample(name), 'blind')).toEqual(listByLevel('Request'));
@@ -54,7 +54,7 @@ describe('published policies', () => {
     ['kubernetes-docs-example', 'Create Privileged Pod', 'sees'],
     ['kubernetes-docs-example', 'Create NodePort Service', 'sees'],
     ['kubernetes-docs-example', 'Attach/Exec Pod', 'sees'],
-    // Rule 3 is for one ConfigMap by name, and a request that creates a ConfigMap has no name.
+    // Rule 3 matches a ConfigMap by name, but a create request has no name.
     ['kubernetes-docs-example', 'K8s ConfigMap Created', 'sees'],
     [
       'kubernetes-docs-example',
@@ -137,37 +137,37 @@ test.each<[string, AuditPolicy, string, string]>([
     'blind user=jane verb=create pods/portforward namespace=default name=example → None as no rule matches',
   ],
   [
-    'its stage is omitted',
+    'a detection is blind if the policy omits its stage',
     { ...rules({}), omitStages: ['ResponseStarted'] },
     'Attach/Exec Pod',
     'blind user=jane verb=create pods/exec namespace=default name=example → Metadata by rule 1',
   ],
   [
-    'its stage is omitted by a rule',
+    'coverage is partial if one rule omits the stage',
     rules({ users: ['alice'], omitStages: ['ResponseComplete'] }, {}),
     'K8s Service Created',
     'partly user=alice verb=create services namespace=default → Metadata by rule 1',
   ],
   [
-    'one of its stages is left',
+    'one remaining stage is enough for coverage',
     { ...rules({}), omitStages: ['ResponseComplete', 'RequestReceived'] },
     'port-forward',
     'sees',
   ],
   [
-    'a name that no create has',
+    'dropping by resourceNames does not affect creates',
     rules({ level: 'None', resources: [{ resources: ['nodes'], resourceNames: ['a'] }] }, {}),
     'Untrusted Node Successfully Joined the Cluster',
     'sees',
   ],
   [
-    'cluster scope, in which there are no pods',
+    'dropping cluster-scoped requests does not affect pods',
     rules({ level: 'None', namespaces: [''] }, { level: 'Request' }),
     'Create HostIPC Pod',
     'sees',
   ],
   [
-    'a user whom it does not look at',
+    'dropping a user that the detection ignores has no effect',
     rules({ level: 'None', users: ['admin', 'system:admin'] }, {}),
     'Disallowed K8s User',
     'sees',
@@ -185,31 +185,31 @@ test.each<[string, AuditPolicy, string, string]>([
     'sees',
   ],
   [
-    'nor an admin',
+    'dropping system:unauthenticated does not affect admins',
     rules({ level: 'None', userGroups: ['system:unauthenticated'] }, {}),
     'Full K8s Administrative Access',
     'sees',
   ],
   [
-    'a failed login is an attempt',
+    'a failed login counts as an exec attempt',
     rules({ userGroups: ['system:authenticated', 'system:unauthenticated'] }),
     'Attach/Exec Pod',
     'partly no user (401) verb=create pods/exec namespace=default name=example → None as no rule matches',
   ],
   [
-    'of which there is the stage ResponseStarted only',
+    'omitting ResponseStarted hides failed logins',
     { ...rules({}), omitStages: ['ResponseStarted'] },
     'port-forward',
     'partly no user (401) verb=create pods/portforward namespace=default name=example → Metadata by rule 1',
   ],
   [
-    'so that others never see one',
+    'failed logins are irrelevant to a ResponseComplete detection',
     rules({ userGroups: ['system:authenticated', 'system:unauthenticated'] }),
     'K8s Secret Get Unsuccessfully Tried',
     'sees',
   ],
   [
-    'system roles by name',
+    'dropping a system role by name leaves a gap',
     rules(
       {
         level: 'None',
@@ -221,7 +221,7 @@ test.each<[string, AuditPolicy, string, string]>([
     'partly user=jane verb=update clusterroles.rbac.authorization.k8s.io name=system:node → None by rule 1',
   ],
   [
-    'a role that it does not look at',
+    'dropping a role that the detection ignores has no effect',
     rules(
       {
         level: 'None',
@@ -233,13 +233,13 @@ test.each<[string, AuditPolicy, string, string]>([
     'sees',
   ],
   [
-    'a namespace by name lies in itself',
+    'a namespaces filter also matches the Namespace object',
     rules({ level: 'None', namespaces: ['scratch'] }, {}),
     'K8s Namespace Deleted',
     'partly user=jane verb=delete namespaces namespace=scratch name=scratch → None by rule 1',
   ],
   [
-    'health checks of anybody',
+    'dropping health checks has no effect',
     rules({ level: 'None', nonResourceURLs: ['/healthz', '/livez', '/readyz'] }, {}),
     'Anonymous Request Allowed',
     'sees',
@@ -248,7 +248,7 @@ test.each<[string, AuditPolicy, string, string]>([
   expect(describeCoverage(policy, name)).toBe(expected);
 });
 
-test('the coverage of detections agrees with evaluating requests one by one', () => {
+test('checkCoverage agrees with evaluating each request individually', () => {
   const all = listAllRequests();
   // Skips detections with a pattern that none of these requests matches.
   const tried = FALCO_DETECTIONS.filter((one) =>
@@ -271,7 +271,7 @@ test('the coverage of detections agrees with evaluating requests one by one', ()
   );
 });
 
-test('each gap comes with a request that the detection looks for and the policy does not cover', () => {
+test('each coverage gap has an example request that the detection needs but the policy does not record', () => {
   fc.assert(
     fc.property(smallPolicy, (policy) => {
       const decide = compilePolicy(policy);
@@ -297,7 +297,7 @@ test('each gap comes with a request that the detection looks for and the policy 
   );
 });
 
-test('every detection gets a coverage, whatever strings the policy has', () => {
+test('coverage is computed for every detection, even if the policy contains arbitrary strings', () => {
   fc.assert(
     fc.property(arbitraryPolicy(buildVocabulary(hostileString)), (policy) => {
       expect(checkCoverage(policy, FALCO_DETECTIONS)).toHaveLength(FALCO_DETECTIONS.length);

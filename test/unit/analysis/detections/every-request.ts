@@ -6,7 +6,7 @@ import { plainVocabulary, arbitraryPolicy } from '../../support/arbitraries/poli
 
 const words = (...choices: string[]) => fc.constantFrom(...choices);
 
-/** Policies with so few different words that a test can try every sort of request that they distinguish. */
+/** Generates policies from a vocabulary small enough to test every class of request exhaustively. */
 export const smallPolicy = arbitraryPolicy({
   ...plainVocabulary,
   user: words('alice', 'admin', 'system:node:a', 'system:anonymous'),
@@ -44,7 +44,7 @@ const NAMESPACES = ['', 'prod', 'kube-system', 'kube-public', 'zz'];
 const VERBS = ['get', 'create', 'delete', 'patch'];
 const NO_RESOURCE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subresource: '', name: '' };
 
-/** Returns at least one possible request of each sort that the policies of `smallPolicy` can distinguish. */
+/** Returns at least one valid request from each class that a `smallPolicy` can distinguish. */
 export function listAllRequests(): RequestAttributes[] {
   const targets = [
     ...TARGETS.flatMap(([resource, subresource]) =>

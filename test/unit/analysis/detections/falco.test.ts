@@ -3,7 +3,7 @@ import { FALCO_DETECTIONS } from '../../../../src/analysis/detections/falco.ts';
 import { findResource } from '../../../../src/policy/resource-name.ts';
 import { LEVELS } from '../../../../src/policy/types.ts';
 
-test('every rule has a name of its own', () => {
+test('every Falco rule has a unique name', () => {
   expect(new Set(FALCO_DETECTIONS.map(({ name }) => name)).size).toBe(FALCO_DETECTIONS.length);
 });
 
@@ -12,13 +12,13 @@ test.each([
   ['K8s Secret Get Successfully', [200, 201]],
   ['K8s Secret Get Unsuccessfully Tried', [0, 101, 403, 500]],
   ['Anonymous Request Allowed', [0, 101, 200, 201, 500]],
-])('%s fires only on the status codes %j', (name, expected) => {
+])('%s fires only on status codes %j', (name, expected) => {
   const detection = FALCO_DETECTIONS.find((one) => one.name === name);
   expect([0, 101, 200, 201, 403, 500].filter((status) => detection?.firesOn?.(status))).toEqual(expected);
 });
 
 test.each(FALCO_DETECTIONS.map((detection) => [detection.name, detection] as const))(
-  '%s: what it looks at is served, and what its alert shows is no less than what it needs',
+  '%s inspects only served requests, and its alert level is at least its condition level',
   (_, { requests, level, alertLevel = level }) => {
     const asked = requests.flatMap(({ resource, verbs = [] }) => {
       if (resource === undefined) return [];

@@ -68,7 +68,7 @@ test.each<[string, Partial<RequestAttributes>, boolean]>([
   ['Full K8s Administrative Access', { user: 'minikube-user' }, true],
   ['All K8s Audit Events', { user: null }, false],
   ['All K8s Audit Events', {}, true],
-])('%s looks at %j: %j', (name, change, expected) => {
+])('%s matches %j: %j', (name, change, expected) => {
   const detection = FALCO_DETECTIONS.find((one) => one.name === name);
   expect(detection && compileDetection(detection)({ ...POD, ...change })).toBe(expected);
 });
@@ -77,7 +77,7 @@ test('a detection matches exactly the requests of its patterns', () => {
   const all = listAllRequests();
   const compiled = FALCO_DETECTIONS.map((detection) => [detection, compileDetection(detection)] as const);
   const sample = fc.array(fc.constantFrom(...all), { minLength: 100, maxLength: 100 });
-  // The policy names every text of the requests, so that no text stands for several others.
+  // The policy references every string in the requests, so that no string represents several others.
   const named = {
     rules: [
       {

@@ -15,7 +15,7 @@ test.each<[StringSet, string[]]>([
   expect(['a', 'system:a', 'system:b', ''].filter(compileStringSet(set))).toEqual(expected);
 });
 
-test('representativesOf returns the named texts of the set, and an unnamed one if possible', () => {
+test('pickRepresentatives returns the referenced members of a set, plus an unreferenced member if one exists', () => {
   const named = ['a', 'system:a', '', 'jane'];
   expect(pickRepresentatives({}, named, ['jane', 'john'])).toEqual(['john', ...named]);
   expect(pickRepresentatives({ startsWith: 'system:' }, named, ['jane'])).toEqual([
@@ -30,7 +30,7 @@ test('representativesOf returns the named texts of the set, and an unnamed one i
   expect(pickRepresentatives({ only: ['b', 'c'], except: ['c'] }, named, ['jane'])).toEqual(['b']);
 });
 
-test('representatives are all in the set, and include each named text of the set', () => {
+test('representatives all belong to the set and include every referenced member', () => {
   const text = fc.constantFrom('', 'a', 'b', 'system:', 'system:a', 'jane', 'other-1', 'system:other-1');
   const texts = fc.array(text, { maxLength: 3 });
   const set = fc.record(

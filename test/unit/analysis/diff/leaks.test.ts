@@ -27,7 +27,7 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
     ['get secrets', 'create serviceaccounts/token', 'create tokenreviews.authentication.k8s.io'],
   ],
   [
-    'the removal of the only rule that names OpenShift',
+    'removing the only rule that references OpenShift',
     [
       buildRule('Metadata', { resources: [{ group: 'oauth.openshift.io' }] }),
       buildRule('RequestResponse', {}),
@@ -36,30 +36,30 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
     ['get oauthclients.oauth.openshift.io'],
   ],
   [
-    'one secret by its name',
+    'a single Secret selected by name',
     [],
     [buildRule('Request', { resources: [{ resources: ['secrets'], resourceNames: ['db'] }] })],
     ['update secrets'],
   ],
   [
-    'a list of all namespaces',
+    'a list across all namespaces',
     [],
     [buildRule('RequestResponse', { namespaces: [''], ...SECRETS })],
     ['list secrets'],
   ],
   [
-    'the stage that has the bodies',
+    're-enabling ResponseComplete',
     [buildRule('Request', { ...SECRETS, omitStages: ['ResponseComplete'] })],
     [buildRule('Request')],
     ['create secrets'],
   ],
   [
-    'none: they were in the log before',
+    'none if the bodies were already logged',
     [buildRule('Request', { ...SECRETS, omitStages: ['Panic'] })],
     [buildRule('Request')],
     [],
   ],
-  ['none: a lower level', [buildRule('RequestResponse')], [buildRule('Request')], []],
+  ['none if the level is lowered', [buildRule('RequestResponse')], [buildRule('Request')], []],
   [
     'none: reads and deletions at Request',
     [],
@@ -67,7 +67,7 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
     [],
   ],
   ['none: a watch', [], [buildRule('RequestResponse', { verbs: ['watch'] })], []],
-  ['none: the request for a token', [], [buildRule('Request', TOKENS)], []],
+  ['none: a token request at level Request', [], [buildRule('Request', TOKENS)], []],
   ['none: anonymous requests', [], [buildRule('RequestResponse', { users: ['system:anonymous'] })], []],
   [
     'none: token reviews have no namespace',
@@ -75,8 +75,8 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
     [buildRule('Metadata'), buildRule('Request', { namespaces: ['prod'] })],
     [],
   ],
-  ['none: secrets have one', [], [buildRule('Request', { namespaces: [''], ...SECRETS })], []],
-])('leaks of an edit: %s', (_, before, after, expected) => {
+  ['none: Secrets always have a namespace', [], [buildRule('Request', { namespaces: [''], ...SECRETS })], []],
+])('detects leaked credentials: %s', (_, before, after, expected) => {
   const { changes, undecided } = diffRequests(
     { rules: [...before, CATCH_ALL] },
     { rules: [...after, CATCH_ALL] },
@@ -89,7 +89,7 @@ test.each<[string, PolicyRule[], PolicyRule[], string[]]>([
   expect(examples.slice(expected.length).filter(Boolean)).toEqual([]);
 });
 
-test('policies that are too large to compare whole still show the leaks of their first rules', () => {
+test('leaks in the first rules are reported even if the policies are too large to compare fully', () => {
   const buildLargePolicy = (level: string) => ({
     rules: Array.from({ length: 40 }, (_, i) => ({ level, users: [`u${i}`] })),
   });

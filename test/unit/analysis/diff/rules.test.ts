@@ -13,14 +13,14 @@ const rule = (users: string, level = 'Metadata', verbs?: string[]): PolicyRule =
 });
 const [A, B, C, D] = [rule('a'), rule('b'), rule('c'), rule('d')];
 
-describe('which rules were edited', () => {
+describe('diffRules', () => {
   test.each<[string, PolicyRule[], PolicyRule[], RuleEdit[]]>([
     ['nothing', [A, B], [A, B], []],
-    ['the order of a list is no edit', [rule('a,b')], [rule('b,a,b')], []],
-    ['one more, in the middle', [A, B], [A, C, B], [{ kind: 'added', after: 1 }]],
+    ['reordering a list is not an edit', [rule('a,b')], [rule('b,a,b')], []],
+    ['a rule is added in the middle', [A, B], [A, C, B], [{ kind: 'added', after: 1 }]],
     ['one less', [A, B, C], [A, C], [{ kind: 'removed', before: 1 }]],
-    ['one moved to the top', [A, B, C], [C, A, B], [{ kind: 'moved', before: 2, after: 0 }]],
-    ['one moved to the end', [A, B, C], [B, C, A], [{ kind: 'moved', before: 0, after: 2 }]],
+    ['a rule is moved to the top', [A, B, C], [C, A, B], [{ kind: 'moved', before: 2, after: 0 }]],
+    ['a rule is moved to the end', [A, B, C], [B, C, A], [{ kind: 'moved', before: 0, after: 2 }]],
     [
       'another level',
       [A, B],
@@ -35,7 +35,7 @@ describe('which rules were edited', () => {
       ],
     ],
     [
-      'a list that grew, beside a rule that is new',
+      'a rule is extended next to a new rule',
       [A, rule('b,c'), D],
       [A, rule('z'), rule('b,c,e'), D],
       [
@@ -49,7 +49,7 @@ describe('which rules were edited', () => {
       ],
     ],
     [
-      'nothing in common: one went, one came',
+      'unrelated rules count as removed and added',
       [A, B, C],
       [A, D, C],
       [
@@ -58,7 +58,7 @@ describe('which rules were edited', () => {
       ],
     ],
     [
-      'the rule for all the rest is one rule, at whatever level',
+      'a catch-all rule with a new level counts as edited',
       [A, rule('')],
       [A, rule('', 'Request')],
       [
@@ -71,7 +71,7 @@ describe('which rules were edited', () => {
       ],
     ],
     [
-      'an edit across a rule that stays: edited and moved',
+      'a rule can be both edited and moved',
       [rule('x,y'), A],
       [A, rule('x,y,z')],
       [
@@ -85,7 +85,7 @@ describe('which rules were edited', () => {
       ],
     ],
     [
-      'but only what is mostly the same is taken for it',
+      'a moved rule must be similar enough to count as edited',
       [rule('x,y'), A],
       [A, rule('y,z')],
       [
@@ -93,7 +93,7 @@ describe('which rules were edited', () => {
         { kind: 'added', after: 1 },
       ],
     ],
-    ['the same rule twice, once now', [A, B, A], [A, B], [{ kind: 'removed', before: 2 }]],
+    ['one of two duplicate rules is removed', [A, B, A], [A, B], [{ kind: 'removed', before: 2 }]],
     [
       'all went',
       [A, B],
@@ -107,10 +107,10 @@ describe('which rules were edited', () => {
     expect(diffRules(before, after)).toEqual(expected);
   });
 
-  test('rules without an edit are the same in both policies, and in the same order', () => {
+  test('unedited rules are identical and in the same order in both policies', () => {
     fc.assert(
       fc.property(plainPolicy, plainPolicy, fc.array(fc.nat(9)), (one, other, picks) => {
-        // Repeats some rules of the first policy, so that both policies have equal rules.
+        // Reuse some rules from the first policy, so that the policies have rules in common.
         const before = one.rules ?? [];
         const after = [...(other.rules ?? []), ...picks.flatMap((pick) => before[pick] ?? [])];
         const edits = diffRules(before, after);
@@ -134,7 +134,7 @@ describe('which rules were edited', () => {
     );
   });
 
-  test('a reordered policy has only moved rules, none added or removed', () => {
+  test('reordering a policy reports only moved rules', () => {
     fc.assert(
       fc.property(
         fc
@@ -152,7 +152,7 @@ describe('which rules were edited', () => {
     );
   });
 
-  test('two policies have no edits and no changed fields exactly when their fingerprints are equal', () => {
+  test('the diff is empty if and only if the fingerprints are equal', () => {
     fc.assert(
       fc.property(plainPolicy, plainPolicy, fc.boolean(), (one, other, isSame) => {
         const after = isSame ? structuredClone(one) : other;
@@ -164,7 +164,7 @@ describe('which rules were edited', () => {
     );
   });
 
-  test('edits of ten thousand rules are all found', () => {
+  test('all edits are found in a policy with ten thousand rules', () => {
     const buildRules = (prefix: string) => Array.from({ length: 10_000 }, (_, i) => rule(`${prefix}${i}`));
     expect(diffRules(buildRules('a'), buildRules('b'))).toHaveLength(20_000);
     const buildAlternatingRules = (level: string) =>
@@ -176,8 +176,8 @@ describe('which rules were edited', () => {
   });
 });
 
-describe('the fields of a rule', () => {
-  test('removed and added values are listed, resource by resource', () => {
+describe('field changes', () => {
+  test('removed and added values are listed per resource', () => {
     const before: PolicyRule = {
       level: 'Request',
       resources: [{ resources: ['secrets', 'pods'] }, { group: 'apps', resources: ['deployments/scale'] }],
@@ -203,7 +203,7 @@ describe('the fields of a rule', () => {
     ]);
   });
 
-  test('the same resources in other entries: the change lists the entries', () => {
+  test('regrouping the same resources lists the complete entries', () => {
     const together: PolicyRule = { level: 'None', resources: [{ resources: ['a', 'b'] }] };
     const apart: PolicyRule = { level: 'None', resources: [{ resources: ['a'] }, { resources: ['b'] }] };
     expect(diffRuleFields(together, apart)).toEqual([
@@ -215,7 +215,7 @@ describe('the fields of a rule', () => {
     ]);
   });
 
-  test('changed fields of the policy itself are listed, too', () => {
+  test('changes to top-level policy fields are listed', () => {
     const before: AuditPolicy = { omitStages: ['Panic', 'RequestReceived'] };
     const after: AuditPolicy = { omitStages: ['RequestReceived'], omitManagedFields: true };
     expect(diffPolicyFields(before, after)).toEqual([
@@ -225,7 +225,7 @@ describe('the fields of a rule', () => {
     expect(diffPolicyFields({}, { omitManagedFields: false, omitStages: [] })).toEqual([]);
   });
 
-  test('describeRule writes a rule on one line', () => {
+  test('describeRule formats a rule on one line', () => {
     expect(
       describeRule({
         level: 'None',

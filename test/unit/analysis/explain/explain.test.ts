@@ -25,20 +25,20 @@ const URL = { ...POD, resource: '', namespace: '', name: '', path: '/metrics', i
 const FAILED = { ...POD, user: null, groups: [] };
 
 describe('for any policy and request', () => {
-  test('explain names the same deciding rule as the evaluator', () => {
+  test('explain reports the same deciding rule as the evaluator', () => {
     fc.assert(
       fc.property(plainPolicy, request, (policy, asked) => {
         const { decision, rules } = explain(policy, asked);
         expect(decision).toEqual(evaluate(policy, asked));
         expect(rules.findIndex(({ verdict }) => verdict === 'decides')).toBe(decision.rule);
-        // The deciding rule is also the first rule without a failed criterion.
+        // The deciding rule is also the first rule without a mismatch.
         expect(rules.findIndex(({ mismatch }) => mismatch === undefined)).toBe(decision.rule);
       }),
       { numRuns: 3000 },
     );
   });
 
-  test('exactly the rules that do not match have a failed criterion', () => {
+  test('a rule has a mismatch if and only if it does not match', () => {
     fc.assert(
       fc.property(plainPolicy, request, ({ rules = [] }, asked) => {
         for (const rule of rules) {
@@ -46,7 +46,7 @@ describe('for any policy and request', () => {
           expect(mismatch === undefined).toBe(compileRule(rule)(asked));
           if (mismatch === undefined) continue;
           expect(rule[mismatch.field]).not.toEqual([]);
-          // All criteria before the failed criterion match.
+          // All conditions before the failed condition must match.
           expect(findMismatch(keepEarlierFields(rule, mismatch.field), asked)).toBeUndefined();
         }
       }),
@@ -57,7 +57,7 @@ describe('for any policy and request', () => {
 
 const ORDER = ['users', 'userGroups', 'verbs', 'namespaces', 'resources', 'nonResourceURLs'] as const;
 
-/** Returns the rule with only those criteria that are checked before a field. */
+/** Returns the rule with only the conditions that are checked before the given field. */
 function keepEarlierFields(rule: PolicyRule, field: (typeof ORDER)[number]): PolicyRule {
   const earlier = ORDER.slice(0, ORDER.indexOf(field));
   return { level: rule.level, ...Object.fromEntries(earlier.map((name) => [name, rule[name]])) };
@@ -71,7 +71,12 @@ test.each<[string, Partial<PolicyRule>, RequestAttributes, string]>([
   ['group', { userGroups: ['ops'] }, POD, 'userGroups: none of "dev" is among "ops"'],
   ['no group', { userGroups: ['ops'] }, { ...POD, groups: [] }, 'userGroups: the user is in no group'],
   ['verb', { verbs: ['list', 'watch'] }, POD, 'verbs: "get" is not among "list", "watch"'],
-  ['the first that fails', { users: ['bob'], verbs: ['list'] }, POD, 'users: "alice" is not among "bob"'],
+  [
+    'only the first failing condition is reported',
+    { users: ['bob'], verbs: ['list'] },
+    POD,
+    'users: "alice" is not among "bob"',
+  ],
   ['namespace', { namespaces: ['dev'] }, POD, 'namespaces: "prod" is not among "dev"'],
   [
     'cluster scope',
@@ -140,12 +145,12 @@ test.each<[string, Partial<PolicyRule>, RequestAttributes, string]>([
     POD,
     'verbs: "get" is not among "a", "b", "c", "d", "e", "f" and 2 more',
   ],
-])('the reason why a rule does not match: %s', (_, rule, asked, expected) => {
+])('explains why a rule does not match: %s', (_, rule, asked, expected) => {
   const { field, reason } = findMismatch({ level: 'None', ...rule }, asked) ?? { field: '', reason: '' };
   expect(`${field}: ${reason}`).toBe(expected);
 });
 
-test('the verdicts distinguish a rule that matches too late from a rule that does not match', () => {
+test('verdicts distinguish a shadowed rule from a rule that does not match', () => {
   const policy: AuditPolicy = {
     rules: [{ level: 'None', users: ['bob'] }, { level: 'Metadata' }, { level: 'Request' }],
   };
@@ -153,7 +158,7 @@ test('the verdicts distinguish a rule that matches too late from a rule that doe
 });
 
 test.each<[string, AuditPolicy, RequestAttributes, string[]]>([
-  ['what no rule matches', {}, POD, []],
+  ['a request that no rule matches', {}, POD, []],
   [
     'a failed login',
     { rules: [{ level: 'Request' }] },
@@ -161,7 +166,7 @@ test.each<[string, AuditPolicy, RequestAttributes, string[]]>([
     ['ResponseStarted'],
   ],
   [
-    'a failed login, its stage omitted',
+    'a failed login whose stage is omitted',
     { rules: [{ level: 'Request' }], omitStages: ['ResponseStarted'] },
     { ...LIST, verb: 'watch', user: null, groups: [] },
     [],
@@ -175,7 +180,7 @@ test.each<[string, AuditPolicy, RequestAttributes, string[]]>([
     ['ResponseStarted', 'ResponseComplete', 'Panic'],
   ],
   [
-    'a log that streams',
+    'a streaming log request',
     { rules: [{ level: 'Metadata', omitStages: ['Panic'] }], omitStages: ['RequestReceived'] },
     LOG,
     ['ResponseStarted', 'ResponseComplete'],
@@ -186,6 +191,6 @@ test.each<[string, AuditPolicy, RequestAttributes, string[]]>([
     POD,
     [],
   ],
-])('the stages of %s', (_, policy, asked, stages) => {
+])('lists the recorded stages for %s', (_, policy, asked, stages) => {
   expect(explain(policy, asked).stages).toEqual(stages);
 });

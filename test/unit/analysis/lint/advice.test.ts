@@ -22,14 +22,17 @@ import { compareEvents } from '../../../support/fix-oracle.ts';
 import { toExampleFile, toExampleOptions } from './example.ts';
 import { lintText } from './lint-text.ts';
 
-/** Advice must never make a policy worse. `test:long -- --only advice` tries every profile, and many more generated policies. */
+/** Following a hint must never make a policy worse. `test:long -- --only advice` covers every profile and many more generated policies. */
 const samples = loadSamples();
 
-test.each(samples.map((sample) => [sample.name, sample] as const))('all advice for %s works', (_, sample) => {
-  expect(checkAdvice(sample).faults).toEqual([]);
-});
+test.each(samples.map((sample) => [sample.name, sample] as const))(
+  'following the hints for %s never makes the policy worse',
+  (_, sample) => {
+    expect(checkAdvice(sample).faults).toEqual([]);
+  },
+);
 
-test('all advice for generated policies works', () => {
+test('following the hints never makes a generated policy worse', () => {
   let followed = 0;
   fc.assert(
     fc.property(generatedSample, (sample) => {
@@ -47,7 +50,7 @@ const regressions = JSON.parse(
 ) as Sample[];
 
 test.each(regressions.map((sample) => [sample.name, sample] as const))(
-  'hints have no side effect when %s',
+  'hints have no side effects when %s',
   (_, sample) => {
     expect([...checkAdvice(sample).faults, ...verifyAutomaticFixes(sample).faults]).toEqual([]);
   },
@@ -57,9 +60,12 @@ const READS = ['get', 'list', 'watch'];
 const JANE = { level: 'RequestResponse', users: ['jane'] };
 
 test.each<[string, PolicyRule[]]>([
-  ['a rule against bodies hides a later one', [JANE, { ...JANE, verbs: READS }, { level: 'Metadata' }]],
   [
-    'only streams lack the verb patch',
+    'a rule that suppresses bodies shadows a later rule',
+    [JANE, { ...JANE, verbs: READS }, { level: 'Metadata' }],
+  ],
+  [
+    'patch is missing only for streams',
     [
       { level: 'Request', verbs: ['create', 'update', 'delete'] },
       JANE,
@@ -79,14 +85,14 @@ test.each<[string, PolicyRule[]]>([
     ],
   ],
   [
-    'an earlier rule takes all requests of a new one',
+    'an earlier rule shadows a new rule',
     [
       { level: 'Metadata', verbs: ['get'] },
       { level: 'None', verbs: READS, userGroups: ['system:serviceaccounts', 'system:unauthenticated'] },
       { level: 'None', resources: [{ group: '' }] },
     ],
   ],
-])('advice comes to an end if %s', (name, rules) => {
+])('repeated fixes converge when %s', (name, rules) => {
   expect(checkAdvice({ name, policy: { rules }, options: {} }).faults).toEqual([]);
 });
 
@@ -102,7 +108,7 @@ test.each<[before: Partial<PolicyRule>, after: Partial<PolicyRule>, fault: strin
     'records a new body',
     'records new bodies',
   ],
-])('the oracle and the rule both reject a change from %j to %j', (old, now, fault, sideEffect) => {
+])('the oracle and the safety check both reject a change from %j to %j', (old, now, fault, sideEffect) => {
   const [before, after] = [{ rules: [{ ...CATCH_ALL, ...old }] }, { rules: [{ ...CATCH_ALL, ...now }] }];
   expect(compareEvents(before, after)).toEqual([expect.stringContaining(fault)]);
   expect(findSideEffect(before, after)).toContain(sideEffect);
@@ -146,14 +152,14 @@ test.each<[advice: string, id: string, rules: PolicyRule[], change: Change, faul
     replaceAt(['rules', 0, 'userGroups']),
     /also changes user=backup/,
   ],
-])('the test finds the fault of the advice "%s"', (_, id, rules, change, fault) => {
+])('the advice checker detects the faulty hint "%s"', (_, id, rules, change, fault) => {
   const options = { profiles: [id === 'AP050' ? ('baseline' as const) : ('allow-list' as const)] };
   const { findings } = lintPolicy(readPolicySpec({ policy: { rules } }), options);
   const finding = { ...findings.find((one) => one.id === id)!, fix: { changes: [change] } };
   expect(checkFinding(finding, { rules }, findings, options).join('\n')).toMatch(fault);
 });
 
-describe('the good example of a rule is better than the bad one', () => {
+describe("a lint rule's good example improves on its bad example", () => {
   const named = LINT_RULES.map((rule) => [rule.id, rule] as const);
   test.each(named)('%s', (_, rule) => expectImprovement(rule));
 });
@@ -167,7 +173,7 @@ function expectImprovement(rule: LintRule): void {
   const before = lintText(toExampleFile(bad), options).findings;
   const after = lintText(toExampleFile(good), options).findings;
   const own = before.filter((finding) => finding.id === id);
-  // Lint reports few findings for a policy that validation refuses, so only findings of this rule are compared.
+  // Lint reports few findings for an invalid policy, so compare only the findings of this rule.
   const isRefused = readPolicyFile(toExampleFile(bad)).accepted === undefined;
   const comparable = isRefused ? after.filter((finding) => finding.id === id) : after;
   expect(own.flatMap((finding) => listRegressions(before, comparable, finding))).toEqual([]);

@@ -8,14 +8,14 @@ import { plainPolicy, arbitraryPolicy, buildVocabulary } from '../../support/arb
 import { hostileString } from '../../support/arbitraries/strings.ts';
 
 const ALL = Object.keys(PROFILES) as Profile[];
-/** Ids of findings that repeat a problem of validation. For an accepted policy, lint also has findings of its own. */
+/** The ids of findings that mirror a validation problem. For a valid policy, lint also adds its own findings. */
 const VALIDATION_IDS = /^AP00[0-7]v?$|^AP045$|^AP05[23]$/;
 const lint = (rules: object[], options = {}) =>
   lintPolicy(readPolicySpec({ policy: { rules } }), { profiles: ALL, ...options });
 const times = (count: number, rule: (i: number) => object): object[] =>
   Array.from({ length: count }, (_, i) => rule(i));
 
-test('example requests are decided as their findings say, and no check stays undecided', () => {
+test('example requests match the decisions in their findings, and no check is undecided', () => {
   fc.assert(
     fc.property(plainPolicy, (policy) => {
       const { findings, undecided } = lintPolicy(readPolicySpec({ policy }), { profiles: ALL });
@@ -29,7 +29,7 @@ test('example requests are decided as their findings say, and no check stays und
   );
 });
 
-test('lint reports each validation problem of a text exactly once', () => {
+test('lint reports each validation problem exactly once', () => {
   fc.assert(
     fc.property(documentText, (text) => {
       const content = readPolicyFile(text);
@@ -38,9 +38,9 @@ test('lint reports each validation problem of a text exactly once', () => {
       const messageOf = findings.filter(({ id }) => (isRefused ? id !== 'AP006w' : VALIDATION_IDS.test(id)));
       const formatLocation = ({ path, severity }: { path: string; severity: string }) =>
         `${severity} ${path}`;
-      // kube-apiserver accepts names, groups and URLs that match nothing, and lint does not.
+      // Unlike lint, kube-apiserver accepts names, groups and URLs that match nothing.
       const problems = content.problems
-        // AP009 and AP010 look for capital letters themselves.
+        // AP009 and AP010 check for capital letters themselves.
         .filter(({ code }) => code !== 'CapitalLetter')
         .map((problem) =>
           ['ImpossibleName', 'UnknownGroup', 'UnmatchedUrl'].includes(problem.code)
@@ -53,7 +53,7 @@ test('lint reports each validation problem of a text exactly once', () => {
   );
 });
 
-test('lint throws no error, whatever strings the policy has', () => {
+test('lint does not throw on a policy with arbitrary strings', () => {
   fc.assert(
     fc.property(arbitraryPolicy(buildVocabulary(hostileString)), (policy) => {
       expect(() => lintPolicy(readPolicySpec({ policy }), { profiles: ALL })).not.toThrow();
@@ -81,7 +81,7 @@ test.each<[string, object[]]>([
       resources: [{ resources: ['secrets', 'pods'] }],
     })),
   ],
-])('thousands of rules for %s: an undecided check is listed, and gives no finding', (_, rules) => {
+])('with thousands of rules for %s, undecided checks are listed and produce no findings', (_, rules) => {
   const { findings, undecided } = lint(rules, { space: { maxPerQuestion: 20_000, maxTotal: 100_000 } });
   expect(undecided).toContain('AP011');
   expect(findings.map(({ id }) => id)).toContain('AP042');

@@ -6,7 +6,7 @@ import type { Profile } from '../../../../src/analysis/lint/rule.ts';
 const CATCH_ALL = { level: 'Metadata' };
 const secrets = (level: string, extra = {}) => ({ level, resources: [{ resources: ['secrets'] }], ...extra });
 
-/** Returns the findings of one lint rule, under the first profile of that rule. */
+/** Returns the findings of one lint rule under that rule's first profile. */
 function listFindings(id: string, policy: object, options: LintOptions = {}): Finding[] {
   const profile = LINT_RULES.find((rule) => rule.id === id)?.profiles[0] ?? 'baseline';
   const content = readPolicySpec({ policy });
@@ -15,7 +15,7 @@ function listFindings(id: string, policy: object, options: LintOptions = {}): Fi
   return findings.filter((finding) => finding.id === id);
 }
 
-/** Leaves out what lint adds to a hint about leaks and losses. */
+/** Disables the warnings about leaks and dropped requests that lint appends to hints. */
 const UNEXTENDED_HINT = { skipFixTrials: true };
 
 type Case = [id: string, why: string, rules: object[], paths: string[]];
@@ -23,13 +23,13 @@ type Case = [id: string, why: string, rules: object[], paths: string[]];
 test.each<Case>([
   [
     'AP008',
-    'a star in names',
+    'a wildcard in resourceNames',
     [secrets('Metadata', { resources: [{ resources: ['secrets'], resourceNames: ['a*'] }] })],
     ['rules[0].resources[0].resourceNames[0]'],
   ],
   [
     'AP008',
-    'stars of resources and URLs are wildcards',
+    'wildcards are allowed in resources and URLs',
     [
       { level: 'None', nonResourceURLs: ['*'] },
       { ...CATCH_ALL, resources: [{ resources: ['*'] }] },
@@ -38,7 +38,7 @@ test.each<Case>([
   ],
   [
     'AP009',
-    'methods on URLs',
+    'HTTP methods are valid verbs for URLs',
     [{ ...CATCH_ALL, verbs: ['get', 'post', 'head'], nonResourceURLs: ['/x'] }],
     [],
   ],
@@ -48,10 +48,15 @@ test.each<Case>([
     [{ ...CATCH_ALL, verbs: ['list'], nonResourceURLs: ['/x'] }],
     ['rules[0].verbs[0]'],
   ],
-  ['AP009', 'either, where a rule is for both', [{ ...CATCH_ALL, verbs: ['list', 'post'] }], []],
+  [
+    'AP009',
+    'a rule for resources and URLs accepts both kinds of verbs',
+    [{ ...CATCH_ALL, verbs: ['list', 'post'] }],
+    [],
+  ],
   [
     'AP006',
-    'groups without a dot that Kubernetes does not have',
+    'undotted groups that are not built in',
     [
       {
         ...CATCH_ALL,
@@ -62,32 +67,32 @@ test.each<Case>([
   ],
   [
     'AP008',
-    'patterns for groups of Kubernetes, which AP015 knows',
+    'ServiceAccount patterns are left to AP015',
     [{ ...CATCH_ALL, users: ['system:serviceaccount:kube-system:*', 'kube-*'] }],
     ['rules[0].users[1]'],
   ],
   [
     'AP010',
-    'the subresource of another',
+    'a subresource that belongs to another resource',
     [{ ...CATCH_ALL, resources: [{ resources: ['pods/scale'] }] }],
     ['rules[0].resources[0].resources[0]'],
   ],
   [
     'AP010',
-    'groups that nobody knows',
+    'unknown groups are not checked',
     [{ ...CATCH_ALL, resources: [{ group: 'example.com', resources: ['widgets'] }] }],
     [],
   ],
   ['AP010', 'wildcards', [{ ...CATCH_ALL, resources: [{ resources: ['*', 'pods/*', '*/scale'] }] }], []],
   [
     'AP010',
-    'the parent of a wildcard',
+    'a misspelled resource before a wildcard',
     [{ ...CATCH_ALL, resources: [{ resources: ['pod/*'] }] }],
     ['rules[0].resources[0].resources[0]'],
   ],
   [
     'AP015',
-    'accounts of distributions',
+    'distribution-specific accounts are accepted',
     [
       {
         ...CATCH_ALL,
@@ -115,11 +120,11 @@ test.each<Case>([
     [],
   ],
 
-  ['AP014', 'a None that takes everything is the finding of AP011', [{ level: 'None' }, CATCH_ALL], []],
-  ['AP014', 'one that anybody reaches', [{ level: 'None', verbs: ['get'] }, CATCH_ALL], []],
+  ['AP014', 'a catch-all at level None is left to AP011', [{ level: 'None' }, CATCH_ALL], []],
+  ['AP014', 'a reachable recording rule is enough', [{ level: 'None', verbs: ['get'] }, CATCH_ALL], []],
   [
     'AP014',
-    'all stages of an ordinary request',
+    'all stages of an ordinary request are omitted',
     [{ ...CATCH_ALL, omitStages: ['RequestReceived', 'ResponseComplete'] }],
     ['rules[0].omitStages'],
   ],
@@ -131,26 +136,31 @@ test.each<Case>([
   ],
   [
     'AP021',
-    'at RequestResponse it has',
+    'a read at RequestResponse has a body',
     [{ level: 'RequestResponse', verbs: ['get'] }, CATCH_ALL],
     ['rules[0].level'],
   ],
-  ['AP021', 'for one user alone', [{ level: 'Request', users: ['a'] }, CATCH_ALL], ['rules[0].level']],
   [
     'AP021',
-    'a token request holds no token',
+    'a leak that affects a single user',
+    [{ level: 'Request', users: ['a'] }, CATCH_ALL],
+    ['rules[0].level'],
+  ],
+  [
+    'AP021',
+    'a token request body contains no token',
     [{ level: 'Request', resources: [{ resources: ['serviceaccounts/token'] }] }, CATCH_ALL],
     [],
   ],
   [
     'AP021',
-    'the response does',
+    'a token response contains the token',
     [{ level: 'RequestResponse', resources: [{ resources: ['serviceaccounts/token'] }] }, CATCH_ALL],
     ['rules[0].level'],
   ],
   [
     'AP021',
-    'certificate requests hold nothing',
+    'certificate requests contain no credentials',
     [{ level: 'RequestResponse', resources: [{ group: 'certificates.k8s.io' }] }, CATCH_ALL],
     [],
   ],
@@ -168,53 +178,63 @@ test.each<Case>([
   ],
   ['AP025', 'get is forgotten', [{ ...CATCH_ALL, verbs: ['create'] }, { level: 'None' }], ['rules[0]']],
   ['AP025', 'create is forgotten', [{ ...CATCH_ALL, verbs: ['get'] }, { level: 'None' }], ['rules[0]']],
-  ['AP025', 'both are there', [{ ...CATCH_ALL, verbs: ['get', 'create'] }, { level: 'None' }], []],
+  ['AP025', 'both verbs are recorded', [{ ...CATCH_ALL, verbs: ['get', 'create'] }, { level: 'None' }], []],
   [
     'AP025',
-    'neither is meant',
+    'neither verb is recorded',
     [{ ...CATCH_ALL, resources: [{ resources: ['secrets'] }] }, { level: 'None' }],
     [],
   ],
   ['AP027', 'at Metadata', [CATCH_ALL], ['rules[0].level']],
-  ['AP027', 'reads may be', [{ ...CATCH_ALL, verbs: ['get', 'list', 'watch'] }, { level: 'Request' }], []],
+  [
+    'AP027',
+    'reads may be recorded at Metadata',
+    [{ ...CATCH_ALL, verbs: ['get', 'list', 'watch'] }, { level: 'Request' }],
+    [],
+  ],
   ['AP027', 'deletes grant nothing', [{ ...CATCH_ALL, verbs: ['delete'] }, { level: 'Request' }], []],
   [
     'AP031',
-    'Panic, of a rule',
+    'a rule omits Panic',
     [{ ...CATCH_ALL, omitStages: ['RequestReceived', 'Panic'] }],
     ['rules[0].omitStages[1]'],
   ],
   [
     'AP031',
-    'of a rule that records nothing',
+    'omitStages is ignored at level None',
     [{ level: 'None', omitStages: ['Panic'], users: ['a'] }, CATCH_ALL],
     [],
   ],
   [
     'AP031',
-    'failed logins have ResponseStarted alone',
+    'omitting ResponseStarted loses failed logins',
     [{ ...CATCH_ALL, omitStages: ['ResponseStarted'] }],
     ['rules[0].omitStages[0]'],
   ],
   [
     'AP031',
-    'a rule that decides none of them',
+    'a rule that matches no failed logins',
     [{ ...CATCH_ALL, users: ['a'], omitStages: ['ResponseStarted'] }, CATCH_ALL],
     [],
   ],
   [
     'AP032',
-    'a rule that omits it',
+    'one rule already omits RequestReceived',
     [
       { ...CATCH_ALL, users: ['a'] },
       { ...CATCH_ALL, omitStages: ['RequestReceived'] },
     ],
     [],
   ],
-  ['AP033', 'rules that say so themselves', [{ level: 'Request', omitManagedFields: false }], []],
+  [
+    'AP033',
+    'rules that set omitManagedFields explicitly',
+    [{ level: 'Request', omitManagedFields: false }],
+    [],
+  ],
   [
     'AP034',
-    'after a rule that takes the reads',
+    'an earlier rule matches the reads',
     [{ ...CATCH_ALL, verbs: ['get', 'list', 'watch'] }, { level: 'RequestResponse' }],
     [],
   ],
@@ -232,7 +252,7 @@ test.each<Case>([
   ],
   [
     'AP038',
-    'the name of collections',
+    'an empty name matches collections',
     [{ ...CATCH_ALL, verbs: ['list'], resources: [{ resources: ['pods'], resourceNames: [''] }] }],
     [],
   ],
@@ -244,7 +264,7 @@ test.each<Case>([
   ],
   [
     'AP039',
-    'another rule names it',
+    'another rule lists the subresource',
     [
       { level: 'Request', resources: [{ resources: ['deployments'], group: 'apps' }] },
       { ...CATCH_ALL, resources: [{ group: 'apps', resources: ['deployments/scale'] }] },
@@ -254,7 +274,7 @@ test.each<Case>([
   ],
   [
     'AP039',
-    'the status is for controllers',
+    'the status subresource is ignored',
     [{ level: 'Request', resources: [{ resources: ['services'] }] }, CATCH_ALL],
     [],
   ],
@@ -273,21 +293,26 @@ test.each<Case>([
   ['AP040', 'a condition', [{ level: 'RequestResponse', verbs: ['get'] }], ['rules']],
   ['AP042', 'two hundred rules', Array.from({ length: 200 }, () => CATCH_ALL), []],
   ['AP042', 'three hundred thousand bytes', [{ ...CATCH_ALL, users: ['u'.repeat(300_000)] }], ['rules']],
-  ['AP046', 'when the rest is recorded', [{ level: 'Request', users: ['system:anonymous'] }, CATCH_ALL], []],
-  ['AP046', 'a rule that drops them', [{ level: 'None', users: ['system:anonymous'] }], []],
+  [
+    'AP046',
+    'a catch-all records failed logins',
+    [{ level: 'Request', users: ['system:anonymous'] }, CATCH_ALL],
+    [],
+  ],
+  ['AP046', 'a rule that drops anonymous requests', [{ level: 'None', users: ['system:anonymous'] }], []],
   [
     'AP034',
-    'streams have no answer',
+    'streams have no response body',
     [{ level: 'RequestResponse', resources: [{ resources: ['pods/exec'] }] }],
     [],
   ],
   [
     'AP034',
-    'nor has an API of another server',
+    'aggregated APIs have no recorded response',
     [{ level: 'RequestResponse', resources: [{ group: 'metrics.k8s.io' }] }],
     [],
   ],
-  ['AP034', 'nor a watch', [{ level: 'RequestResponse', verbs: ['watch'] }], []],
+  ['AP034', 'a watch has no recorded response', [{ level: 'RequestResponse', verbs: ['watch'] }], []],
   [
     'AP038',
     'kubelets list by name',
@@ -305,7 +330,7 @@ test.each<Case>([
   ],
   [
     'AP055',
-    'a later rule drops it',
+    'a later rule drops deletecollection',
     [
       { ...CATCH_ALL, verbs: ['delete'], namespaces: ['a'] },
       { level: 'None', verbs: ['deletecollection'] },
@@ -315,7 +340,7 @@ test.each<Case>([
   ],
   [
     'AP055',
-    'objects that go one by one',
+    'resources that do not support deletecollection',
     [
       {
         ...CATCH_ALL,
@@ -349,7 +374,7 @@ test.each<Case>([
   ['AP050', 'the API server itself', [{ level: 'None', users: ['system:apiserver'] }, CATCH_ALL], []],
   [
     'AP011',
-    'a rule that only strangers reach',
+    'a rule that only unauthenticated requests reach',
     [{ ...CATCH_ALL, userGroups: ['system:authenticated'] }, { level: 'None', namespaces: ['a'] }, CATCH_ALL],
     ['rules[0]'],
   ],
@@ -364,13 +389,13 @@ test.each<Case>([
   ],
   [
     'AP032',
-    'the first rule that is reached',
+    'the finding is on the first reachable recording rule',
     [{ level: 'None', verbs: ['get'] }, { ...CATCH_ALL, verbs: ['get'] }, CATCH_ALL],
     ['rules[2]'],
   ],
   [
     'AP015',
-    'ServiceAccounts by short names',
+    'abbreviated ServiceAccount names',
     [
       {
         ...CATCH_ALL,
@@ -379,7 +404,7 @@ test.each<Case>([
     ],
     [0, 1, 2, 3].map((i) => `rules[0].users[${i}]`),
   ],
-  ['AP047', 'a rule for both kinds', [{ level: 'Request' }], []],
+  ['AP047', 'a rule for requests with and without bodies', [{ level: 'Request' }], []],
   [
     'AP050',
     'noise',
@@ -388,20 +413,25 @@ test.each<Case>([
   ],
   [
     'AP050',
-    'health checks of anybody',
+    'dropping health checks is allowed',
     [{ level: 'None', nonResourceURLs: ['/healthz*', '/readyz'] }, CATCH_ALL],
     [],
   ],
   [
     'AP050',
-    'reads of some nodes',
+    'dropping kubelet requests for nodes is allowed',
     [{ level: 'None', userGroups: ['system:nodes'], resources: [{ resources: ['nodes'] }] }, CATCH_ALL],
     [],
   ],
-  ['AP050', 'exec is a read', [{ level: 'None', verbs: ['get'] }, CATCH_ALL], ['rules[0]']],
+  ['AP050', 'dropping gets also drops exec', [{ level: 'None', verbs: ['get'] }, CATCH_ALL], ['rules[0]']],
   ['AP050', 'administrators', [{ level: 'None', userGroups: ['system:masters'] }, CATCH_ALL], ['rules[0]']],
-  ['AP050', 'after a rule that takes what matters', [CATCH_ALL, { level: 'None' }], []],
-  ['AP050', 'what no rule names', [{ ...CATCH_ALL, resources: [{ resources: ['pods'] }] }], ['rules']],
+  ['AP050', 'an earlier rule records the relevant requests', [CATCH_ALL, { level: 'None' }], []],
+  [
+    'AP050',
+    'requests that no rule matches',
+    [{ ...CATCH_ALL, resources: [{ resources: ['pods'] }] }],
+    ['rules'],
+  ],
   ['AP050', 'anonymous requests', [{ level: 'None', users: ['system:anonymous'] }, CATCH_ALL], ['rules[0]']],
   ['AP047', 'discovery', [{ level: 'RequestResponse', nonResourceURLs: ['/api*'] }], []],
   ['AP047', 'URLs', [{ level: 'Request', nonResourceURLs: ['/metrics'] }], ['rules[0].level']],
@@ -414,13 +444,13 @@ test.each<Case>([
   ['AP047', 'watches', [{ level: 'RequestResponse', verbs: ['watch'] }], ['rules[0].level']],
   [
     'AP047',
-    'an object beside its stream',
+    'a resource listed with its stream',
     [{ level: 'Request', resources: [{ resources: ['pods', 'pods/exec'] }] }],
     [],
   ],
   [
     'AP047',
-    'an object that another rule takes',
+    'an earlier rule leaves only the stream',
     [
       { ...CATCH_ALL, resources: [{ resources: ['pods'] }] },
       { level: 'Request', resources: [{ resources: ['pods', 'pods/exec'] }] },
@@ -513,12 +543,12 @@ test.each<Advice>([
     { users: ['system:anonymous'], userGroups: ['system:authenticated'] },
     [['none of the users is in one of the groups, so this rule matches no request', 'leave userGroups out']],
   ],
-])('AP015 about %j: the hint suggests the right name or field', (rule, expected) => {
+])('AP015 suggests the correct name or field for %j', (rule, expected) => {
   const findings = listFindings('AP015', { rules: [{ level: 'None', ...rule }, CATCH_ALL] }, UNEXTENDED_HINT);
   expect(findings.map(({ message, hint }) => [message, hint])).toEqual(expected);
 });
 
-test('AP006 names the group of the resources', () => {
+test('AP006 suggests the group that contains the resources', () => {
   const resources = [
     { group: 'v1', resources: ['deployments'] },
     { group: 'core', resources: ['pods'] },
@@ -529,7 +559,7 @@ test('AP006 names the group of the resources', () => {
   ]);
 });
 
-test('AP006w is only about fields that were meant as conditions', () => {
+test('AP006w reports only fields that were meant as conditions', () => {
   const lintField = (field: object) => {
     const content = readPolicySpec({ policy: { rules: [{ level: 'Metadata', ...field }] } });
     return lintPolicy(content).findings.filter(({ id }) => id === 'AP006w');
@@ -539,7 +569,7 @@ test('AP006w is only about fields that were meant as conditions', () => {
     expect(lintField(field)).toEqual([]);
 });
 
-test('AP014 names the place with the stage that matters', () => {
+test('AP014 points at the omitStages list that causes the problem', () => {
   const [omitStages, ofRule] = [['RequestReceived'], ['ResponseComplete']];
   const listPaths = (policy: object) => listFindings('AP014', policy).map(({ path }) => path);
   expect(listPaths({ omitStages, rules: [{ ...CATCH_ALL, omitStages: ofRule }] })).toEqual([
@@ -548,7 +578,7 @@ test('AP014 names the place with the stage that matters', () => {
   expect(listPaths({ omitStages: ofRule, rules: [{ ...CATCH_ALL, omitStages }] })).toEqual(['omitStages']);
 });
 
-test('AP011 does not advise to remove the last rule if one before it drops everything', () => {
+test('AP011 does not suggest removing the last rule when an earlier rule drops everything', () => {
   const rules = [
     { level: 'Metadata', resources: [{ resources: ['secrets'] }] },
     { level: 'None' },
@@ -563,7 +593,7 @@ test('AP011 does not advise to remove the last rule if one before it drops every
   ]);
 });
 
-test('AP051 is not about approvals of certificates, which kubectl sends as an update', () => {
+test('AP051 ignores certificate approvals, which kubectl sends as updates', () => {
   const lintResource = (name: string) => {
     const resources = [{ group: 'certificates.k8s.io', resources: [name] }];
     return listFindings('AP051', { rules: [{ level: 'Request', verbs: ['update'], resources }, CATCH_ALL] });
@@ -572,7 +602,7 @@ test('AP051 is not about approvals of certificates, which kubectl sends as an up
   expect(lintResource('certificatesigningrequests')).toHaveLength(1);
 });
 
-test('AP008 does not advise to drop everything', () => {
+test('AP008 does not suggest a change that would drop every request', () => {
   const listHints = (rule: object) =>
     listFindings('AP008', { rules: [rule, CATCH_ALL] }).map(({ hint }) => hint);
   const everything = 'remove the field to match everything';
@@ -624,7 +654,7 @@ test.each<[group: string, resources: string[], hints: string[]]>([
   ['policy', ['podsecuritypolicies'], ['remove the rule']],
   ['policy', ['podsecuritypolicies', 'poddisruptionbudgets'], ['remove the name']],
   ['cert-manager.io', ['Certificate'], ['write the lower-case plural, as kubectl api-resources does']],
-])('AP010 in group "%s", about %j: the hint says what to write', (group, resources, listHints) => {
+])('AP010 suggests a replacement in group "%s" for %j', (group, resources, listHints) => {
   const findings = listFindings(
     'AP010',
     { rules: [{ level: 'None', resources: [{ group, resources }] }, CATCH_ALL] },
@@ -633,7 +663,7 @@ test.each<[group: string, resources: string[], hints: string[]]>([
   expect(findings.map(({ hint }) => hint)).toEqual(listHints);
 });
 
-test('AP010 is an info for names that are also in the right group, and for removed kinds', () => {
+test('AP010 has severity info for removed kinds and for names that are also listed under the correct group', () => {
   const entries = (...resources: object[]) => ({ rules: [{ ...CATCH_ALL, resources }, CATCH_ALL] });
   const old = { group: 'extensions', resources: ['deployments'] };
   const removed = { group: 'policy', resources: ['podsecuritypolicies'] };
@@ -659,7 +689,7 @@ test.each<[verbs: string[], resource: string, hints: string[]]>([
   [['create', 'POST'], 'pods', ['remove it, because the list has create already']],
   [['read', 'write'], 'pods', ['remove the field to match every verb']],
   [['delte'], 'pods', ['write delete']],
-])('AP009 about %j of %s: the hint says what to write', (verbs, resource, listHints) => {
+])('AP009 suggests a replacement for %j on %s', (verbs, resource, listHints) => {
   const findings = listFindings('AP009', {
     rules: [{ level: 'None', verbs, resources: [{ resources: [resource] }] }],
   });
@@ -669,7 +699,7 @@ test.each<[verbs: string[], resource: string, hints: string[]]>([
 describe('AP011', () => {
   const buildRule = (i: number) => ({ level: 'Metadata', namespaces: [`n${i}`] });
 
-  test('names the earlier rules that match all requests, ten at most', () => {
+  test('lists at most ten of the rules that shadow an unreachable rule', () => {
     const getShadowMessage = (count: number) => {
       const rules = Array.from({ length: count }, (_, i) => buildRule(i));
       const namespaces = rules.flatMap((rule) => rule.namespaces);
@@ -683,7 +713,7 @@ describe('AP011', () => {
     expect(getShadowMessage(12)?.message).toContain('rule 10 and 2 more together match');
   });
 
-  test('is a single finding, at the rule that matches every request', () => {
+  test('reports a single finding on the catch-all rule', () => {
     const rules = [
       secrets('None'),
       CATCH_ALL,
@@ -700,20 +730,20 @@ describe('AP011', () => {
     ]);
   });
 
-  test('is an error if the policy records nothing', () => {
+  test('reports an error if the policy records nothing', () => {
     expect(listFindings('AP011', { rules: [{ level: 'None' }, CATCH_ALL] })).toMatchObject([
       { path: 'rules[0]', severity: 'error', hint: 'remove this rule, because rule 2 is for the rest' },
     ]);
   });
 
-  test('is an info if the rule only repeats another', () => {
+  test('has severity info if the unreachable rule only duplicates another rule', () => {
     expect(listFindings('AP011', { rules: [CATCH_ALL, buildRule(1)] })).toMatchObject([
       { path: 'rules[1]', severity: 'info', hint: 'remove it' },
     ]);
   });
 });
 
-test('AP021 covers credential kinds from the options, and ConfigMaps under the profile cis', () => {
+test('AP021 covers custom credential kinds, and ConfigMaps under the cis profile', () => {
   const policy = { rules: [{ level: 'Request', resources: [{ group: 'example.com' }] }, CATCH_ALL] };
   const credentials = [{ group: 'example.com', resources: ['widgets'] }];
   expect(listFindings('AP021', policy)).toEqual([]);
@@ -728,7 +758,7 @@ test('AP021 covers credential kinds from the options, and ConfigMaps under the p
   expect(listFindings('AP021', maps, { profiles: ['stig'] })).toEqual([]);
 });
 
-test('AP050 lists the important requests that a rule drops, the worst first', () => {
+test('AP050 lists the security-relevant requests that a rule drops, most important first', () => {
   const findLoss = (rule: object, profile: Profile = 'baseline') =>
     listFindings('AP050', { rules: [rule, CATCH_ALL] }, { profiles: [profile] })[0];
   expect(findLoss({ level: 'None', verbs: ['get', 'list', 'watch'] })).toMatchObject({
@@ -743,7 +773,7 @@ test('AP050 lists the important requests that a rule drops, the worst first', ()
   expect(findLoss(controllers)?.severity).toBe('warning');
 });
 
-test('AP050 does not name kubectl exec where another rule records it', () => {
+test('AP050 does not mention kubectl exec if another rule records it', () => {
   const exec = { level: 'Metadata', resources: [{ resources: ['pods/exec'] }] };
   const [finding] = listFindings('AP050', { rules: [exec, { level: 'None', verbs: ['get'] }, CATCH_ALL] });
   expect(finding).toMatchObject({
@@ -752,7 +782,7 @@ test('AP050 does not name kubectl exec where another rule records it', () => {
   });
 });
 
-test('AP035 names only the noise that the policy records', () => {
+test('AP035 lists only the noise that the policy records', () => {
   const dropped = { level: 'None', resources: [{ group: 'coordination.k8s.io' }, { resources: ['events'] }] };
   const [finding] = listFindings('AP035', { rules: [dropped, CATCH_ALL] });
   expect(finding).toMatchObject({
@@ -762,7 +792,7 @@ test('AP035 names only the noise that the policy records', () => {
   expect(finding?.message).toContain('endpoints, endpointslices, the status of nodes');
 });
 
-test('AP044 reports omitManagedFields of rules, too', () => {
+test('AP044 also reports omitManagedFields on individual rules', () => {
   const policy = { omitManagedFields: true, rules: [{ level: 'Request', omitManagedFields: false }] };
   const lintForVersion = (minor: number) =>
     listFindings('AP044', policy, { version: { major: 1, minor } }).map(({ path }) => path);

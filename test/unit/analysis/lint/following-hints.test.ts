@@ -8,8 +8,8 @@ import type { Problem } from '../../../../src/policy/problem.ts';
 import { toRequestPath, parseRequest } from '../../../../src/policy/request-path.ts';
 
 /**
- * A rule as a user writes it, perhaps with mistakes. The tests follow the hints of validate and lint until neither reports a
- * problem. The rule must then match the requests that its author meant.
+ * A rule as a user might write it, possibly with mistakes. The tests follow the hints from validate and lint until no problems remain. The
+ * rule must then match the requests that its author intended.
  */
 type Rule = Record<string, unknown>;
 
@@ -24,7 +24,7 @@ interface Advice {
   text: string;
 }
 
-/** Returns the first problem of validate, or else the first finding of lint about a rule that matches nothing. */
+/** Returns the first validation problem or, if there is none, the first lint finding about a rule that matches nothing. */
 function findAdvice(rule: Rule): Advice | undefined {
   const content = readPolicySpec({ policy: { rules: [rule] } });
   const [problem] = content.problems;
@@ -96,26 +96,26 @@ describe.each(KNOWN_RESOURCES.filter(({ subresource }) => ['', 'status', 'exec']
         }),
       );
 
-    test('following the hints corrects a wrong or missing group', () => {
+    test('following the hints fixes a wrong or missing group', () => {
       const wrong = ['v1', 'core', 'core/v1', 'apps/v1'].map((one) => ({ group: one, resources: [name] }));
       const urls = [[`${url}?timeout=32s`], [{ resources: [url] }]];
       for (const resources of [...wrong.map((one) => [one]), [name], name, ...urls])
         expect(matches({ resources }, findGroups(name))).toBe(true);
     });
 
-    test('following the hints corrects capital letters', () => {
+    test('following the hints fixes capitalization', () => {
       const resources = [name.toUpperCase()];
       expect(matches({ resources: [{ group, resources }] }, [group])).toBe(true);
       expect(matches({ resources: [{ resources }] }, findGroups(name))).toBe(true);
     });
 
-    test('following the hints corrects the notation of RBAC', () => {
+    test('following the hints fixes RBAC-style notation', () => {
       const rbac = { apiGroups: [group], resources: [name] };
       expect(matches({ resources: [rbac] }, [group])).toBe(true);
       expect(matches(rbac, [group])).toBe(true);
     });
 
-    test('following the hints turns a URL from the log into a rule for the resource', () => {
+    test('following the hints turns a URL copied from the log into a resource rule', () => {
       const urls = ['', '?timeout=32s', '?a=*'].map((query) => url + query);
       for (const one of [...urls, url.replace('team-a', '*').replace('example', '*')])
         expect(matches({ nonResourceURLs: [one] }, [group])).toBe(true);
@@ -145,7 +145,7 @@ test.each([
   });
 });
 
-test('a copied URL in brackets needs quotes, because YAML 1.1 ends the text at its "?"', () => {
+test('a URL in a flow sequence needs quotes, because YAML 1.1 ends a plain scalar at "?"', () => {
   const text =
     'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None, nonResourceURLs: [/readyz?verbose]}]';
   expect(readPolicyFile(text).problems).toMatchObject([
@@ -156,7 +156,7 @@ test('a copied URL in brackets needs quotes, because YAML 1.1 ends the text at i
   ]);
 });
 
-test('resources of several groups become several entries', () => {
+test('resources from different groups are split into separate entries', () => {
   const resources = [{ group: 'v1', resources: ['pods', 'deployments'] }];
   const right = [
     { group: '', resources: ['pods'] },
@@ -196,7 +196,7 @@ test.each<[wrong: Rule, right: Rule]>([
   expect(followAdvice({ ...level, ...wrong })).toEqual({ ...level, ...right });
 });
 
-test('a group without its version is suggested for any resource', () => {
+test('validation suggests removing the version from a group for any resource', () => {
   const resources = [{ group: 'apps/v1', resources: ['widgets'] }];
   expect(readPolicySpec({ policy: { rules: [{ level: 'None', resources }] } }).problems).toMatchObject([
     { suggestion: 'apps' },

@@ -3,7 +3,7 @@ import type { KubernetesVersion } from '../../../../src/policy/kubernetes-versio
 import { applySuppressions, type SuppressionResult } from '../../../../src/analysis/lint/ignore.ts';
 import { lintPolicy, type LintOptions } from '../../../../src/analysis/lint/lint.ts';
 
-/** Lints a policy file like the command `lint`, for one Kubernetes version if the options name one. */
+/** Lints a policy file as the `lint` command does, using the Kubernetes version from the options if one is set. */
 export function lintText(text: string, options: LintOptions = {}): SuppressionResult {
   const result = lintPolicy(read(text, options.version), options);
   return applySuppressions(text, result.findings, result.checked);

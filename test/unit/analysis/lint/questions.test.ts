@@ -22,17 +22,17 @@ test.each<[string, PolicyRule[], string[]]>([
     ['yes 1', 'yes 1', 'yes 1'],
   ],
   [
-    'only strangers are recorded',
+    'only unauthenticated requests are recorded',
     [{ level: 'None', userGroups: ['system:authenticated'] }, CATCH_ALL],
     ['no 0', 'no 0', 'no 0'],
   ],
-])('the three answers if %s', (_, rules, expected) => {
+])('answers the three investigation questions when %s', (_, rules, expected) => {
   expect(answerQuestions({ rules }).map(({ answer, example }) => `${answer} ${example?.rule}`)).toEqual(
     expected,
   );
 });
 
-test('a line names the rule, and for a part an example that stays text', () => {
+test('each answer references the deciding rule, and a partial answer includes an HTML-escaped example', () => {
   const answers = answerQuestions({ rules: [{ level: 'None', users: ['a&b'], verbs: ['get'] }, CATCH_ALL] });
   const text = renderQuestions(answers, (rule) => `rule ${rule + 1}`).toString();
   expect(text).toMatch(

@@ -13,18 +13,18 @@ const listFindings = (text: string, rule: LintRule): string[] => {
 };
 const rulesById = LINT_RULES.map((rule) => [rule.id, rule] as const);
 
-describe('the examples of a rule', () => {
-  test.each(rulesById)('%s: the bad one has the finding', (_, rule) => {
+describe('lint rule examples', () => {
+  test.each(rulesById)('%s: the bad example triggers the finding', (_, rule) => {
     expect(listFindings(rule.docs.bad, rule)).toContain(rule.severity);
   });
 
-  test.each(rulesById)('%s: the good one has not', (_, rule) => {
+  test.each(rulesById)('%s: the good example does not trigger the finding', (_, rule) => {
     const severities = listFindings(rule.docs.good, rule);
     expect(severities.filter((severity) => severity !== 'info')).toEqual([]);
     expect(rule.severity === 'info' ? severities : []).toEqual([]);
   });
 
-  test.each(rulesById)('%s: both have a place, and the finding says what to do', (_, rule) => {
+  test.each(rulesById)('%s: every finding has a position and a well-formed message and hint', (_, rule) => {
     const { findings } = lintText(toExampleFile(rule.docs.bad), toExampleOptions(rule));
     for (const { position, message, hint } of findings) {
       expect(position).toBeDefined();
@@ -34,8 +34,8 @@ describe('the examples of a rule', () => {
   });
 });
 
-describe('the registry', () => {
-  test('has every file of the folder, each with an id of its own', () => {
+describe('the lint rule registry', () => {
+  test('includes every rule file, each with a unique id', () => {
     const files = readdirSync(join(import.meta.dirname, '../../../../src/analysis/lint/rules'));
     const ids = LINT_RULES.map(({ id }) => id);
     expect(files.map((name) => name.replace(/-.*/, '')).sort()).toEqual(
@@ -45,7 +45,7 @@ describe('the registry', () => {
     expect(ids).toEqual([...ids].sort());
   });
 
-  test('every profile has rules, and every rule a profile', () => {
+  test('every profile has at least one rule, and every rule has at least one profile', () => {
     const used = new Set(LINT_RULES.flatMap(({ profiles }) => profiles));
     expect([...used].sort()).toEqual(Object.keys(PROFILES).sort());
     expect(LINT_RULES.filter(({ profiles }) => profiles.length === 0)).toEqual([]);
@@ -59,14 +59,14 @@ describe('the registry', () => {
   });
   const cases: [string, Problem][] = [
     ...Object.keys(PROBLEMS)
-      // AP009 and AP010 look for capital letters themselves.
+      // AP009 and AP010 check for capital letters themselves.
       .filter((code) => !['InvalidValue', 'CapitalLetter'].includes(code))
       .map((code): [string, Problem] => [code, problem(code as ProblemCode, 'x')]),
     ['a level', problem('InvalidValue', 'rules[0].level')],
     ['a stage', problem('InvalidValue', 'rules[0].omitStages[1]')],
     ['a stage of the policy', problem('InvalidValue', 'omitStages[0]')],
     ['a URL', problem('InvalidValue', 'rules[0].nonResourceURLs[1]')],
-    ['URLs beside resources', problem('InvalidValue', 'rules[0].nonResourceURLs')],
+    ['URLs combined with resources', problem('InvalidValue', 'rules[0].nonResourceURLs')],
     ['a group', problem('InvalidValue', 'rules[0].resources[0].group')],
     [
       'any group',
@@ -77,13 +77,10 @@ describe('the registry', () => {
     ],
     ['names', problem('InvalidValue', 'rules[0].resources[0].resourceNames')],
   ];
-  test.each(cases)(
-    'what validation says of %s is the finding of exactly one rule, in every profile',
-    (_, one) => {
-      for (const profile of Object.keys(PROFILES) as Profile[]) {
-        const { findings } = lintPolicy({ problems: [one] }, { profiles: [profile] });
-        expect(findings).toHaveLength(1);
-      }
-    },
-  );
+  test.each(cases)('the validation problem %s maps to exactly one lint rule in every profile', (_, one) => {
+    for (const profile of Object.keys(PROFILES) as Profile[]) {
+      const { findings } = lintPolicy({ problems: [one] }, { profiles: [profile] });
+      expect(findings).toHaveLength(1);
+    }
+  });
 });

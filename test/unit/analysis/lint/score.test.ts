@@ -14,9 +14,9 @@ const counts = (...above: string[]) =>
   countVerdicts(scorePolicy('x.yaml', `# profile: allow-list\n${policy(...above)}`));
 
 test.each([
-  ['a finding that nobody allows is false', [], { useful: 0, noise: 0, false: 1, missed: 1 }],
+  ['an unlabelled finding counts as false', [], { useful: 0, noise: 0, false: 1, missed: 1 }],
   ['wanted', ['want: no body'], { useful: 1, noise: 0, false: 0, missed: 1 }],
-  ['with its severity', ['want: ^error.*no body'], { useful: 0, noise: 0, false: 1, missed: 2 }],
+  ['a label can match the severity', ['want: ^error.*no body'], { useful: 0, noise: 0, false: 1, missed: 2 }],
   ['welcome', ['may: no body', 'may: no bird'], { useful: 1, noise: 0, false: 0, missed: 1 }],
   ['noise', ['noise: no body'], { useful: 0, noise: 1, false: 0, missed: 1 }],
 ])('%s', (_, above, expected) => {

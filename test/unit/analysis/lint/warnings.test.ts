@@ -3,8 +3,8 @@ import { buildLintWarnings } from '../../../../src/analysis/lint/warnings.ts';
 
 const spec = (...rules: object[]) => readPolicySpec({ policy: { rules } });
 
-describe('lint warnings of the webhook', () => {
-  test('errors come first, then warnings, with rule, path and example request', () => {
+describe('webhook lint warnings', () => {
+  test('lists errors before warnings, each with its rule id, path and example request', () => {
     const warnings = buildLintWarnings(
       spec({ level: 'Metadata', users: ['robot'], verbs: ['*'] }, { level: 'Request' }),
     );
@@ -15,7 +15,7 @@ describe('lint warnings of the webhook', () => {
     expect(warnings[2]).toMatch(/^AP035 /);
   });
 
-  test('at most five, and the last says how many are left', () => {
+  test('returns at most five warnings, the last of which counts the omitted findings', () => {
     const warnings = buildLintWarnings(
       spec(...Array.from({ length: 9 }, () => ({ level: 'Metadata', verbs: ['POST'] })), { level: 'None' }),
     );
@@ -23,7 +23,7 @@ describe('lint warnings of the webhook', () => {
     expect(warnings[4]).toMatch(/^and \d+ more\. Run kubectl audit-policy lint to see all$/);
   });
 
-  test('no infos', () => {
+  test('omits findings with severity info', () => {
     const warnings = buildLintWarnings(
       spec({ level: 'Metadata', userGroups: ['humans'] }, { level: 'None' }),
       {
@@ -34,7 +34,7 @@ describe('lint warnings of the webhook', () => {
     expect(buildLintWarnings(spec({ level: 'Metadata' })).join('\n')).not.toContain('AP032');
   });
 
-  test('each warning is one short line, whatever the policy contains', () => {
+  test("keeps each warning to one short line regardless of the policy's content", () => {
     const long = `*${'x'.repeat(5000)}\u202e\n`;
     for (const warning of buildLintWarnings(
       spec({ level: 'Metadata', users: [long], verbs: [long] }, { level: 'Metadata' }),
@@ -44,7 +44,7 @@ describe('lint warnings of the webhook', () => {
     }
   });
 
-  test('a refused policy: the warning gives the reason', () => {
+  test('explains why an invalid policy is invalid', () => {
     expect(
       buildLintWarnings(readPolicyFile('apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: []\n')),
     ).toEqual([expect.stringMatching(/^AP002 rules: loaded illegal policy with 0 rules/)]);

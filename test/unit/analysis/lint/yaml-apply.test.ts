@@ -21,7 +21,7 @@ test.each<[string, AuditPolicy, string[]]>([
   ],
   ['omitted by the rule', { rules: [{ ...RBAC_RULE, omitStages }, CATCH_ALL] }, ['rules[0].omitStages[0]']],
   ['with responses', { rules: [{ level: 'RequestResponse', omitStages }] }, ['rules[0].omitStages[0]']],
-  ['kept for changes of permissions', { rules: [RBAC_RULE, { level: 'Request', omitStages }] }, []],
+  ['kept for RBAC changes', { rules: [RBAC_RULE, { level: 'Request', omitStages }] }, []],
   ['level Metadata', { omitStages, rules: [{ ...RBAC_RULE, level: 'Metadata' }, CATCH_ALL] }, []],
   ['other verbs', { omitStages, rules: [{ ...RBAC_RULE, verbs: ['create', 'delete'] }, CATCH_ALL] }, []],
   [

@@ -76,6 +76,6 @@ test.each([
   ['- x # no\n- y', 2, ''],
   ['- x', 1, ''],
   ['# a', 9, 'a'],
-])('the comment above a line: %j, %d', (text, line, comment) => {
+])('reads the comment in %j above line %d', (text, line, comment) => {
   expect(readCommentAbove(text, line)).toBe(comment);
 });

@@ -19,7 +19,7 @@ tests:
       rule: none
 `.replace('name: 401', 'name: "401"');
 
-test('a valid test file is read with all its tests', () => {
+test('decodes all tests in a valid test file', () => {
   expect(decodeTestFile(FILE)).toEqual({
     problems: [],
     test: {
@@ -82,7 +82,7 @@ test.each<[string, [string, string] | string, string[]]>([
     ['6:8 tests: no tests. Add at least one'],
   ],
   [
-    'tests that are no list',
+    'tests that are not a list',
     [FILE.slice(FILE.indexOf('tests:')), 'tests: {name: a}\n'],
     ['6:8 tests: expected a list, each entry a test, found an object: begin each entry with "- "'],
   ],
@@ -151,7 +151,7 @@ test.each<[string, [string, string] | string, string[]]>([
   expect(found).toBeUndefined();
 });
 
-test('a damaged test file gives either a test or an error, and no exception', () => {
+test('decoding a corrupted test file returns a test or an error and never throws', () => {
   const pieces = fc.constantFrom(
     '{',
     '}',

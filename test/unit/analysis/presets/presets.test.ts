@@ -17,7 +17,7 @@ import { RELEASES } from '../../../control-plane/releases.ts';
 const PARAMETERS = { knownApis: KUBERNETES_APIS, groups: ['oidc:admins', 'oidc:developers'] };
 const buildPolicy = (preset: Preset): AuditPolicy => toAuditPolicy(preset.build(PARAMETERS));
 const ALL_PRESETS = PRESETS.map((preset) => [preset.name, buildPolicy(preset)] as const);
-/** All presets except for those that leave out users or reads on purpose. */
+/** All presets except those that deliberately leave out some users or reads. */
 const WHOLE_CLUSTER_PRESETS = ALL_PRESETS.filter(([name]) => name !== 'humans' && name !== 'changes');
 
 const evaluators = new WeakMap<AuditPolicy, Evaluator>();
@@ -27,7 +27,7 @@ function decide(policy: AuditPolicy, spec: RequestSpec): Decision {
   return evaluator(toRequest(spec).request);
 }
 const getLevel = (policy: AuditPolicy, spec: RequestSpec): string => decide(policy, spec).level;
-/** Returns the levels that a policy gives to these requests, each level once. */
+/** Returns the distinct levels that a policy assigns to the requests. */
 const listLevels = (policy: AuditPolicy, specs: readonly RequestSpec[]): string[] => [
   ...new Set(specs.map((spec) => getLevel(policy, spec))),
 ];
@@ -75,11 +75,11 @@ function buildRequests(
 }
 
 describe.each(ALL_PRESETS)('%s', (_, policy) => {
-  test.each(RELEASES)('validation for kube-apiserver %s accepts the policy', (release) => {
+  test.each(RELEASES)('the policy is valid for kube-apiserver %s', (release) => {
     expect(validatePolicy(policy, parseKubernetesVersion(release)!)).toEqual([]);
   });
 
-  test('requests for credentials are never recorded with their content', () => {
+  test('credentials are never recorded with their bodies', () => {
     const kinds = [
       ['secrets', ''],
       ['configmaps', ''],
@@ -107,14 +107,14 @@ describe.each(ALL_PRESETS)('%s', (_, policy) => {
       ).toEqual(['Metadata']);
   });
 
-  test('reads are never recorded with their response', () => {
+  test('read responses are never recorded', () => {
     const specs = API_RESOURCES.flatMap(({ resource, group }) =>
       buildRequests(ALL_REQUESTERS, ['get', 'list', 'watch'], ['prod'], { resource, apiGroup: group }),
     );
     expect(listLevels(policy, specs)).not.toContain('RequestResponse');
   });
 
-  test('the stage RequestReceived is omitted, except for changes of RBAC objects', () => {
+  test('RequestReceived is omitted except for RBAC changes', () => {
     const listOmittedStages = (verbs: readonly string[], isRbac: boolean): string[] => {
       const specs = API_RESOURCES.filter(
         ({ group }) => (group === 'rbac.authorization.k8s.io') === isRbac,
@@ -164,7 +164,7 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
       { ...NODE, verb: 'update', resource: 'leases', namespace: 'kube-node-lease', name: 'n1' },
     ],
     ['a node’s status', { ...NODE, verb: 'patch', resource: 'nodes/status', name: 'n1' }],
-    ['a node’s look at itself', { ...NODE, verb: 'get', resource: 'nodes', name: 'n1' }],
+    ['a node reading its own object', { ...NODE, verb: 'get', resource: 'nodes', name: 'n1' }],
     ['a node’s event', { ...NODE, verb: 'create', resource: 'events', namespace: 'prod' }],
     [
       'leader election',
@@ -194,13 +194,13 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
       'CoreDNS’ watch',
       { user: 'system:serviceaccount:kube-system:coredns', verb: 'watch', resource: 'services' },
     ],
-  ])('%s is not recorded, but the same request by another user is', (_, spec) => {
+  ])('%s is not recorded, but the same request from another user is', (_, spec) => {
     expect(getLevel(policy, spec)).toBe('None');
     for (const who of HUMAN_USERS) expect(getLevel(policy, { ...spec, groups: [], ...who })).not.toBe('None');
   });
 
   test.each<[string, RequestSpec]>([
-    ['a node that is made', { ...NODE, verb: 'create', resource: 'nodes' }],
+    ['the creation of a node', { ...NODE, verb: 'create', resource: 'nodes' }],
     ['a node that labels itself', { ...NODE, verb: 'patch', resource: 'nodes', name: 'n1' }],
     ['a node that deletes pods', { ...NODE, verb: 'delete', resource: 'pods', namespace: 'prod', name: 'x' }],
     [
@@ -208,7 +208,7 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
       { user: 'system:kube-controller-manager', verb: 'update', resource: 'clusterroles', name: 'x' },
     ],
     [
-      'an add-on that makes a pod',
+      'an add-on that creates a pod',
       { user: 'system:serviceaccount:kube-system:x', verb: 'create', resource: 'pods', namespace: 'prod' },
     ],
     [
@@ -231,14 +231,14 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
     expect(listLevels(policy, debug)).not.toContain('None');
   });
 
-  test('changes of RBAC objects are recorded with their content', () => {
+  test('RBAC changes are recorded with their bodies', () => {
     for (const resource of ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings']) {
       const levels = listLevels(policy, buildRequests(ALL_REQUESTERS, WRITES, ['prod'], { resource }));
       expect(levels.filter((level) => rank(level) < rank('Request'))).toEqual([]);
     }
   });
 
-  test('writes of custom resources are recorded without their content', () => {
+  test('writes to custom resources are recorded without their bodies', () => {
     for (const verb of WRITES)
       expect(getLevel(policy, { user: 'alice', verb, resource: 'widgets', apiGroup: 'example.com' })).toBe(
         'Metadata',
@@ -246,7 +246,7 @@ describe.each(WHOLE_CLUSTER_PRESETS)('%s', (_, policy) => {
   });
 });
 
-describe('the differences between the presets', () => {
+describe('differences between presets', () => {
   const deployment = { user: 'alice', verb: 'create', resource: 'deployments', namespace: 'prod' };
   const ingress = { ...deployment, resource: 'ingresses' };
   const status = { ...NODE, verb: 'patch', resource: 'pods/status', namespace: 'prod', name: 'x' };
@@ -259,11 +259,11 @@ describe('the differences between the presets', () => {
     ['k0rdent', 'RequestResponse', 'RequestResponse', 'Metadata'],
     ['changes', 'Request', 'Metadata', 'Metadata'],
     ['humans', 'None', 'None', 'None'],
-  ])('%s: a deployment at %s, an ingress at %s, a status at %s', (name, ...levels) => {
+  ])('%s records a Deployment at %s, an Ingress at %s and a status update at %s', (name, ...levels) => {
     expect([deployment, ingress, status].map((spec) => getLevel(getPreset(name), spec))).toEqual(levels);
   });
 
-  test('k0rdent: the APIs of k0s are recorded with bodies, except for its Helm charts', () => {
+  test('k0rdent records the k0s APIs with bodies, except for Helm charts', () => {
     const write = { user: 'alice', verb: 'update', resource: 'x', namespace: 'kube-system' };
     for (const apiGroup of K0S_APIS)
       expect(getLevel(getPreset('k0rdent'), { ...write, apiGroup })).toBe('RequestResponse');
@@ -271,7 +271,7 @@ describe('the differences between the presets', () => {
   });
 
   test.each(['write-bodies', 'gke', 'k0rdent'])(
-    '%s: only the given known APIs are recorded with bodies',
+    '%s records bodies only for the configured known APIs',
     (name) => {
       const preset = PRESETS.find((each) => each.name === name)!;
       const policy = toAuditPolicy(preset.build({ groups: [], knownApis: ['apps', 'example.com'] }));
@@ -283,7 +283,7 @@ describe('the differences between the presets', () => {
     },
   );
 
-  test('changes: like baseline, but reads are recorded only for secrets, exec and failed logins', () => {
+  test('the changes preset matches baseline, but records reads only for Secrets, exec and failed logins', () => {
     const [changes, baseline] = [getPreset('changes'), getPreset('baseline')];
     const ways = ['exec', 'attach', 'portforward', 'proxy'].map((way) => `pods/${way}`);
     const kept = ['secrets', 'serviceaccounts/token', ...ways, 'services/proxy', 'nodes/proxy'];
@@ -307,7 +307,7 @@ describe('the differences between the presets', () => {
     }
   });
 
-  test('humans: the given groups are recorded, and ConfigMap requests of other users are not', () => {
+  test('the humans preset records the configured groups, but not ConfigMap requests from other users', () => {
     const policy = getPreset('humans');
     for (const verb of VERBS) {
       for (const group of PARAMETERS.groups) {
@@ -340,7 +340,7 @@ test('each preset has a summary, an audience and a reason for each rule', () => 
   }
 });
 
-test('two policies from one preset share no rules', () => {
+test('policies built from the same preset do not share rule objects', () => {
   for (const preset of PRESETS) {
     const [one, two] = [buildPolicy(preset), buildPolicy(preset)];
     for (const rule of one.rules ?? []) rule.verbs?.push('x');

@@ -36,7 +36,7 @@ const REQUEST = {
 };
 const NO_RESOURCE = { namespace: '', apiGroup: '', apiVersion: '', resource: '', subresource: '', name: '' };
 
-test('the request of an event has the authenticated user, not the impersonated one', () => {
+test("uses the event's authenticated user rather than the impersonated user", () => {
   expect(toEventRequest(EVENT).request).toEqual(REQUEST);
 });
 
@@ -48,7 +48,7 @@ test.each<[string, object, object]>([
   ],
   ['an empty apiVersion', { objectRef: { ...EVENT.objectRef, apiVersion: '' } }, {}],
   [
-    'no URI: the objectRef tells, and a version with a group in it',
+    'no URI, and an objectRef whose apiVersion includes the group',
     { requestURI: undefined, objectRef: { ...EVENT.objectRef, apiGroup: undefined, apiVersion: 'apps/v1' } },
     { path: '' },
   ],
@@ -62,7 +62,7 @@ test.each<[string, object, object]>([
     { requestURI: '', objectRef: { ...EVENT.objectRef, apiVersion: '' } },
     { path: '', apiVersion: '' },
   ],
-  ['a URI that is no resource', { requestURI: '/api' }, { path: '/api' }],
+  ['a non-resource URI', { requestURI: '/api' }, { path: '/api' }],
   [
     'a create, whose objectRef has the name and uid of the body',
     {
@@ -73,7 +73,7 @@ test.each<[string, object, object]>([
     { verb: 'create', subresource: '', name: '', path: '/apis/apps/v1/namespaces/prod/deployments' },
   ],
   [
-    'a create without a URI: the name may be that of the body',
+    'a create without a URI, whose name may come from the body',
     { verb: 'create', requestURI: '', objectRef: { ...EVENT.objectRef, subresource: '' } },
     { verb: 'create', subresource: '', name: '', path: '' },
   ],
@@ -93,7 +93,7 @@ test.each<[string, object, object]>([
     { verb: 'watch', apiGroup: '', resource: 'pods', subresource: '', path: '/api/v1/namespaces/prod/pods' },
   ],
   [
-    'a list whose parameters are no good: its selectors do not count',
+    'selectors are ignored if the list parameters are invalid',
     {
       verb: 'list',
       requestURI: '/api/v1/namespaces/prod/pods?fieldSelector=metadata.name%3Dweb&limit=many',
@@ -109,7 +109,7 @@ test.each<[string, object, object]>([
     },
   ],
   [
-    'an old path for a watch',
+    'a legacy watch path',
     { verb: 'watch', requestURI: '/api/v1/watch/namespaces/prod/pods', objectRef: undefined },
     {
       verb: 'watch',
@@ -121,11 +121,11 @@ test.each<[string, object, object]>([
     },
   ],
   [
-    'a URI and an objectRef of different namespaces',
+    'a URI and an objectRef with different namespaces',
     { objectRef: { ...EVENT.objectRef, namespace: 'dev' } },
     {},
   ],
-  ['no objectRef: the URI tells', { objectRef: undefined }, {}],
+  ['the URI is used if there is no objectRef', { objectRef: undefined }, {}],
   [
     'a list with a selector and no objectRef',
     { objectRef: undefined, verb: 'list', requestURI: '/api/v1/pods?fieldSelector=metadata.name=web' },
@@ -139,7 +139,11 @@ test.each<[string, object, object]>([
   ['no user: authentication failed', { user: {} }, { user: null, groups: [] }],
   ['no user at all', { user: undefined }, { user: null, groups: [] }],
   ['a user without groups', { user: { username: 'a' } }, { user: 'a', groups: [] }],
-  ['groups that are none', { user: { username: 'a', groups: [1, 'x', null] } }, { user: 'a', groups: ['x'] }],
+  [
+    'groups that are not strings',
+    { user: { username: 'a', groups: [1, 'x', null] } },
+    { user: 'a', groups: ['x'] },
+  ],
 ])('%s', (_, change, expected) => {
   expect(toEventRequest({ ...EVENT, ...change }).request).toEqual({ ...REQUEST, ...expected });
 });
@@ -153,18 +157,18 @@ test.each<[string, object, boolean]>([
   ['another namespace', { objectRef: { ...EVENT.objectRef, namespace: 'dev' } }, true],
   ['another name', { objectRef: { ...EVENT.objectRef, name: 'db' } }, true],
   ['another subresource', { objectRef: { ...EVENT.objectRef, subresource: 'status' } }, true],
-  ['a URI that is no resource', { requestURI: '/version' }, true],
-  ['an objectRef that says less', { objectRef: { resource: 'deployments' } }, false],
+  ['a non-resource URI', { requestURI: '/version' }, true],
+  ['an objectRef with missing fields', { objectRef: { resource: 'deployments' } }, false],
   [
     'a name from the body of a create',
     { verb: 'create', requestURI: '/apis/apps/v1/namespaces/prod/deployments' },
     false,
   ],
-])('contradictions between URI and objectRef: %s', (_, change, isAmbiguous) => {
+])('detects conflicts between the URI and the objectRef: %s', (_, change, isAmbiguous) => {
   expect(toEventRequest({ ...EVENT, ...change }).isAmbiguous).toBe(isAmbiguous);
 });
 
-test('an event with arbitrary fields gives a request with valid types', () => {
+test('an event with arbitrary fields yields a well-typed request', () => {
   const field = fc.oneof(
     fc.jsonValue(),
     fc.constantFrom('get', '/api/v1/pods?watch=%', '%', 'constructor', ''),

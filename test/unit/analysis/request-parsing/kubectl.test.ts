@@ -9,8 +9,8 @@ import { splitShellWords } from '../../../../src/analysis/request-parsing/kubect
 const OBJECTS: ManifestObject[] = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'cm1' }];
 
 /**
- * Returns each request of a command as `verb resource[/sub][.group] namespace name`, with `-` for none. A `?` marks requests
- * that only prepare or wait for the main request.
+ * Formats each request of a command as `verb resource[/sub][.group] namespace name`, with `-` for an empty field. A `?` marks requests that
+ * only prepare for or wait for the main request.
  */
 function listSteps(line: string, objects?: readonly ManifestObject[]): string[] {
   return predictRequests(splitShellWords(line), objects).steps.map(({ target, isMain }) => {
@@ -143,7 +143,7 @@ const RECORDED_REQUESTS: [line: string, requests: string[]][] = [
   ],
 ];
 
-test.each(RECORDED_REQUESTS)('as a real kubectl: %s', (line, requests) => {
+test.each(RECORDED_REQUESTS)('predicts the requests that real kubectl sent for %s', (line, requests) => {
   expect(listSteps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
 });
 
@@ -248,7 +248,7 @@ test.each<[string, string[]]>([
   expect(listSteps(line, line.includes(' -f cm.yaml') ? OBJECTS : undefined)).toEqual(requests);
 });
 
-test('auth reconcile has the requests that kubectl 1.36.3 sent for missing, changed and rebound objects', () => {
+test('auth reconcile matches the requests that kubectl 1.36.3 sent for missing, changed and rebound objects', () => {
   const apiVersion = 'rbac.authorization.k8s.io/v1';
   const objects = [
     { apiVersion, kind: 'RoleBinding', name: 'rb', namespace: 'b' },
@@ -273,7 +273,7 @@ test('auth reconcile has the requests that kubectl 1.36.3 sent for missing, chan
   expect(requests('--dry-run=client')).toEqual(['get rolebindings b rb ?', 'get clusterroles - cr ?']);
 });
 
-test('objects of a file keep their own namespace, and may have a custom kind', () => {
+test('objects from a manifest keep their own namespace and may be custom resources', () => {
   const objects = [
     { apiVersion: 'example.com/v1', kind: 'Policy', name: 'p', namespace: 'a' },
     { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', name: 'r' },
@@ -300,11 +300,11 @@ test.each<[string, string[]]>([
     ],
   ],
   ['kubectl get pods', []],
-])('notes on %s', (line, notes) => {
+])('adds a note for %s', (line, notes) => {
   expect(predictRequests(splitShellWords(line)).notes.map((note) => formatNote(note))).toEqual(notes);
 });
 
-test('the API group of a custom resource can be given', () => {
+test('the API group of a custom resource can be specified', () => {
   const { steps: found } = predictRequests(['get', 'widgets'], undefined, 'example.com');
   expect(found.map(({ target }) => target.apiGroup)).toEqual(['example.com']);
 });
@@ -333,7 +333,7 @@ test.each([
   ['kubectl run web --image=x --dry-run=client', 'kubectl run sends no request'],
   ['kubectl get pods | grep x', 'the command line contains |, which is for a shell'],
   ['kubectl get pods "x', 'the command line has an opening " without a closing one'],
-])('%s: refused as unclear, with the reason', (line, message) => {
+])('rejects %s as unclear and explains why', (line, message) => {
   const parse = (): unknown => listSteps(line);
   expect(parse).toThrow(UnclearRequest);
   expect(parse).toThrow(message);
@@ -346,11 +346,11 @@ test.each<[string, string[]]>([
   [`a\\ b "c\\"d" 'e\\f'`, ['a b', 'c"d', 'e\\f']],
   [`"a | b" '$(x)' "(ok)"`, ['a | b', '$(x)', '(ok)']],
   ['a \\\n  b\\\nc', ['a', 'bc']],
-])('the words of %s', (line, words) => {
+])('splits %s into words', (line, words) => {
   expect(splitShellWords(line)).toEqual(words);
 });
 
-test('any kubectl command line gives complete requests or an UnclearRequest error', () => {
+test('any kubectl command line yields either complete requests or an UnclearRequest error', () => {
   const WORDS = [
     'pods',
     'web',

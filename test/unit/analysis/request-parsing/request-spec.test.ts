@@ -3,7 +3,7 @@ import { describeRequest } from '../../../../src/analysis/request-space/describe
 import { withImpliedGroups } from '../../../../src/analysis/request-space/accounts.ts';
 
 test.each<[string, string, string[], string[]]>([
-  ['a person', 'alice', ['dev'], ['dev', 'system:authenticated']],
+  ['an ordinary user', 'alice', ['dev'], ['dev', 'system:authenticated']],
   ['the anonymous user', 'system:anonymous', [], ['system:unauthenticated']],
   [
     'a service account',
@@ -11,9 +11,9 @@ test.each<[string, string, string[], string[]]>([
     [],
     ['system:serviceaccounts', 'system:serviceaccounts:ci', 'system:authenticated'],
   ],
-  ['who says so already', 'a', ['system:authenticated'], ['system:authenticated']],
-  ['what only looks like a service account', 'system:serviceaccount:x', [], ['system:authenticated']],
-])('the groups that kube-apiserver gives %s', (_, user, groups, expected) => {
+  ['a user who already has the group', 'a', ['system:authenticated'], ['system:authenticated']],
+  ['a name that only resembles a ServiceAccount', 'system:serviceaccount:x', [], ['system:authenticated']],
+])('adds the groups that kube-apiserver assigns to %s', (_, user, groups, expected) => {
   expect(withImpliedGroups(user, groups)).toEqual({ user, groups: expected });
 });
 
@@ -100,6 +100,6 @@ test.each<[RequestSpec, string]>([
   [{ url: 'healthz' }, 'the URL "healthz" is not a path'],
   [{ noUser: true, user: 'a', url: '/x' }, 'a request without a user has no name and no groups'],
   [{ verb: 'get', resource: 'pods/log', subresource: 'exec' }, 'already has a subresource'],
-])('%j is no request', (spec, message) => {
+])('rejects %j as an unclear request', (spec, message) => {
   expect(() => toRequest(spec)).toThrow(message);
 });

@@ -40,10 +40,10 @@ function expectValidWitnesses(a: AuditPolicy, b: AuditPolicy, found: Overlaps): 
   expect(real).toEqual(listPairs(found));
 }
 
-describe('which rules of two policies decide the same requests', () => {
+describe('overlapping rules in two policies', () => {
   test.each<[string, AuditPolicy, AuditPolicy, number[][]]>([
     [
-      'a policy and itself: each rule with itself, and what none matches',
+      'identical policies pair each rule with itself',
       rules({ users: ['a'] }, { verbs: ['get'] }),
       rules({ users: ['a'] }, { verbs: ['get'] }),
       [
@@ -53,7 +53,7 @@ describe('which rules of two policies decide the same requests', () => {
       ],
     ],
     [
-      'two rules in the other order',
+      'two rules in reverse order',
       rules({ users: ['a'] }, { verbs: ['get'] }),
       rules({ verbs: ['get'] }, { users: ['a'] }),
       [
@@ -66,7 +66,7 @@ describe('which rules of two policies decide the same requests', () => {
     ['no rules on one side', {}, rules({}), [[-1, 0]]],
     ['no rules at all', {}, { rules: [] }, [[-1, -1]]],
     [
-      'a rule that nothing reaches meets nothing',
+      'an unreachable rule overlaps with nothing',
       rules({}, { users: ['a'] }),
       rules({ users: ['a'] }, {}),
       [
@@ -75,7 +75,7 @@ describe('which rules of two policies decide the same requests', () => {
       ],
     ],
     [
-      'groups are sets: some are in both',
+      'a user can be in both groups',
       rules({ userGroups: ['dev'] }),
       rules({ userGroups: ['ops'] }),
       [
@@ -86,7 +86,7 @@ describe('which rules of two policies decide the same requests', () => {
       ],
     ],
     [
-      'resources and URLs never meet',
+      'resources and URLs never overlap',
       rules({ nonResourceURLs: ['*'] }),
       rules({ resources: [{ group: '*' }] }),
       [
@@ -95,7 +95,7 @@ describe('which rules of two policies decide the same requests', () => {
       ],
     ],
     [
-      'a word that only one of them has divides the requests of the other',
+      'a narrower rule in one policy splits a rule in the other',
       rules({ resources: [{ resources: ['pods/*'] }] }, {}),
       rules({ resources: [{ resources: ['pods/exec'] }] }, {}),
       [
@@ -111,7 +111,7 @@ describe('which rules of two policies decide the same requests', () => {
     expectValidWitnesses(a, b, found);
   });
 
-  test('the pairs of rules agree with evaluating requests one by one', () => {
+  test('the overlapping pairs agree with evaluating each request individually', () => {
     const requests = listAllRequests().filter(hasVerb);
     fc.assert(
       fc.property(smallPolicy, smallPolicy, (a, b) => {
@@ -124,7 +124,7 @@ describe('which rules of two policies decide the same requests', () => {
     );
   });
 
-  test('example requests are decided as stated, and no pair of a random request is missing', () => {
+  test('every example is decided by its pair of rules, and no pair for a random request is missed', () => {
     fc.assert(
       fc.property(
         plainPolicy,
@@ -141,7 +141,7 @@ describe('which rules of two policies decide the same requests', () => {
     );
   });
 
-  test('only pairs that the caller calls relevant are returned', () => {
+  test('returns only the pairs that isRelevant accepts', () => {
     const a = rules({ users: ['a'] }, { verbs: ['get'] }, {});
     const options: number[][] = [];
     const found = overlaps(a, a, {
@@ -154,7 +154,7 @@ describe('which rules of two policies decide the same requests', () => {
     expect(options).toContainEqual([0, 2]);
   });
 
-  test('with excluded patterns, the pairs agree with evaluating all other requests', () => {
+  test('with excluded patterns, the pairs agree with evaluating the remaining requests', () => {
     const any = [{ resources: [{ group: '*' }] }, { isUnauthenticated: true }];
     const none = [{ resources: [{ group: '*', resources: ['*/log'] }] }, { verbs: ['list'], users: ['bob'] }];
     const isOut = none.map((pattern) => compileRule({ level: '', ...pattern }));
@@ -174,7 +174,7 @@ describe('which rules of two policies decide the same requests', () => {
     );
   });
 
-  test('within patterns, the pairs agree with evaluating the matching requests', () => {
+  test('with a pattern filter, the pairs agree with evaluating the matching requests', () => {
     const patterns = [
       { resources: [{ group: '*', resources: ['*/log'] }] },
       { nonResourceURLs: ['/api/*'], users: ['alice'] },
@@ -196,14 +196,14 @@ describe('which rules of two policies decide the same requests', () => {
   });
 });
 
-describe('the limit of work', () => {
+describe('the work limit', () => {
   const groups = rules(...Array.from({ length: 50 }, (_, i) => ({ userGroups: [`g${i}`] })));
   const reversed = { rules: [...(groups.rules ?? [])].reverse() };
 
   test.each([
-    ['one question', { maxPerQuestion: 500 }, { a: 35, b: 49 }],
-    ['all questions', { maxTotal: 200_000 }, { a: 49 }],
-  ])('for %s: every pair is either found or reported as undecided', (_, bound, expected) => {
+    ['one query', { maxPerQuestion: 500 }, { a: 35, b: 49 }],
+    ['all queries', { maxTotal: 200_000 }, { a: 49 }],
+  ])('with a limit for %s, every pair is either found or reported as undecided', (_, bound, expected) => {
     const found = overlaps(groups, reversed, bound);
     const isUndecided = (a: number, b: number) =>
       found.undecided.some((open) => open.a === a && (open.b ?? b) === b);
@@ -218,7 +218,7 @@ describe('the limit of work', () => {
     expectValidWitnesses(groups, reversed, found);
   });
 
-  test('is not reached by a rule with a thousand parents and subresources', () => {
+  test('a rule with a thousand resources and subresources stays within the work limit', () => {
     const large = rules({
       resources: [
         {
@@ -234,7 +234,7 @@ describe('the limit of work', () => {
     ]);
   });
 
-  test('is not reached by two policies of a hundred rules', () => {
+  test('two policies with a hundred rules each stay within the work limit', () => {
     const buildLargePolicy = (level: string) =>
       rules(
         ...Array.from({ length: 99 }, (_, i) => ({
@@ -250,7 +250,7 @@ describe('the limit of work', () => {
     expect(listPairs(found)).toEqual(Array.from({ length: 100 }, (_, i) => [i, i]));
   });
 
-  test('lets a search in two policies of ten thousand rules end', () => {
+  test('a search in two policies with ten thousand rules each terminates', () => {
     const huge = rules(...Array.from({ length: 10_000 }, (_, i) => ({ users: [`u${i % 7}`] })));
     const found = overlaps(huge, huge, { isRelevant: () => false });
     expect(found.found).toEqual([]);

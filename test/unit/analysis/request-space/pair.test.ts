@@ -8,7 +8,7 @@ import { validRequest } from './small-world.ts';
 
 const ANY_REQUEST: RequestPattern = {};
 
-test('find returns a correct request, and misses no pair of rules that random requests reach', () => {
+test('find returns a valid request and misses no pair of rules that random requests reach', () => {
   fc.assert(
     fc.property(
       plainPolicy,
@@ -39,7 +39,7 @@ test('find returns a correct request, and misses no pair of rules that random re
   );
 });
 
-test('a search in two policies of nine thousand rules ends as undecided', () => {
+test('a search in two policies with nine thousand rules each ends as undecided', () => {
   const rules = Array.from({ length: 9000 }, (_, i) => ({
     level: 'None',
     users: [`user-${i}`],
@@ -48,7 +48,7 @@ test('a search in two policies of nine thousand rules ends as undecided', () => 
   expect(new PolicyPair({ rules }, { rules }).find({ any: [ANY_REQUEST] }, () => false)).toBe('undecided');
 });
 
-test('the search for matching rules counts towards the limit, even without a match', () => {
+test('searching for overlapping rules counts towards the work limit even if none is found', () => {
   const rules = Array.from({ length: 30 }, (_, i) => ({
     level: 'Metadata',
     verbs: ['get'],

@@ -4,8 +4,8 @@ import type { RequestAttributes } from '../../../../src/policy/evaluate.ts';
 import { plainVocabulary, arbitraryPolicy, request } from '../../support/arbitraries/policies.ts';
 
 /**
- * Requests that kube-apiserver can receive, so that a finding can show them as examples. It splits a path at every `/`, so no
- * part of a path has one. Its resources have certain verbs, and no account is called `*`.
+ * Generates requests that kube-apiserver can actually receive: no path segment contains `/`, each verb is supported by its resource, and no
+ * account is named `*`.
  */
 export const validRequest = request.filter(
   (one) =>
@@ -15,7 +15,7 @@ export const validRequest = request.filter(
 );
 
 const words = (...choices: string[]) => fc.constantFrom(...choices);
-/** Policies with so few different words that a test can try every sort of request that they distinguish. */
+/** Generates policies from a vocabulary small enough to test every class of request exhaustively. */
 export const smallPolicy = arbitraryPolicy({
   ...plainVocabulary,
   user: words('alice', 'bob'),
@@ -28,7 +28,7 @@ export const smallPolicy = arbitraryPolicy({
   url: words('*', '/api*', '/api/*', '/healthz', '/api', 'x', ''),
 });
 
-/** Returns at least one request of each sort that the policies of `small` can distinguish. */
+/** Returns at least one request from each class that a `smallPolicy` can distinguish. */
 export function listAllRequests(): RequestAttributes[] {
   const identities = [
     { user: null, groups: [] },

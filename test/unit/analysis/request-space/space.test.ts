@@ -11,7 +11,7 @@ const rules = (...list: Partial<PolicyRule>[]): AuditPolicy => ({
   rules: list.map((rule) => ({ level: 'Metadata', ...rule })),
 });
 const reach = (policy: AuditPolicy, rule: number) => new RequestSpace(policy).reach(rule);
-/** Accounts with groups that they can have in kube-apiserver. */
+/** Accounts with group memberships that are possible in kube-apiserver. */
 const ALL_REQUESTERS: Pick<RequestAttributes, 'user' | 'groups'>[] = [
   { user: null, groups: [] },
   { user: 'system:anonymous', groups: ['system:unauthenticated'] },
@@ -33,25 +33,37 @@ const ALL_REQUESTERS: Pick<RequestAttributes, 'user' | 'groups'>[] = [
   ).map(([user = '', ...groups]) => ({ user, groups: [...groups, 'system:authenticated'] })),
 ];
 
-describe('rules that no request can reach', () => {
+describe('unreachable rules', () => {
   test.each<[string, AuditPolicy, number[] | 'reachable' | 'empty']>([
     ['the first rule', rules({ verbs: ['get'] }), 'reachable'],
-    ['after a rule for everything', rules({}, { verbs: ['get'] }), [0]],
-    ['after a rule of another verb', rules({ verbs: ['list'] }, { verbs: ['get'] }), 'reachable'],
+    ['a rule after a catch-all', rules({}, { verbs: ['get'] }), [0]],
+    ['a rule after a rule for another verb', rules({ verbs: ['list'] }, { verbs: ['get'] }), 'reachable'],
     [
-      'by the union of two, and not by a third',
+      'a rule shadowed by two of three earlier rules',
       rules({ users: ['z'] }, { verbs: ['get'] }, { verbs: ['list'] }, { verbs: ['get', 'list'] }),
       [1, 2],
     ],
-    ['a rule for all after one for users', rules({ userGroups: ['a'] }, {}), 'reachable'],
-    ['any group is any set of groups', rules({ userGroups: ['a', 'b'] }, { userGroups: ['b'] }), [0]],
-    ['one group leaves those in both', rules({ userGroups: ['a'] }, { userGroups: ['a', 'b'] }), 'reachable'],
+    ['a catch-all after a rule for one group', rules({ userGroups: ['a'] }, {}), 'reachable'],
     [
-      'groups, one after another',
+      'a list of groups shadows each of its groups',
+      rules({ userGroups: ['a', 'b'] }, { userGroups: ['b'] }),
+      [0],
+    ],
+    [
+      'one group does not shadow a longer list of groups',
+      rules({ userGroups: ['a'] }, { userGroups: ['a', 'b'] }),
+      'reachable',
+    ],
+    [
+      'separate rules for each group shadow the combined list',
       rules({ userGroups: ['a'] }, { userGroups: ['b'] }, { userGroups: ['a', 'b'] }),
       [0, 1],
     ],
-    ['a user is in any group', rules({ userGroups: ['a'] }, { users: ['bob'] }), 'reachable'],
+    [
+      'a group does not shadow a user who may be outside it',
+      rules({ userGroups: ['a'] }, { users: ['bob'] }),
+      'reachable',
+    ],
     [
       'requests without a user are left for an unconstrained rule',
       rules(
@@ -61,59 +73,67 @@ describe('rules that no request can reach', () => {
       'reachable',
     ],
     [
-      'pods/* holds pods and its subresources',
+      'pods/* covers pods and its subresources',
       rules({ resources: [{ resources: ['pods/*'] }] }, { resources: [{ resources: ['pods', 'pods/log'] }] }),
       [0],
     ],
     [
-      '*/log holds pods/log',
+      '*/log covers pods/log',
       rules({ resources: [{ resources: ['*/log'] }] }, { resources: [{ resources: ['pods/log'] }] }),
       [0],
     ],
     [
-      'pods does not hold pods/log',
+      'pods does not cover pods/log',
       rules({ resources: [{ resources: ['pods'] }] }, { resources: [{ resources: ['pods/log'] }] }),
       'reachable',
     ],
-    ['a prefix holds a URL', rules({ nonResourceURLs: ['/api*'] }, { nonResourceURLs: ['/api/v1'] }), [0]],
+    ['a prefix covers a URL', rules({ nonResourceURLs: ['/api*'] }, { nonResourceURLs: ['/api/v1'] }), [0]],
     [
-      '/api/* does not hold /api',
+      '/api/* does not cover /api',
       rules({ nonResourceURLs: ['/api/*'] }, { nonResourceURLs: ['/api'] }),
       'reachable',
     ],
     [
-      'the URLs beside resources count for nothing',
+      'a rule for URLs does not shadow a rule for a namespace',
       rules({ nonResourceURLs: ['*'] }, { namespaces: ['a'] }),
       'reachable',
     ],
     [
-      'resources and URLs together are all',
+      'all resources and all URLs together cover every request',
       rules({ resources: [{ group: '*' }] }, { nonResourceURLs: ['*'] }, {}),
       [0, 1],
     ],
-    ['a resource of three parts is none', rules({ resources: [{ resources: ['a/b/c'] }] }), 'empty'],
-    ['a group is no user', rules({ users: ['system:nodes'] }), 'empty'],
     [
-      'the scheduler is not in the group of the nodes',
+      'a resource with three segments matches nothing',
+      rules({ resources: [{ resources: ['a/b/c'] }] }),
+      'empty',
+    ],
+    ['a group name under users matches nothing', rules({ users: ['system:nodes'] }), 'empty'],
+    [
+      'the scheduler is not in system:nodes',
       rules({ users: ['system:kube-scheduler'], userGroups: ['system:nodes'] }),
       'empty',
     ],
     [
-      'k0s has its scheduler in a group of that name',
+      'k0s puts the scheduler in a group of the same name',
       rules({ users: ['system:kube-scheduler'], userGroups: ['system:kube-scheduler'] }),
       'reachable',
     ],
     [
-      'ServiceAccounts have authenticated',
+      'ServiceAccounts are in system:authenticated',
       rules({ userGroups: ['system:authenticated'] }, { userGroups: ['system:serviceaccounts'] }),
       [0],
     ],
     [
-      'ServiceAccounts of one namespace are not all',
+      'one namespace does not cover all ServiceAccounts',
       rules({ userGroups: ['system:serviceaccounts:a'] }, { userGroups: ['system:serviceaccounts'] }),
       'reachable',
     ],
-    ['an account of a distribution', rules({ users: ['system:k3s-controller'] }), 'reachable'],
+    [
+      'a distribution-specific account is reachable',
+      rules({ users: ['system:k3s-controller'] }),
+      'reachable',
+    ],
   ])('%s', (_, policy, expected) => {
     const answer = reach(policy, (policy.rules?.length ?? 0) - 1);
     const isState = typeof expected === 'string';
@@ -144,7 +164,7 @@ describe('rules that no request can reach', () => {
     );
   });
 
-  test('the result agrees with evaluating requests one by one', () => {
+  test('reachability agrees with evaluating each request individually', () => {
     const requests = listAllRequests();
     fc.assert(
       fc.property(smallPolicy, (policy) => {
@@ -160,7 +180,7 @@ describe('rules that no request can reach', () => {
     );
   });
 
-  test('the result agrees with evaluating typical accounts one by one', () => {
+  test('reachability agrees with evaluating each typical account individually', () => {
     const [request] = listAllRequests();
     const users = ['alice', 'system:anonymous', 'system:apiserver', 'system:node:a', 'system:nodes'];
     const groups = [
@@ -189,7 +209,7 @@ describe('rules that no request can reach', () => {
     );
   });
 
-  test('coveredBy names just enough rules to make the rule unreachable', () => {
+  test('coveredBy lists a minimal set of rules that makes the rule unreachable', () => {
     fc.assert(
       fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
@@ -211,7 +231,7 @@ describe('rules that no request can reach', () => {
   });
 });
 
-describe('requests of a pattern that a rule decides', () => {
+describe('findRequest', () => {
   const PATTERNS: RequestPattern[] = [
     { resources: [{ resources: ['pods', '*/log'] }], verbs: ['get'] },
     { resources: [{ resources: ['nodes'] }], hasUser: true },
@@ -219,7 +239,7 @@ describe('requests of a pattern that a rule decides', () => {
     { nonResourceURLs: ['/api/*'], users: ['alice'] },
   ];
 
-  test('the result agrees with evaluating requests one by one', () => {
+  test('findRequest agrees with evaluating each request individually', () => {
     const requests = listAllRequests().filter(hasVerb);
     fc.assert(
       fc.property(smallPolicy, (policy) => {
@@ -256,10 +276,10 @@ describe('requests of a pattern that a rule decides', () => {
   });
 });
 
-describe('an example request', () => {
+describe('example requests', () => {
   test.each<[string, Partial<PolicyRule>, Partial<RequestAttributes>]>([
     [
-      'of nothing in particular',
+      'an unconstrained example uses familiar values',
       {},
       {
         user: 'jane',
@@ -270,59 +290,67 @@ describe('an example request', () => {
         name: 'example',
       },
     ],
-    ['of a list names no object', { verbs: ['list'] }, { verb: 'list', name: '' }],
+    ['an example list has no object name', { verbs: ['list'] }, { verb: 'list', name: '' }],
     [
-      'of exec has a verb that is served',
+      'an example exec has a supported verb',
       { resources: [{ resources: ['pods/exec'] }] },
       { verb: 'create', subresource: 'exec' },
     ],
     [
-      'has a verb of the target, not of another one',
+      'an example uses a resource that supports the verb',
       { verbs: ['delete'], resources: [{ resources: ['pods/log', 'pods/exec', 'secrets'] }] },
       { verb: 'delete', resource: 'secrets', subresource: '' },
     ],
     [
-      'of cluster scope has no namespace',
+      'a cluster-scoped example has no namespace',
       { resources: [{ resources: ['nodes'] }] },
       { resource: 'nodes', namespace: '' },
     ],
     [
-      'of a group is a resource of it',
+      'an example for a group uses one of its resources',
       { resources: [{ group: 'apps' }] },
       { apiGroup: 'apps', resource: 'controllerrevisions' },
     ],
-    ['of an unknown group is made up', { resources: [{ group: 'x.io' }] }, { apiGroup: 'x.io', verb: 'get' }],
     [
-      'of the anonymous',
+      'an example for an unknown group is invented',
+      { resources: [{ group: 'x.io' }] },
+      { apiGroup: 'x.io', verb: 'get' },
+    ],
+    [
+      'an unauthenticated example uses the anonymous user',
       { userGroups: ['system:unauthenticated'] },
       { user: 'system:anonymous', groups: ['system:unauthenticated'] },
     ],
-    ['of a URL', { nonResourceURLs: ['/healthz'] }, { path: '/healthz', isResourceRequest: false }],
+    [
+      'an example for a URL is a non-resource request',
+      { nonResourceURLs: ['/healthz'] },
+      { path: '/healthz', isResourceRequest: false },
+    ],
   ])('%s', (_, rule, expected) => {
     const witness = new RequestSpace(rules(rule)).findRequest(0, {});
     expect(witness).toMatchObject({ request: expected, rule: 0 });
   });
 });
 
-test('an unsupported verb gives no example request, but the rule stays reachable', () => {
+test('a rule with an unsupported verb has no example request but is still reachable', () => {
   const space = new RequestSpace(rules({ verbs: ['create'], resources: [{ resources: ['pods/log'] }] }));
   expect(space.findRequest(0, {})).toBeUndefined();
   expect(space.reach(0)).toEqual({ state: 'reachable' });
 });
 
-describe('the limit of work', () => {
+describe('the work limit', () => {
   const many = rules(...Array.from({ length: 400 }, (_, i) => ({ users: [`u${i}`], verbs: ['get'] })), {
     verbs: ['get'],
   });
 
-  test('for one question: that question is undecided, and the next question is answered', () => {
+  test('exceeding the per-query limit leaves that query undecided, but the next query is answered', () => {
     const space = new RequestSpace(many, { maxPerQuestion: 500 });
     expect(space.reach(400)).toEqual({ state: 'undecided' });
     expect(space.findRequest(400, {})).toBe('undecided');
     expect(space.reach(1).state).toBe('reachable');
   });
 
-  test('for all questions: every further question is undecided', () => {
+  test('exceeding the total limit leaves all further queries undecided', () => {
     const space = new RequestSpace(many, { maxTotal: 100 });
     expect(space.reach(1).state).toBe('reachable');
     expect(space.reach(400).state).toBe('undecided');
@@ -330,7 +358,7 @@ describe('the limit of work', () => {
     expect(space.findRequest(1, {})).toBe('undecided');
   });
 
-  test('is not reached by a policy of two hundred rules', () => {
+  test('a policy with two hundred rules stays within the work limit', () => {
     const policy = rules(
       ...Array.from({ length: 199 }, (_, i) => ({
         userGroups: [`g${i}`, `h${i}`],
