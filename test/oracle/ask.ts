@@ -6,9 +6,8 @@ import { Readable } from 'node:stream';
 import { ensureOracle, type OracleVersion } from './build.ts';
 
 /**
- * Asks the oracle all questions in one run, and returns its answers in the same order. A question is a vector line
- * without `expect`: {kind: 'render' | 'policy' | 'decode' | 'evaluate', ...}. Rejects with the oracle's message when it
- * cannot read a question.
+ * Sends all queries to the oracle in one run and returns the answers in order. A query is a test vector without `expect`: {kind: 'render' |
+ * 'policy' | 'decode' | 'evaluate', ...}. Rejects with the oracle's message if a query cannot be parsed.
  */
 export async function askOracle(questions: readonly object[], version?: OracleVersion): Promise<unknown[]> {
   const child = spawn(await ensureOracle(version), { stdio: ['pipe', 'pipe', 'pipe'] });

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { fillCache } from '../control-plane/cache.ts';
 import { go } from '../control-plane/go.ts';
 
-/** The upstream code that answers: the newest tested version of Kubernetes, or 1.35. Each has its own module files. */
+/** The upstream version that the oracle is built from: the newest tested Kubernetes version, or 1.35. Each has its own module files. */
 export type OracleVersion = 'newest' | 'v0.35';
 
 /**
- * Returns the path of the oracle's executable. Go builds it once, and it is cached outside the repository by a key from
- * its sources. Rejects with GoMissingError when there is no Go.
+ * Returns the path of the oracle binary. It is built once and cached outside the repository, keyed by its sources. Rejects with
+ * GoMissingError if Go is not installed.
  */
 export async function ensureOracle(version: OracleVersion = 'newest'): Promise<string> {
   const names = (await readdir(import.meta.dirname)).filter((name) => /\.(go|mod|sum)$/.test(name)).sort();

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { askOracle } from './ask.ts';
 
 /**
- * Writes the table in src/policy/go-printable.ts again, with the answers of the installed Go. Go's Unicode version
- * changes with its own releases, not with those of Node.js.
+ * Regenerates the table in src/policy/go-printable.ts using the installed Go toolchain. Go's Unicode version is independent of the version
+ * in Node.js.
  */
 const FILE = join(import.meta.dirname, '..', '..', 'src', 'policy', 'go-printable.ts');
 

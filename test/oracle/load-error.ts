@@ -4,9 +4,8 @@ import type { AuditPolicy } from '../../src/policy/types.ts';
 import { NO_RULES, aggregate, validatePolicy } from '../../src/policy/validate.ts';
 
 /**
- * Returns the message with which kube-apiserver of that version refuses to start with the rendered policy
- * (`LoadPolicyFromBytes` of k8s.io/apiserver's pkg/audit/policy/reader.go). If the policy cannot be rendered, returns
- * the reason. Returns undefined if the API server would start.
+ * Returns the error with which the given kube-apiserver version fails to load the rendered policy (`LoadPolicyFromBytes` in
+ * k8s.io/apiserver, pkg/audit/policy/reader.go), or the reason why the policy cannot be rendered. Returns undefined if the policy loads.
  */
 export function predictLoadError(policy: AuditPolicy, version: KubernetesVersion): string | undefined {
   const read = roundTripPolicy(policy);

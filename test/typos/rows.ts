@@ -1,19 +1,19 @@
 /** Mistakes in a ClusterAuditPolicy. test/integration/webhook-typos.test.ts sends each one to a real API server. */
 
-/** The part that finds a mistake, if any. */
+/** The component that catches a mistake, if any. */
 export type Caught =
-  /** Refuses the policy. The message names the field and suggests a correction. */
+  /** The webhook denies the policy with a message that identifies the field and suggests a fix. */
   | 'webhook'
-  /** Refuses the policy by the schema of the CRD, or by strict field validation. The message names the field. */
+  /** The API server rejects the policy through the CRD schema or strict field validation. The message identifies the field. */
   | 'API server'
-  /** The API server refuses every policy, because it cannot reach the webhook. */
+  /** The API server rejects every policy because it cannot reach the webhook. */
   | 'nobody asked'
-  /** Reports the mistake in a condition, and delivers the policy to no cluster. */
+  /** The operator reports the mistake in a condition and does not deliver the policy. */
   | 'operator'
-  /** Nobody: the policy is stored without the field, and the client gets a warning. */
+  /** Nothing catches the mistake: the field is pruned, and the client gets a warning. */
   | 'dropped';
 
-/** The installed CRD of ClusterAuditPolicy, and the state of the webhook. */
+/** The combinations of installed ClusterAuditPolicy CRD and webhook state to test. */
 export const SETTINGS = [
   { id: 'ours, webhook up', crd: 'ours', webhook: 'up' },
   { id: 'ours, webhook down', crd: 'ours', webhook: 'down' },
@@ -29,19 +29,19 @@ export const WRITERS = { kubectl: 'Strict', client: 'Warn' } as const;
 export type Writer = keyof typeof WRITERS;
 
 export interface TypoRow {
-  /** Kebab-case; the name of the policy. */
+  /** A kebab-case id, which is also used as the policy name. */
   id: string;
   what: string;
   /** The `spec` as JSON text, because an object cannot repeat a field. */
   spec: string;
-  /** Matches every message that names the mistake. */
+  /** Matches every message that identifies the mistake. */
   names: RegExp;
   caught: Record<Setting['id'], Readonly<Record<Writer, Caught>>>;
 }
 
 const forBothWriters = (caught: Caught) => ({ kubectl: caught, client: caught });
 
-/** No schema has this field. */
+/** A field that no schema defines. */
 const UNKNOWN_FIELD: TypoRow['caught'] = {
   'ours, webhook up': forBothWriters('webhook'),
   'ours, webhook down': forBothWriters('operator'),
@@ -51,7 +51,7 @@ const UNKNOWN_FIELD: TypoRow['caught'] = {
   "KCM's, webhook off": { kubectl: 'API server', client: 'dropped' },
 };
 
-/** Every schema with types refuses it. */
+/** A mistake that every typed schema rejects. */
 const WRONG_TYPE: TypoRow['caught'] = {
   'ours, webhook up': forBothWriters('webhook'),
   'ours, webhook down': forBothWriters('operator'),
@@ -61,7 +61,7 @@ const WRONG_TYPE: TypoRow['caught'] = {
   "KCM's, webhook off": forBothWriters('API server'),
 };
 
-/** Only our strict schema refuses it. */
+/** A mistake that only our strict schema rejects. */
 const INVALID_VALUE: TypoRow['caught'] = {
   ...WRONG_TYPE,
   "KCM's, webhook up": forBothWriters('webhook'),
@@ -69,7 +69,7 @@ const INVALID_VALUE: TypoRow['caught'] = {
   "KCM's, webhook off": forBothWriters('operator'),
 };
 
-/** No schema can express the rule. */
+/** A mistake that no schema can detect. */
 const PASSES_SCHEMA: TypoRow['caught'] = {
   ...INVALID_VALUE,
   'ours, strict, webhook off': forBothWriters('operator'),

@@ -7,8 +7,8 @@ import { PROFILES, type Profile } from '../../../src/analysis/lint/rule.ts';
 import { describeWitness } from '../../../src/analysis/request-space/describe.ts';
 
 /**
- * The corpus: own policies beside the examples, and what lint says of each under every profile. The test compares; after a change that
- * is meant, `node test/corpus/lint/golden.ts --update` writes the results anew, and the diff is for reading.
+ * Golden files with the lint findings for each corpus policy under every profile. After an intended change, run `node
+ * test/corpus/lint/golden.ts --update` and review the diff.
  */
 const HERE = import.meta.dirname;
 const FOLDERS = [
@@ -17,7 +17,6 @@ const FOLDERS = [
   join(HERE, '../../../examples/refused'),
 ];
 
-/** Paths of all policies of the corpus. */
 export function listCorpusFiles(): string[] {
   return FOLDERS.flatMap((folder) =>
     readdirSync(folder)
@@ -30,7 +29,7 @@ export function getGoldenPath(file: string): string {
   return join(HERE, 'golden', `${basename(file)}.txt`);
 }
 
-/** What lint says of a file, profile by profile, one finding a line. */
+/** Returns the findings for a file, grouped by profile, with one finding per line. */
 export function lintAllProfiles(file: string): string {
   return (Object.keys(PROFILES) as Profile[])
     .map((profile) => `${profile}:\n${lintWithProfile(file, profile)}`)

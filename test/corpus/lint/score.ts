@@ -7,10 +7,10 @@ import { lintInput } from '../../../src/cli/input/linted-policy.ts';
 import { checkInput } from '../../../src/cli/input/policies.ts';
 import { NEWEST_TESTED } from '../../../src/policy/kubernetes-version.ts';
 
-/** Compares what lint finds in these policies with their labels, which are model-labelled. README.md explains the comments. */
+/** Compares the lint findings for these policies with their model-labelled expectations. README.md explains the label comments. */
 const FOLDER = join(import.meta.dirname, 'labelled');
 
-/** A label: findings in these lines that match the pattern. */
+/** A label applies to the findings that match its pattern within its range of lines. */
 interface Label {
   kind: string;
   pattern: string;
@@ -22,16 +22,14 @@ type Verdict = 'useful' | 'noise' | 'false' | 'missed';
 
 export interface Scored {
   verdict: Verdict;
-  /** `file:line`, and the finding, or the pattern that no finding matches. */
+  /** `file:line`, followed by the finding or by the pattern that no finding matched. */
   text: string;
 }
 
-/** Returns the names of the labelled policies. */
 export function listLabelledPolicies(): string[] {
   return readdirSync(FOLDER).sort();
 }
 
-/** Scores the findings in one of these policies. */
 export function score(name: string): Scored[] {
   return scorePolicy(name, readFileSync(join(FOLDER, name), 'utf8'));
 }
@@ -61,13 +59,12 @@ export function scorePolicy(name: string, text: string): Scored[] {
   ];
 }
 
-/** A finding that repeats another one is noise. */
+/** A finding that duplicates an earlier finding counts as noise. */
 function chooseVerdict(matching: readonly Label[], met: ReadonlySet<Label>): Verdict {
   if (matching.length === 0) return 'false';
   return matching.some((one) => one.kind !== 'noise' && !met.has(one)) ? 'useful' : 'noise';
 }
 
-/** Counts the verdicts. */
 export function countVerdicts(scored: readonly Scored[]): Record<Verdict, number> {
   const count = (verdict: Verdict) => scored.filter((one) => one.verdict === verdict).length;
   return { useful: count('useful'), noise: count('noise'), false: count('false'), missed: count('missed') };
@@ -84,7 +81,7 @@ function formatFinding({ severity, message, hint, commandHint = '', witness }: F
   );
 }
 
-/** A label applies to the item below it: one field, one rule, or the whole file above `apiVersion`. */
+/** A label applies to the item below it: a field, a rule, or the whole file if the label is above `apiVersion`. */
 function parseLabels(text: string): Label[] {
   const lines = text.split('\n');
   return lines.flatMap((line, index) => {

@@ -1,4 +1,4 @@
-/** The events that every shape wraps: one line each, as kube-apiserver writes them to its log. */
+/** The sample events that every log shape wraps, one per line, as kube-apiserver writes them. */
 
 import { goJson } from './text.ts';
 
@@ -45,7 +45,7 @@ function configMap(namespace: string, name: string, data: Json): Json {
   return { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name, namespace }, data };
 }
 
-/** The text of an event that never happened. It stands in the body of another event, and must not be counted. */
+/** A fake event that is quoted in the body of another event and must not be counted. */
 const QUOTED_EVENT = goJson(
   event(99, 'delete', '/api/v1/namespaces/harbour/secrets/logbook', {
     user: user('mallory'),
@@ -53,7 +53,7 @@ const QUOTED_EVENT = goJson(
   }),
 );
 
-/** 40 KB as JSON. The length of its first line lets a cut after 48 KiB of the event fall into a character. */
+/** About 40 KB as JSON. The first line's length is chosen so that splitting the event at 48 KiB cuts through a character. */
 const LONG_TEXT = `<b>R&D</b> the sea charts\n${'é "quoted"\tC:\\new\nnaïve 船\u00a0🚢\n'.repeat(820)}`;
 
 const leaseBody: Json = {

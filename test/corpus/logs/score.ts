@@ -6,7 +6,7 @@ import type { Lines, Shape } from './shape.ts';
 import { SHAPES } from './shapes.ts';
 import { joinLines, parse, toPlainJson } from './text.ts';
 
-/** Compares what the program finds in each shape with what it finds in the plain log. README.md explains the verdicts. */
+/** Compares the results for each log shape with the results for the plain log. README.md explains the verdicts. */
 const EXAMPLES = join(import.meta.dirname, '../../../examples');
 const POLICY = join(EXAMPLES, 'policies/kubernetes-docs-example.yaml');
 const RECORDER = join(EXAMPLES, 'recording/bodies.yaml');
@@ -16,11 +16,11 @@ type Verdict = 'read' | 'named' | 'refused' | 'wrong';
 export interface Scored {
   verdict: Verdict;
   isRight: boolean;
-  /** What is missing. Empty if the verdict is right. */
+  /** Explains what is missing. Empty if the verdict is correct. */
   why: string;
 }
 
-/** What a command finds in a log, by name. */
+/** The results that a command extracts from a log, keyed by name. */
 type Findings = Readonly<Record<string, unknown>>;
 
 interface Command {
@@ -46,7 +46,7 @@ const SIMULATE: Command = {
       stages: log.stages,
       time: [log.fromMs, log.toMs],
       truncated: log.truncated,
-      // Messages of other programs are no problems, and no reason for an exit code.
+      // Log lines from other programs must not count as problems or affect the exit code.
       ...(damaged === undefined ? { problems: log.problems.count, 'exit code': code } : {}),
     };
   },
@@ -65,7 +65,7 @@ const EXPLAIN: Command = {
 const FILTER: Command = {
   args: ['filter'],
   findings({ out }, { hasSizes, spelling }) {
-    // Damaged events pass as they are, also in a record.
+    // Damaged events are passed through unchanged, even when they are wrapped in a record.
     const lines = out.split('\n').filter((line) => 'verb' in Object(tryParse(line)));
     const normalizeLine = (line: string): string => {
       if (hasSizes !== false) return spelling === undefined ? line : toPlainJson(line);
@@ -77,22 +77,19 @@ const FILTER: Command = {
   count: ({ lines }) => (lines as unknown[]).length,
 };
 
-/** Scores `filter` over the files of a shape. */
 export function scoreFilter(shape: Shape): Promise<Scored> {
   return score(FILTER, shape);
 }
 
-/** Scores `simulate` over the files of a shape. */
 export function scoreSimulate(shape: Shape): Promise<Scored> {
   return score(SIMULATE, shape);
 }
 
-/** Scores `explain --event` over the file of a shape. */
 export function scoreExplain(shape: Shape): Promise<Scored> {
   return score(EXPLAIN, shape);
 }
 
-/** Whether the shape is one file. `explain` reads no folder. */
+/** Whether the shape consists of a single file. `explain` cannot read directories. */
 export function isOneFile(shape: Shape): boolean {
   return Object.keys(shape.files(LINES)).length === 1;
 }
@@ -123,7 +120,7 @@ async function score(command: Command, shape: Shape): Promise<Scored> {
 
 interface Observation {
   found: Findings | undefined;
-  /** What would be right. Only the first has all events; the others lack damaged ones, or are spelled differently. */
+  /** The acceptable results. Only the first has all events; the others omit damaged events or use a different JSON encoding. */
   expected: readonly Findings[];
   messages: string;
   ended: RunResult;
@@ -148,7 +145,7 @@ function chooseVerdict(
   return { verdict, isRight: false, why };
 }
 
-/** Returns the number of problems that a command reports. One that it only writes to standard error counts for all. */
+/** Returns the number of problems that a command reports. A problem that is reported only on stderr covers all damaged events. */
 function countReports({ out, err }: RunResult): number {
   const simulation = tryParse(out) as Partial<Simulation> | undefined;
   return simulation?.log?.problems.count ?? (err === '' ? 0 : Infinity);
@@ -174,7 +171,7 @@ function tryParse(out: string): unknown {
   }
 }
 
-/** Returns the plain logs that are right for a shape: first the one with every event, as kube-apiserver wrote it. */
+/** Returns the plain logs that are acceptable for a shape. The first contains every event as kube-apiserver wrote it. */
 function buildPlainLogs({ holds = (lines) => lines, spelling, damaged = [] }: Shape): Lines[] {
   const held = holds(LINES);
   if (held.length === 0) return [];

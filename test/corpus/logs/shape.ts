@@ -1,25 +1,25 @@
-/** Paths and contents of the files that a user has. */
+/** File contents, keyed by path. */
 export type Files = Readonly<Record<string, string | Uint8Array>>;
 export type Lines = readonly string[];
 
-/** A form in which people have audit events, and what is right for it. */
+/** A format in which users store or export audit events, together with the expected result. */
 export interface Shape {
   name: string;
-  /** A public address that shows the shape. */
+  /** A public URL that documents the format. */
   source: string;
-  /** `seen`: the source shows audit events in this shape. `derived`: it documents the format, and the events in it are ours. */
+  /** `seen` if the source shows audit events in this format, and `derived` if it only documents the format. */
   proof: 'seen' | 'derived';
-  /** Returns what a user has if kube-apiserver wrote these lines. Long lines are cut as the real program cuts them. */
+  /** Converts kube-apiserver's log lines to this format. Long lines are split the way the real program splits them. */
   files: (lines: Lines) => Files;
-  /** Returns the plain log that the program must find in the files. Without it, all lines as they were. */
+  /** Returns the plain log that must be recovered from the files. Defaults to the original lines. */
   holds?: (lines: Lines) => Lines;
-  /** What the shape has lost of the events. Their sizes are not compared if it lost something that counts. */
+  /** Describes the information that this format loses. Event sizes are not compared if the loss affects them. */
   loses?: string;
   hasSizes?: false;
-  /** Writes an event as the last program spelled it that parsed and printed it. Both spellings are the right size. */
+  /** Re-encodes an event as the last program in the pipeline did. The size of either encoding is accepted. */
   spelling?: (line: string) => string;
-  /** Indices of damaged events. Each must be read as it was, or be missing and reported. */
+  /** The indices of damaged events. Each must either be recovered intact or be reported as missing. */
   damaged?: readonly number[];
-  /** What the message must name if the shape is not read. */
+  /** Patterns that the error message must match if the format is not supported. */
   names?: readonly RegExp[];
 }

@@ -6,7 +6,7 @@ import { FILES } from './shapes/files.ts';
 import { LOG_STORES } from './shapes/log-stores.ts';
 import { NODES } from './shapes/nodes.ts';
 
-/** Every form in which `simulate`, `filter` and `explain --event` must find audit events. */
+/** Every log format in which `simulate`, `filter` and `explain --event` must find audit events. */
 export const SHAPES: readonly Shape[] = [
   ...NODES,
   ...CONTAINERS,

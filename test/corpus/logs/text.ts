@@ -1,6 +1,6 @@
 import type { Lines } from './shape.ts';
 
-/** Cuts, quotes and spells text as the programs do through which logs pass. */
+/** Helpers that split, quote and encode text the way log pipelines do. */
 
 export type Json = Record<string, unknown>;
 
@@ -21,7 +21,7 @@ export function parse(line: string): Json {
   return JSON.parse(line) as Json;
 }
 
-/** The time at which kube-apiserver wrote an event, as RFC 3339 in microseconds. */
+/** Returns the time at which kube-apiserver wrote an event, in RFC 3339 format with microseconds. */
 export function readTime(line: string): string {
   return /"stageTimestamp":"([^"]+)"/.exec(line)?.[1] ?? '';
 }
@@ -30,7 +30,7 @@ export function readMilliseconds(line: string): number {
   return Date.parse(readTime(line));
 }
 
-/** Cuts a text into pieces of so many bytes, also in the middle of a character. */
+/** Splits text into chunks of the given size in bytes, even in the middle of a character. */
 export function cutBytes(text: string, bytes: number): Buffer[] {
   const whole = Buffer.from(text);
   return Array.from({ length: Math.ceil(whole.length / bytes) }, (_, i) =>
@@ -38,7 +38,7 @@ export function cutBytes(text: string, bytes: number): Buffer[] {
   );
 }
 
-/** Cuts a text into pieces of at most so many bytes, between characters. */
+/** Splits text at character boundaries into chunks of at most the given size in bytes. */
 export function cutCharacters(text: string, bytes: number): string[] {
   const pieces: string[] = [];
   let rest = Buffer.from(text);
@@ -53,7 +53,7 @@ export function cutCharacters(text: string, bytes: number): string[] {
 
 const GO_ESCAPES: Readonly<Record<string, string>> = { '"': '\\"', '\\': '\\\\', '\n': '\\n', '\t': '\\t' };
 
-/** Quotes a text as Go's `%q`, which is no JSON: invisible characters become `\x7f` or `\U000f0001`. */
+/** Quotes a string like Go's `%q`. The result is not JSON: invisible characters become `\x7f` or `\U000f0001`. */
 export function goQuote(text: string): string {
   const quoted = text.replace(/["\\\n\t]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, (character) => {
     const code = character.codePointAt(0) ?? 0;
@@ -64,7 +64,7 @@ export function goQuote(text: string): string {
   return `"${quoted}"`;
 }
 
-/** Puts characters into a body that terminals and icon fonts use, and that some programs escape in a way of their own. */
+/** Adds control and private-use characters to a body, because some programs escape them in nonstandard ways. */
 export function withRareCharacters(lines: Lines): Lines {
   return lines.map((line) => line.replaceAll('"note.txt":"', '"note.txt":"\u007f\u{f0001} '));
 }
@@ -72,7 +72,7 @@ export function withRareCharacters(lines: Lines): Lines {
 /** Go escapes these characters in JSON, so that a browser can embed it. */
 const HTML = /[<>&\u2028\u2029]/g;
 
-/** Returns the JSON text that Go writes. */
+/** Encodes a value as JSON the way Go does. */
 export function goJson(value: unknown): string {
   return JSON.stringify(value).replace(HTML, escapeUnicode);
 }
@@ -81,34 +81,33 @@ function escapeUnicode(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** Spells an event as jq and most collectors do: `<`, `>` and `&` as they are. */
+/** Re-encodes an event as jq and most collectors do, leaving `<`, `>` and `&` unescaped. */
 export function toPlainJson(line: string): string {
   return JSON.stringify(JSON.parse(line));
 }
 
-/** Spells an event as Python and Fluent Bit do: only ASCII. */
+/** Re-encodes an event as Python and Fluent Bit do, escaping all non-ASCII characters. */
 export function toAsciiJson(line: string): string {
   return toAscii(toPlainJson(line));
 }
 
-/** Escapes whatever is not ASCII in a JSON text. */
 export function toAscii(json: string): string {
   return json.replace(/[\u007f-\uffff]/g, escapeUnicode);
 }
 
-/** Messages of kube-apiserver itself. They stand between the events where its audit log goes to standard output. */
+/** kube-apiserver's own log messages, which are mixed with the events when the audit log goes to stdout. */
 export const KLOG: Lines = [
   'I1124 09:00:01.665900       1 controller.go:615] quota admission added evaluator for: deployments.apps',
   'W1124 09:00:02.101200       1 logging.go:55] [core] [Channel #1]grpc: connection failed {Addr: "127.0.0.1:2379"}',
   'E1124 09:00:03.002300       1 wrap.go:53] "Timeout or abort while handling" URI="/api/v1/pods" auditID="5ca1ab1e"',
 ];
 
-/** Puts one message of kube-apiserver before each of the first events. */
+/** Inserts a kube-apiserver log message before each of the first few events. */
 export function withKlog<T>(events: readonly T[], message: (text: string) => T): T[] {
   return events.flatMap((event, i) => (KLOG[i] === undefined ? [event] : [message(KLOG[i]), event]));
 }
 
-/** Flattens an event into text by path, without empty text. A list becomes one text, or one text per item. */
+/** Flattens an event into strings keyed by path, omitting empty values. A list becomes either one string or one string per item. */
 export function flatten(
   value: unknown,
   path: string,

@@ -13,7 +13,7 @@ import {
   type Json,
 } from '../text.ts';
 
-/** Events as managed platforms hand them out. */
+/** Audit events as exported by managed Kubernetes platforms. */
 
 const AWS_LOGS = 'https://docs.aws.amazon.com/cli/latest/reference/logs';
 const AWS_TAIL = 'https://github.com/aws/aws-cli/blob/develop/awscli/customizations/logs/tail.py';
@@ -35,7 +35,7 @@ function subscription(messages: Lines): string {
   });
 }
 
-/** `aws … --output json` indents by four, and writes only ASCII. */
+/** `aws … --output json` indents by four spaces and escapes non-ASCII characters. */
 function awsJson(answer: Json): string {
   return `${toAscii(JSON.stringify(answer, undefined, 4))}\n`;
 }
@@ -197,7 +197,7 @@ function azureRecord(log: string): Json {
   };
 }
 
-/** AKS writes a word in place of a large body. */
+/** AKS replaces a large body with a placeholder string. */
 function withSkippedBodies(lines: Lines): Lines {
   return lines.map((line) => {
     const skipped = { requestObject: SKIPPED, responseObject: SKIPPED };
@@ -205,7 +205,7 @@ function withSkippedBodies(lines: Lines): Lines {
   });
 }
 
-/** The same event as kube-apiserver writes it when it left the bodies out itself. */
+/** Returns the events as kube-apiserver writes them when it truncates large bodies itself. */
 function withTruncatedBodies(lines: Lines): Lines {
   return lines.map((line) => {
     if (line.length < 32 * 1024) return line;
@@ -216,7 +216,7 @@ function withTruncatedBodies(lines: Lines): Lines {
   });
 }
 
-/** A row of the table AKSAudit. The tools of Azure print dynamic columns as text. */
+/** Builds a row of the AKSAudit table. Azure's tools print dynamic columns as strings. */
 function toAksAuditRow(line: string, missing = ''): Readonly<Record<string, string>> {
   const event = parse(line);
   const text = (value: unknown): string => (value === undefined ? missing : JSON.stringify(value));

@@ -15,7 +15,7 @@ import {
   type Json,
 } from '../text.ts';
 
-/** Events as log collectors hand them on. */
+/** Audit events as forwarded by log collectors. */
 
 const FLUENT_BIT = 'https://docs.fluentbit.io/manual/data-pipeline';
 const FILE_EXPORTER =
@@ -30,7 +30,7 @@ const BEAT: Json = {
   log: { offset: 12345, file: { path: '/var/log/kubernetes/audit/audit.log' } },
 };
 
-/** Writes records with only ASCII in them, as Fluent Bit does. */
+/** Escapes non-ASCII characters in the records, as Fluent Bit does. */
 function fluentBit(records: readonly unknown[]): string {
   return toAscii(jsonLines(records));
 }
@@ -40,7 +40,7 @@ function fluentBitFile(records: readonly unknown[]): Files {
   return { 'kube.audit': toAscii(joinLines(lines)) };
 }
 
-/** A value of OpenTelemetry names its type. */
+/** Converts a value to an OpenTelemetry AnyValue, which is tagged with its type. */
 function anyValue(value: unknown): Json {
   if (typeof value === 'string') return { stringValue: value };
   if (typeof value === 'number') return { intValue: String(value) };
@@ -64,7 +64,7 @@ function otlp(line: string, body: Json, attributes: Json): Json {
   return { resourceLogs: [{ resource: {}, scopeLogs: [{ scope: {}, logRecords: [record] }] }] };
 }
 
-/** Elastic's pipeline takes the metadata out of the bodies, and the dots out of the annotations. */
+/** Elastic's pipeline removes the metadata from the bodies and the dots from annotation keys. */
 function elasticAgent(line: string): Json {
   return JSON.parse(line, (name, value: unknown) => {
     if (name === 'annotations')
@@ -76,7 +76,7 @@ function elasticAgent(line: string): Json {
   }) as Json;
 }
 
-/** A filter that is often copied turns bodies into text, and writes "none" where there is no body. */
+/** A widely copied filter converts bodies to strings, and writes "none" if there is no body. */
 function withBodiesAsText(line: string): Json {
   const { requestObject, responseObject, ...event } = parse(line);
   const text = (body: unknown): string => (body === undefined ? 'none' : JSON.stringify(body));
@@ -89,7 +89,7 @@ function withBodiesAsText(line: string): Json {
   };
 }
 
-/** OpenShift's log collector writes its own fields beside those of the event. */
+/** OpenShift's log collector adds its own fields alongside the event's fields. */
 function viaq(line: string): Json {
   return {
     '@timestamp': readTime(line),

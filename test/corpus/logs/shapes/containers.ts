@@ -2,12 +2,12 @@ import { gzipSync } from 'node:zlib';
 import type { Lines, Shape } from '../shape.ts';
 import { cutBytes, joinLines, jsonLines, KLOG, readTime, withKlog } from '../text.ts';
 
-/** The log of kube-apiserver's container, as its runtime keeps it and as kubectl and others print it. */
+/** kube-apiserver's container log, as stored by container runtimes and printed by kubectl and other tools. */
 
 const KUBECTL_LOGS = 'https://kubernetes.io/docs/reference/kubectl/generated/kubectl_logs/';
 const POD = 'kube-system_kube-apiserver-cp-0_5ca1ab1e/kube-apiserver';
 
-/** One line of the container as lines of its log file: all but the last are partial. */
+/** Splits one line of container output into CRI log lines. All but the last are marked as partial. */
 function criLines(line: string, head: string, bytes: number): Buffer[] {
   const pieces = cutBytes(line, bytes);
   return pieces.map((piece, i) =>
@@ -22,7 +22,7 @@ function containerdLines(lines: Lines): Buffer[] {
   ).flat();
 }
 
-/** CRI-O writes what it reads, 8 KiB at a time: a message on stderr can stand between the pieces of an event. */
+/** CRI-O writes output in 8 KiB chunks, so a message on stderr can appear between the chunks of an event. */
 function crioLines(lines: Lines): Buffer[] {
   const time = '2026-11-24T09:00:00.100000001+00:00';
   const message = criLines(KLOG[0] ?? '', `${time} stderr`, 8192);
@@ -32,7 +32,7 @@ function crioLines(lines: Lines): Buffer[] {
   });
 }
 
-/** Docker cuts by bytes, and writes the pieces as JSON: characters that it cut are lost. */
+/** Docker splits lines by bytes and encodes each chunk as JSON, which corrupts any character that it splits. */
 export function dockerPieces(line: string): string[] {
   return cutBytes(`${line}\n`, 16 * 1024).map((piece) => piece.toString());
 }

@@ -11,7 +11,7 @@ import {
   type Json,
 } from '../text.ts';
 
-/** Events in files that somebody converted, packed or cut, what webhooks receive, and logs that look like an audit log. */
+/** Converted, compressed and truncated audit logs, webhook payloads, and files that only resemble an audit log. */
 
 const AUDITING = 'https://kubernetes.io/docs/tasks/debug/debug-cluster/audit/';
 const JQ = 'https://jqlang.org/manual/';
@@ -20,7 +20,7 @@ function eventList(lines: Lines): string {
   return `{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[${lines.join(',')}]}`;
 }
 
-/** An event of Kubernetes 1.8 to 1.11. */
+/** Converts an event to the format of Kubernetes 1.8 to 1.11. */
 function v1beta1(line: string): Json {
   const time = {
     metadata: { creationTimestamp: readTime(line).slice(0, 19) + 'Z' },
@@ -29,7 +29,7 @@ function v1beta1(line: string): Json {
   return { ...parse(line), apiVersion: 'audit.k8s.io/v1beta1', ...time };
 }
 
-/** Two API servers write to one file, and one of them in the middle of the other's line. */
+/** Simulates two API servers sharing a log file, where one writes in the middle of the other's line. */
 function joinTornLines(lines: Lines): string {
   const [first = '', second = '', ...others] = lines;
   return joinLines([first.slice(0, 300) + second, first.slice(300), ...others]);
@@ -59,7 +59,7 @@ function tar(name: string, content: string): Buffer {
   return Buffer.concat([header, bytes, Buffer.alloc(rest + 1024)]);
 }
 
-/** An archive with one file that is not compressed. */
+/** Builds a zip archive with a single uncompressed file. */
 function zip(name: string, content: string): Buffer {
   const [file, bytes] = [Buffer.from(name), Buffer.from(content)];
   const common = Buffer.alloc(26);
@@ -78,7 +78,7 @@ function zip(name: string, content: string): Buffer {
   return Buffer.concat([local, central, Buffer.from('PK\x05\x06'), end]);
 }
 
-/** The fifth event alone, by `xz -9e --check=crc32` and `bzip2 -9`: Node.js cannot write them. */
+/** The fifth event, precompressed with `xz -9e --check=crc32` and `bzip2 -9` because Node.js cannot write these formats. */
 const XZ =
   '/Td6WFoAAAFpIt42AgAhARwAAAAQz1jM4AI/AWhdAD2IiWbUH0AJZ+8s4ELIE7+5MSDSncMJ2rOlzfluHPGbFo58PPBBwHU8wMfM44bWpPHsckKZ1xIElzZ2c48uetU26NtZGbKb3kqfhaOq7vMP9B+GDXRdst1+YRqGJRNI/gfIVSwHyuj+VhcJDaket8LCrB5R6aUEGscWI18nPZS3qIutlVP4BU9SZ/BXo/ubhXBODh0MMkdZ3P2IiBPpV7X7j+SyTwEHC9soHzI715h//fH7bKZN/USvJKPBLLHZLMVIh4IVmKWqRvwYg8l63nZwbZ8/b5sVeQy+3lomiNyplbTAlsaUXCR2cZdOE/hVJtiA5t/uk1XACGas1vqkDUfEzPK6AnvtCJzQIcSbtD8GQUc0UFIBs/kO371+zsjFEWwQlqwdtuBfJCzoJr+SYdNNos6wKFaFOidv00kSZZ3BGu1/enlb0Aa7Ge4AfmL4196XJ8Tyo6u6zqqcOxa8+Eye/oGgo4CuAAAooB6vAAGAA8AEAAAP/AHrPjANiwIAAAAAAVla';
 const BZIP2 =

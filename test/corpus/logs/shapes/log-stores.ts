@@ -14,7 +14,7 @@ import {
   type Json,
 } from '../text.ts';
 
-/** Events as log stores answer them to a query, or export them. */
+/** Audit events as queried or exported from log stores. */
 
 const GRAFANA =
   'https://github.com/grafana/grafana/blob/main/public/app/features/inspector/utils/download.ts';
@@ -25,7 +25,6 @@ function document(line: string): Json {
   return { '@timestamp': readTime(line), ...parse(line) };
 }
 
-/** A time in nanoseconds as text. */
 function readNanoseconds(line: string): string {
   return `${readMilliseconds(line)}000000`;
 }
@@ -35,19 +34,19 @@ function queryRange(lines: Lines): string {
   return JSON.stringify({ status: 'success', data: { resultType: 'streams', result, stats: {} } });
 }
 
-/** VictoriaLogs flattens objects by dots, and keeps lists as text. */
+/** VictoriaLogs flattens objects into dotted keys and stores lists as strings. */
 function toFields(line: string): Json {
   const fields = Object.entries(parse(line)).map(([name, value]) => flatten(value, name, 'as text'));
   return Object.assign({}, ...fields) as Json;
 }
 
-/** Loki's `| json` joins names by underscores, and skips lists. */
+/** Loki's `| json` parser joins keys with underscores and skips lists. */
 function toLabels(line: string): Json {
   const labels = Object.entries(toFields(line)).filter(([, text]) => !String(text).startsWith('['));
   return Object.fromEntries(labels.map(([name, text]) => [name.replace(/\W/g, '_'), text]));
 }
 
-/** The option `fields` of a search returns a list of values for each path. */
+/** The `fields` search option returns a list of values for each path. */
 function kibanaFields(value: unknown, path: string): [string, unknown[]][] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return [[path, [value].flat()]];
   return Object.entries(value).flatMap(([name, one]) => kibanaFields(one, `${path}.${name}`));
@@ -65,8 +64,8 @@ function unflatten(flat: Readonly<Record<string, string>>): Json {
 }
 
 /**
- * What k0rdent's audit-logs-exporter makes of an event. It leaves "_msg" out and makes objects of all dots: lists
- * become objects with numbers as keys, and the names of annotations fall apart.
+ * Mimics k0rdent's audit-logs-exporter, which drops "_msg" and expands every dotted key into nested objects. Lists become objects with
+ * numeric keys, and annotation keys are split at their dots.
  */
 function toExportedLine(line: string): string {
   const unused = { action: { outcome: '', verb: '' }, actor: { id: '', type: '' }, schema_version: '' };

@@ -15,11 +15,11 @@ import {
   type Json,
 } from '../text.ts';
 
-/** The log on the nodes of the control plane: the file of kube-apiserver, k0s around it, and the journal. */
+/** Logs on control plane nodes: kube-apiserver's log file, the k0s log that wraps it, and the journal. */
 
 const JOURNALCTL = 'https://github.com/systemd/systemd/blob/main/src/shared/logs-show.c';
 
-/** A line of kube-apiserver as k0s logs it: in pieces of 16 KiB. */
+/** k0s logs each line from kube-apiserver in chunks of 16 KiB. */
 function k0sLines(line: string, stream = 'stdout'): string[] {
   const pieces = cutCharacters(line, 16 * 1024);
   return pieces.map((piece, i) => {
@@ -39,7 +39,7 @@ function k0sLog(lines: Lines): string[] {
   ).flat();
 }
 
-/** Two replicas at once: the pieces of an event of one stand between those of the other. */
+/** Interleaves the chunks of events from two replicas that log concurrently. */
 function interleave(lines: Lines): string[] {
   const [first, second] = [lines.slice(0, 4), lines.slice(4)].map((part, pod) =>
     part.flatMap((line) => k0sLines(line)).map((line) => `[pod/kmc-child-${pod}/controller] ${line}`),
@@ -48,7 +48,7 @@ function interleave(lines: Lines): string[] {
   return [...second.slice(0, long), ...first, ...second.slice(long)];
 }
 
-/** The entries that journald makes of a line: it cuts after 48 KiB, also in the middle of a character. */
+/** journald splits a line into entries of 48 KiB, even in the middle of a character. */
 function journalEntries(line: string): { message: Buffer; isCut: boolean }[] {
   const pieces = cutBytes(line, 48 * 1024);
   return pieces.map((message, i) => ({ message, isCut: i < pieces.length - 1 }));
@@ -74,7 +74,7 @@ function journalJson(lines: Lines, isAll: boolean): string {
   );
 }
 
-/** Fields that are not printable have a length of eight bytes instead of an equals sign. */
+/** In the journal export format, a non-printable field has an eight-byte length instead of an equals sign. */
 function journalExport(lines: Lines): Buffer {
   return Buffer.concat(
     lines.flatMap(journalEntries).flatMap(({ message, isCut }) => {
@@ -147,7 +147,7 @@ export const NODES: readonly Shape[] = [
           .map((log) => ({ log, stream: 'stdout' })),
       ),
     }),
-    // Docker loses a character that it splits.
+    // Docker corrupts any multi-byte character that it splits.
     holds: (lines) => lines.map(toAscii),
   },
   {
